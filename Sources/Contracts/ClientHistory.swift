@@ -14,6 +14,7 @@ public struct ClientOperation: Hashable, Codable, Sendable {
 
   public let client: Int
   public let operation: KeyValue.Operation
+  /// The time when the client invoked the operation.
   public let called: Int64
   /// The time when the client received the response or gave up.
   public let returned: Int64

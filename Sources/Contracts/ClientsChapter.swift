@@ -43,7 +43,7 @@ public struct NumberedCommand: Hashable, Codable, Sendable {
   public let client: Int
   /// The sequence number: 1 for the client's first command, 2 for the next, and so on.
   public let number: Int
-  /// The lowest sequence number for which the client may still be waiting for a response.
+  /// The sequence number of the oldest command whose response the client may still need.
   public let firstAwaited: Int
   public let operation: KeyValue.Operation
 
@@ -95,17 +95,17 @@ extension ClientRequest {
 
   /// Decodes a request from a command, or returns nil if the command isn't a client request.
   public init?(_ command: Command) {
-    // Every command passes through here, so avoid the cost of splitting a long value needlessly.
+    // Every command passes through here, so check the prefix before splitting a long value.
     guard command == "register" || command.text.hasPrefix("once ") else { return nil }
     let words = command.text.split(separator: " ", maxSplits: 4, omittingEmptySubsequences: false)
     if words == ["register"] {
       self = .register
     } else if words.count == 5, words[0] == "once", let client = Int(words[1]),
-      let number = Int(words[2]), let first = Int(words[3]),
+      let number = Int(words[2]), let firstAwaited = Int(words[3]),
       let operation = KeyValue.Operation(Command(String(words[4])))
     {
       self = .command(
-        NumberedCommand(client: client, number: number, firstAwaited: first, operation))
+        NumberedCommand(client: client, number: number, firstAwaited: firstAwaited, operation))
     } else {
       return nil
     }

@@ -5,8 +5,8 @@ public import Raft
 
 /// Defaults for the members that chapter 10's first skeleton didn't declare.
 ///
-/// The provided files refer to these members. A `State` that declares its own shadows the defaults.
-/// One that doesn't has `readsAside` set to false, so it never runs the code that depends on them.
+/// The provided files refer to these members. If a `State` declares them, it shadows the defaults.
+/// Otherwise, its `readsAside` is false, so the code that depends on them never runs.
 extension MembershipChapter {
   public var termStart: LogIndex {
     get { 0 }
@@ -35,7 +35,7 @@ extension MembershipChapter {
 /// Converts between a chapter 7 session and a row of `SessionStore.last`.
 ///
 /// The first edition of step 9.1 stored one row per client: its last sequence number and response.
-/// A session holds more than that, so it's packed into the response of a row numbered 0.
+/// A session holds more data, so it's encoded in the row's response, with sequence number 0.
 public struct SessionRow {
   public typealias Row = (number: Int, answer: KeyValue.Answer)
 
@@ -59,7 +59,7 @@ public struct SessionRow {
   /// Returns the sessions stored in a snapshot's rows, keyed by client.
   ///
   /// A first-edition snapshot has no row for a client that has only registered, and doesn't record
-  /// recency. In that case, the `most` newest clients get sessions, in order of registration.
+  /// recency. In that case, the newest `most` clients get sessions, in order of registration.
   public static func sessions(in rows: [Int: Row], registered: Int, most: Int) -> [Int: Self] {
     let packed = rows.compactMapValues(Self.init(packed:))
     guard packed.isEmpty, registered > 0 else { return packed }

@@ -19,7 +19,7 @@ public protocol ConsistencyChapter: Sendable {
   /// Returns the first operation whose response breaks linearizability, if any (step 6.4).
   func firstImpossible(in history: [ClientOperation]) throws -> ClientOperation?
 
-  /// Returns a valid order that preserves each client's own order, if there is one (step 6.5).
+  /// Returns a valid order that preserves each client's own order, if any exists (step 6.5).
   func sequentialOrder(of history: [ClientOperation]) throws -> [ClientOperation]?
 
   /// Returns whether every read in the history satisfies the session guarantee (step 6.6).
@@ -35,7 +35,7 @@ public protocol ConsistencyChapter: Sendable {
   func linearizationByKey(of history: [ClientOperation]) throws -> [ClientOperation]?
 }
 
-/// An error thrown when a search runs out of steps before finding a valid order or ruling one out.
+/// An error thrown when a search runs out of steps before it knows whether a valid order exists.
 public struct Undecided: Error, Hashable {
   public init() {}
 }
@@ -44,11 +44,11 @@ public struct Undecided: Error, Hashable {
 public enum SessionGuarantee: String, CaseIterable, Sendable {
   /// A client sees its own writes.
   case readYourWrites
-  /// Once a client has seen a value, it never sees an older one.
+  /// Once a client has seen a value, it never sees an older value.
   case monotonicReads
   /// A client that sees a write also sees the writer's earlier writes.
   case monotonicWrites
-  /// A client that sees a write also sees everything the writer had read before it.
+  /// A client that sees a write also sees everything that the writer had previously read.
   case writesFollowReads
 }
 

@@ -15,10 +15,11 @@ public protocol CounterChapter: Actor {
 
   /// The counter's current value.
   var value: Int { get }
-  /// Increments the counter, with a pause, and returns the value this call produced (step 2.2).
+  /// Increments the counter, calling `pause`, and returns the value this call produced (step 2.2).
   func increment(pausing pause: any Pause) async -> Int
 
-  /// Increments the counter if it's permitted and below `limit`; returns whether it did (step 2.3).
+  /// Increments the counter if `permission` approves and the counter is below `limit` (step 2.3).
+  /// Returns whether the counter was incremented.
   func increment(upTo limit: Int, asking permission: any Permission) async -> Bool
 
   /// Acquires the async lock, waiting until another task calls `release` if needed (step 2.4).
@@ -34,10 +35,13 @@ public protocol CounterChapter: Actor {
 
   // MARK: Exchanging counts with peers (step 2.7)
 
+  /// The highest known count for each server.
   var counters: [ServerID: Int] { get }
+  /// Sets this server's count to one more than the highest known count, and returns the new count.
   func tick() -> Int
   func receive(_ request: Count) -> Count.Reply
   func receive(_ reply: Count.Reply, from peer: ServerID)
+  /// Calls `tick()`, sends the new count to every peer, and records their replies.
   func exchange() async
 
   /// Evaluates a sample and adds the result to `total` (step 2.8).

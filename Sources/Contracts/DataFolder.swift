@@ -4,7 +4,7 @@
 /// keep just a prefix, cut off at any byte. Call `sync` to make a file's contents durable, and
 /// `syncFolder` to make the name of a new or replaced file durable.
 ///
-/// Operations take effect in the order they're called, even if one starts before another returns.
+/// Operations take effect in the order they're called, even if the calls overlap.
 /// They all throw if the disk fails.
 ///
 /// A file name can't contain a slash or start with a dot.
@@ -26,7 +26,7 @@ public protocol DataFolder: Sendable {
 
   /// Renames the temporary file `draft` to `file`, replacing any existing file with that name.
   ///
-  /// The rename is atomic: after a power failure, `file` is either the old file or the new one.
+  /// The rename is atomic: after a power failure, `file` has either the old or the new contents.
   nonisolated(nonsending) func replace(_ file: String, with draft: String) async throws
 
   /// Makes the directory's file names durable, like calling `fsync` on the directory.

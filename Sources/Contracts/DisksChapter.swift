@@ -35,10 +35,10 @@ public protocol DisksChapter: ReplicationChapter {
   /// - Throws: An error if the disk fails during this call or has ever failed before.
   func save() async throws
 
-  /// Passes a request to its handler and returns the reply once the state it reflects is durable.
+  /// Passes a request to its handler and returns the reply once the resulting state is durable.
   func answer(_ request: AnyMessage) async throws -> AnyMessage?
 
-  /// Replaces the write-ahead log with a new one that contains only the current state.
+  /// Replaces the write-ahead log with a new file that contains only the current state.
   ///
   /// The host may call this after `open` and before the first request.
   func rewrite() async throws
@@ -60,7 +60,9 @@ public struct Damage: Error, Hashable, Sendable, CustomStringConvertible {
 
 /// An error indicating that entries are missing between the end of the log and the next change.
 public struct Gap: Error, Hashable, Sendable, CustomStringConvertible {
+  /// The index of the last entry before the gap.
   public let last: LogIndex
+  /// The index of the first entry after the gap.
   public let next: LogIndex
 
   public init(after last: LogIndex, before next: LogIndex) {

@@ -40,7 +40,7 @@ extension RaftServer {
     }
   }
 
-  /// Calls the server's method for a timer that has fired, unless `isDue` says it's out of date.
+  /// Calls the server's method for a timer that has fired, unless `isDue` returns false.
   ///
   /// There's no suspension point between the check and the call.
   public func elapse(_ kind: TimerKind, if isDue: @Sendable (isolated Self) -> Bool) async {
@@ -103,8 +103,8 @@ extension Saving where Server: SnapshotsChapter {
 
 /// Exposes the `State` of a dynamically loaded chapter to the runner.
 ///
-/// The runtime can look up only classes by name, and not every `State` is one. The workbook
-/// generates the conforming class; you never write one.
+/// The runtime can look up only classes by name, and a `State` isn't always a class. The workbook
+/// generates the conforming class, so you never have to write it.
 public protocol StateHolder: AnyObject {
   static var state: Any { get }
 }

@@ -26,7 +26,7 @@ public enum KeyValue {
     case notUnderstood
     /// The client has been registered with this ID (chapter 7).
     case registered(Int)
-    /// The client's session or this command's record is gone, so nothing was applied (chapter 7).
+    /// The session or this command's cached response has expired. Nothing was applied (chapter 7).
     case expired
   }
 }
@@ -50,7 +50,7 @@ extension StateMachine {
   }
 }
 
-/// A state machine that can be saved to a snapshot and restored from one (Raft, §7).
+/// A state machine that can be saved to and restored from a snapshot (Raft, §7).
 public protocol SnapshotMachine: StateMachine {
   /// The serialized state, including everything that future responses depend on.
   var contents: [UInt8] { get }
@@ -83,6 +83,7 @@ extension KeyValue {
 
 /// The store is serialized as the put commands that would rebuild it, one per line.
 extension KeyValue.Store: SnapshotMachine {
+  /// An error indicating that the bytes aren't a serialized store.
   public struct NotAStore: Error {}
 
   public var contents: [UInt8] {
@@ -103,8 +104,8 @@ extension KeyValue.Store: SnapshotMachine {
 public enum Outcome: Hashable, Codable, Sendable {
   /// The command was committed and applied, and this is the state machine's response.
   case applied(KeyValue.Answer)
-  /// This server isn't the leader, so it didn't append the command. `leader` is the server it
-  /// believes is the leader, if it knows of one.
+  /// This server isn't the leader, so it didn't append the command. `leader` is the current leader,
+  /// if known.
   case refused(leader: ServerID?)
   /// The server lost leadership before it saw the commit. The command may or may not be applied.
   case unknown

@@ -3,7 +3,7 @@ public import Raft
 /// The requirements for your `State` in chapter 10: a server in a cluster whose membership can
 /// change (Ongaro's dissertation, §4).
 ///
-/// A command such as "servers 1 2 3" sets the configuration from its log entry on. If the change
+/// A command such as "servers 1 2 3" sets the configuration, starting at its index. If the change
 /// can't start yet, the leader rejects the command and the client retries.
 public protocol MembershipChapter: SnapshotsChapter {
   // MARK: Synchronous methods
@@ -33,7 +33,7 @@ public protocol MembershipChapter: SnapshotsChapter {
 
   // MARK: Async methods
 
-  /// Requests a pre-vote from every peer, and returns true as soon as a quorum grants one.
+  /// Requests a pre-vote from every peer, and returns true as soon as a quorum has agreed.
   func wouldWin() async -> Bool
 }
 
@@ -49,7 +49,7 @@ extension MembershipChapter {
 }
 
 /// Joint consensus (§6) changes several servers at once with a command such as "servers 1 2 3 then
-/// 4 5 6". Both configurations apply until a later entry contains only the new one.
+/// 4 5 6". Both configurations apply until a later entry contains only the new configuration.
 extension Command {
   public init(servers old: [ServerID], then new: [ServerID]) {
     self.init(Command(servers: old).text + " then" + new.map { " \($0.number)" }.joined())

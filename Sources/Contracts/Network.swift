@@ -4,7 +4,7 @@ public import Raft
 public protocol Network: Sendable {
   /// Sends `request` to `peer` and waits for the reply.
   ///
-  /// Send only to peers. The grader reports a message sent to this server or an unknown one.
+  /// Send only to peers. The grader fails a server that sends to itself or to an unknown server.
   ///
   /// - Throws: `Unreachable` if no reply arrives before the host's timeout, even though the request
   ///   may have been delivered, or `CancellationError` if the calling task is canceled.

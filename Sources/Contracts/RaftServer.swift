@@ -1,6 +1,6 @@
 public import Raft
 
-/// The interface between a Raft server and its host. Each chapter from 3 on refines it.
+/// The interface between a Raft server and its host. Chapters 3 and later refine it.
 ///
 /// The host calls handlers inside `visit`, and persists `report.persistent` before it sends a
 /// handler's reply. It runs each `async` method in a separate task and keeps delivering events
@@ -29,18 +29,21 @@ public protocol RaftServer: Actor {
 
   // MARK: Timer callbacks
 
+  /// Called when the election timer fires.
   func electionTimeoutElapsed() async
+  /// Called when the heartbeat timer fires.
   func heartbeatIntervalElapsed() async
 
   // MARK: Message dispatch
 
-  /// Passes a request to its handler. `Hosting.swift` provides defaults for this and the following
-  /// methods, and chapters that add RPCs replace them in their own protocol extensions.
+  /// Passes a request to its handler. `Hosting.swift` provides defaults for all the dispatch
+  /// methods. A chapter that adds RPCs replaces the defaults in its own protocol extension.
   func deliver(_ request: AnyMessage) -> AnyMessage?
   /// Handles a request whose reply may take time. By default, this calls `deliver`.
   func answer(_ request: AnyMessage) async throws -> AnyMessage?
-  /// The host's entry point for a request. It calls `answer`, except in chapter 10, whose `answer`
-  /// comes from chapter 5 and doesn't handle reads.
+  /// The host's entry point for a request. By default, this calls `answer`. Chapter 10 replaces the
+  /// default, because its `answer` comes from chapter 5 and doesn't handle reads.
   func route(_ request: AnyMessage) async throws -> AnyMessage?
+  /// Passes a reply to its handler, along with the original request.
   func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage)
 }

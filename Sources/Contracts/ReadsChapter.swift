@@ -10,8 +10,8 @@ public protocol ReadsChapter: ReplicationChapter {
 
   /// Confirms with a quorum that this server is still the leader.
   ///
-  /// - Returns: True if the server has remained leader since the call and was confirmed at some
-  ///   point after it. False if it isn't the leader or loses its leadership.
+  /// - Returns: True if the server stayed leader throughout the call, and a quorum confirmed its
+  ///   leadership after the call began. False if it isn't the leader or loses its leadership.
   func isStillLeader() async -> Bool
 
   /// Performs a linearizable read of `key` without appending to the log.
@@ -20,8 +20,8 @@ public protocol ReadsChapter: ReplicationChapter {
   ///   the leader or loses its leadership. Reads have no side effects, so they're safe to retry.
   func read(_ key: String) async -> Outcome
 
-  /// Replies with the index that a follower must apply before it can serve a read that began
-  /// before this call.
+  /// Replies with the read index. A follower must apply that index before it serves any read that
+  /// began before this call.
   func receive(_ request: ReadIndex) async -> ReadIndex.Reply
 
   /// Performs a linearizable read of `key` on a follower, using a read index from the leader.

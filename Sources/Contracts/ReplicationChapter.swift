@@ -7,7 +7,7 @@ public protocol ReplicationChapter: RaftServer {
   /// The state machine: a key-value store that reflects every command this server has applied.
   var store: Store { get }
 
-  /// The committed entries in log order, each delivered once per run of the server (§5.3).
+  /// The committed entries in log order, each delivered once between restarts (§5.3).
   ///
   /// The consumer may be slow or stop reading, so handlers and replies must never wait for it.
   nonisolated var commits: AsyncStream<Commit> { get }
@@ -33,8 +33,8 @@ public protocol ReplicationChapter: RaftServer {
 
   /// The host's entry point for a client's command.
   ///
-  /// By default, this calls `submit`. Chapters that serve some commands differently replace it in
-  /// their own protocol extensions.
+  /// By default, this calls `submit`. Chapters that serve some commands differently replace the
+  /// default in their own protocol extensions.
   func serve(_ command: Command) async -> Outcome
 
   /// Whether `serve` handles reads without appending to the log.
@@ -63,6 +63,6 @@ public struct Commit: Hashable, Codable, Sendable {
 public enum Proposal: Hashable, Codable, Sendable {
   /// The leader appended the command. It commits if and only if this index commits with this term.
   case accepted(index: LogIndex, term: Term)
-  /// This server rejected the command. `leader` is the current leader, if this server knows it.
+  /// This server rejected the command. `leader` is the current leader, if known.
   case refused(leader: ServerID?)
 }

@@ -1,6 +1,6 @@
 internal import Synchronization
 
-/// A server's monotonic clock, and the election timeout to compare its readings with.
+/// A server's monotonic clock, along with the minimum election timeout.
 public struct ServerClock: Sendable {
   /// The shortest election timeout that the host can choose.
   public let minimumElectionTimeout: Duration

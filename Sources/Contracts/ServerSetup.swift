@@ -20,7 +20,7 @@ public struct ServerSetup: Sendable {
   /// The leader lease for the last step of chapter 8, or nil if the leader must confirm its
   /// leadership before every read.
   public let lease: Lease?
-  /// The clock used in chapter 10. If the host doesn't provide one, it always reads zero.
+  /// The clock used in chapter 10. The default clock always reads zero.
   public let clock: ServerClock
 
   public init(

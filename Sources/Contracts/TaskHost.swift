@@ -13,11 +13,12 @@ public protocol TaskHost: Sendable {
 
 /// The registry that finds the host of the current task.
 public enum TaskHosts {
+  /// A function that returns the calling task's host, or nil if the task has no host.
   public typealias Finder = @Sendable () -> (any TaskHost)?
 
   private static let finder = Mutex<Finder>({ nil })
 
-  /// Installs a function that returns the calling task's host, or nil to use the standard library.
+  /// Installs the function that finds a task's host. Tasks with no host use the standard library.
   public static func find(with newFinder: @escaping Finder) {
     finder.withLock { $0 = newFinder }
   }
@@ -32,7 +33,7 @@ public enum TaskHosts {
 ///
 /// Swift prefers these overloads in any file that imports this module, which lets the simulator
 /// control ordinary Swift code. The runtime has no public hooks for these calls. Without a host,
-/// they forward to the standard library.
+/// the overloads forward to the standard library.
 extension Task where Success == Never, Failure == Never {
   nonisolated(nonsending) public static func yield() async {
     guard let host = TaskHosts.current else { return await Task.Swift::yield() }

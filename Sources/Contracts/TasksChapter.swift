@@ -1,6 +1,6 @@
 /// The requirements for your `State` in chapter 1.
 ///
-/// The clock, files, disk, and threads are injected so that the grader can use simulated ones. A
+/// The clock, files, disk, and threads are injected so that the grader can simulate them. A
 /// three-second wait then takes no real time, and every run is repeatable.
 public protocol TasksChapter: Actor {
   init(clock: any Clock<Duration>, files: any Files, disk: any Disk, threads: any Threads)
@@ -25,7 +25,7 @@ public protocol TasksChapter: Actor {
   /// Reads a file from the disk without blocking a thread in the cooperative pool (step 1.4).
   func load(_ name: String) async throws -> String
 
-  /// Returns the sum of the chunks, computing at most five between suspensions (step 1.5).
+  /// Returns the sum of the chunks, computing at most five chunks between suspensions (step 1.5).
   ///
   /// If the task is canceled, this method throws `CancellationError` within five more chunks.
   func sum(_ chunks: [any Chunk]) async throws -> Int
@@ -48,7 +48,7 @@ public protocol TasksChapter: Actor {
 
   /// Runs `operation`, throwing `DeadlineExceeded` if it takes longer than `limit` (step 1.8).
   ///
-  /// Errors from the operation propagate, and it has always finished by the time this method
+  /// Errors from the operation propagate. The operation has always finished by the time this method
   /// returns or throws. If it finishes exactly at the deadline, either result is acceptable.
   func withDeadline<Value: Sendable>(
     _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
@@ -73,7 +73,7 @@ public protocol TasksChapter: Actor {
   /// Returns the speedup from `workers` if `fraction` of a job can run in parallel (step 1.10).
   func speedup(parallel fraction: Double, workers: Int) -> Double
 
-  /// Returns the time `job` takes with one worker divided by its time with `workers` (step 1.10).
+  /// Returns the job's time with one worker, divided by its time with `workers` (step 1.10).
   func measuredSpeedup(of job: any Job, workers: Int) async throws -> Double
 }
 

@@ -1,8 +1,8 @@
 extension Actor {
   /// Runs `body` atomically on this actor.
   ///
-  /// The host calls a handler, collects its effects, and reads the report in a single visit. That
-  /// lets a check inspect the server after every handler without adding a suspension point.
+  /// The host calls a handler, collects its effects, and reads the report in one call to `visit`.
+  /// That lets a check inspect the server after every handler without adding a suspension point.
   public func visit<Result: Sendable>(
     _ body: @Sendable (isolated Self) throws -> Result
   ) rethrows -> Result {

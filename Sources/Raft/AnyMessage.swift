@@ -3,7 +3,7 @@
 /// To add a message type, declare its struct, list it in `requests`, and handle it in
 /// `RaftServer.deliver` or `RaftServer.answer`.
 public struct AnyMessage: Sendable {
-  /// Every request type. Add new ones at the end, because the position determines the wire tag.
+  /// Every request type. Add new types at the end, because the position determines the wire tag.
   private static let requests: [any RaftRequest.Type] = [
     RequestVote.self, AppendEntries.self, ReadIndex.self, InstallSnapshot.self, PreVote.self,
   ]
@@ -19,7 +19,7 @@ public struct AnyMessage: Sendable {
 }
 
 extension AnyMessage {
-  /// A message type and its identity on the wire.
+  /// A message type and its wire tag.
   public struct Kind: Sendable {
     /// The tag that identifies this type on the wire.
     public let number: Int

@@ -8,7 +8,7 @@ internal import Synchronization
 /// - `put color red`: a client's `KeyValue.Operation`.
 /// - `once 3 8 6 put color red`: the same operation, tagged with client ID 3 and sequence number 8
 ///   so that duplicates can be detected (§8).
-/// - `servers 1 2 3`: the cluster configuration from this entry on (§6).
+/// - `servers 1 2 3`: the cluster configuration, starting at this entry (§6).
 /// - `no-op`, or anything else the state machine doesn't recognize: has no effect. A leader can
 ///   append such an entry at the start of its term (§8).
 public struct Command: Hashable, Codable, Sendable {
@@ -87,7 +87,7 @@ public struct Log: Sendable {
     case missing
   }
 
-  /// Returns the entry at `index`, or the reason there isn't one.
+  /// Returns the entry at `index`, or the reason that the log has no such entry.
   public func place(at index: LogIndex) -> Place {
     if index <= baseIndex { return .compacted }
     return index <= lastIndex ? .entry(storage.entry(offset(of: index))) : .missing
@@ -133,7 +133,7 @@ public struct Log: Sendable {
     return storage.slice(start..<end)
   }
 
-  /// Appends an entry in O(1) time, or O(n) if a copy has appended a different entry here.
+  /// Appends an entry in O(1) time, or O(n) if a copy has a different entry at that index.
   public mutating func append(_ entry: LogEntry) {
     if !storage.append(entry, after: count) {
       storage = Storage(storage.slice(0..<count), after: baseIndex, of: baseTerm)
@@ -155,9 +155,9 @@ public struct Log: Sendable {
 extension Log {
   /// The difference between two versions of a log: the prefix kept, and the entries after it.
   ///
-  /// Entries that either version has compacted count as kept, since only committed entries are
-  /// compacted.
+  /// Compacted entries in either version count as kept, since only committed entries are compacted.
   public struct Change: Hashable, Codable, Sendable {
+    /// The index of the last entry that both versions share.
     public let kept: LogIndex
     public let appended: [LogEntry]
 

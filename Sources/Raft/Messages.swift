@@ -88,7 +88,7 @@ public struct AppendEntries: RaftRequest {
   public struct Conflict: Hashable, Codable, Sendable {
     /// The term of the conflicting entry, or nil if the follower has no entry at that index.
     public let term: Term?
-    /// The follower's first index for `term`, or one past its last entry if `term` is nil.
+    /// The follower's first index in `term`, or its last index plus one if `term` is nil.
     public let firstIndex: LogIndex
 
     public init(term: Term?, firstIndex: LogIndex) {

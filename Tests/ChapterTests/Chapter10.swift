@@ -1,7 +1,7 @@
 import Testing
 
 /// Grades Chapters/10-Membership/State.swift. Run it with `swift test --filter Chapter10`.
-@Suite(.serialized, .enabled(if: isSelected(10), "Chapter 10 was not asked for.")) struct Chapter10 {
+@Suite(.serialized, .enabled(if: isSelected(10), "Chapter 10 wasn't selected.")) struct Chapter10 {
   @Test func `10.1 The current configuration`() async throws { try await grade("10.1") }
   @Test func `10.2 Quorums`() async throws { try await grade("10.2") }
   @Test func `10.3 Single-server changes`() async throws { try await grade("10.3") }

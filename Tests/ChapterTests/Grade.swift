@@ -6,7 +6,7 @@ import Testing
 /// Whether the run names a chapter, as in `CHAPTER=1 swift test` or `--filter Chapter1`.
 ///
 /// Such a run fails until all of that chapter's required steps pass. A plain `swift test` grades
-/// every chapter, cancels the tests of unimplemented steps, and lets `Summary` report the totals.
+/// every chapter, cancels the tests for unimplemented steps, and lets `Summary` report the totals.
 private let requiresEveryStep = CommandLine.arguments.contains("--filter") || isSingleChapterBuild
 
 private let isSingleChapterBuild =
@@ -18,7 +18,7 @@ private let filteredChapters = zip(CommandLine.arguments, CommandLine.arguments.
     option == "--filter" ? value.wholeMatch(of: /Chapter(\d+)/).flatMap { Int($0.1) } : nil
   }
 
-/// Whether every step of a chapter will be graded, so that the next one can be started early.
+/// Whether every step of a chapter will be graded, in which case the next step can start early.
 private let gradesWholeChapter =
   !filteredChapters.isEmpty || isSingleChapterBuild && !CommandLine.arguments.contains("--filter")
 
@@ -34,7 +34,7 @@ struct NotPassed: Error, CustomStringConvertible {
 
 private final class Anchor {}
 
-/// Grades each step once, and starts the next step while a test waits for its own.
+/// Grades each step once. While a test waits for its result, the next step starts in parallel.
 ///
 /// Two steps are graded at a time, but the tests still report in the chapter's order.
 actor StepResults {
@@ -69,7 +69,7 @@ func grade(_ number: String) async throws {
     try Test.cancel(Comment(rawValue: message))
   case .todo, .failed, .crashed, .timeout:
     let error = NotPassed(description: message)
-    // A thrown error points at the test, while a recorded one can point at the learner's code.
+    // A thrown error points at the test, while a recorded issue can point at the learner's code.
     guard let position = result.position else { throw error }
     Issue.record(error, sourceLocation: SourceLocation(position))
   }

@@ -7,8 +7,7 @@ import Testing
 
 /// Reports overall progress in a plain `swift test`.
 ///
-/// The test of an unimplemented step is canceled, and Swift Testing counts canceled tests as
-/// passed.
+/// Tests for unimplemented steps are canceled, and Swift Testing counts canceled tests as passed.
 @Suite struct Summary {
   @Test func `at least one step is implemented`() async throws {
     var statuses: [StepResult.Status] = []
@@ -29,15 +28,16 @@ import Testing
         + "and \(unimplemented) \(unimplemented == 1 ? "is" : "are") not implemented yet.")
   }
 
-  /// Returns whether no `todo` has been replaced.
+  /// Returns whether the chapter still has all of its `todo` calls.
   ///
-  /// Results can't tell, because a step counts as unimplemented while it depends on one that is.
+  /// The results don't show this, because a step is also reported as unimplemented if it depends on
+  /// an unimplemented step.
   private func hasEveryTodo(_ chapter: Chapter) throws -> Bool {
-    func text(_ path: String) throws -> String {
+    func readFile(_ path: String) throws -> String {
       try String(contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
     }
-    let todos = try text(chapter.statePath).components(separatedBy: "todo(\"").count - 1
-    return try todos >= MarkedSource(text(chapter.solutionPath)).regions.count
+    let todoCount = try readFile(chapter.statePath).components(separatedBy: "todo(\"").count - 1
+    return try todoCount >= MarkedSource(readFile(chapter.solutionPath)).regions.count
   }
 }
 

@@ -56,9 +56,8 @@ private struct Cluster<Server: RaftServer> {
 
 /// Creates a standalone server.
 ///
-/// This goes through the protocol because Swift 6.3.1 may reject an actor's initializer
-/// ("'nonisolated' on an actor's synchronous initializer") if another file in the module calls it
-/// by the actor's name.
+/// This calls the initializer through the protocol. If another file in the module calls it by the
+/// actor's name, Swift 6.3.1 may report "'nonisolated' on an actor's synchronous initializer".
 private func makeServer<Server: RaftServer>(
   _: Server.Type, restoring saved: PersistentState = PersistentState()
 ) -> Server {
@@ -71,7 +70,7 @@ private func makeServer<Server: RaftServer>(
 /// Tests that a conforming server behaves the way the contracts describe.
 @Suite(.concurrent) struct ContractTests {
   @Test(arguments: 1...5)
-  func `one timeout elects a leader in a cluster of any size`(_ count: Int) async {
+  func `a single election timeout elects a leader in a cluster of any size`(_ count: Int) async {
     let cluster = Cluster(ModelNode.self, count)
     await cluster.servers[0].electionTimeoutElapsed()
     let report = await cluster.servers[0].report
@@ -81,7 +80,7 @@ private func makeServer<Server: RaftServer>(
     #expect(cluster.heartbeatTimers[0].calls == ["fire"])
   }
 
-  @Test func `one visit captures a handler's reply, effects, and report`() async {
+  @Test func `a single call to visit captures the reply, side effects, and server report`() async {
     let cluster = Cluster(ModelNode.self, 3)
     let timer = cluster.electionTimers[0]
     let (reply, report, effects) = await cluster.servers[0].visit { server in
@@ -115,7 +114,7 @@ private func makeServer<Server: RaftServer>(
     }
   }
 
-  @Test func `a follower rejects a command and names the leader`() async {
+  @Test func `a follower rejects a command and identifies the leader`() async {
     let cluster = Cluster(ModelNode.self, 3)
     await cluster.servers[0].electionTimeoutElapsed()
     await cluster.servers[0].heartbeatIntervalElapsed()

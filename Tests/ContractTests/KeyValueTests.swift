@@ -66,7 +66,7 @@ private struct CountingStore: StateMachine {
 }
 
 @Suite(.concurrent) struct KeyValueTests {
-  @Test func `every operation round-trips through its command`() {
+  @Test func `every operation round-trips through its command encoding`() {
     for seed in UInt64(0)..<20_000 {
       var rng = InputGenerator(state: seed)
       let operation = rng.operation()
@@ -84,8 +84,8 @@ private struct CountingStore: StateMachine {
       let operation = rng.operation()
       let bytes = Array(operation.command.text.utf8)
       #expect(bytes.allSatisfy { $0 >= 0x20 && $0 != 0x7F })
-      let words = bytes.split(separator: 0x20, omittingEmptySubsequences: false).count - 1
-      #expect(words == operation.bytes.count { $0 != nil })
+      let argumentCount = bytes.split(separator: 0x20, omittingEmptySubsequences: false).count - 1
+      #expect(argumentCount == operation.bytes.count { $0 != nil })
     }
   }
 
@@ -118,10 +118,10 @@ private struct CountingStore: StateMachine {
   }
 
   @Test func `empty and one-megabyte strings round-trip`() {
-    let long = String(repeating: "v ", count: 1 << 19)
+    let longValue = String(repeating: "v ", count: 1 << 19)
     for operation: KeyValue.Operation in [
       .get(key: ""), .put(key: "", value: ""), .compareAndSet(key: "", expected: "", value: ""),
-      .compareAndSet(key: "", expected: nil, value: ""), .put(key: "k", value: long),
+      .compareAndSet(key: "", expected: nil, value: ""), .put(key: "k", value: longValue),
     ] {
       #expect(KeyValue.Operation(operation.command) == operation)
     }
@@ -146,7 +146,7 @@ private struct CountingStore: StateMachine {
       var text = verb
       for _ in 0..<Int.random(in: 0...4, using: &rng) { text += " " + rng.string() }
       let operation = KeyValue.Operation(Command(text))
-      // The input may not be canonically escaped, but whatever decodes must round-trip.
+      // The input may not be canonically escaped, but any decoded operation must round-trip.
       if let operation { #expect(KeyValue.Operation(operation.command) == operation) }
     }
     #expect(KeyValue.Operation("get %FF") == .get(key: "\u{FFFD}"))

@@ -31,7 +31,9 @@ import Testing
     }
   }
 
-  @Test(arguments: 1...6) func `a compacted entry differs from a missing one`(base: Int) {
+  @Test(arguments: 1...6) func `lookups distinguish compacted entries from missing entries`(
+    base: Int
+  ) {
     let log = log(after: base)
     for index in (1...base).map({ LogIndex($0) }) {
       #expect(log.place(at: index) == .compacted && log[index] == nil)
@@ -42,7 +44,8 @@ import Testing
     #expect(log.place(at: 7) == .missing)
   }
 
-  @Test(arguments: 0...4) func `truncating and appending match the full log`(base: Int) {
+  @Test(arguments: 0...4) func `a compacted log truncates and appends like the full log`(base: Int)
+  {
     var (compacted, reference) = (log(after: base), fullLog)
     let before = compacted
     for index in [LogIndex(5), 4] {
@@ -58,15 +61,17 @@ import Testing
     #expect(before == log(after: base))
   }
 
-  @Test(arguments: 0...6, 0...6) func `compaction isn't a change`(now: Int, before: Int) {
-    let change = log(after: now).changes(since: log(after: before))
+  @Test(arguments: 0...6, 0...6) func `compaction alone produces an empty change`(
+    newBase: Int, oldBase: Int
+  ) {
+    let change = log(after: newBase).changes(since: log(after: oldBase))
     #expect(change == Log.Change(kept: 6, appended: []))
   }
 
-  @Test func `a base past the old log's end counts as kept`() {
-    var short = fullLog
-    short.truncate(after: 2)
-    let change = log(after: 4).changes(since: short)
+  @Test func `entries compacted past the end of the old log count as kept`() {
+    var shortLog = fullLog
+    shortLog.truncate(after: 2)
+    let change = log(after: 4).changes(since: shortLog)
     #expect(change == Log.Change(kept: 4, appended: entries(from: 5)))
   }
 

@@ -24,7 +24,7 @@ import Testing
     #expect(log.suffix(from: 4).isEmpty)
   }
 
-  @Test func `a copy does not see what the original appends`() {
+  @Test func `appending to a log doesn't affect its copies`() {
     var original = log
     let copy = original
     original.append(LogEntry(term: 3, command: "d"))
@@ -40,7 +40,7 @@ import Testing
     #expect(left[4]?.command == "left" && right[4]?.command == "right")
   }
 
-  @Test func `a truncated log appends without disturbing a copy that kept the tail`() {
+  @Test func `truncating a log and then appending doesn't affect its copies`() {
     let original = log
     var truncated = log
     truncated.truncate(after: 1)
@@ -50,11 +50,11 @@ import Testing
   }
 
   @Test func `truncating beyond the end changes nothing`() {
-    var same = log
-    same.truncate(after: 9)
-    #expect(same == log)
-    same.truncate(after: 0)
-    #expect(same.isEmpty)
+    var copy = log
+    copy.truncate(after: 9)
+    #expect(copy == log)
+    copy.truncate(after: 0)
+    #expect(copy.isEmpty)
   }
 
   @Test func `changes list the kept prefix and the appended entries`() {
@@ -75,13 +75,13 @@ import Testing
   @Test func `appending doesn't copy a log that a report still holds`() {
     // This keeps every version across 20,000 appends. Copying each time would move 200 million
     // entries and make the test far too slow.
-    var growing = Log()
+    var growingLog = Log()
     var reports: [Log] = []
     for number in 0..<20_000 {
-      growing.append(LogEntry(term: 1, command: Command("\(number)")))
-      reports.append(growing)
+      growingLog.append(LogEntry(term: 1, command: Command("\(number)")))
+      reports.append(growingLog)
     }
-    #expect(reports[9].lastIndex == 10 && growing.lastIndex == 20_000)
+    #expect(reports[9].lastIndex == 10 && growingLog.lastIndex == 20_000)
   }
 
   @Test func `messages and state round-trip through JSON`() throws {

@@ -7,25 +7,25 @@ import Testing
 /// Checks the documentation against the code, the CI scripts and the mutant catalog.
 @Suite(.concurrent) struct DocumentationTests {
   @Test func `every command in the docs is run by CI`() throws {
-    let scripted = try contents(under: ".ci")
+    let ciCommands = try contents(under: ".ci")
       .matches(of: /(?m)^ *(?:expect \d+|interrupt '[^']*'|start|open_cluster) '([^']+)'/)
       .map { String($0.1) }
     // `certify` runs these commands on the mutants.
-    let cataloged = try contents(under: "Tests/Mutants")
+    let mutantCommands = try contents(under: "Tests/Mutants")
       .matches(of: /(?m)^- run: (.+)$/)
       .map { "swift run workbook \($0.1)" }
-    #expect(scripted.count > 10)
-    let tried = Set((scripted + cataloged).map(shape))
+    #expect(ciCommands.count > 10)
+    let testedCommands = Set((ciCommands + mutantCommands).map(shape))
     for document in try documents() {
       for command in commands(in: document.text) {
-        #expect(tried.contains(shape(command)), "\(document.path): \(command)")
+        #expect(testedCommands.contains(shape(command)), "\(document.path): \(command)")
       }
     }
   }
 
   @Test func `every rule ID in the docs exists`() throws {
     // This includes every string literal in the graders.
-    let quoted = Set(
+    let literals = Set(
       Repository.swiftFiles(in: "Sources/Curriculum", "Sources/RaftTesting").flatMap { file in
         file.text.utf8.split(separator: UInt8(ascii: "\"")).compactMap(String.init)
       })
@@ -33,7 +33,7 @@ import Testing
       for match in document.text.matches(of: /`(\d+\.\d+)\.([a-z-]+)`/) {
         // A rule that's shared by several steps is declared without the step number.
         let ids = ["\(match.1).\(match.2)", "\\(step).\(match.2)", "\(match.2)"]
-        #expect(ids.contains(where: quoted.contains), "\(document.path): \(match.0)")
+        #expect(ids.contains(where: literals.contains), "\(document.path): \(match.0)")
       }
     }
   }
@@ -48,7 +48,7 @@ import Testing
     }
   }
 
-  @Test func `a chapter's first step starts within 500 words`() throws {
+  @Test func `a chapter has at most 500 words before its first step`() throws {
     for chapter in Curriculum.chapters {
       let document = try String(
         contentsOf: Repository.root.appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
@@ -59,29 +59,29 @@ import Testing
     }
   }
 
-  @Test func `exactly the steps of the short track are marked`() throws {
-    let mark = "\n\n*On the [short track](../../README.md#sooner-to-raft).*\n\n"
-    for (chapter, short) in zip(Curriculum.chapters, Curriculum.shortTrack) {
+  @Test func `a step is marked if and only if it's on the short track`() throws {
+    let marker = "\n\n*On the [short track](../../README.md#sooner-to-raft).*\n\n"
+    for (chapter, shortChapter) in zip(Curriculum.chapters, Curriculum.shortTrack) {
       let document = try String(
         contentsOf: Repository.root.appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
         encoding: .utf8)
-      let marked = document.components(separatedBy: "\n### ")
-        .filter { $0.contains(mark) }
+      let markedSteps = document.components(separatedBy: "\n### ")
+        .filter { $0.contains(marker) }
         .map { $0.prefix { $0 != " " } }
-      let isShorter = short != chapter
-      #expect(marked == (isShorter ? short.requiredSteps.map { $0.number[...] } : []))
+      let isShorter = shortChapter != chapter
+      #expect(markedSteps == (isShorter ? shortChapter.requiredSteps.map { $0.number[...] } : []))
     }
   }
 
-  @Test func `every step has three hints, and every hint has its step`() throws {
+  @Test func `every step has three hints, and every hint belongs to a step`() throws {
     for chapter in Curriculum.chapters {
       let document = try String(
         contentsOf: Repository.root.appendingPathComponent(chapter.hintsPath), encoding: .utf8)
       let headings = document.split(separator: "\n").filter { $0.hasPrefix("## ") }
       #expect(headings.map { String($0.dropFirst(3)) } == chapter.steps.map(\.heading))
-      for part in document.components(separatedBy: "\n## ").dropFirst() {
+      for section in document.components(separatedBy: "\n## ").dropFirst() {
         #expect(
-          part.split(separator: "\n").filter { $0.hasPrefix("### ") }
+          section.split(separator: "\n").filter { $0.hasPrefix("### ") }
             == ["### Where to look", "### The idea", "### Almost the code"])
       }
     }

@@ -11,7 +11,7 @@ enum Repository {
     let path: String
     let text: String
 
-    /// The file's module, with all runners counted as `Runner` and all solutions as `Solutions`.
+    /// The file's module. All runners count as `Runner`, and all solutions count as `Solutions`.
     var module: String {
       let parts = path.split(separator: "/").map(String.init)
       guard parts[0] == "Sources" else { return parts[0] }

@@ -7,7 +7,8 @@ import Testing
 
 /// Enforces the repository's layout, module layering and size limits.
 @Suite(.concurrent) struct RepositoryLayoutTests {
-  @Test(.requiresUntouchedChapters) func `the top level has only the six fixed entries`() throws {
+  @Test(.requiresUntouchedChapters)
+  func `the top level has only the six expected files and folders`() throws {
     let names = try FileManager.default.contentsOfDirectory(atPath: Repository.root.path)
       .filter { !$0.hasPrefix(".") && $0 != "Package.resolved" }
     #expect(
@@ -22,13 +23,13 @@ import Testing
 
   /// Returns each module's direct dependencies, as the table in `Sources/README.md` lists them.
   private func documentedDependencies() throws -> [String: [String]] {
-    let page = try String(
+    let readme = try String(
       contentsOf: Repository.root.appendingPathComponent("Sources/README.md"), encoding: .utf8)
     var modules = ["Solutions": ["Contracts"], "Runner": ["ServerRunner"]]
-    for row in page.matches(of: /(?m)^\| `(\w+)` \|[^|]+\|([^|]*)\|$/) {
+    for row in readme.matches(of: /(?m)^\| `(\w+)` \|[^|]+\|([^|]*)\|$/) {
       modules[String(row.1)] = row.2.matches(of: /\w+/).map { String($0.0) }
     }
-    // A chapter's graders may build on those of its predecessor, but on no others.
+    // A chapter's graders may import only its predecessor's graders, not any other chapter's.
     for chapter in Curriculum.chapters {
       let predecessor = chapter.predecessor.flatMap(Curriculum.chapter)
       modules["Curriculum\(chapter.digits)"] =
@@ -52,10 +53,10 @@ import Testing
 
   @Test func `modules import only their documented dependencies`() throws {
     let modules = try documentedDependencies()
-    func closure(of module: String) -> [String] {
-      modules[module, default: []].flatMap { [$0] + closure(of: $0) }
+    func allDependencies(of module: String) -> [String] {
+      modules[module, default: []].flatMap { [$0] + allDependencies(of: $0) }
     }
-    let allowedImports = modules.mapValues { Set($0 + $0.flatMap(closure)) }
+    let allowedImports = modules.mapValues { Set($0 + $0.flatMap(allDependencies)) }
     for file in Repository.swiftFiles(in: "Sources", "Solutions") {
       let allowed = try #require(allowedImports[file.module], "Add it to Sources/README.md.")
       for name in imports(of: file) where !Self.toolchain.contains(name) {
@@ -68,14 +69,14 @@ import Testing
     }
   }
 
-  @Test func `every type that the code map names exists`() throws {
-    let page = try String(
+  @Test func `every type named in the code map exists`() throws {
+    let readme = try String(
       contentsOf: Repository.root.appendingPathComponent("Sources/README.md"), encoding: .utf8)
     let words = Set(
       Repository.swiftFiles(in: "Sources").flatMap { file in
         SourceFile(file.text).tokens.map(\.text) + file.path.components(separatedBy: "/")
       })
-    let names = page.matches(of: /`([A-Z][a-z]\w+)[`.]/).map { String($0.1) }
+    let names = readme.matches(of: /`([A-Z][a-z]\w+)[`.]/).map { String($0.1) }
     #expect(names.count > 20)
     #expect(names.filter { !words.contains($0) } == [])
   }
@@ -112,16 +113,16 @@ import Testing
 
   /// A list of checks may exceed the function limit, because each check is read on its own.
   @Test func `checks have at most 70 lines`() throws {
-    var checks = 0
+    var checkCount = 0
     for file in Repository.swiftFiles(in: "Sources") {
       let lines = file.lines
       for start in lines.indices where lines[start].hasPrefix("    Check(") {
         let end = lines[start...].firstIndex { ["    }", "      })", "  }"].contains($0) }
         #expect(try #require(end) - start < 70, "\(file.path):\(start + 1)")
-        checks += 1
+        checkCount += 1
       }
     }
-    #expect(checks > 50)
+    #expect(checkCount > 50)
   }
 
   @Test(.requiresUntouchedChapters) func `a skeleton has at most 180 lines`() {
@@ -144,7 +145,7 @@ import Testing
       "Sources/Grading/StepRunner/StepRunner+Tests.swift": ["handed-in.chance"],
       "Sources/Curriculum/02-Counter/Outline/RealThreads.swift": ["handed-in.threads"],
       "Sources/Contracts/Todo.swift": ["isolation.ending"],
-      // It refers to the scenario named `random`, and generates no random numbers itself.
+      // This file refers to the scenario named `random`, but generates no random numbers.
       "Sources/Curriculum/03-Elections/Graders/ElectionScenario+Faults.swift": [
         "handed-in.chance"
       ],
@@ -153,11 +154,12 @@ import Testing
       .filter { !Self.impureModules.contains($0.module) }
     let sources = files.map { SourceFile($0.text) }
     let declared = Set(sources.flatMap { $0.functions.map(\.name) })
-    var calls = 0
+    var callCount = 0
     for (file, source) in zip(files, sources) {
       for call in ForbiddenCalls.calls(in: source.tokens, declared: declared) {
-        calls += 1
-        // Unchecked state there is confined to the simulation's thread or to an event loop.
+        callCount += 1
+        // In these modules, unchecked state is confined to the simulation's thread or to an event
+        // loop.
         let isConfined =
           call.rule.id == "isolation.walls"
           && ["Simulator", "RaftTesting", "Server", "Dashboard"].contains(file.module)
@@ -166,7 +168,7 @@ import Testing
           "\(file.path):\(call.line) \(call.spelling)")
       }
     }
-    #expect(calls > 0, "The search should at least find the exceptions.")
+    #expect(callCount > 0, "The search should at least find the exceptions.")
   }
 
   @Test(.requiresUntouchedChapters)

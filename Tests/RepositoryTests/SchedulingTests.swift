@@ -1,33 +1,33 @@
 import Synchronization
 import Testing
 
-/// The scheduling that lets all of the workbook's own tests run in one process.
+/// Tests the scheduler that lets all of the workbook's own tests run in one process.
 @Suite(.concurrent) struct SchedulingTests {
   @Test func `every test is in a suite that is concurrent or exclusive`() {
     let files = Repository.swiftFiles(in: "Tests").filter {
       !$0.path.hasPrefix("Tests/ChapterTests/")
     }
     var suites: Set<String> = []
-    var owners: [(name: String, place: String)] = []
+    var tests: [(name: String, place: String)] = []
     for file in files {
       let target = file.path.split(separator: "/")[1]
       // The attributes and first line of the current top-level declaration, and its name.
       var header = ""
       var name = ""
       for (index, line) in file.lines.enumerated() {
-        let place = "\(file.path):\(index + 1)"
+        let location = "\(file.path):\(index + 1)"
         if line.hasPrefix("@Suite") || !header.isEmpty { header += line + " " }
-        if let declared = Self.typeName(in: line) {
-          name = "\(target).\(declared)"
+        if let declaredName = Self.typeName(in: line) {
+          name = "\(target).\(declaredName)"
           if header.contains(".concurrent") || header.contains(".exclusive") { suites.insert(name) }
           header = ""
         }
         let code = line.drop { $0 == " " }
-        if code.hasPrefix("@Test") { owners.append((line.hasPrefix(" ") ? name : "", place)) }
+        if code.hasPrefix("@Test") { tests.append((line.hasPrefix(" ") ? name : "", location)) }
       }
     }
-    #expect(owners.count > 100)
-    let unscheduled = owners.filter { !suites.contains($0.name) }.map(\.place)
+    #expect(tests.count > 100)
+    let unscheduled = tests.filter { !suites.contains($0.name) }.map(\.place)
     #expect(unscheduled.isEmpty, "Use @Suite(.concurrent) or @Suite(.exclusive).")
   }
 
@@ -39,7 +39,7 @@ import Testing
       .prefix { $0 != ":" }
   }
 
-  @Test func `shared requests fill the slots, and an exclusive one runs alone`() {
+  @Test func `shared requests fill the slots, and an exclusive request runs alone`() {
     let scheduler = Scheduler(slots: 2)
     let started = Mutex("")
     func request(_ name: String, _ access: Scheduler.Access) {

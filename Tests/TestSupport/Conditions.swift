@@ -2,11 +2,11 @@ import Foundation
 public import Testing
 
 extension Trait where Self == ConditionTrait {
-  /// Skips a test once a learner has started to write in `Chapters`, unless `CI` is set.
+  /// Skips a test once a learner has started editing files in `Chapters`, unless `CI` is set.
   public static var requiresUntouchedChapters: Self {
     .enabled(
       if: ProcessInfo.processInfo.environment["CI"] != nil || areChaptersUntouched,
-      "A step in Chapters has been written. Set CI=1 to run this test anyway.")
+      "At least one step in Chapters/ is already implemented. Set CI=1 to run this test anyway.")
   }
 }
 

@@ -8,16 +8,16 @@ public import Testing
 /// suite has either `.concurrent` or `.exclusive`. A single test in a `.concurrent` suite may be
 /// marked `.exclusive`.
 ///
-/// The durations that Swift Testing reports include the wait for a turn, and so would a
-/// `.timeLimit`, so don't use that trait. `SHOW_TIMES=1` prints each duration without the wait.
+/// Don't use `.timeLimit`. Like the durations that Swift Testing reports, it includes the time
+/// spent waiting for a slot. `SHOW_TIMES=1` prints each duration without the wait.
 public struct SchedulingTrait: SuiteTrait, TestTrait, TestScoping {
   fileprivate let access: Scheduler.Access
 
   private static let scheduler = Scheduler(slots: ProcessInfo.processInfo.activeProcessorCount)
   private static let showsTimes = ProcessInfo.processInfo.environment["SHOW_TIMES"] != nil
 
-  /// Whether the current test case already has its turn. A test can have this trait twice, from its
-  /// suite and of its own, and would deadlock if it waited a second time.
+  /// Whether the current test case already holds a slot. A test can declare this trait and also
+  /// inherit it from its suite, and waiting a second time would deadlock.
   @TaskLocal private static var isScheduled = false
 
   public var isRecursive: Bool { true }
@@ -34,7 +34,9 @@ public struct SchedulingTrait: SuiteTrait, TestTrait, TestScoping {
     ErrorBacktraces.disable()
     let isExclusive = test.traits.contains { ($0 as? Self)?.access == .exclusive }
     let access: Scheduler.Access = isExclusive ? .exclusive : .shared
-    await withCheckedContinuation { turn in Self.scheduler.acquire(access) { turn.resume() } }
+    await withCheckedContinuation { continuation in
+      Self.scheduler.acquire(access) { continuation.resume() }
+    }
     let start = ContinuousClock.now
     defer {
       if Self.showsTimes { Self.report(test, access, took: .now - start) }

@@ -12,7 +12,7 @@ package struct MalformedDataError: Error, Hashable, CustomStringConvertible {
 package struct ByteReader {
   private var remaining: ArraySlice<UInt8>
 
-  /// The largest magnitude accepted, which leaves room to add to a decoded number without overflow.
+  /// The largest magnitude accepted. The limit keeps additions to decoded numbers from overflowing.
   package static let maxMagnitude = 1 << 60
 
   package init(_ bytes: ArraySlice<UInt8>) { remaining = bytes }

@@ -12,12 +12,12 @@ package struct ByteWriter {
 
   /// Writes an LEB128 varint: seven bits per byte, low bits first, plus a continuation bit.
   package mutating func put(unsigned number: UInt64) {
-    var rest = number
-    while rest >= 0x80 {
-      bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-      rest >>= 7
+    var remaining = number
+    while remaining >= 0x80 {
+      bytes.append(UInt8(truncatingIfNeeded: remaining) | 0x80)
+      remaining >>= 7
     }
-    bytes.append(UInt8(rest))
+    bytes.append(UInt8(remaining))
   }
 
   /// Writes a signed integer in zigzag encoding, which keeps values near zero short.
@@ -27,7 +27,7 @@ package struct ByteWriter {
     put(unsigned: UInt64(bitPattern: Int64((number << 1) ^ (number >> 63))))
   }
 
-  package mutating func put(_ isTrue: Bool) { bytes.append(isTrue ? 1 : 0) }
+  package mutating func put(_ value: Bool) { bytes.append(value ? 1 : 0) }
 
   /// Writes a length-prefixed UTF-8 string.
   package mutating func put(_ string: String) {

@@ -3,11 +3,11 @@ public import Raft
 /// A change to a server's persistent state, stored as one record in its write-ahead log.
 ///
 /// Applying all the changes in order to a new server reproduces the current state. Changes are
-/// idempotent: applying one twice in a row has the same effect as applying it once.
+/// idempotent: applying a change twice in a row has the same effect as applying it once.
 public enum Change: Hashable, Sendable {
   /// Sets the current term and the vote in that term, if any (Raft, §5.2).
   case promise(term: Term, votedFor: ServerID?)
-  /// Replaces everything in the log after `index` with these entries (Raft, §5.3).
+  /// Replaces everything in the log after the given index with these entries (Raft, §5.3).
   case entries([LogEntry], after: LogIndex)
 }
 

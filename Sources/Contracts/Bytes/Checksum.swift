@@ -13,7 +13,7 @@ package struct Checksum {
     return checksum.value
   }
 
-  /// Adds bytes to the checksum, eight at a time so that it keeps up with the disk.
+  /// Adds bytes to the checksum. It processes eight bytes at a time to keep up with the disk.
   package mutating func add(_ bytes: ArraySlice<UInt8>) {
     var state = state
     bytes.withUnsafeBufferPointer { bytes in
@@ -55,8 +55,8 @@ package struct Checksum {
       (0..<8).reduce(UInt32(byte)) { crc, _ in (crc >> 1) ^ (crc & 1 == 1 ? 0x82F6_3B78 : 0) }
     }
     for offset in 256..<2048 {
-      let before = tables[offset - 256]
-      tables.append(tables[Int(before & 0xFF)] ^ (before >> 8))
+      let previous = tables[offset - 256]
+      tables.append(tables[Int(previous & 0xFF)] ^ (previous >> 8))
     }
     return tables
   }()

@@ -19,7 +19,7 @@ extension SnapshotsChecks {
       "9.4.keeps-rest", "A delayed request doesn't remove entries that arrived after it was sent.",
       [(1, 7, 7), (5, 6, 6), (7, 7, 7), (8, 8, 8), (5, 7, 8)])
 
-    Check("9.4.same-sender", "The trimmed request keeps the original's term and leader.") { check in
+    Check("9.4.same-sender", "The trimmed request keeps its original term and leader.") { check in
       for (term, count) in [(8, 7), (8, 3), (11, 7), (11, 3)] as [(Term, Int)] {
         try check.withServer(State.self) { harness in
           await harness.takeSnapshot(at: 6, lastIndex: 8)
@@ -27,15 +27,15 @@ extension SnapshotsChecks {
           let reply = await harness.deliver(
             AppendEntries(term: term, leaderID: 3, entries: Array(entries.prefix(count))))
           let report = await harness.server.report
-          let isHigher = term > LogFixture.currentTerm
+          let isNewer = term > LogFixture.currentTerm
           try check.expect(
-            "S1 mishandled entries 1 to \(count) from S3 (term \(term)), whose entry 7 differs.",
-            [Fact("S1 before", "follower of S2, term 9, snapshot through index 6, entries 7 to 8")],
-            equal: ComparedValue("success", expected: isHigher, actual: reply?.success == true),
-            ComparedValue("currentTerm", expected: isHigher ? term : 9, actual: report.currentTerm),
-            ComparedValue("leader", expected: isHigher ? 3 : 2, server: report.leader),
+            "S1 mishandled \(count) entries from S3 (term \(term)). The logs conflict at index 7.",
+            [Fact("S1 before", "follower of S2, term 9, snapshot at index 6, entries 7 and 8")],
+            equal: ComparedValue("success", expected: isNewer, actual: reply?.success == true),
+            ComparedValue("currentTerm", expected: isNewer ? term : 9, actual: report.currentTerm),
+            ComparedValue("leader", expected: isNewer ? 3 : 2, server: report.leader),
             ComparedValue(
-              "lastIndex", expected: isHigher && count == 7 ? 7 : 8, actual: report.log.lastIndex))
+              "lastIndex", expected: isNewer && count == 7 ? 7 : 8, actual: report.log.lastIndex))
         }
       }
     }
@@ -61,9 +61,9 @@ extension SnapshotsChecks {
           try check.expect(
             last < first
               ? "S1 mishandled a heartbeat with prevLogIndex \(first - 1)."
-              : "S1 mishandled a request with entries \(first) to \(last).",
+              : "S1 mishandled a request with entries \(first) through \(last).",
             [
-              Fact("S1 before", "snapshot through index 6, entries 7 to 8, commitIndex 6"),
+              Fact("S1 before", "snapshot through index 6, entries 7 and 8, commitIndex 6"),
               Fact("leaderCommit", "\(commit)"), report.stateFact,
             ], equal: ComparedValue("success", expected: true, actual: reply?.success == true),
             report.comparedLastIndex(expected: end), report.comparedEntries(after: 6, upTo: end),

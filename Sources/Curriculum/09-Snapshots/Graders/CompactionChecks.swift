@@ -3,7 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 
-/// Steps 9.2 and 9.3: taking a snapshot, and deciding when one is due.
+/// Steps 9.2 and 9.3: taking a snapshot, and deciding when to compact.
 extension SnapshotsChecks {
   // MARK: - 9.2
 
@@ -14,9 +14,9 @@ extension SnapshotsChecks {
       "9.2.applied",
       "A snapshot holds the applied state, and the index and term of the last applied entry."
     ) { check in
-      for (last, applied) in [(10, 6), (6, 6), (30, 1)] {
-        try withSnapshot(check, at: applied, lastIndex: last) { _, snapshot in
-          let history = "S1 received \(last) entries, applied \(applied), and took a snapshot"
+      for (lastIndex, applied) in [(10, 6), (6, 6), (30, 1)] {
+        try withSnapshot(check, at: applied, lastIndex: lastIndex) { _, snapshot in
+          let history = "S1 received \(lastIndex) entries, applied \(applied), and took a snapshot"
           try check.expect(
             "The snapshot doesn't end at the last applied entry.", [Fact("history", history)],
             equal: ComparedValue(
@@ -71,7 +71,7 @@ extension SnapshotsChecks {
           await harness.takeSnapshot(at: last, lastIndex: last + 2)
           let report = await harness.server.report
           let snapshot = report.persistent.snapshot
-          let history = "S1 took several snapshots, the last with \(last) entries applied"
+          let history = "S1 took several snapshots, most recently at index \(last)"
           try check.expect(
             "S1's snapshot or log is wrong after repeated compaction.",
             [Fact("history", history), report.stateFact],
@@ -118,11 +118,11 @@ extension SnapshotsChecks {
         let request = await harness.server.entries(for: 2)
         await harness.server.receive(
           AppendEntries.Reply(term: 2, success: true), from: 2, to: request)
-        let later = await harness.server.report
+        let reportAfterReply = await harness.server.report
         try check.expect(
           "After a snapshot, S1 changed its commitIndex when only S2 had persisted entry 10.",
-          [history, later.stateFact],
-          equal: ComparedValue("commitIndex", expected: 6, actual: later.commitIndex))
+          [history, reportAfterReply.stateFact],
+          equal: ComparedValue("commitIndex", expected: 6, actual: reportAfterReply.commitIndex))
       }
     }
   }
@@ -153,7 +153,7 @@ extension SnapshotsChecks {
       await $0.takeSnapshotIfDue()
     }
 
-    Check("9.3.worth-it", "Snapshots are expensive, so a few new entries don't justify one.") {
+    Check("9.3.worth-it", "A server doesn't take a costly snapshot after only a few new entries.") {
       check in
       try check.withServer(State.self) { harness in
         var snapshotCount = 0
@@ -214,7 +214,7 @@ extension SnapshotsChecks {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Takes a snapshot if S1 reports that one is due, and returns whether it did.
+  /// Takes a snapshot if `isSnapshotDue()` is true, and returns whether a snapshot was taken.
   @discardableResult fileprivate func takeSnapshotIfDue() async -> Bool {
     await server.visit { server in
       guard server.isSnapshotDue() else { return false }

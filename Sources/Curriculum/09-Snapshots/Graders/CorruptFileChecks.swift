@@ -12,13 +12,13 @@ extension SnapshotsChecks {
         try withOpenServer(check) { harness, _ in
           await harness.replicate(through: 6, commitIndex: 6)
           try await harness.server.save()
-          let old = harness.disk()
+          let oldDisk = harness.disk()
           await harness.takeSnapshot()
           await harness.replicate(through: last, commitIndex: 6)
           try await harness.server.save()
           let files = harness.disk().files
-          func expectError(_ changed: [DiskContents.File], _ fault: String) async throws {
-            let disk = DiskContents(namedFiles: changed)
+          func expectError(_ corrupted: [DiskContents.File], _ fault: String) async throws {
+            let disk = DiskContents(namedFiles: corrupted)
             guard let report = try? await harness.restarted(on: disk).server.report else { return }
             // The server may have a second copy of everything, in its log or in another file.
             if await report.persistent == harness.persistent { return }
@@ -35,27 +35,27 @@ extension SnapshotsChecks {
               unless: report.persistent.isEquivalent(to: await harness.persistent),
               "the disk failed to read “\(name)”", [report.stateFact])
           }
-          // Corrupt the first record, because a corrupt last record can pass for a torn write.
+          // Corrupt the first record, because a corrupt last record looks like a torn write.
           for index in files.indices where files[index].bytes.count > 20 {
-            var changed = files
-            changed[index].bytes[5] ^= 4
-            try await expectError(changed, "a bit was flipped in “\(files[index].name)”")
+            var corrupted = files
+            corrupted[index].bytes[5] ^= 4
+            try await expectError(corrupted, "a bit was flipped in “\(files[index].name)”")
           }
-          // If the log was renamed too, there's no telling which new file is the snapshot.
-          guard let offset = files.firstIndex(where: { old[$0.name] == nil }),
-            files.count(where: { old[$0.name] == nil }) == 1
+          // If the log was renamed too, the check can't tell which new file is the snapshot.
+          guard let snapshotFileIndex = files.firstIndex(where: { oldDisk[$0.name] == nil }),
+            files.count(where: { oldDisk[$0.name] == nil }) == 1
           else { return }
           try await expectError(
-            files.filter { old[$0.name] != nil }, "its snapshot file was missing")
-          for byte in stride(from: 0, to: files[offset].bytes.count, by: 7) {
-            var changed = files
-            changed[offset].bytes[byte] ^= 4
-            try await expectError(changed, "a bit was flipped in its snapshot file")
+            files.filter { oldDisk[$0.name] != nil }, "its snapshot file was missing")
+          for byte in stride(from: 0, to: files[snapshotFileIndex].bytes.count, by: 7) {
+            var corrupted = files
+            corrupted[snapshotFileIndex].bytes[byte] ^= 4
+            try await expectError(corrupted, "a bit was flipped in its snapshot file")
           }
-          var changed = files
+          var corrupted = files
           let invalid = LogFixture.unreadableSnapshot.bytes
-          changed[offset].bytes = checksum(invalid).bytes + invalid
-          try await expectError(changed, "its snapshot had a valid checksum but invalid contents")
+          corrupted[snapshotFileIndex].bytes = checksum(invalid).bytes + invalid
+          try await expectError(corrupted, "its snapshot had a valid checksum but invalid contents")
         }
       }
     }
@@ -111,7 +111,7 @@ extension SnapshotsChecks {
 }
 
 extension CheckContext {
-  /// Reports that S1 started despite a fault, unless the fault did no harm.
+  /// Throws a violation because S1 started despite a fault, unless the fault was harmless.
   fileprivate func expectOpenThrew(unless isOK: Bool, _ fault: String, _ facts: [Fact] = []) throws
   {
     try expect(

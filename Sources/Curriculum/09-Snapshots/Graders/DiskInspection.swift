@@ -21,7 +21,7 @@ extension SnapshotsChapter {
 }
 
 extension PersistentState {
-  /// Returns whether a server that recovers this state has lost nothing from an earlier one.
+  /// Returns whether this state preserves everything in `earlier`.
   ///
   /// It compares only the logs' lengths, because `LogFixture` never overwrites an entry.
   func includes(_ earlier: PersistentState) -> Bool {
@@ -31,7 +31,7 @@ extension PersistentState {
       && log.lastIndex >= earlier.log.lastIndex && log.baseIndex == snapshot?.lastIncludedIndex ?? 0
   }
 
-  /// Returns whether two states have the same term, vote and entries, wherever their snapshots end.
+  /// Returns whether two states have the same term, vote and entries. Their snapshots may differ.
   func isEquivalent(to other: PersistentState) -> Bool {
     durableSummary == other.durableSummary && log.lastCommonIndex(with: other.log) == log.lastIndex
   }
@@ -42,7 +42,7 @@ extension PersistentState {
       + "last entry \(log.lastIndex) (term \(log.lastTerm))"
   }
 
-  /// Returns `durableSummary`, along with any difference from `expected` that it wouldn't show.
+  /// Returns `durableSummary`, plus any difference from `expected` that the summary omits.
   func summary(comparedWith expected: PersistentState) -> String {
     let snapshotIndex = snapshot?.lastIncludedIndex ?? 0
     if log.baseIndex != snapshotIndex {
@@ -60,13 +60,12 @@ extension DiskContents {
     self.init(Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) }))
   }
 
-  /// The disks that a power failure could leave if exactly one of the renames since the last
-  /// directory fsync survives.
+  /// The possible disk contents if exactly one of the unsynced renames survives a power failure.
   var variantsWithOneRename: [DiskContents] {
     let old = afterPowerFailure()
     let renamed = withSyncedDirectory.afterPowerFailure().files.filter { old[$0.name] != $0.bytes }
-    return renamed.map { new in
-      DiskContents(namedFiles: old.files.filter { $0.name != new.name } + [new])
+    return renamed.map { renamedFile in
+      DiskContents(namedFiles: old.files.filter { $0.name != renamedFile.name } + [renamedFile])
     }
   }
 }
@@ -79,7 +78,7 @@ extension ServerHarness where State: SnapshotsChapter {
 
   /// Returns whether `state` would survive a power failure right now.
   ///
-  /// It assumes that the directory has been fsynced, which is the job of `open` in step 9.6.
+  /// This assumes that the directory has been fsynced, because `open` does that in step 9.6.
   func isDurable(
     _ state: PersistentState, leaving writes: DiskContents.SurvivingWrites = .nothing
   ) async -> Bool {

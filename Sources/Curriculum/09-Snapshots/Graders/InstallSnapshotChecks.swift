@@ -3,7 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 
-/// Step 9.8: installing the leader's snapshot, whatever the follower already has.
+/// Step 9.8: installing the leader's snapshot, for every possible state of the follower's log.
 extension SnapshotsChecks {
   @Checks static var installingSnapshots: [Check] {
     Checks.defaults(calling: "receive(request)", section: "§7, Figure 13")
@@ -60,12 +60,12 @@ extension SnapshotsChecks {
         let restarted = try await harness.restarted(on: harness.disk())
         let recovered = await restarted.server.report
         try check.expect(
-          "After installing a snapshot through index 12, S1 mishandled entries 13 to 15.",
+          "After installing a snapshot through index 12, S1 mishandled entries 13 through 15.",
           [Fact("leaderCommit", "14"), report.stateFact],
           equal: ComparedValue("success", expected: true, actual: reply?.success == true),
           report.comparedLastIndex(expected: 15),
           ComparedValue("lastApplied", expected: 14, actual: report.lastApplied))
-        let history = "S1 saved the leader's snapshot and entries 13 to 15, then restarted"
+        let history = "S1 saved the leader's snapshot and entries 13 through 15, then restarted"
         try check.expect(
           "S1 didn't recover its snapshot and the entries after it.",
           [Fact("history", history), recovered.stateFact],
@@ -92,7 +92,7 @@ extension SnapshotsChecks {
           let snapshot = LogFixture.snapshot(upTo: 12, of: State.Store.self)
           let reply = await harness.deliver(LogFixture.install(snapshot, in: term))
           let report = await harness.server.report
-          let timer = harness.timers.election.takeEffect()
+          let effect = harness.timers.election.takeEffect()
           let facts = [
             Fact("S1 before", "\(before.shortDescription), lastApplied \(applied)"),
             Fact("received", "InstallSnapshot(term \(term), leader S2, through index 12)"),
@@ -110,7 +110,7 @@ extension SnapshotsChecks {
             ComparedValue(
               "votedFor", expected: term > before.currentTerm ? nil : before.votedFor,
               server: report.votedFor),
-            ComparedValue("election timer", expected: isStale ? nil : .restarted, actual: timer) {
+            ComparedValue("election timer", expected: isStale ? nil : .restarted, actual: effect) {
               $0.map { "\($0)" } ?? "unchanged"
             },
             ComparedValue(
@@ -148,9 +148,9 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Returns a check that sends S1 a snapshot at index `last` when it has `length` entries and has
-  /// applied `applied` of them. The snapshot's last term differs from S1's by each of
-  /// `termOffsets`.
+  /// Returns a check that sends S1 a snapshot at index `last`. S1 has `length` entries and has
+  /// applied the first `applied`. The check runs once per value in `termOffsets`, which it adds to
+  /// the snapshot's last term.
   private static func installCheck(
     _ id: String, _ statement: String, termOffsets: [Int] = [0],
     where applies: @escaping @Sendable (_ length: Int, _ applied: Int, _ last: Int) -> Bool
@@ -182,7 +182,7 @@ extension SnapshotsChecks {
     let reply = await harness.deliver(LogFixture.install(snapshot))
     let report = await harness.server.report
     let (log, committed) = (report.log, max(before.commitIndex, LogIndex(last)))
-    let end = termOffset != 0 ? last : max(before.log.lastIndex.number, last)
+    let expectedLastIndex = termOffset != 0 ? last : max(before.log.lastIndex.number, last)
     let history =
       "S1 had \(before.snapshotDescription). It then received the snapshot"
       + (termOffset != 0 ? ", which conflicts with its entry at index \(last)." : ".")
@@ -192,8 +192,8 @@ extension SnapshotsChecks {
       [Fact("history", history), report.stateFact],
       equal: ComparedValue(
         "`receive`", isValid: reply != nil, expected: "returns a reply", actual: "threw"),
-      report.comparedLastIndex(expected: end),
-      report.comparedEntries(after: max(log.baseIndex, LogIndex(last)), upTo: end),
+      report.comparedLastIndex(expected: expectedLastIndex),
+      report.comparedEntries(after: max(log.baseIndex, LogIndex(last)), upTo: expectedLastIndex),
       ComparedValue(
         "snapshot index", isValid: log.baseIndex <= snapshotIndex,
         expected: "at least \(log.baseIndex)", actual: "\(snapshotIndex)"),

@@ -8,7 +8,7 @@ internal import RaftTesting
 /// It mixes puts, deletes, registrations and session commands, so the store reveals any entry
 /// that's skipped or applied twice.
 enum LogFixture {
-  /// The term that S2 leads. Every entry is from an earlier one.
+  /// The term that S2 leads. Every entry is from an earlier term.
   static let currentTerm: Term = 9
 
   static func term(at index: Int) -> Term { index == 0 ? 0 : Term(min(index / 4 + 1, 8)) }
@@ -17,7 +17,7 @@ enum LogFixture {
     let put = KeyValue.Operation.put(key: "k\(index % 5)", value: "\(index)")
     let command =
       switch index % 10 {
-      // With more clients, each registration would search a full session table for the oldest.
+      // Limit the clients, because once the session table is full, every registration scans it.
       case 0 where index <= 2_000, 5 where index <= 2_000: ClientRequest.register.command
       case 6: KeyValue.Operation.delete(key: "k1").command
       case 7: sessionCommand(1, index, put)
@@ -82,7 +82,7 @@ extension StateMachine {
 }
 
 extension ComparedValue {
-  /// Creates a value whose requirement isn't a plain equality.
+  /// Creates a comparison for a condition other than equality.
   init(
     _ name: String, isValid: Bool, expected: @autoclosure () -> String,
     actual: @autoclosure () -> String
@@ -118,7 +118,7 @@ extension CheckContext {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Has S2 send S1 the entries it's missing up to `last`, with the given commit index.
+  /// Delivers S1's missing entries through `last` from S2, with the given commit index.
   @discardableResult
   func replicate(through last: Int, commitIndex commit: Int) async -> AppendEntries.Reply? {
     let (log, term) = (await log, await server.report.currentTerm)
@@ -146,11 +146,11 @@ extension ServerHarness where State: SnapshotsChapter {
 }
 
 extension ServerReport {
-  /// The extent of the snapshot and the log, and the commit index.
+  /// A description of the snapshot index, the range of log entries, and the commit index.
   var snapshotDescription: String {
     let snapshot = persistent.snapshot.map { "snapshot through index \($0.lastIncludedIndex)" }
     return (snapshot ?? "no snapshot")
-      + (log.isEmpty ? ", no entries" : ", entries \(log.baseIndex.next) to \(log.lastIndex)")
+      + (log.isEmpty ? ", no entries" : ", entries \(log.baseIndex.next) through \(log.lastIndex)")
       + ", commitIndex \(commitIndex)"
   }
 
@@ -166,7 +166,7 @@ extension ServerReport {
     ComparedValue("lastIndex", expected: expected, actual: log.lastIndex.number)
   }
 
-  /// Compares the entries after `index` with the fixture's, and reports the first that differs.
+  /// Compares the entries after `index` with the fixture, and reports the first mismatch.
   func comparedEntries(after index: LogIndex, upTo last: Int) -> ComparedValue {
     let mismatch = firstMismatch(after: index, upTo: last)
     return ComparedValue(
@@ -175,7 +175,7 @@ extension ServerReport {
     ) { $0.map { "“\($0.command)” (term \($0.term))" } ?? "missing" }
   }
 
-  /// Returns the first index after `index`, up to `last`, whose entry differs from the fixture's.
+  /// Returns the first index in `index.next...last` where the log differs from the fixture.
   func firstMismatch(after index: LogIndex, upTo last: Int) -> Int? {
     stride(from: index.number + 1, through: last, by: 1).first {
       log[LogIndex($0)] != LogFixture.entry($0)

@@ -4,7 +4,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// Step 9.5: a snapshot must be durable before its entries leave the log file.
+/// Step 9.5: a snapshot must be durable before its entries are removed from the log file.
 extension SnapshotsChecks {
   private static var powerFailureOutcomes: [DiskContents.SurvivingWrites] {
     [.nothing, .everything, .partial(1), .partial(2)]
@@ -38,23 +38,23 @@ extension SnapshotsChecks {
       check in
       try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
         let simulation = harness.simulation
-        let completed = TaskResults<PersistentState>()
+        let savedStates = TaskResults<PersistentState>()
         for number in 1...8 {
           await harness.replicate(through: 3 * number + 2, commitIndex: 3 * number)
           if simulation.randomInt(below: 2) == 0 { await harness.takeSnapshot() }
           let state = await harness.persistent
           simulation.spawn {
-            if (try? await harness.server.save()) != nil { completed[number] = state }
+            if (try? await harness.server.save()) != nil { savedStates[number] = state }
           }
           await harness.wait(
             until: simulation.now + .microseconds(simulation.randomInt(below: 6_000)))
-          guard let saved = completed.inOrder.last else { continue }
+          guard let saved = savedStates.inOrder.last else { continue }
           let isDurable = await harness.isDurable(
             saved, leaving: powerFailureOutcomes[simulation.randomInt(below: 4)])
           try check.expect(
-            isDurable, "With several saves in flight, one returned before its state was durable.",
+            isDurable, "A concurrent call to `save` returned before its state was durable.",
             [harness.filesFact],
-            expected: "entries 1 to \(saved.log.lastIndex), the term and the vote are durable",
+            expected: "entries 1 through \(saved.log.lastIndex), the term and the vote are durable",
             actual: "a power failure would lose some of them")
         }
       }
@@ -69,14 +69,14 @@ extension SnapshotsChecks {
           if number == 2 { await harness.takeSnapshot() }
           try await harness.server.save()
         }
-        let index = await harness.server.report.commitIndex
+        let commitIndex = await harness.server.report.commitIndex
         try check.expect(
           "S1, the only server, saved entry 2 along with a snapshot but didn't commit it.",
-          equal: ComparedValue("commitIndex", expected: 2, actual: index))
+          equal: ComparedValue("commitIndex", expected: 2, actual: commitIndex))
       }
     }
 
-    Check("9.5.own-disk", "During a save, a leader counts itself only for its durable entries.") {
+    Check("9.5.own-disk", "A leader counts its own copy of an entry only after it's durable.") {
       check in
       for takesSnapshot in [true, false] {
         try check.withServer(State.self, disk: DiskContents()) { harness in
@@ -94,7 +94,7 @@ extension SnapshotsChecks {
           let isSaved = await harness.isDurable(state)
           try check.expect(
             isSaved,
-            "S1 committed an entry while it was still saving it"
+            "S1 committed an entry before it had finished saving that entry"
               + "\(takesSnapshot ? " along with a snapshot" : "").",
             [Fact("cluster", "3 servers"), Fact("acknowledged by", "S2")],
             expected: "durable on S1 and S2", actual: "durable on S2 only")
@@ -120,7 +120,7 @@ extension SnapshotsChecks {
       }
     }
 
-    boundedLogCheck("9.5.takes-it", "`save` takes a snapshot whenever one is due.") {
+    boundedLogCheck("9.5.takes-it", "`save` takes a snapshot whenever `isSnapshotDue()` is true.") {
       try await $0.server.save()
     }
   }
@@ -133,7 +133,7 @@ extension SnapshotsChecks {
     _ id: String, _ fault: SimulatedFolder.OperationFault, _ statement: String
   ) -> Check {
     Check(id, statement) { check in
-      for writes in powerFailureOutcomes {
+      for survivingWrites in powerFailureOutcomes {
         for operation in 1...20 {
           try check.withServer(State.self, disk: DiskContents()) { harness in
             try await harness.saveSnapshotAndLog(through: 8, commitIndex: 6)
@@ -141,8 +141,8 @@ extension SnapshotsChecks {
             guard let folder = harness.folder else { return }
             await harness.takeSnapshot()
             await harness.replicate(through: 10, commitIndex: 6)
-            let start = folder.operationCount
-            folder.faults[start + operation] = fault
+            let priorOperationCount = folder.operationCount
+            folder.faults[priorOperationCount + operation] = fault
             let (didSucceed, operationCounts) = (TaskResults<Bool>(), TaskResults<Int>())
             harness.simulation.spawn {
               didSucceed[1] = (try? await harness.server.save()) != nil
@@ -152,10 +152,10 @@ extension SnapshotsChecks {
             }
             await harness.wait(until: harness.simulation.now + .milliseconds(200))
             // The save may have finished before reaching the faulty operation.
-            guard operationCounts[1] ?? .max >= start + operation,
-              folder.operationCount >= start + operation
+            guard operationCounts[1] ?? .max >= priorOperationCount + operation,
+              folder.operationCount >= priorOperationCount + operation
             else { return }
-            var isDurable = await harness.isDurable(before, leaving: writes)
+            var isDurable = await harness.isDurable(before, leaving: survivingWrites)
             for disk in folder.contents.variantsWithOneRename where isDurable {
               isDurable = await harness.server.recoverableStates(on: disk).contains {
                 $0.includes(before)

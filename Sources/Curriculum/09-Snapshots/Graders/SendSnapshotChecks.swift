@@ -22,7 +22,7 @@ extension SnapshotsChecks {
       "9.7.snapshot", "A peer that needs compacted entries is sent the snapshot.",
       followersHave: [0, 3, 11])
     catchUpCheck(
-      "9.7.entries", "A peer that needs only entries in the log is sent those, not the snapshot.",
+      "9.7.entries", "If the log has the entries a peer needs, the snapshot isn't sent.",
       followersHave: [20, 15, 12])
 
     Check("9.7.nothing-new", "An up-to-date peer gets heartbeats, even if the log is empty.") {
@@ -63,7 +63,7 @@ extension SnapshotsChecks {
       }
     }
 
-    Check("9.7.own-term", "A leader's requests carry the term in which it's the leader.") { check in
+    Check("9.7.own-term", "A leader's requests carry the term in which it was elected.") { check in
       try check.withServer(State.self, disk: DiskContents(), seeds: 100) { harness in
         await harness.takeSnapshot(at: 18, lastIndex: 20)
         for _ in 10...11 {
@@ -85,23 +85,22 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Returns a check that a new leader that has compacted its log sends each follower what it
-  /// needs.
+  /// Returns a check that a new leader with a compacted log sends each follower what it needs.
   ///
   /// - Parameters:
-  ///   - lengths: The lengths of S2's log to try. S3 has every entry, unless S2 has none, in which
-  ///     case neither does S3.
-  ///   - replies: Whether the followers reply to snapshots, which step 9.9 handles.
+  ///   - lengths: The lengths of S2's log to try. If S2's log is empty, so is S3's. Otherwise, S3
+  ///     has every entry.
+  ///   - replies: Whether the followers reply to snapshots. Step 9.9 handles the replies.
   static func catchUpCheck(
     _ id: String, _ statement: String, followersHave lengths: [Int], replies: Bool = false
   ) -> Check {
     Check(id, statement) { check in
       for length in lengths {
-        let s2 = PersistentState(
+        let s2State = PersistentState(
           currentTerm: LogFixture.currentTerm, log: Log(LogFixture.entries(through: length)))
-        var s3 = s2
-        if length > 0 { s3.log = Log(LogFixture.entries(through: 20)) }
-        let followers = ModelFollowers([2, 3], saved: [2: s2, 3: s3])
+        var s3State = s2State
+        if length > 0 { s3State.log = Log(LogFixture.entries(through: 20)) }
+        let followers = ModelFollowers([2, 3], saved: [2: s2State, 3: s3State])
         let didDropSnapshot = TaskResults<Bool>()
         try check.withServer(State.self, disk: DiskContents()) { message, peer in
           // Drop the first snapshot even if the followers reply.
@@ -113,16 +112,16 @@ extension SnapshotsChecks {
         } _: { harness in
           await harness.takeSnapshot(at: 12, lastIndex: 20)
           await harness.replicate(through: 20, commitIndex: 16)
-          let base = await harness.log.baseIndex
+          let baseIndex = await harness.log.baseIndex
           await harness.makeLeader()
           // This is long enough for a leader that backtracks one entry at a time.
           await harness.run(until: .seconds(2))
           await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
           await harness.run(until: .seconds(4))
           let history =
-            "S1 became leader with a snapshot at index 12 and entries 13 to 20, while "
+            "S1 became leader with a snapshot at index 12 and entries 13 through 20, while "
             + (length == 0 ? "S2 and S3 had empty logs" : "S2 had \(length) entries")
-          try await verifySentMessages(harness, history, length, base, check)
+          try await verifySentMessages(harness, history, length, baseIndex, check)
           guard replies else { return }
           let (followerLog, leaderLog) = (followers.log(of: 2), await harness.log)
           try check.expect(
@@ -137,7 +136,7 @@ extension SnapshotsChecks {
 
   /// Verifies that S1 sent only valid slices of its log, and resent its snapshot where needed.
   private static func verifySentMessages(
-    _ harness: ServerHarness<State>, _ history: String, _ length: Int, _ base: LogIndex,
+    _ harness: ServerHarness<State>, _ history: String, _ length: Int, _ baseIndex: LogIndex,
     _ check: CheckContext
   ) async throws {
     let facts = [Fact("history", history)]
@@ -146,12 +145,12 @@ extension SnapshotsChecks {
       let previous = sent.message.prevLogIndex
       // Every log matches at index 0, and S1 may have compacted again since it sent the request.
       if previous == 0 && sent.message.entries.isEmpty { continue }
-      if base..<max(base, log.baseIndex) ~= previous { continue }
+      if baseIndex..<max(baseIndex, log.baseIndex) ~= previous { continue }
       throw check.violation(
-        previous < base
-          ? "S1 sent \(sent.peer) an AppendEntries that follows the compacted entry \(previous)."
+        previous < baseIndex
+          ? "S1 sent \(sent.peer) an AppendEntries whose prevLogIndex \(previous) is compacted."
           : "S1 sent \(sent.peer) an AppendEntries that doesn't match its own log.", facts,
-        expected: previous < base ? "InstallSnapshot" : "a slice of S1's log",
+        expected: previous < baseIndex ? "InstallSnapshot" : "a slice of S1's log",
         actual: sent.message.fullDescription)
     }
     let snapshots = harness.network.sentRPCs.filter { $0.message.base is InstallSnapshot }
@@ -169,19 +168,19 @@ extension SnapshotsChecks {
       guard last <= 20 else { continue }
       try check.expectStore(in: request.snapshot, of: State.Store.self, history: history)
     }
-    let times = harness.network.sentRPCs.filter { $0.peer == 2 }.map(\.time)
-    let pause = zip(times, times.dropFirst()).map { $1 - $0 }.max() ?? .zero
+    let sendTimes = harness.network.sentRPCs.filter { $0.peer == 2 }.map(\.time)
+    let maxGap = zip(sendTimes, sendTimes.dropFirst()).map { $1 - $0 }.max() ?? .zero
     try check.expect(
-      pause < .milliseconds(200), "S1 stopped sending to S2 for long enough to cause an election.",
+      maxGap < .milliseconds(200), "S1 stopped sending to S2 for long enough to cause an election.",
       facts, expected: "a heartbeat or a snapshot every 50 ms",
-      actual: "nothing for \(ResultFormatter.describe(pause))")
+      actual: "nothing for \(ResultFormatter.describe(maxGap))")
     let recipients = Set(snapshots.map(\.peer))
     try check.expect(
-      length > 0 || base == 0 || recipients == [2, 3],
+      length > 0 || baseIndex == 0 || recipients == [2, 3],
       "S1 didn't send its snapshot to every peer that needs it.", facts,
       expected: "sent to S2 and S3",
       actual: recipients.isEmpty ? "never sent" : "sent to \(recipients.listed)")
-    let isNeeded = LogIndex(length) < base
+    let isNeeded = LogIndex(length) < baseIndex
     try check.expect(
       isNeeded ? snapshots.count > 1 : snapshots.isEmpty,
       isNeeded
@@ -193,7 +192,7 @@ extension SnapshotsChecks {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Has S2 reject entries until S1 has backtracked to the start of its log.
+  /// Delivers rejections from S2 until S1 has backtracked to the start of its log.
   func rejectEntries() async {
     await invoke(handler: "rejections from S2") { server in
       while server.snapshot(for: 2) == nil, server.report.nextIndex[2] ?? 1 > 1 {

@@ -12,11 +12,11 @@ extension SnapshotsChecks {
     Checks.defaults(calling: "Store(contents: store.contents)", section: "§7")
 
     roundTripCheck("9.1.values", "Every key and value survives serialization.") { _ in
-      let awkward = ["", " ", "two words", "\n", "%", "é", "0", "👩‍👩‍👧‍👦", "a,b:c\"d", "\u{0}"]
-      let keys = awkward + awkward.map { "of " + $0 }
+      let edgeCases = ["", " ", "two words", "\n", "%", "é", "0", "👩‍👩‍👧‍👦", "a,b:c\"d", "\u{0}"]
+      let keys = edgeCases + edgeCases.map { "of " + $0 }
       return (
         keys.map { KeyValue.Operation.put(key: $0, value: "value " + $0).command }
-          + awkward.map { KeyValue.Operation.put(key: "of " + $0, value: $0).command }
+          + edgeCases.map { KeyValue.Operation.put(key: "of " + $0, value: $0).command }
           + [KeyValue.Operation.delete(key: "0").command],
         (keys + ["missing"]).map { KeyValue.Operation.get(key: $0).command }
       )
@@ -41,7 +41,7 @@ extension SnapshotsChecks {
     roundTripCheck("9.1.eviction", "The restored store evicts the same sessions as the original.") {
       run in
       guard run == 1 else { return ([], []) }
-      // Fill the table. Clients 1 to 20 are active, and 1 to 10 stay active after the snapshot.
+      // Fill the table. Clients 1...20 are active before the snapshot, and 1...10 after it.
       let poll = { (client: Int) in LogFixture.sessionCommand(client, 1, .get(key: "x")) }
       let registrations = { (count: Int) in [Command](repeating: register, count: count) }
       return (
@@ -90,7 +90,7 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Commands that overflow a one-byte count of clients or keys, and a two-byte value length.
+  /// Commands with too many clients and keys for a UInt8, and a value too long for a UInt16.
   private static var largeWorkload: [Command] {
     (1...300).flatMap { client in
       let value = String(repeating: "v", count: client == 7 ? 70_000 : client)
@@ -106,21 +106,21 @@ extension SnapshotsChecks {
   /// Returns random commands on three keys, including retries. One of the four clients stays idle.
   private static func randomCommands(_ count: Int, seed: UInt64) -> [Command] {
     var rng = SeededGenerator(seed: seed)
-    func draw(_ limit: Int) -> Int { Int.random(in: 0..<limit, using: &rng) }
-    var numbers = [Int](repeating: Int(seed / 1_000) * count, count: 4)
+    func randomInt(_ limit: Int) -> Int { Int.random(in: 0..<limit, using: &rng) }
+    var sequenceNumbers = [Int](repeating: Int(seed / 1_000) * count, count: 4)
     return (0..<count).map { position in
-      let (client, key) = ((draw(3) + Int(seed)) % 4, "k\(draw(3))")
-      if draw(8) == 0 { return register }
-      if draw(4) > 0 { numbers[client] += 1 }
+      let (client, key) = ((randomInt(3) + Int(seed)) % 4, "k\(randomInt(3))")
+      if randomInt(8) == 0 { return register }
+      if randomInt(4) > 0 { sequenceNumbers[client] += 1 }
       // A client may have several commands in flight, and they may arrive in any order.
-      let first = max(1, numbers[client] - draw(3))
+      let firstAwaited = max(1, sequenceNumbers[client] - randomInt(3))
       let operations: [KeyValue.Operation] = [
         .put(key: key, value: position % 7 == 0 ? "" : "\(position)"), .get(key: key),
         .delete(key: key),
-        .compareAndSet(key: key, expected: draw(2) == 0 ? nil : "\(position - 3)", value: "s"),
+        .compareAndSet(key: key, expected: randomInt(2) == 0 ? nil : "\(position - 3)", value: "s"),
       ]
       return LogFixture.sessionCommand(
-        client + 1, first + draw(3), awaiting: first, operations[draw(4)])
+        client + 1, firstAwaited + randomInt(3), awaiting: firstAwaited, operations[randomInt(4)])
     }
   }
 

@@ -15,8 +15,8 @@ private enum FollowerAction: String, CaseIterable {
 extension ServerHarness where State: SnapshotsChapter {
   /// Alternates random activity with saves.
   ///
-  /// - Parameter verify: Called after each save with a description of the activity since the
-  ///   previous one, and the state that should now be durable.
+  /// - Parameter verify: Called after each save. It receives a description of the activity since
+  ///   the previous save, and the state that should now be durable.
   func runRandomSaves(
     _ verify: (_ history: String, PersistentState) async throws -> Void
   ) async throws {

@@ -4,7 +4,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// Step 9.6: recovering from a snapshot and a log file that may be of different ages.
+/// Step 9.6: recovering from a snapshot and a log file that were written at different times.
 extension SnapshotsChecks {
   @Checks static var recovery: [Check] {
     Checks.defaults(calling: "open()", section: "§7; dissertation, §5.1")
@@ -47,8 +47,8 @@ extension SnapshotsChecks {
       try withOpenServer(check, seeds: 40) { harness, _ in
         try await harness.runRandomSaves { history, state in
           // Startup rewrites the log file, so a second restart may recover something different.
-          let first = try await harness.restarted(on: harness.disk())
-          for restarted in [first, try await harness.restarted(on: first.disk())] {
+          let firstRestart = try await harness.restarted(on: harness.disk())
+          for restarted in [firstRestart, try await harness.restarted(on: firstRestart.disk())] {
             let recovered = await restarted.persistent
             try check.expect(
               recovered.isEquivalent(to: state),
@@ -114,36 +114,37 @@ extension SnapshotsChecks {
           await harness.deliver(
             RequestVote(term: 5, candidateID: 3, lastLogIndex: 99, lastLogTerm: 4))
           try await harness.server.save()
-          let old = harness.disk()
-          let other = try await harness.restarted(on: DiskContents())
-          await other.takeSnapshot(at: 6, lastIndex: 6)
-          try await other.server.save()
+          let oldDisk = harness.disk()
+          let secondServer = try await harness.restarted(on: DiskContents())
+          await secondServer.takeSnapshot(at: 6, lastIndex: 6)
+          try await secondServer.server.save()
           // Any file that only the second server has must belong to its snapshot.
-          let new = other.disk().files.filter { old[$0.name] == nil }
-          let restarted = try await harness.restarted(on: DiskContents(namedFiles: old.files + new))
+          let snapshotFiles = secondServer.disk().files.filter { oldDisk[$0.name] == nil }
+          let restarted = try await harness.restarted(
+            on: DiskContents(namedFiles: oldDisk.files + snapshotFiles))
           let report = await restarted.server.report
           // S1 never acknowledged the snapshot, so recovering only the old log is also correct.
           if report.persistent.snapshot == nil, report.log.entries == conflicting { return }
-          // If each snapshot has its own log file, the term may be the second server's.
+          // If each snapshot has its own log file, the term may come from the second server.
           let keepsVote = report.currentTerm == 5 && report.votedFor == 3 || report.currentTerm > 5
-          let disk = Fact(
+          let diskFact = Fact(
             "on disk", "\(count) entries from term \(term), and a snapshot at index 6, term 2")
           try check.expect(
             "S1 recovered incorrectly from a log file that conflicts with its snapshot.",
-            [disk, report.stateFact],
+            [diskFact, report.stateFact],
             equal: ComparedValue(
               "lastIndex", isValid: report.log.lastIndex <= 6, expected: "6",
               actual: "\(report.log.lastIndex)"),
             ComparedValue(
               "term", isValid: keepsVote, expected: "5, votedFor S3",
               actual: "\(report.currentTerm), votedFor \(report.votedFor.shortDescription)"))
-          // New entries must not be appended after the conflicting ones, and discarded with them.
+          // If new entries follow the conflicting entries in the file, recovery discards both.
           await restarted.replicate(through: 8, commitIndex: 6)
           try await restarted.server.save()
           let recovered = try await restarted.restarted(on: restarted.disk()).server.report
           try check.expect(
             "S1 recovered from a conflicting log file, but then lost the new entries 7 and 8.",
-            [disk, recovered.stateFact], equal: recovered.comparedLastIndex(expected: 8),
+            [diskFact, recovered.stateFact], equal: recovered.comparedLastIndex(expected: 8),
             recovered.comparedEntries(after: 6, upTo: 8))
         }
       }
@@ -203,8 +204,8 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Verifies that a restarted S1 has everything it saved, restored its store from the snapshot,
-  /// and applies each later entry exactly once.
+  /// Verifies that S1 recovered its saved state, restored its store from the snapshot, and goes on
+  /// to apply each later entry exactly once.
   private static func verifyRecovery(
     _ harness: ServerHarness<State>, _ before: PersistentState, _ check: CheckContext,
     _ history: String
@@ -219,21 +220,21 @@ extension SnapshotsChecks {
       equal: report.comparedEntries(after: base, upTo: before.log.lastIndex.number),
       ComparedValue("commitIndex", expected: base, actual: report.commitIndex),
       ComparedValue("lastApplied", expected: base, actual: report.lastApplied))
-    let restart = "\(history), then restarted"
-    try check.expectStore(await harness.server.store, upTo: report.lastApplied, history: restart)
+    let events = "\(history), then restarted"
+    try check.expectStore(await harness.server.store, upTo: report.lastApplied, history: events)
     let end = before.log.lastIndex.number + 3
     await harness.replicate(through: end, commitIndex: end)
     try check.expectStore(
       await harness.server.store, upTo: LogIndex(end),
-      history: "\(restart) and committed entries through index \(end)")
-    // Whatever it saves from here on must survive the next restart too.
+      history: "\(events) and committed entries through index \(end)")
+    // Anything that S1 saves after recovery must survive the next restart too.
     for saved in ["new entries", "a new snapshot"] {
       try await harness.server.save()
       let recovered = try? await harness.restarted(on: harness.disk()).persistent
       let state = await harness.persistent
       try check.expect(
         recovered, includes: state, "S1 recovered and saved \(saved), but then lost saved state.",
-        history: "\(restart) twice")
+        history: "\(events) twice")
       await harness.takeSnapshot()
     }
   }
@@ -253,13 +254,13 @@ extension CheckContext {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Has S1 save one snapshot, and stops it at the given disk operation while it saves a second.
+  /// Saves one snapshot, then cuts the power at the given disk operation of a second snapshot.
   ///
   /// - Returns: The state that was durable before the second save.
   fileprivate func interruptSecondSnapshot(
-    in folder: SimulatedFolder, at operation: Int, entries: Int = 9
+    in folder: SimulatedFolder, at operation: Int, entries entryCount: Int = 9
   ) async throws -> PersistentState {
-    try await saveSnapshotAndLog(through: entries, commitIndex: 7)
+    try await saveSnapshotAndLog(through: entryCount, commitIndex: 7)
     let before = await persistent
     await takeSnapshot()
     await interrupt(folder, at: operation) { try await server.save() }

@@ -16,8 +16,8 @@ extension SnapshotsChecks {
     }
 
     replyCheck("9.9.goes-on", "After a snapshot, a peer is sent the entries that follow it.") {
-      harness, _, newer in
-      await harness.reply(to: newer, in: newer.term)
+      harness, _, newerRequest in
+      await harness.reply(to: newerRequest, in: newerRequest.term)
       return (18, 19...21)
     }
 
@@ -39,8 +39,8 @@ extension SnapshotsChecks {
     }
 
     replyCheck("9.9.never-back", "A late reply never lowers matchIndex or nextIndex.") {
-      harness, request, newer in
-      await harness.reply(to: newer, in: newer.term)
+      harness, request, newerRequest in
+      await harness.reply(to: newerRequest, in: newerRequest.term)
       await harness.reply(to: request, in: request.term)
       return (18, 19...21)
     }
@@ -50,7 +50,7 @@ extension SnapshotsChecks {
       followersHave: [0, 3, 9], replies: true)
   }
 
-  /// Returns a check in which S1 has sent S2 a snapshot at index 12, and now has one at index 18.
+  /// Returns a check in which S1 sent S2 a snapshot at index 12 and has since compacted to 18.
   ///
   /// - Parameter deliverReplies: Delivers S2's replies, and returns the expected `matchIndex` and
   ///   `nextIndex`, or nil if S1 should step down.

@@ -66,8 +66,8 @@ extension SnapshotsScenario: ClusterScenario {
 
   /// Cuts one server's power before one of its disk operations.
   ///
-  /// The run ends soon after, since later events don't depend on the power failure. If the victim
-  /// is the last of several servers, it first falls behind so that it has a snapshot to install.
+  /// The run ends soon afterward, since later events don't depend on the power failure. If the
+  /// victim is the last of several servers, it first falls behind and has to install a snapshot.
   private func cutPower(_ harness: ClusterHarness) async throws {
     let (operation, offset) = Int(harness.seed).quotientAndRemainder(
       dividingBy: harness.servers.count)
@@ -85,7 +85,7 @@ extension SnapshotsScenario: ClusterScenario {
     await harness.cluster.run(for: .milliseconds(100))
   }
 
-  /// Crashes or isolates a follower while the others commit and compact commands.
+  /// Crashes or isolates a follower while the other servers commit commands and compact their logs.
   private func leaveFollowerBehind(_ harness: ClusterHarness) async throws {
     let others = harness.others(than: try await harness.waitForLeader("after the cluster started"))
     let follower = others[Int(harness.seed) % others.count]

@@ -71,8 +71,8 @@ extension MembershipChecks {
       }
     }
 
-    Check("10.4.back-again", "A server that rejoins has to catch up like any other.") { check in
-      for isAnotherFirst in [false, true] {
+    Check("10.4.back-again", "A server that rejoins has to catch up like a new server.") { check in
+      for addsS6First in [false, true] {
         try withFollowers(check, [2, 3, 4]) { harness, followers in
           await harness.lead([1, 2, 3, 4, 5])
           await harness.propose(9)
@@ -81,11 +81,11 @@ extension MembershipChecks {
           await harness.followS3(after: 3, with: "servers 1 2 3 5")
           await harness.makeLeader()
           await harness.acknowledge(from: [2, 3, 5])
-          if isAnotherFirst { _ = await harness.server.teach(6) }
+          if addsS6First { _ = await harness.server.teach(6) }
           try await expectJoin(
             check, harness, [1, 2, 3, 5, 4], followers,
             "S4 acknowledged 11 entries, another leader removed it, and S1 was elected again"
-              + (isAnotherFirst ? "; a client then asked to add S6, which never replied" : ""))
+              + (addsS6First ? "; a client then asked to add S6, which never replied" : ""))
         }
       }
     }
@@ -127,23 +127,23 @@ extension MembershipChecks {
     }
   }
 
-  /// Keeps asking S1 to add the last of `servers`, and expects it to catch up before it joins.
+  /// Keeps asking S1 to add the last of `servers`, and expects that server to catch up first.
   private static func expectJoin(
     _ check: CheckContext, _ harness: ServerHarness<State>, _ servers: [ServerID],
     _ followers: ModelFollowers, _ history: String
   ) async throws {
-    let (new, committed) = (servers[servers.count - 1], await harness.server.report.commitIndex)
+    let (newID, committed) = (servers[servers.count - 1], await harness.server.report.commitIndex)
     // This is long enough for a leader that backtracks one entry at a time.
-    let end = harness.simulation.now + .milliseconds(60 * committed.number + 2_000)
-    let isAccepted = await harness.requestChange(to: servers, until: end)
-    let replicated = followers.log(of: new).lastIndex
+    let deadline = harness.simulation.now + .milliseconds(60 * committed.number + 2_000)
+    let isAccepted = await harness.requestChange(to: servers, until: deadline)
+    let replicated = followers.log(of: newID).lastIndex
     let facts = [Fact("history", history), Fact("S1's commitIndex", "\(committed)")]
     try check.expect(
-      isAccepted, "S1 never added \(new), although a client kept retrying.",
-      facts + [Fact("\(new)'s lastIndex", "\(replicated)")], expected: "change accepted",
+      isAccepted, "S1 never added \(newID), although a client kept retrying.",
+      facts + [Fact("\(newID)'s lastIndex", "\(replicated)")], expected: "change accepted",
       actual: "every retry rejected")
     try check.expect(
-      replicated >= committed, "S1 added \(new) before \(new) had caught up.", facts,
+      replicated >= committed, "S1 added \(newID) before \(newID) had caught up.", facts,
       expected: "lastIndex at least \(committed)", actual: "lastIndex \(replicated)")
   }
 }

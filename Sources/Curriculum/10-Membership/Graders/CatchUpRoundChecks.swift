@@ -29,7 +29,7 @@ extension MembershipChecks {
       }
     }
 
-    Check("10.4.another", "One new server's progress doesn't carry over to the next.") { check in
+    Check("10.4.another", "Each new server's catch-up progress is tracked separately.") { check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
         await harness.lead([1, 2, 3])
         _ = await harness.server.teach(4)
@@ -46,17 +46,17 @@ extension MembershipChecks {
 
     Check("10.4.under-load", "A distant server can join after a fast round.") { check in
       // A client's retry interval may be much longer than a round.
-      for retry in [20, 700] {
-        try verifyJoinUnderLoad(check, roundTrip: 60, retryingEvery: retry, expectingJoin: true)
+      for interval in [20, 700] {
+        try verifyJoinUnderLoad(check, roundTrip: 60, retryingEvery: interval, expectingJoin: true)
       }
     }.advising(
       "under steady writes, a server that's farther away than the others never gets to join. The "
         + "chapter's text explains how to catch up in rounds.")
   }
 
-  /// Has S1 commit an entry every 10 ms with two nearby followers while a client asks to add S4.
+  /// Asks S1 to add S4 while S1 and two nearby followers commit an entry every 10 ms.
   private static func verifyJoinUnderLoad(
-    _ check: CheckContext, roundTrip: Int, retryingEvery retry: Int = 20, expectingJoin: Bool
+    _ check: CheckContext, roundTrip: Int, retryingEvery interval: Int = 20, expectingJoin: Bool
   ) throws {
     let followers = ModelFollowers([2, 3, 4])
     try check.withServer(State.self, disk: DiskContents()) { message, peer in
@@ -67,7 +67,7 @@ extension MembershipChecks {
       for time in stride(from: 10, through: 1_500, by: 10) where !hasJoined {
         await harness.propose(1)
         await harness.run(until: .milliseconds(time))
-        if time >= 100, (time - 100).isMultiple(of: retry) {
+        if time >= 100, (time - 100).isMultiple(of: interval) {
           hasJoined = await harness.requestChange(to: [1, 2, 3, 4])
         }
       }

@@ -3,7 +3,7 @@ internal import Raft
 internal import RaftTesting
 
 extension CheckContext {
-  /// Expects a call to one of S1's predicates to have returned the right result.
+  /// Expects a Boolean method of S1 to have returned `expected`.
   func expect(
     _ call: String, returned actual: Bool, expected: Bool, _ facts: [Fact] = [],
     history: String? = nil
@@ -24,7 +24,6 @@ extension CheckContext {
       ComparedValue("currentTerm", expected: term, actual: report.currentTerm))
   }
 
-  /// Expects S1's state not to have changed.
   func expectUnchanged(
     _ before: ServerReport, _ after: ServerReport, _ summary: String, _ facts: [Fact]
   ) throws {
@@ -42,7 +41,7 @@ extension CheckContext {
 }
 
 extension ComparedValue {
-  /// Compares two optional servers.
+  /// Compares two optional server IDs.
   init(_ name: String, expected: ServerID?, server actual: ServerID?) {
     self.init(name, expected: expected, actual: actual) { $0.shortDescription }
   }

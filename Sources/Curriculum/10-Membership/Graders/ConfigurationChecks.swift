@@ -34,10 +34,10 @@ extension MembershipChecks {
     }
 
     configurationCheck(
-      "10.1.snapshot", "Once a configuration entry is compacted, the snapshot supplies it.",
+      "10.1.snapshot", "After compaction, a server gets its configuration from the snapshot.",
       LogFixture.all.filter { $0.compacted > 0 }, atEveryIndex: true)
 
-    Check("10.1.leaders", "An installed snapshot's configuration replaces all earlier ones.") {
+    Check("10.1.leaders", "An installed snapshot replaces every earlier configuration.") {
       check in
       try check.withServer(State.self) { harness in
         await harness.follow([Command(servers: [1, 2, 3, 4, 5]), "put x 1"])
@@ -49,9 +49,9 @@ extension MembershipChecks {
           "S1 had “servers 1 2 3 4 5”, then installed a snapshot at index 7 that lists S2 and S4"
         try await expectConfiguration(check, harness, 7, [2, 4], history: history)
         await harness.follow(["put x 2", Command(servers: [1, 2, 4])])
-        let extended = history + "; entry 9 is “servers 1 2 4”"
-        try await expectConfiguration(check, harness, 8, [2, 4], history: extended)
-        try await expectConfiguration(check, harness, 9, [1, 2, 4], history: extended)
+        let laterHistory = history + "; entry 9 is “servers 1 2 4”"
+        try await expectConfiguration(check, harness, 8, [2, 4], history: laterHistory)
+        try await expectConfiguration(check, harness, 9, [1, 2, 4], history: laterHistory)
       }
     }
 
@@ -111,7 +111,7 @@ extension MembershipChecks {
     ) { $0.servers.contains(1) }
     membershipCheck(
       "10.5.not-yet",
-      "A server isn't a member unless the committed configuration or a later one includes it."
+      "A server isn't a member unless it's in the committed configuration or a later configuration."
     ) { !$0.isMember }
     membershipCheck(
       "10.5.until-committed", "A removed server remains a member until its removal is committed."
@@ -128,15 +128,15 @@ extension MembershipChecks {
         let isAccepted = await harness.requestChange(to: [2, 3])
         let index = await harness.log.lastIndex
         await harness.run(until: .milliseconds(560))
-        let early = await harness.server.report
+        let earlyReport = await harness.server.report
         await harness.run(until: .milliseconds(900))
-        let late = await harness.server.report
+        let lateReport = await harness.server.report
         let didAnnounce = harness.sentAppendEntries.contains { $0.message.leaderCommit >= index }
         try check.expect(
           "S1 mishandled its own removal, “servers 2 3”.", [Fact("round trip", "70 ms")],
           equal: ComparedValue("change accepted", expected: true, actual: isAccepted),
-          ComparedValue("role after 60 ms", expected: .leader, actual: early.role),
-          ComparedValue("role after 400 ms", expected: .follower, actual: late.role),
+          ComparedValue("role after 60 ms", expected: .leader, actual: earlyReport.role),
+          ComparedValue("role after 400 ms", expected: .follower, actual: lateReport.role),
           ComparedValue("commit announced", expected: true, actual: didAnnounce))
       }
     }

@@ -140,7 +140,7 @@ extension MembershipChecks {
 
     Check(
       "10.8.members",
-      "Only members start elections, and a removed server is a member until its removal commits.",
+      "Only members start elections. A server is a member until its removal is committed.",
       section: "dissertation, §4.2.2"
     ) { check in
       try check.withServer(State.self, after: LogFixture.all, peers: voters()) { harness, fixture in
@@ -170,7 +170,7 @@ extension MembershipChecks {
       remainsLeader: true)
   }
 
-  /// Returns peers that all grant, or all reject, pre-votes and votes. Delays are in milliseconds.
+  /// Returns a script that grants or rejects every vote and pre-vote. `delay` is in milliseconds.
   static func voters(_ isGranted: Bool = true, after delay: Int = 3) -> ScriptedPeers.Script {
     { message, _ in
       message.base is PreVote
@@ -180,20 +180,20 @@ extension MembershipChecks {
 
   /// Returns a check in which the leader S1 has an uncommitted configuration and is catching up S6.
   ///
-  /// Every peer replies at first. Then only some do, and S1's election timer fires several times.
+  /// At first, every peer replies. Then some go silent, and S1's election timer fires repeatedly.
   ///
-  /// - Parameter next: The new configuration during joint consensus, or an empty array.
+  /// - Parameter newServers: The new configuration during joint consensus, or an empty array.
   static func checkQuorumCheck(
-    _ id: String, _ statement: String, remainsLeader: Bool, next: [ServerID] = []
+    _ id: String, _ statement: String, remainsLeader: Bool, next newServers: [ServerID] = []
   ) -> Check {
     Check(id, statement, section: "dissertation, §6.2", calling: "electionTimeoutElapsed()") {
       check in
       for servers in [[1, 2, 3], [1, 2, 3, 4], [1, 2, 3, 4, 5], [1, 2], [1], [2, 3]] as [[ServerID]]
       {
-        let configuration = Command(servers, next: next)
-        let founders = next.isEmpty ? nil : servers
+        let configuration = Command(servers, next: newServers)
+        let founders = newServers.isEmpty ? nil : servers
         for responders in ([2, 3, 6] as [ServerID]).filter((servers + [6]).contains).subsets
-        where ([1] + responders).isQuorum(of: [servers, next]) == remainsLeader {
+        where ([1] + responders).isQuorum(of: [servers, newServers]) == remainsLeader {
           let isPartitioned = TaskResults<Bool>()
           try check.withServer(State.self, servers: 6, disk: DiskContents(), founders: founders) {
             message, peer in
@@ -202,12 +202,12 @@ extension MembershipChecks {
             }
             // A rejection counts as a reply too, and it keeps the change from committing.
             return .heartbeat(
-              success: servers.contains(1) && next.isEmpty, term: message.term,
+              success: servers.contains(1) && newServers.isEmpty, term: message.term,
               after: .milliseconds(3))
           } _: { harness in
             await harness.follow([configuration])
             await harness.makeLeader()
-            if responders.contains(6), next.isEmpty { _ = await harness.server.teach(6) }
+            if responders.contains(6), newServers.isEmpty { _ = await harness.server.teach(6) }
             for number in 1...6 {
               await harness.run(until: .milliseconds(200 * number), pollInterval: .milliseconds(10))
               isPartitioned[1] = true

@@ -10,7 +10,7 @@ extension MembershipChecks {
     Checks.defaults(calling: "goOnWithNewServers()", section: "§6")
 
     Check(
-      "10.10.follows", "Once the joint configuration is committed, the leader appends the new one."
+      "10.10.follows", "After the joint configuration is committed, the leader appends the new one."
     ) { check in
       try withJointConfiguration(check) { harness in
         await harness.run(until: .seconds(2))
@@ -91,7 +91,7 @@ extension MembershipChecks {
       remainsLeader: false, next: [1, 6])
 
     Check(
-      "10.10.elects", "A server in either configuration can start an election, and must ask both.",
+      "10.10.elects", "A server in either configuration can be a candidate, and must ask both.",
       calling: "electionTimeoutElapsed()"
     ) { check in
       for (old, new) in [([2, 3], [1, 4, 5]), ([1, 2, 3], [4, 5]), ([1, 2, 6], [4, 5, 7])]
@@ -131,11 +131,11 @@ extension MembershipChecks {
         await harness.acknowledge(from: [2, 3])
         await harness.invoke(handler: "propose") { _ = $0.propose("servers 1 2 3 then 4") }
         await harness.acknowledge(from: [2, 3])
-        let index = await harness.server.report.commitIndex
+        let commitIndex = await harness.server.report.commitIndex
         try check.expect(
           "S1 has the wrong commitIndex after S2 and S3 acknowledged “servers 1 2 3 then 4”.",
           [Fact("history", "S4 once had 11 of S1's entries, but most were overwritten")],
-          equal: ComparedValue("commitIndex", expected: 4, actual: index))
+          equal: ComparedValue("commitIndex", expected: 4, actual: commitIndex))
       }
     }
 
@@ -160,11 +160,11 @@ extension MembershipChecks {
   ) throws {
     try check.expect(
       entries.allSatisfy { $0.command.servers == nil },
-      "S1 appended the new configuration before any peer had acknowledged the joint one.",
+      "S1 appended the new configuration before any peer acknowledged the joint configuration.",
       [Fact("history", history)], expected: "only the joint configuration", actual: "both")
   }
 
-  /// Requires the log to have exactly one configuration after the joint one: S4, S5 and S6.
+  /// Requires the joint configuration to be followed by exactly one configuration: S4, S5 and S6.
   private static func comparedFollowUp(_ configurations: [[ServerID]]) -> ComparedValue {
     ComparedValue("appended", expected: [[4, 5, 6]], actual: configurations.map(Set.init)) { sets in
       let commands = sets.map { "“\(Command(servers: $0.sorted()))”" }

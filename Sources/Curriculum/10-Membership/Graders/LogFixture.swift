@@ -9,7 +9,7 @@ internal import RaftTesting
 struct LogFixture: Sendable {
   let founders: [ServerID]
   let commands: [Command]
-  /// The number of commands that are committed, and the number that are in S1's snapshot.
+  /// S1's commit index and snapshot index.
   let committed, compacted: Int
 
   /// Logs in which servers join and leave, with every possible commit index and snapshot.
@@ -33,7 +33,7 @@ struct LogFixture: Sendable {
     }
   }()
 
-  /// Logs whose only configuration is more than one batch away from either end.
+  /// Logs with a single configuration entry, more than one batch from either end of the log.
   static let long: [LogFixture] = [0, 2_201].map { committed in
     let puts = [Command](repeating: "put x 1", count: 1_100)
     return LogFixture(
@@ -47,7 +47,7 @@ struct LogFixture: Sendable {
 
   var servers: [ServerID] { servers(upTo: commands.count) }
 
-  /// Whether the committed configuration or a later one includes S1.
+  /// Whether S1 is in the committed configuration or any later configuration.
   var isMember: Bool {
     ([servers(upTo: committed)] + commands.dropFirst(committed).compactMap(\.servers))
       .contains { $0.contains(1) }
@@ -64,7 +64,7 @@ struct LogFixture: Sendable {
 }
 
 extension CheckContext {
-  /// Runs `body` once for each fixture, with a new S1 that has received its log.
+  /// Runs `body` once for each fixture, with a new S1 that has received the fixture's log.
   func withServer<State: MembershipChapter>(
     _: State.Type, after fixtures: [LogFixture],
     peers script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() },

@@ -27,7 +27,7 @@ extension Rule {
     "10.9.agrees", "A leader accepts client commands, and every server promptly applies them.",
     section: "§5.3")
   static let changes = Rule(
-    "10.9.changes", "A configuration change that a client keeps retrying soon succeeds.",
+    "10.9.changes", "If a client keeps retrying a configuration change, the change soon succeeds.",
     section: "§6")
   static let undisturbed = Rule(
     "10.9.undisturbed", "A removed or isolated server doesn't depose the leader.",
@@ -90,8 +90,8 @@ extension MembershipScenario: ClusterScenario {
         for id in founders { harness.cluster.apply(.crash(id)) }
       case .removedServer: try await removeFollower(harness)
       case .partialPartition:
-        let old = try await harness.waitForLeader("after the cluster started")
-        try await harness.partitionPartially(old, isStar: !harness.seed.isMultiple(of: 2))
+        let oldLeader = try await harness.waitForLeader("after the cluster started")
+        try await harness.partitionPartially(oldLeader, isStar: !harness.seed.isMultiple(of: 2))
         harness.cluster.apply(.heal)
       case .followerReturns: try await harness.isolateFollower()
       case .random, .reads: await reconfigureRandomly(harness, until: plan.end)
@@ -113,7 +113,7 @@ extension MembershipScenario: ClusterScenario {
       "after all servers restarted", on: harness.cluster.members(of: leader))
   }
 
-  /// Adds the other servers one at a time, then removes the initial ones and shuts them down.
+  /// Adds the other servers one at a time, then removes and shuts down the initial members.
   private func replaceAll(_ founders: [ServerID], _ harness: ClusterHarness) async throws {
     var members = founders
     for id in harness.servers where !founders.contains(id) {
@@ -127,7 +127,7 @@ extension MembershipScenario: ClusterScenario {
     }
   }
 
-  /// Removes a follower, which never finds out and keeps timing out.
+  /// Removes a follower, which never learns of its removal and keeps timing out.
   private func removeFollower(_ harness: ClusterHarness) async throws {
     let leader = try await harness.waitForLeader("after the cluster started")
     let removed = harness.others(than: leader)[Int(harness.seed) % (harness.servers.count - 1)]
@@ -172,9 +172,9 @@ extension Cluster {
   /// Returns whether the latest configuration in a server's log is committed.
   fileprivate func hasCommittedConfiguration(_ id: ServerID) -> Bool {
     guard let log = state(of: id)?.log else { return false }
-    let change = log.entries.lastIndex { $0.command.servers != nil }
-    guard let change else { return true }
-    return hasCommitted(LogIndex(log.baseIndex.number + change + 1), of: log.entries[change].term)
+    let offset = log.entries.lastIndex { $0.command.servers != nil }
+    guard let offset else { return true }
+    return hasCommitted(LogIndex(log.baseIndex.number + offset + 1), of: log.entries[offset].term)
   }
 
   /// Returns the latest configuration that a server knows about.
@@ -192,9 +192,9 @@ extension ClusterHarness {
   /// - Parameter joint: The joint configuration to propose, or nil for a single-server change.
   func change(to new: [ServerID], by joint: Command? = nil) async throws {
     let command = joint ?? Command(servers: new)
-    let limit = cluster.options.maxElectionTimeout * 20
-    let end = cluster.now + limit
-    while cluster.now < end, !cluster.hasFailures {
+    let timeout = cluster.options.maxElectionTimeout * 20
+    let deadline = cluster.now + timeout
+    while cluster.now < deadline, !cluster.hasFailures {
       if let leader = cluster.latestLeader {
         let hasChanged = cluster.members(of: leader).sorted() == new.sorted()
         if hasChanged, cluster.hasCommittedConfiguration(leader) { return }
@@ -207,8 +207,8 @@ extension ClusterHarness {
       return "\(cluster.members(of: leader).listed), \(status)"
     }
     throw (joint == nil ? Rule.changes : .jointConsensus).violation(
-      "A client retried “\(command)” for \(ResultFormatter.describe(limit)), but the change never "
-        + "completed.", serverFacts, expected: "\(new.listed), committed in time",
+      "A client retried “\(command)” for \(ResultFormatter.describe(timeout)), but the change "
+        + "never completed.", serverFacts, expected: "\(new.listed), committed in time",
       actual: actual ?? "no leader")
   }
 }

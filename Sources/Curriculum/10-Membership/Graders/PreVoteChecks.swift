@@ -13,7 +13,7 @@ extension MembershipChecks {
     case follower = "follower of S2 in term 9"
     case leader = "leader of term 10"
 
-    /// The logs with which S1 can reach this state.
+    /// The fixtures from which S1 can reach this state.
     var fixtures: [LogFixture] {
       LogFixture.all.filter { fixture in
         switch self {
@@ -48,11 +48,11 @@ extension MembershipChecks {
               Fact("received", "PreVote(term \(term), candidate \(id))"),
             ]
             try check.expectUnchanged(before, after, "A pre-vote changed S1's state.", facts)
-            let timer =
+            let timerEffect =
               harness.timers.election.takeEffect() ?? harness.timers.heartbeat.takeEffect()
             try check.expect(
-              timer == nil, "A pre-vote affected one of S1's timers.", facts,
-              expected: "timers unchanged", actual: timer.map { "timer \($0)" } ?? "")
+              timerEffect == nil, "A pre-vote affected one of S1's timers.", facts,
+              expected: "timers unchanged", actual: timerEffect.map { "timer \($0)" } ?? "")
           }
         }
       }
@@ -63,7 +63,7 @@ extension MembershipChecks {
     decisionCheck("10.6.log", "A server rejects a pre-vote from a candidate whose log is behind.")
     decisionCheck("10.6.term", "A server rejects a pre-vote with a stale term.")
     decisionCheck(
-      "10.6.leader", "A server that is the leader, or has a current one, rejects every pre-vote.",
+      "10.6.leader", "A server rejects every pre-vote if it's the leader or has a current leader.",
       [.follower, .leader])
     decisionCheck(
       "10.6.anybody", "A voter ignores its own configuration, which may be out of date.",
@@ -98,7 +98,7 @@ extension MembershipChecks {
         + "quicker if `hearsLeader()` turns false after the minimum election timeout.")
   }
 
-  /// Returns a check in which S1 receives two heartbeats, then none for `silence` milliseconds.
+  /// Returns a check in which S1 gets two heartbeats, then nothing for `silence` milliseconds.
   private static func hearsLeaderCheck(after silence: Int, expecting expected: Bool) -> Check {
     Check(
       "10.6.leader", "A server trusts its leader for the minimum election timeout.",
@@ -131,7 +131,7 @@ extension MembershipChecks {
     }
   }
 
-  /// Returns the correct decision, and the ID of the rule that determines it.
+  /// Returns the correct decision, and the ID of the rule that applies.
   private static func expectedDecision(
     on request: PreVote, _ report: ServerReport, _ state: VoterState, _ fixture: LogFixture
   ) -> (isGranted: Bool, rule: String) {
@@ -143,7 +143,7 @@ extension MembershipChecks {
     return (true, Set(fixture.servers).isSuperset(of: [1, 3]) ? "10.6.yes" : "10.6.anybody")
   }
 
-  /// Returns a check that sends S1 every request that the given rule decides.
+  /// Returns a check that sends S1 every request to which rule `id` applies.
   private static func decisionCheck(
     _ id: String, _ statement: String,
     _ states: [VoterState] = [.leaderless, .voted, .candidate], section: String = ""
@@ -153,7 +153,7 @@ extension MembershipChecks {
         try check.withServer(State.self, after: state.fixtures) { harness, fixture in
           await harness.enter(state: state)
           let report = await harness.server.report
-          // Granting one server a pre-vote is no reason to reject the next.
+          // Granting a pre-vote to S4 must not make S1 reject S3.
           _ = await harness.server.receive(
             PreVote(term: 10, candidateID: 4, lastLogIndex: 9, lastLogTerm: 9))
           for request in preVoteRequests(to: report) {

@@ -9,7 +9,7 @@ extension MembershipChecks {
   @Checks static var requestingPreVotes: [Check] {
     Checks.defaults(calling: "wouldWin()", section: "dissertation, §9.6")
 
-    Check("10.7.question", "A pre-vote sends every peer the current term and the last log entry.") {
+    Check("10.7.question", "Every peer's request has the current term and the last log position.") {
       check in
       try check.withServer(State.self, after: LogFixture.all.filter(\.isMember)) {
         harness, fixture in
@@ -49,7 +49,7 @@ extension MembershipChecks {
       ], othersAfter: 2)
 
     preVoteRoundCheck(
-      "10.7.at-once", "A pre-vote asks all peers concurrently, and doesn't wait for the slow ones.",
+      "10.7.at-once", "A server asks all peers concurrently, and doesn't wait for slow peers.",
       [(3, [2: 5, 3: 400], true), (3, [2: 400, 3: 5], true), (5, [2: 450, 4: 5, 5: 5], true)],
       othersAfter: 300)
 
@@ -69,7 +69,7 @@ extension MembershipChecks {
       }
     }
 
-    Check("10.7.anew", "A pre-vote counts only in its own round, not in later ones.") { check in
+    Check("10.7.anew", "A pre-vote counts only in the round in which it was granted.") { check in
       let granters = TaskResults<[ServerID]>()
       try check.withServer(State.self, servers: 5, disk: DiskContents()) { _, peer in
         .preVote(granters[1]?.contains(peer) == true, after: 5)
@@ -110,8 +110,8 @@ extension MembershipChecks {
 
   /// Returns a check that runs a pre-vote in each of the given clusters.
   ///
-  /// `granters` maps each peer that grants the pre-vote to its delay in milliseconds. Of the other
-  /// peers, the odd-numbered ones reject it and the even-numbered ones are unreachable.
+  /// `granters` maps each peer that grants the pre-vote to its delay in milliseconds. Among the
+  /// rest, odd-numbered peers reject the pre-vote and even-numbered peers are unreachable.
   private static func preVoteRoundCheck(
     _ id: String, _ statement: String,
     _ cases: [(servers: Int, granters: [ServerID: Int], wins: Bool)],

@@ -22,8 +22,8 @@ extension MembershipChecks {
       "10.2.newcomer", "A non-voting member doesn't count toward a quorum.", configurations,
       others: [7, 8])
     commitCheck(
-      "10.2.own-disk", "The leader counts itself only for its durable entries.", configurations,
-      unsaved: 3)
+      "10.2.own-disk", "The leader counts its own copy of an entry only if that copy is durable.",
+      configurations, unsaved: 3)
 
     Check(
       "10.2.own-term", "Only a leader counts replicas, and only for entries from its own term.",
@@ -34,31 +34,31 @@ extension MembershipChecks {
         await harness.makeLeader()
         try await harness.server.save()
         await harness.acknowledge(from: [2, 3], upTo: 2)
-        let early = await harness.server.report.commitIndex
+        let earlyCommitIndex = await harness.server.report.commitIndex
         await harness.acknowledge(from: [2])
-        let late = await harness.server.report
+        let report = await harness.server.report
         try check.expect(
           "S1 committed entries from an earlier term by counting replicas.",
           [Fact("history", "S2 and S3 acknowledged entries 1 and 2, which predate S1's term")],
-          equal: ComparedValue("commitIndex", expected: 0, actual: early))
+          equal: ComparedValue("commitIndex", expected: 0, actual: earlyCommitIndex))
         try check.expect(
           "S1 didn't commit its log after S2 acknowledged an entry from S1's own term.",
           equal: ComparedValue(
-            "commitIndex", expected: late.log.lastIndex, actual: late.commitIndex))
+            "commitIndex", expected: report.log.lastIndex, actual: report.commitIndex))
         await harness.propose(1)
         await harness.acknowledge(from: [2])
         await harness.followS3(after: 3)
         try await harness.server.save()
-        let last = await harness.server.report.commitIndex
+        let finalCommitIndex = await harness.server.report.commitIndex
         try check.expect(
           "S1 changed its commitIndex as a follower, although its leader hadn't told it to.",
           [Fact("history", "S2 acknowledged S1's entry 4, then S3 took over and overwrote it")],
-          equal: ComparedValue("commitIndex", expected: 3, actual: last))
+          equal: ComparedValue("commitIndex", expected: 3, actual: finalCommitIndex))
       }
     }
 
     Check(
-      "10.2.votes", "A candidate needs a majority of its configuration, which may not include it.",
+      "10.2.votes", "A candidate needs a majority of its configuration, even if it's not listed.",
       calling: "receive(reply, from: peer, to: request)"
     ) { check in
       for servers in configurations {
@@ -88,11 +88,11 @@ extension MembershipChecks {
           try await harness.server.save()
           await harness.acknowledge(from: [2])
           _ = await harness.requestChange(to: [1, 3])
-          let index = await harness.server.report.commitIndex
+          let commitIndex = await harness.server.report.commitIndex
           try check.expect(
             "S1 has the wrong commitIndex after removing S2.",
             [Fact("history", "S1 and S2 had six entries, and S3 had two")],
-            equal: ComparedValue("commitIndex", expected: 6, actual: index))
+            equal: ComparedValue("commitIndex", expected: 6, actual: commitIndex))
         }
       })
   }
@@ -103,7 +103,7 @@ extension MembershipChecks {
     return [3, 4, 5, 2, 1, 6].map { (1...$0).map { ServerID($0) } } + withGaps
   }
 
-  /// Returns a check of `isMajority` on every subset of the `voters` of each configuration.
+  /// Returns a check that calls `isMajority` with every subset of `voters` for each configuration.
   private static func quorumCheck(
     _ id: String, _ statement: String, voters: @escaping @Sendable ([ServerID]) -> [ServerID]
   ) -> Check {
@@ -122,9 +122,9 @@ extension MembershipChecks {
   /// Expects `isMajority` to accept exactly the subsets that have a majority of each configuration.
   static func expectQuorums(
     _ check: CheckContext, _ harness: ServerHarness<State>, of configurations: [[ServerID]],
-    among all: [ServerID], history: String
+    among allServers: [ServerID], history: String
   ) async throws {
-    for voters in all.subsets {
+    for voters in allServers.subsets {
       try check.expect(
         "`isMajority` for \(voters.inBraces)",
         returned: await harness.server.isMajority(Set(voters)),
@@ -136,12 +136,13 @@ extension MembershipChecks {
   /// random prefixes of its log.
   ///
   /// - Parameters:
-  ///   - others: Servers outside the configuration that also acknowledge entries.
-  ///   - unsaved: The number of additional entries that S1 hasn't persisted.
-  ///   - nextConfigurations: The new configurations to pair with each one for joint consensus.
+  ///   - nonVoters: Servers outside the configuration that also acknowledge entries.
+  ///   - unsavedCount: The number of additional entries that S1 hasn't persisted.
+  ///   - nextConfigurations: The new configurations to test with joint consensus.
   static func commitCheck(
-    _ id: String, _ statement: String, _ configurations: [[ServerID]], others: [ServerID] = [],
-    unsaved: Int = 0, next nextConfigurations: [[ServerID]] = [[]]
+    _ id: String, _ statement: String, _ configurations: [[ServerID]],
+    others nonVoters: [ServerID] = [],
+    unsaved unsavedCount: Int = 0, next nextConfigurations: [[ServerID]] = [[]]
   ) -> Check {
     Check(id, statement, calling: "advanceCommitIndex()") { check in
       let pairs = nextConfigurations.flatMap { next in configurations.map { ($0, next) } }
@@ -153,35 +154,35 @@ extension MembershipChecks {
           State.self, servers: 8, disk: DiskContents(), founders: founders, seeds: 8
         ) { harness in
           let configuration = Command(servers, next: next)
-          let peers = (servers + next).filter { $0 != 1 } + others
+          let peers = (servers + next).filter { $0 != 1 } + nonVoters
           // Save entries that will be overwritten, so that the saved log's length is misleading.
           await harness.follow(Array(repeating: "no-op", count: 12))
           try await harness.server.save()
           await harness.followS3(after: 0, with: configuration)
           await harness.lead(withVotesOf: peers)
           await harness.propose(3)
-          let saves = unsaved == 0 || harness.simulation.randomInt(below: 3) > 0
+          let saves = unsavedCount == 0 || harness.simulation.randomInt(below: 3) > 0
           if saves { try await harness.server.save() }
           var durableIndexes: [ServerID: LogIndex] = [1: saves ? await harness.log.lastIndex : 0]
-          await harness.propose(unsaved)
+          await harness.propose(unsavedCount)
           for peer in [1] + peers.reversed() + peers {
-            let index = LogIndex(2 + harness.simulation.randomInt(below: 4 + unsaved))
+            let index = LogIndex(2 + harness.simulation.randomInt(below: 4 + unsavedCount))
             if peer != 1 { durableIndexes[peer] = max(durableIndexes[peer] ?? 0, index) }
             await harness.acknowledge(from: [peer], upTo: index)
             let report = await harness.server.report
-            // The new configuration may be appended as soon as the joint one is committed.
+            // Once the joint configuration is committed, S1 may append the new configuration.
             if report.log.entries.last?.command.servers != nil { return }
             let expected =
               durableIndexes.values.filter { index in
                 durableIndexes.filter { $0.value >= index }.map(\.key).isQuorum(of: [servers, next])
               }.max() ?? 0
-            let disks = durableIndexes.sorted { $0.key < $1.key }
+            let sortedIndexes = durableIndexes.sorted { $0.key < $1.key }
             try check.expect(
               "S1 didn't commit and apply exactly the entries that a quorum has persisted.",
               [
                 Fact("configuration", "“\(configuration)”"),
                 Fact("S1's log", "entries 2 to \(report.log.lastIndex) are from its own term"),
-              ] + disks.map { Fact("\($0) persisted", "through index \($1)") },
+              ] + sortedIndexes.map { Fact("\($0) persisted", "through index \($1)") },
               equal: ComparedValue("commitIndex", expected: expected, actual: report.commitIndex),
               ComparedValue("lastApplied", expected: expected, actual: report.lastApplied))
           }

@@ -23,10 +23,10 @@ extension MembershipChecks {
       "10.11.voters", "Only the voters of the current configuration can confirm the leader.",
       expecting: false)
 
-    Check("10.11.removed", "A removed server neither confirms a read nor holds one up.") { check in
-      for (answering, expected) in [([4, 5], false), ([2], true)] as [([ServerID], Bool)] {
+    Check("10.11.removed", "A removed server can neither confirm nor delay a read.") { check in
+      for (responders, expected) in [([4, 5], false), ([2], true)] as [([ServerID], Bool)] {
         try verifyRead(
-          check, in: [1, 2, 3, 4, 5], answering: answering, expecting: expected,
+          check, in: [1, 2, 3, 4, 5], answering: responders, expecting: expected,
           history: "S1 removed S5 and S4 while the replies were in flight"
         ) { harness in
           for remaining in [[1, 2, 3, 4], [1, 2, 3]] as [[ServerID]] {
@@ -37,7 +37,7 @@ extension MembershipChecks {
       }
     }
 
-    Check("10.11.late-reply", "A late reply to an old round doesn't hide a newer one.") { check in
+    Check("10.11.late-reply", "A reply to an old round doesn't override a newer reply.") { check in
       let isReading = TaskResults<Bool>()
       try check.withServer(State.self, servers: 5, disk: DiskContents()) { _, peer in
         // S2 confirms the read, then its old replies arrive, and only then does S3 confirm.
@@ -85,26 +85,27 @@ extension MembershipChecks {
     check(.reads, [.soleLeader], servers: 3...3, seeds: 2).claimingFailures()
   }
 
-  /// Returns a check that tries every set of responding peers that is, or isn't, a quorum.
+  /// Returns a check that tries every quorum of peers, or every non-quorum if `expected` is false.
   private static func readQuorumCheck(
     _ id: String, _ statement: String, expecting expected: Bool
   ) -> Check {
     Check(id, statement) { check in
       for servers in [[1, 2, 3], [1], [1, 2], [1, 2, 3, 4], [2, 3], [2, 3, 4]] as [[ServerID]] {
-        for answering in (servers.filter { $0 != 1 } + [6]).subsets
-        where ([1] + answering).isQuorum(of: [servers]) == expected {
-          try verifyRead(check, in: servers, answering: answering, expecting: expected)
+        for responders in (servers.filter { $0 != 1 } + [6]).subsets
+        where ([1] + responders).isQuorum(of: [servers]) == expected {
+          try verifyRead(check, in: servers, answering: responders, expecting: expected)
         }
       }
     }
   }
 
   /// Starts a read while S1 leads `servers` and is catching up S6. From then on, only the servers
-  /// in `answering` reply.
+  /// in `responders` reply.
   ///
   /// - Parameter meanwhile: Runs while the replies to the read's round are in flight.
   private static func verifyRead(
-    _ check: CheckContext, in servers: [ServerID], answering: [ServerID], expecting expected: Bool,
+    _ check: CheckContext, in servers: [ServerID], answering responders: [ServerID],
+    expecting expected: Bool,
     history: String? = nil,
     meanwhile: @escaping @Sendable (ServerHarness<State>) async -> Void = { _ in }
   ) throws {
@@ -112,7 +113,7 @@ extension MembershipChecks {
     // A leader that's removing itself remains the leader only while the change is uncommitted.
     let isLeaving = !servers.contains(1)
     try check.withServer(State.self, servers: 6, disk: DiskContents()) { message, peer in
-      guard isReading[1] == nil || answering.contains(peer) else { return .unreachable() }
+      guard isReading[1] == nil || responders.contains(peer) else { return .unreachable() }
       return .heartbeat(success: !isLeaving, term: message.term, after: .milliseconds(40))
     } _: { harness in
       await harness.lead(isLeaving ? [1] + servers : servers)
@@ -127,7 +128,7 @@ extension MembershipChecks {
       let isAnswered = outcome[1] == .applied(.value(nil))
       try check.expect(
         isAnswered == expected,
-        "S1 \(isAnswered ? "answered" : "didn't answer") a read after \(answering.listed) "
+        "S1 \(isAnswered ? "answered" : "didn't answer") a read after \(responders.listed) "
           + "replied to its heartbeats.",
         [Fact("configuration", servers.listed), Fact("non-voting", "S6")]
           + (history.map { [Fact("history", $0)] } ?? []),
@@ -144,7 +145,7 @@ extension Rule {
 }
 
 extension ServerHarness where State: MembershipChapter {
-  /// Starts a read, and returns the results that will hold its outcome at key 1.
+  /// Starts a read. Its outcome appears at key 1 of the returned results.
   fileprivate func startRead() -> TaskResults<Contracts.Outcome> {
     let outcome = TaskResults<Contracts.Outcome>()
     simulation.record("client", "reads x")

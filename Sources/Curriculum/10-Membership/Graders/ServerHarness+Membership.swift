@@ -5,7 +5,7 @@ internal import Simulator
 
 /// Setup for chapter 10's checks. S2 starts as the leader of term 9, with entries from term 8.
 extension ServerHarness where State: MembershipChapter {
-  /// Has S2 send S1 these commands, with the given commit index.
+  /// Delivers these commands to S1 from S2, with the given commit index.
   func follow(_ commands: [Command], committing commit: Int = 0) async {
     let log = await log
     await deliver(
@@ -14,7 +14,7 @@ extension ServerHarness where State: MembershipChapter {
         entries: commands.map { LogEntry(term: 8, command: $0) }, leaderCommit: LogIndex(commit)))
   }
 
-  /// Has S3 lead the next term and write its own entry after `index` in S1's log.
+  /// Delivers an entry from S3, the leader of the next term. The entry follows `index` in S1's log.
   func followS3(after index: LogIndex, with command: Command = "no-op") async {
     let (log, term) = (await log, await server.report.currentTerm.next)
     await deliver(
@@ -53,7 +53,7 @@ extension ServerHarness where State: MembershipChapter {
     await acknowledge(from: servers)
   }
 
-  /// Has S1 start an election and receive these servers' votes.
+  /// Starts an election on S1 and delivers these servers' votes.
   func lead(withVotesOf voters: [ServerID]) async {
     await invoke(handler: "becomeCandidate, with votes from \(voters.listed)") { server in
       let request = server.becomeCandidate()
@@ -64,7 +64,7 @@ extension ServerHarness where State: MembershipChapter {
     }
   }
 
-  /// Has these peers acknowledge S1's log up to `index`, or all of it.
+  /// Delivers acknowledgments from `peers` up to `index`, which defaults to S1's last index.
   func acknowledge(from peers: [ServerID], upTo index: LogIndex? = nil) async {
     await invoke(handler: "replies from \(peers.filter { $0 != 1 }.listed)") { server in
       let (log, term) = (server.report.log, server.report.currentTerm)
@@ -86,9 +86,9 @@ extension ServerHarness where State: MembershipChapter {
     return false
   }
 
-  /// Retries a configuration change every 20 ms, until S1 accepts it or time reaches `end`.
-  func requestChange(to servers: [ServerID], until end: Duration) async -> Bool {
-    while simulation.now < end {
+  /// Retries a configuration change every 20 ms, until S1 accepts it or `deadline` passes.
+  func requestChange(to servers: [ServerID], until deadline: Duration) async -> Bool {
+    while simulation.now < deadline {
       await run(until: simulation.now + .milliseconds(20), pollInterval: .milliseconds(5))
       if await requestChange(to: servers) { return true }
     }
@@ -107,14 +107,14 @@ extension [ServerID] {
   /// These servers in set notation, such as "{S1, S2}".
   var inBraces: String { "{\(sorted().map(\.description).joined(separator: ", "))}" }
 
-  /// Every subset of these servers, starting with the empty one.
+  /// Every subset of these servers, starting with the empty set.
   var subsets: [[ServerID]] { reduce([[]]) { sets, id in sets + sets.map { $0 + [id] } } }
 }
 
 extension Command {
-  /// Creates a configuration entry, which is a joint one if `next` isn't empty.
-  init(_ servers: [ServerID], next: [ServerID]) {
-    self = next.isEmpty ? Command(servers: servers) : Command(servers: servers, then: next)
+  /// Creates a configuration command. It's a joint configuration unless `new` is empty.
+  init(_ servers: [ServerID], next new: [ServerID]) {
+    self = new.isEmpty ? Command(servers: servers) : Command(servers: servers, then: new)
   }
 }
 

@@ -10,17 +10,17 @@ extension MembershipChecks {
     Checks.defaults(calling: "mayChange(to: servers)", section: "dissertation, §4.1")
 
     mayChangeCheck("10.3.one", "A change can add or remove a single server.", expecting: true) {
-      new, changes in changes == 1 && !new.isEmpty
+      new, changeCount in changeCount == 1 && !new.isEmpty
     }
     mayChangeCheck(
       "10.3.no-more",
       "A change must involve only one server, or the old and new quorums might not overlap.",
       expecting: false
-    ) { _, changes in changes > 1 }
+    ) { _, changeCount in changeCount > 1 }
     mayChangeCheck(
       "10.3.some", "A change must alter the configuration, and must not leave it empty.",
       expecting: false
-    ) { new, changes in changes == 0 || new.isEmpty }
+    ) { new, changeCount in changeCount == 0 || new.isEmpty }
 
     // This is the bug that was reported in 2015. The chapter describes it.
     Check(
@@ -30,12 +30,12 @@ extension MembershipChecks {
       try check.withServer(State.self, after: LogFixture.all.filter { $0.servers.contains(1) }) {
         harness, fixture in
         let servers = fixture.servers
-        // An entry that it committed as the leader of an earlier term doesn't count either.
+        // An entry that S1 committed as the leader of an earlier term doesn't count either.
         for term in 10...11 {
           await harness.lead(withVotesOf: [2, 3, 4, 5])
           let history = "S1 is the leader of \(servers.inBraces) in term \(term), and has committed"
           for new in [servers + [6], servers.dropLast()] as [[ServerID]] {
-            try await expectMayChange(check, harness, new, false, "\(history) no entry from it")
+            try await expectMayChange(check, harness, new, false, "\(history) nothing in that term")
           }
           try await harness.server.save()
           await harness.acknowledge(from: servers)
@@ -62,25 +62,25 @@ extension MembershipChecks {
     }
 
     Check(
-      "10.3.one-by-one", "A change can start once the previous one is committed, and no sooner."
+      "10.3.one-by-one", "A change can start once the previous change is committed, and no sooner."
     ) { check in
-      for (before, after, takesSnapshots) in [0, 2, 1_100].flatMap({
+      for (entriesBefore, entriesAfter, takesSnapshots) in [0, 2, 1_100].flatMap({
         [($0, 0, false), ($0, 2, false), ($0, 2, true)]
       }) {
         try check.withServer(State.self, disk: DiskContents()) { harness in
           await harness.lead([1, 2, 3])
-          await harness.propose(before)
+          await harness.propose(entriesBefore)
           _ = await harness.requestChange(to: [1, 2])
-          await harness.propose(after)
+          await harness.propose(entriesAfter)
           try await harness.server.save()
-          let (change, last) = (3 + before, 3 + before + after)
-          for committed in 2...last where committed < 4 || committed > before {
+          let (changeIndex, last) = (3 + entriesBefore, 3 + entriesBefore + entriesAfter)
+          for committed in 2...last where committed < 4 || committed > entriesBefore {
             await harness.acknowledge(from: [2], upTo: LogIndex(committed))
             if takesSnapshots { await harness.takeSnapshot() }
-            for new in committed < change ? allConfigurations : [[1, 2, 3]] {
+            for new in committed < changeIndex ? allConfigurations : [[1, 2, 3]] {
               try await expectMayChange(
-                check, harness, new, committed >= change,
-                "S1 has committed \(committed) of its \(last) entries, and entry \(change) is "
+                check, harness, new, committed >= changeIndex,
+                "S1 has committed \(committed) of its \(last) entries, and entry \(changeIndex) is "
                   + "“servers 1 2”" + (takesSnapshots ? "; it has just taken a snapshot" : ""))
             }
           }
@@ -101,7 +101,7 @@ extension MembershipChecks {
 
   private static var allConfigurations: [[ServerID]] { [5, 4, 3, 2, 1].subsets }
 
-  /// Returns a check of `mayChange` on the configurations that `applies` selects.
+  /// Returns a check that calls `mayChange` with the configurations that `applies` selects.
   ///
   /// - Parameter applies: Takes a new configuration and the number of servers it adds or removes.
   private static func mayChangeCheck(

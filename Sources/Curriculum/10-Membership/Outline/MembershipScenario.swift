@@ -7,16 +7,16 @@ public enum MembershipScenario: String, Hashable, Sendable, CaseIterable {
   case replaced
   /// Joint consensus replaces the first half of the servers with the second half (10.10).
   case jointConsensus = "at-once"
-  /// A server is removed, never finds out, and keeps running.
+  /// A server keeps running because it never learns that it was removed.
   case removedServer = "removed-server"
   /// A follower is isolated for a while and then returns, without deposing the leader.
   case followerReturns = "follower-returns"
   /// A partial partition leaves the leader connected to just one server, which can reach all the
   /// others.
   case partialPartition = "partly-cut"
-  /// Two leaders each start a change: the bug that was reported in 2015 (10.3).
+  /// Two leaders start competing changes, which reproduces the bug reported in 2015 (10.3).
   case run2015 = "run-of-2015"
-  /// A server becomes the only voter, wins without a vote request, and loses power at once.
+  /// A server becomes the only voter, wins without a vote request, and immediately loses power.
   case soleLeader = "sole-leader"
   /// Random configuration changes, crashes and partitions, on an unreliable network.
   case random
