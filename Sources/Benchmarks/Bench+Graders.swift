@@ -10,14 +10,14 @@ extension Bench {
     [try explorerThroughput(), try await gradingMemory(), try await linearizabilityCheck()]
   }
 
-  /// Measures the explorer on jobs that do no work, as the median of five runs.
+  /// Measures the explorer's throughput with empty jobs. The result is the median of five runs.
   private func explorerThroughput() throws -> Metric {
     let rates = try (0..<5).map { _ -> Double in
-      var jobs = 0
+      var jobCount = 0
       let time = try ContinuousClock().measure {
-        jobs = try SchedulerBenchmark.jobs(calls: 300_000)
+        jobCount = try SchedulerBenchmark.jobs(calls: 300_000)
       }
-      return Double(jobs) / time.inSeconds / 1_000_000
+      return Double(jobCount) / time.inSeconds / 1_000_000
     }
     return Metric("explorer throughput", .init(number: rates.median, unit: "M jobs/s", digits: 2))
   }

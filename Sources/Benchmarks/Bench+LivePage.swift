@@ -14,22 +14,22 @@ extension Bench {
     monitor.start()
     defer { monitor.stop() }
     let stream = try subscribe(to: page.address)
-    var times: [Double] = []
+    var latencies: [Double] = []
     for number in 1...20 {
       try await write("page \(number)", to: cluster)
       let start = MonotonicClock.nanoseconds
       // The write appears in the page's store once it's committed.
       try read(stream, until: "\"value\":\"page \(number)\"")
-      times.append(Double(MonotonicClock.nanoseconds - start) / 1e6)
+      latencies.append(Double(MonotonicClock.nanoseconds - start) / 1e6)
       // Servers are polled at a fixed interval. Sleeping shifts each write relative to the polls.
       try await Task.sleep(for: .milliseconds(37))
     }
     return Metric(
-      "delay until the live page shows a write", .milliseconds(times.sorted()[17], label: "p90"),
-      .milliseconds(times.median, label: "median"))
+      "delay until the live page shows a write",
+      .milliseconds(latencies.sorted()[17], label: "p90"),
+      .milliseconds(latencies.median, label: "median"))
   }
 
-  /// Opens a connection to the page's event stream.
   private func subscribe(to address: String) throws -> LoopbackConnection {
     guard let port = URL(string: address)?.port else {
       throw WorkbookError("\(address) isn't a valid page address.")

@@ -4,7 +4,7 @@ internal import Grading
 internal import Platform
 
 extension Bench {
-  /// Measures how long a server with a round trip of 200 ms takes to join while clients write.
+  /// Measures how long a server with 200 ms of round-trip latency takes to join under write load.
   func highLatencyJoin() async throws -> Metric {
     try await withCluster(of: 3, Curriculum.chapters(with: .membership)[0]) { cluster in
       let counter = SoakCounter(ports: cluster.clientPorts)

@@ -30,7 +30,6 @@ struct RedisBenchmarkResult: Hashable {
 }
 
 extension Bench {
-  /// The load that `redis-benchmark` generates.
   struct Workload {
     var test = "set"
     let clients: Int
@@ -75,20 +74,21 @@ extension Bench {
     }
   }
 
-  /// Measures the write throughput of three kinds of cluster, with one Redis server for scale.
+  /// Measures the write throughput of three cluster types, with one Redis server as a baseline.
   ///
   /// There's no target, because Redis doesn't replicate anything here.
   func writeThroughput() async throws -> [Metric] {
     let workload = Workload(clients: 1_000, count: 100_000)
-    let redis = try await redisThroughput(workload)
-    var metrics = redis.map { [Metric("writes, 1 Redis with appendfsync always", .rate($0))] } ?? []
+    let redisRate = try await redisThroughput(workload)
+    var metrics =
+      redisRate.map { [Metric("writes, 1 Redis with appendfsync always", .rate($0))] } ?? []
     for (chapter, name) in [
       (Self.replication, "writes, 3 servers"),
       (Curriculum.chapters(with: .ownDisk)[0], "writes, 3 servers with their own write-ahead logs"),
       (Curriculum.chapters(with: .snapshots)[0], "writes, 3 servers with snapshots"),
     ] {
       let rate = try await throughput(workload, of: chapter)
-      let ratio = redis.map { Metric.Value.ratio(rate / $0, to: "Redis", digits: 2) }
+      let ratio = redisRate.map { Metric.Value.ratio(rate / $0, to: "Redis", digits: 2) }
       metrics.append(ratio.map { Metric(name, .rate(rate), $0) } ?? Metric(name, .rate(rate)))
     }
     return metrics
@@ -99,12 +99,12 @@ extension Bench {
   /// There's no target, because the difference is small enough for noise to reverse it.
   func readThroughput() async throws -> [Metric] {
     let workload = Workload(test: "get", clients: 1_000, count: 100_000)
-    let log = try await throughput(workload, of: Self.replication)
-    let readIndex = try await throughput(workload, of: Curriculum.chapters(with: .readIndex)[0])
-    let ratio = Metric.Value.ratio(readIndex / log, to: "log reads", digits: 2)
+    let logReadRate = try await throughput(workload, of: Self.replication)
+    let readIndexRate = try await throughput(workload, of: Curriculum.chapters(with: .readIndex)[0])
+    let ratio = Metric.Value.ratio(readIndexRate / logReadRate, to: "log reads", digits: 2)
     return [
-      Metric("reads through the log, 3 servers", .rate(log)),
-      Metric("reads with ReadIndex, 3 servers", .rate(readIndex), ratio),
+      Metric("reads through the log, 3 servers", .rate(logReadRate)),
+      Metric("reads with ReadIndex, 3 servers", .rate(readIndexRate), ratio),
     ]
   }
 
@@ -153,7 +153,7 @@ extension Bench {
     }
   }
 
-  /// Returns the path of the first of these programs that's on the PATH.
+  /// Returns the path of the first named program that's found on the PATH.
   func findProgram(_ names: String...) -> String? {
     let folders = context.environment["PATH", default: ""].split(separator: ":")
     return names.lazy.flatMap { name in folders.map { "\($0)/\(name)" } }

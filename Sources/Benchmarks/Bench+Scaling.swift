@@ -2,7 +2,6 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// Measures how the work scales with the number of tasks, servers and commands.
 extension Bench {
   private typealias Cost = (microseconds: Double, memory: Int)
 
@@ -24,22 +23,23 @@ extension Bench {
   /// Checks that a command doesn't get more expensive as the log grows.
   private func logGrowth() async throws -> [Metric] {
     let counts = [1_000, 10_000, 50_000]
-    var best = [Cost](repeating: (.infinity, 0), count: counts.count)
-    // Taking the best of three keeps one slow run from missing a target.
+    var lowestCosts = [Cost](repeating: (.infinity, 0), count: counts.count)
+    // Take the best of three runs, so that one slow run can't cause a missed target.
     for _ in 1...3 {
       for (index, count) in counts.enumerated() {
         let cost = try await replicate(count, on: 5)
-        if cost.microseconds < best[index].microseconds { best[index] = cost }
+        if cost.microseconds < lowestCosts[index].microseconds { lowestCosts[index] = cost }
       }
     }
     let ratios = [1, 2].map { index in
       Metric(
         "time per command, \(counts[index]) vs. \(counts[index - 1]) commands",
-        .ratio(best[index].microseconds / best[index - 1].microseconds, digits: 2),
+        .ratio(lowestCosts[index].microseconds / lowestCosts[index - 1].microseconds, digits: 2),
         target: .under(1.5))
     }
-    return zip(best, counts).map { metric(for: $0, commands: $1, servers: 5) } + ratios + [
-      Metric("peak memory for 50000 commands", .megabytes(best[2].memory), target: .under(200))
+    return zip(lowestCosts, counts).map { metric(for: $0, commands: $1, servers: 5) } + ratios + [
+      Metric(
+        "peak memory for 50000 commands", .megabytes(lowestCosts[2].memory), target: .under(200))
     ]
   }
 

@@ -6,7 +6,7 @@ internal import Grading
 internal import Platform
 
 extension Bench {
-  /// Measures reference clusters that share this machine with their clients.
+  /// Measures clusters of the reference solution. Servers and clients all run on this machine.
   func realServers() async throws -> [Metric] {
     var metrics: [Metric] = []
     for servers in [3, 5] {
@@ -37,15 +37,15 @@ extension Bench {
     return try await cluster.run { try await body(cluster) }
   }
 
-  /// Measures 256-byte writes, where each client waits until its write is durable on a quorum.
+  /// Measures 256-byte writes. Each client waits until its write is durable on a quorum.
   private func writes(to cluster: LocalCluster, by clients: Int) async throws -> [Metric] {
-    let before = fsyncTotals(of: cluster)
+    let totalsBefore = fsyncTotals(of: cluster)
     // More clients finish more writes in the same time.
     let workload = Workload(clients: clients, valueSize: 256, count: min(60_000, 3_000 * clients))
     let writes = try await benchmark(workload, on: cluster)
-    let after = fsyncTotals(of: cluster)
-    let fsyncs = max(1, after.fsyncs - before.fsyncs)
-    let fsyncTime = (after.milliseconds - before.milliseconds) / Double(fsyncs)
+    let totalsAfter = fsyncTotals(of: cluster)
+    let fsyncs = max(1, totalsAfter.fsyncs - totalsBefore.fsyncs)
+    let fsyncTime = (totalsAfter.milliseconds - totalsBefore.milliseconds) / Double(fsyncs)
     let load = "\(cluster.plan.servers) servers, \(clients) \(clients == 1 ? "client" : "clients")"
     let batchSize = Double(workload.count) / Double(fsyncs)
     return [
@@ -84,7 +84,7 @@ extension Bench {
     throw WorkbookError("No server acknowledged a write within 30 s.")
   }
 
-  /// Measures the time from killing the leader to the next acknowledged write, as a median of five.
+  /// Measures the median time from killing the leader to the next acknowledged write.
   private func failover(in cluster: LocalCluster) async throws -> Metric {
     var times: [Duration] = []
     for number in 1...5 {

@@ -1,7 +1,6 @@
 internal import Grading
 
 extension Bench {
-  /// Measures how fast the simulator runs clusters of the reference solutions.
   func simulatorSpeed() async throws -> [Metric] {
     var metrics: [Metric] = []
     for servers in [3, 5, 7] {

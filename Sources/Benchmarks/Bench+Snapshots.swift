@@ -17,13 +17,14 @@ extension Bench {
     try await withCluster(of: 3, snapshotChapter) { cluster in
       let workload = Workload(clients: 100, pipelineDepth: 16, count: 200_000, keys: 1_000)
       let writeRate = try await benchmark(workload, on: cluster).perSecond
-      guard let server = cluster.statuses.first(where: { !$0.isLeader }),
-        let snapshot = server.snapshot
+      guard let follower = cluster.statuses.first(where: { !$0.isLeader }),
+        let snapshot = follower.snapshot
       else { throw WorkbookError("No server has taken a snapshot.") }
-      try await cluster.kill(server.server)
-      let diskBytes = try size(of: cluster.plan.folder.appendingPathComponent("S\(server.server)"))
+      try await cluster.kill(follower.server)
+      let diskBytes = try size(
+        of: cluster.plan.folder.appendingPathComponent("S\(follower.server)"))
       let start = ContinuousClock.now
-      try await cluster.restart(server.server)
+      try await cluster.restart(follower.server)
       let time = ContinuousClock.now - start
       return [
         Metric("200,000 writes to 1,000 keys", .rate(writeRate)),
@@ -42,14 +43,14 @@ extension Bench {
       .reduce(0) { $0 + (try $1.resourceValues(forKeys: [.fileSizeKey]).fileSize ?? 0) }
   }
 
-  /// Measures the slowest write while two servers take 10 MB snapshots and send one to a third.
+  /// Measures the slowest write while 10 MB snapshots are saved and sent to a lagging server.
   private func snapshotStall() async throws -> Metric {
     try await withCluster(of: 3, snapshotChapter, holdsBackLastServer: true) { cluster in
-      let fill = Workload(
+      let preload = Workload(
         clients: 10, pipelineDepth: 16, valueSize: 1_000, count: 60_000, keys: 10_000)
-      _ = try await benchmark(fill, on: cluster)
+      _ = try await benchmark(preload, on: cluster)
       let threads = ClientThreads()
-      let longest = Mutex(Duration.zero)
+      let maxLatency = Mutex(Duration.zero)
       threads.start(1) { _ in
         let client = StoreClient(ports: cluster.clientPorts)
         while threads.shouldContinue {
@@ -58,7 +59,7 @@ extension Bench {
           while client.run(write, timeout: .seconds(10)) != .answered(.done) {
             client.moveToNextServer()
           }
-          longest.withLock { $0 = max($0, ContinuousClock.now - start) }
+          maxLatency.withLock { $0 = max($0, ContinuousClock.now - start) }
         }
       }
       // Write enough to trigger the next snapshot.
@@ -67,7 +68,7 @@ extension Bench {
       try await cluster.restart(3)
       while cluster.status(of: 3)?.snapshot == nil { try await Task.sleep(for: .milliseconds(20)) }
       try await threads.finish()
-      let stall = Metric.Value.milliseconds(longest.withLock { $0 })
+      let stall = Metric.Value.milliseconds(maxLatency.withLock { $0 })
       return Metric("slowest write while 10 MB snapshots are saved and sent", stall)
     }
   }

@@ -6,7 +6,7 @@ internal import MutationTesting
 internal import Platform
 internal import Synchronization
 
-/// The measurements behind `bench`.
+/// The benchmarks that the `bench` command runs.
 final class Bench: Sendable {
   let context: CommandContext
   /// The runners built so far, by chapter number.
@@ -22,10 +22,10 @@ final class Bench: Sendable {
     return program.executable
   }
 
-  /// Chapter 4, whose reference solution most measurements use.
+  /// Chapter 4. Most benchmarks run its reference solution.
   static var replication: Chapter { Curriculum.chapters[3] }
 
-  /// Measures what `bench` shows without any options.
+  /// Runs the benchmarks that `bench` includes by default.
   func defaultParts() async throws -> [BenchReport.Part] {
     [
       .init(title: "graders", figures: try await graders()),
@@ -35,7 +35,6 @@ final class Bench: Sendable {
     ]
   }
 
-  /// Measures servers that run as real processes.
   func clusterParts(includingSnapshots: Bool) async throws -> [BenchReport.Part] {
     var parts = [BenchReport.Part(title: "real servers", figures: try await realServers())]
     guard hasRedisBenchmark else {
@@ -93,12 +92,12 @@ final class Bench: Sendable {
   /// Prepares a program to run in the environment that a learner would have.
   func makeProcess(_ program: String, _ arguments: [String], in folder: URL?) -> ChildProcess {
     var child = context.program(program, arguments, in: folder)
-    // SwiftPM's build plan depends on the environment, so these would change what's measured.
+    // SwiftPM's build plan depends on the environment, so these variables would skew results.
     for name in ["CHAPTER", "OWN_TESTS", "NO_COLOR"] { child.environment[name] = nil }
     return child
   }
 
-  /// Returns up to 20 lines that explain a failure: errors and failed tests, or else the last ones.
+  /// Returns up to 20 lines that report errors or failed tests, or else the last 20 lines.
   static func relevantLines(_ lines: [String]) -> [String] {
     let errors = lines.filter { $0.contains("error:") || $0.contains("✘") }
     return errors.isEmpty ? lines.suffix(20) : Array(errors.prefix(20))
@@ -136,8 +135,8 @@ package enum BenchCommand {
     context.console.write(
       arguments.has("--json") ? [try report.json] : report.lines(style: context.console.style))
     if arguments.has("--record") {
-      let old = try RecordedTable.figures.lines(in: context)
-      try RecordedTable.figures.write(report.markdown(keeping: old), in: context)
+      let previousTable = try RecordedTable.figures.lines(in: context)
+      try RecordedTable.figures.write(report.markdown(keeping: previousTable), in: context)
     }
     if arguments.has("--strict") { try report.requireTargets() }
     return 0

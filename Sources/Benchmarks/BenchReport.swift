@@ -4,7 +4,6 @@ internal import Platform
 
 /// Benchmark results, with the machine and build that produced them.
 struct BenchReport: Encodable {
-  /// A section of related metrics.
   struct Part: Encodable {
     let title: String
     let figures: [Metric]
@@ -39,7 +38,6 @@ struct BenchReport: Encodable {
     throw WorkbookError(([summary] + misses).joined(separator: "\n"))
   }
 
-  /// Formats the report as a table for the terminal.
   func lines(style: TextStyle) -> [String] {
     let metrics = parts.flatMap(\.figures)
     let nameWidth = metrics.map(\.name.count).max() ?? 0
@@ -56,12 +54,14 @@ struct BenchReport: Encodable {
 
   /// Formats the report as a Markdown table.
   ///
-  /// - Parameter old: The table recorded earlier. Parts that weren't measured this time are kept,
-  ///   unless that table comes from another machine or build, or has different columns.
-  func markdown(keeping old: [String] = []) -> [String] {
+  /// - Parameter previousTable: The table recorded earlier. Sections that weren't measured this
+  ///   time are kept, unless the machine, the build or the columns have changed.
+  func markdown(keeping previousTable: [String] = []) -> [String] {
     let heading = TextStyle(width: 100, usesColor: false).wrapped(header, indent: 0)
     let columns = RecordedTable.row(["metric", "measured", "target"])
-    var blocks = old.starts(with: heading) && old.contains(columns) ? Self.blocks(of: old) : []
+    var blocks =
+      previousTable.starts(with: heading) && previousTable.contains(columns)
+      ? Self.blocks(of: previousTable) : []
     for part in parts {
       let cells = part.figures.map { [$0.name, $0.formattedValues, Self.targetCell($0)] }
       let rows = ([["**\(part.title)**", "", ""]] + cells).map(RecordedTable.row)
@@ -74,7 +74,7 @@ struct BenchReport: Encodable {
     return heading + ["", columns, RecordedTable.row(["---", "---:", "---"])] + blocks.joined()
   }
 
-  /// Splits a recorded table into its parts, each starting with its title row.
+  /// Splits a recorded table into sections, each starting with its title row.
   private static func blocks(of table: [String]) -> [[String]] {
     table.reduce(into: []) { blocks, line in
       if line.hasPrefix("| **") { blocks.append([]) }

@@ -61,14 +61,14 @@ struct FeedbackLoop {
 
   private func timeFirstResult() async throws -> Duration {
     let root = bench.context.root
-    let cloning = try await time("git", ["clone", "--quiet", root.path, clone.path], in: folder)
+    let cloneTime = try await time("git", ["clone", "--quiet", root.path, clone.path], in: folder)
     try edit(step: "1.1", of: Curriculum.chapters[0])
-    return try await cloning + timeWorkbook("check", "1.1")
+    return try await cloneTime + timeWorkbook("check", "1.1")
   }
 
   /// Warms up, then alternates between the baseline and `measure` and compares their medians.
   ///
-  /// Alternating means that a change in the machine's load affects both sides of the ratio.
+  /// Because the runs alternate, a change in the machine's load affects both medians.
   private func compare(
     _ command: String, rounds: Int, target: Double, _ measure: () async throws -> Duration
   ) async throws -> Metric {
@@ -106,7 +106,7 @@ struct FeedbackLoop {
         return ContinuousClock.now - start
       }
     }
-    // If it were still running, it would also grade the next measurement's edits.
+    // Stop `watch`, or it would also grade the next benchmark's edits.
     watcher.cancel()
     _ = await watcher.result
     return try metric.get()
@@ -114,35 +114,36 @@ struct FeedbackLoop {
 
   /// Reads the output of `watch` up to the end of its next result.
   ///
-  /// - Throws: `WorkbookError` unless the step passed. A compile error arrives sooner than a grade,
-  ///   so it must not count as a fast result.
+  /// - Throws: `WorkbookError` unless the step passed. Otherwise, a compile error would count as a
+  ///   fast result, because it arrives before grading starts.
   static func waitUntilPassed(
     _ step: String, in lines: inout AsyncStream<String>.Iterator
   ) async throws {
-    var seen: [String] = []
+    var linesRead: [String] = []
     while let line = await lines.next() {
-      seen.append(line)
+      linesRead.append(line)
       guard line.hasPrefix("Watching ") else { continue }
-      if seen.contains(where: { $0.contains("✓ \(step) ") }) { return }
+      if linesRead.contains(where: { $0.contains("✓ \(step) ") }) { return }
       break
     }
     try Task.checkCancellation()
     throw WorkbookError(
-      "`watch \(step)` didn't report a pass:\n" + Bench.relevantLines(seen).joined(separator: "\n"))
+      "`watch \(step)` didn't report a pass:\n"
+        + Bench.relevantLines(linesRead).joined(separator: "\n"))
   }
 
-  /// Compares certifying one step after a change to its grader with grading the whole chapter.
+  /// Times `certify` for one step after a grader edit, relative to grading the whole chapter.
   private func certify() async throws -> Metric {
     // These two runs build the tools and warm the cache.
     _ = try await timeWorkbook("certify", "4.5")
     _ = try await timeWorkbook("check", "4", "--solution")
-    let check = try await median(of: 3) { try await timeWorkbook("check", "4", "--solution") }
+    let checkTime = try await median(of: 3) { try await timeWorkbook("check", "4", "--solution") }
     let grader = clone.appendingPathComponent(Self.graderPath)
     let number = Self.uniqueNumber()
     try write(read(grader) + "\nfunc edit\(number)() -> Int { \(number) }\n", to: grader)
     let time = try await timeWorkbook("certify", "4.5")
     return Metric(
-      "grader edit to result: `certify 4.5` vs. `check 4 --solution`", .ratio(time / check),
+      "grader edit to result: `certify 4.5` vs. `check 4 --solution`", .ratio(time / checkTime),
       .seconds(time), target: .atMost(15))
   }
 
@@ -159,16 +160,16 @@ struct FeedbackLoop {
   /// - Throws: `WorkbookError` if the solution has no marker for the step.
   static func editing(step: String, in solution: String) throws -> String {
     let source = try MarkedSource(solution)
-    guard let edited = source.regions.first(where: { $0.step == step }) else {
+    guard let targetRegion = source.regions.first(where: { $0.step == step }) else {
       throw WorkbookError("Can't edit step \(step): the solution has no `// BEGIN \(step)` marker.")
     }
     return source.replacing { region in
-      (region == edited ? ["\(region.indent)_ = String(\(uniqueNumber()))"] : [])
+      (region == targetRegion ? ["\(region.indent)_ = String(\(uniqueNumber()))"] : [])
         + source.lines[region.body]
     }
   }
 
-  /// Returns a number that makes an edit miss every cache, including one left by an earlier run.
+  /// Returns a random number, so that an edit misses every cache, even from an earlier run.
   private static func uniqueNumber() -> Int { .random(in: 0...Int.max) }
 
   private func read(_ file: URL) throws -> String {

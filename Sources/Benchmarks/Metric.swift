@@ -5,7 +5,7 @@ struct Metric: Encodable {
   struct Value: Encodable {
     let number: Double
     let unit: String
-    /// Distinguishes the values of a metric that has several.
+    /// A name such as "p99", for metrics with several values.
     var label: String?
     /// The number of decimal places to show.
     var digits = 0

@@ -12,19 +12,19 @@ struct ComposeProject {
   /// The output folder and the workbook's root.
   let folder, root: URL
 
-  /// The first server's client port on the host. The other servers use the ports after it.
+  /// The first server's client port on the host. The other servers use consecutive ports.
   static let firstClientPort = 8101
   private static let peerPort = 7100
   private static let clientPort = 8100
 
-  /// All servers, including a spare for each initial member in a chapter with membership changes.
+  /// All servers. A chapter with membership changes also has one spare per initial member.
   var allServers: ClosedRange<Int> {
     1...servers * (chapter.features.contains(.membership) ? 2 : 1)
   }
 
   private var isInsideWorkbook: Bool { folder.path.hasPrefix(root.path + "/") }
 
-  /// The output folder, relative to the workbook's root if it's inside it.
+  /// The output folder's path. Inside the workbook, the path is relative to the root.
   private var path: String {
     isInsideWorkbook ? String(folder.path.dropFirst(root.path.count + 1)) : folder.path
   }
@@ -83,7 +83,7 @@ struct ComposeProject {
   }
 
   private func service(_ server: Int) -> [String] {
-    let founders = ["--founders", (1...servers).map(String.init).joined(separator: ",")]
+    let foundersOption = ["--founders", (1...servers).map(String.init).joined(separator: ",")]
     let command =
       [
         "node", "\(chapter.number)", "--subject", target.rawValue, "--id", "\(server)",
@@ -92,7 +92,7 @@ struct ComposeProject {
         "--open",
         // Lets `docker logs` show the elections.
         "--tell",
-      ] + (allServers.count > servers ? founders : [])
+      ] + (allServers.count > servers ? foundersOption : [])
     let build = [
       "    build:", "      context: \(Self.quoted(buildContext))",
       "      dockerfile: \(Self.quoted(path + "/Dockerfile"))",
@@ -115,8 +115,8 @@ struct ComposeProject {
 
   /// Returns the name of a server's data volume.
   ///
-  /// Each chapter has its own, because some reject another chapter's data. Chapter 4 uses the plain
-  /// names, so that existing volumes keep working.
+  /// Each chapter has its own volumes, because some chapters reject another chapter's data. Chapter
+  /// 4's names have no prefix, so that existing volumes keep working.
   private func volume(of server: Int) -> String {
     chapter.number == 4 ? "data\(server)" : "chapter\(chapter.number)-data\(server)"
   }
@@ -178,7 +178,7 @@ extension ClusterCommands {
     let profile = compose.allServers.count > servers ? " --profile spare" : ""
     console.write(
       [
-        "", "Nothing has been built or started. To use Docker, run these in the workbook's folder:",
+        "", "Nothing has been built or started. To use Docker, run these commands in the workbook:",
         "  docker compose -f \(file) up -d --build", "  docker logs node1 -f",
         "  redis-cli -c -p \(firstPort) set color blue",
         "  docker compose -f \(file)\(profile) down",

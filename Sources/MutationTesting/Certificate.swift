@@ -23,17 +23,17 @@ struct Certificate: Sendable {
   let passedByStep: [String: Bool]
   /// What's wrong with the failure message, if anything.
   private(set) var messageFlaw: String?
-  /// How one of its experiments failed.
+  /// A description of the entry's first failed experiment, if any.
   var experimentFailure: String?
 
   var isSuccess: Bool { problem == nil }
 
-  /// Interprets the results of the steps up to the mutant's own, or of all steps for a variant.
+  /// Interprets a grade, which covers all steps for a variant and ends at a mutant's own step.
   init(of mutant: Mutant, graded grade: Certifier.Grade) {
     self.mutant = mutant
     let results: [StepResult]
     switch grade {
-    case .results(let all): results = all
+    case .results(let stepResults): results = stepResults
     case .doesNotCompile(let error):
       (status, passedByStep) = (.doesNotCompile(error), [:])
       return
@@ -101,11 +101,11 @@ extension [Certificate] {
     return lines + problems(style: style)
   }
 
-  /// Returns a paragraph for each certificate that has a problem.
+  /// Returns a paragraph for each result that has a problem.
   func problems(style: TextStyle) -> [String] {
-    flatMap { certificate -> [String] in
-      guard let lines = certificate.problem?.components(separatedBy: "\n") else { return [] }
-      let mutant = certificate.mutant
+    flatMap { result -> [String] in
+      guard let lines = result.problem?.components(separatedBy: "\n") else { return [] }
+      let mutant = result.mutant
       return style.wrapped("\(mutant.position): \(mutant.name) \(lines[0])", indent: 2, hanging: 4)
         + lines.dropFirst().map { "      " + $0 }
     }
@@ -114,22 +114,21 @@ extension [Certificate] {
   private func table(_ title: String, of chapter: Chapter, style: TextStyle) -> [String] {
     let width = Swift.max(title.count, map(\.mutant.name.count).max() ?? 0)
     let widths = chapter.steps.map { $0.number.count }
-    let fits = 2 + width + widths.reduce(0) { $0 + $1 + 2 } <= style.width
+    let fitsOnOneLine = 2 + width + widths.reduce(0) { $0 + $1 + 2 } <= style.width
     func row(_ name: String, _ marks: [String]) -> [String] {
       let columns = zip(marks, widths).map { "  " + $0.rightAligned(to: $1) }.joined()
-      return fits ? ["  " + name.padded(to: width) + columns] : ["  " + name, columns]
+      return fitsOnOneLine ? ["  " + name.padded(to: width) + columns] : ["  " + name, columns]
     }
     return row(title, chapter.steps.map(\.number)).map(style.dim)
-      + flatMap { certificate in
+      + flatMap { result in
         let marks = chapter.steps.map { step in
-          let didPass = certificate.passedByStep[step.number]
+          let didPass = result.passedByStep[step.number]
           return didPass.map { $0 ? style.success("✓") : style.failure("✗") } ?? "·"
         }
-        return row(certificate.mutant.name, marks)
+        return row(result.mutant.name, marks)
       } + [""]
   }
 
-  /// The totals for each status.
   var summary: String {
     let (statuses, mutants) = (map(\.status), count { $0.mutant.brokenRule != nil })
     let variants = filter(\.mutant.isVariant)

@@ -3,14 +3,14 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// Grades mutants and variants as if each were a learner's code, on all cores.
+/// Grades mutants and variants in parallel, as if they were a learner's code.
 final class Certifier {
   enum Grade: Sendable {
     case results([StepResult])
     case doesNotCompile(String)
   }
 
-  /// Holds the lock, the cached results and a copy of each runner.
+  /// The folder that holds the lock, the cached results and a copy of each runner.
   static let folder = ".build/certify"
 
   private let context: CommandContext
@@ -38,36 +38,36 @@ final class Certifier {
 
   var isOutOfTime: Bool { deadline.map { $0 <= .now } ?? false }
 
-  /// Grades catalog entries and runs their experiments, omitting any that miss the deadline.
+  /// Grades catalog entries and runs their experiments, omitting entries that miss the deadline.
   func certify(_ items: [Catalog.Item]) async throws -> [Certificate] {
-    var certificates: [Certificate] = []
+    var results: [Certificate] = []
     for (item, grade) in zip(items, try await grade(items.map(\.job))) {
       guard let grade else { continue }
-      var certificate = Certificate(of: item.mutant, graded: grade)
+      var result = Certificate(of: item.mutant, graded: grade)
       // Some experiments start real servers, so they run one at a time on an idle machine.
-      if certificate.isSuccess, !item.mutant.experiments.isEmpty {
+      if result.isSuccess, !item.mutant.experiments.isEmpty {
         guard !isOutOfTime else { continue }
         let runner = try experiments ?? ExperimentRunner(toolchain: toolchain, in: context)
         experiments = runner
-        certificate.experimentFailure = try await runner.firstFailure(
+        result.experimentFailure = try await runner.firstFailure(
           of: item.mutant.experiments, with: item.job)
       }
-      certificates.append(certificate)
+      results.append(result)
     }
-    return certificates
+    return results
   }
 
-  /// Returns the jobs' grades in the same order, with nil for those that missed the deadline.
+  /// Returns the jobs' grades in order. A grade is nil if its job missed the deadline.
   ///
   /// - Parameter onGrade: Called with each job's index and grade as it arrives.
   func grade(
     _ jobs: [GradingJob], onGrade: (Int, Grade) -> Void = { _, _ in }
   ) async throws -> [Grade?] {
     var grades = [Grade?](repeating: nil, count: jobs.count)
-    var count = 0
+    var gradedCount = 0
     defer { context.console.endProgress() }
-    let byChapter = Dictionary(grouping: jobs.indices) { jobs[$0].chapter }
-    for (chapter, indices) in byChapter.sorted(by: { $0.key.number < $1.key.number }) {
+    let indicesByChapter = Dictionary(grouping: jobs.indices) { jobs[$0].chapter }
+    for (chapter, indices) in indicesByChapter.sorted(by: { $0.key.number < $1.key.number }) {
       guard !isOutOfTime else { break }
       if chapters[chapter] == nil {
         chapters[chapter] = try await ChapterCertifier(chapter, toolchain: toolchain, in: context)
@@ -76,10 +76,10 @@ final class Certifier {
       try await grade(indices.map { jobs[$0] }, with: certifier) { offset, grade in
         grades[indices[offset]] = grade
         onGrade(indices[offset], grade)
-        count += 1
+        gradedCount += 1
         context.console.showProgress(
-          "certifying chapter \(chapter.number) … \(count) of \(jobs.count)",
-          isMilestone: count == 1 || count % 100 == 0)
+          "certifying chapter \(chapter.number) … \(gradedCount) of \(jobs.count)",
+          isMilestone: gradedCount == 1 || gradedCount % 100 == 0)
       }
     }
     return grades
@@ -89,9 +89,9 @@ final class Certifier {
     _ jobs: [GradingJob], with certifier: ChapterCertifier, onGrade: (Int, Grade) -> Void
   ) async throws {
     let stubs = certifier.sharedStubs(of: jobs)
-    // The few jobs with extra cluster runs take minutes, so they mustn't start last.
+    // The few jobs with extra cluster runs take minutes, so start them first.
     let slowJobs = jobs.indices.filter { jobs[$0].extraRuns > 0 }
-    var waiting = (slowJobs + jobs.indices.filter { jobs[$0].extraRuns == 0 })[...]
+    var pendingJobs = (slowJobs + jobs.indices.filter { jobs[$0].extraRuns == 0 })[...]
     // A nil result means that the time is up.
     try await withThrowingTaskGroup(of: (index: Int, grade: Grade)?.self) { group in
       defer { group.cancelAll() }
@@ -101,14 +101,14 @@ final class Certifier {
           return nil
         }
       }
-      var running = 0
-      while running > 0 || !waiting.isEmpty {
-        while running < certifier.maxConcurrency, let index = waiting.popFirst() {
+      var runningCount = 0
+      while runningCount > 0 || !pendingJobs.isEmpty {
+        while runningCount < certifier.maxConcurrency, let index = pendingJobs.popFirst() {
           group.addTask { (index, try await certifier.grade(jobs[index], stub: stubs[index])) }
-          running += 1
+          runningCount += 1
         }
         guard let result = try await group.next() ?? nil else { return }
-        running -= 1
+        runningCount -= 1
         onGrade(result.index, result.grade)
       }
     }

@@ -24,27 +24,27 @@ package enum CertifyCommand {
       } else {
         try Catalog.entries(of: chapters, only: only, sample: sample, in: context)
       }
-    // Read before the run, because the results say nothing about edits made during it.
+    // Get the revision first, because the results don't cover edits made during the run.
     let isFullRun = arguments.has("--record") && selection == nil
     let revision = isFullRun ? try await MutationReport.Revision(of: context) : nil
-    let certificates = try await Certifier(context).certify(items)
+    let results = try await Certifier(context).certify(items)
     let console = context.console
     for chapter in chapters {
-      let chapterCertificates = certificates.filter { chapter.steps.contains($0.mutant.step) }
-      if !chapterCertificates.isEmpty {
-        console.write(chapterCertificates.matrix(of: chapter, style: console.style))
+      let chapterResults = results.filter { chapter.steps.contains($0.mutant.step) }
+      if !chapterResults.isEmpty {
+        console.write(chapterResults.matrix(of: chapter, style: console.style))
       }
     }
-    console.writeWrapped(certificates.summary, indent: 0)
+    console.writeWrapped(results.summary, indent: 0)
     if arguments.has("--record"), sample != nil {
       console.writeError("The results weren't recorded: --record is ignored with --sample.")
     } else if arguments.has("--record") {
       try MutationReport.update(in: context) { report in
-        report.record(certificates, of: chapters)
-        if let revision, certificates.allSatisfy(\.isSuccess) { report.lastFullRun = revision }
+        report.record(results, of: chapters)
+        if let revision, results.allSatisfy(\.isSuccess) { report.lastFullRun = revision }
       }
     }
-    return printTotals(certificates.map(\.isSuccess), to: console)
+    return printTotals(results.map(\.isSuccess), to: console)
   }
 
   /// Certifies a sample, then the steps that have changed since the last full run.
@@ -55,11 +55,11 @@ package enum CertifyCommand {
     let console = context.console
     let steps = try await changedSteps(in: chapters, seed: sample?.seed ?? 1, context)
     let certifier = try await Certifier(context, timeLimit: timeLimit)
-    var certificates: [Certificate] = []
-    /// Returns whether there was time for all entries.
+    var allResults: [Certificate] = []
+    /// Returns whether all entries finished before the deadline.
     func certify(_ title: String, _ items: [Catalog.Item]) async throws -> Bool {
       let results = try await certifier.certify(items)
-      certificates += results
+      allResults += results
       console.writeWrapped("\(title): \(results.summary)", indent: 0)
       console.write(results.problems(style: console.style))
       return results.count == items.count
@@ -67,30 +67,30 @@ package enum CertifyCommand {
     if let sample {
       _ = try await certify("Sample", Catalog.entries(of: chapters, sample: sample, in: context))
     }
-    var unfinished = steps[...]
-    while let (chapter, step) = unfinished.first, !certifier.isOutOfTime,
+    var remainingSteps = steps[...]
+    while let (chapter, step) = remainingSteps.first, !certifier.isOutOfTime,
       try await certify(step.number, Catalog.entries(for: step, of: chapter, in: context))
     {
-      unfinished.removeFirst()
+      remainingSteps.removeFirst()
     }
-    if !unfinished.isEmpty {
-      let numbers = unfinished.map(\.step.number).joined(separator: ", ")
+    if !remainingSteps.isEmpty {
+      let numbers = remainingSteps.map(\.step.number).joined(separator: ", ")
       console.writeWrapped("Time ran out before these steps were certified: \(numbers).", indent: 0)
     }
-    guard !certificates.isEmpty || !certifier.isOutOfTime else {
+    guard !allResults.isEmpty || !certifier.isOutOfTime else {
       throw WorkbookError("Time ran out before anything was certified.")
     }
-    return printTotals(certificates.map(\.isSuccess), to: console)
+    return printTotals(allResults.map(\.isSuccess), to: console)
   }
 
-  /// Returns the changed steps, directly changed ones first.
+  /// Returns the directly changed steps, followed by the indirectly changed steps.
   ///
   /// The seed shuffles each group, so that runs with a time limit reach different steps.
   private static func changedSteps(
     in chapters: [Chapter], seed: UInt64, _ context: CommandContext
   ) async throws -> [(chapter: Chapter, step: Step)] {
     var rng = SeededGenerator(seed: seed)
-    let all = chapters.flatMap { chapter in chapter.steps.map { (chapter: chapter, step: $0) } }
+    let steps = chapters.flatMap { chapter in chapter.steps.map { (chapter: chapter, step: $0) } }
       .shuffled(using: &rng)
     let report = try MutationReport(RecordedTable.certificates.lines(in: context))
     guard let commit = report.lastFullRun?.commit,
@@ -98,7 +98,7 @@ package enum CertifyCommand {
     else {
       context.console.writeWrapped(
         "Can't find the commit of the last full run, so every step counts as changed.", indent: 0)
-      return all
+      return steps
     }
     let sources = GraderSources(context: context)
     let roots = Dictionary(
@@ -107,8 +107,8 @@ package enum CertifyCommand {
     context.console.writeWrapped(
       "Steps changed since \(commit): \(changed.direct.count) directly, "
         + "\(changed.indirect.count) through shared code.", indent: 0)
-    return all.filter { changed.direct.contains($0.step) }
-      + all.filter { changed.indirect.contains($0.step) }
+    return steps.filter { changed.direct.contains($0.step) }
+      + steps.filter { changed.indirect.contains($0.step) }
   }
 
   /// Prints how many entries passed and failed, and returns the exit code.
@@ -124,16 +124,16 @@ struct EntrySample: Hashable {
   let count: Int
   let seed: UInt64
 
-  /// Returns `count` of the elements, or all if there are fewer, in their original order.
-  func draw<Element>(from all: [Element]) -> [Element] {
+  /// Returns up to `count` random elements, in their original order.
+  func draw<Element>(from elements: [Element]) -> [Element] {
     var rng = SeededGenerator(seed: seed)
-    let drawn = Set(all.indices.shuffled(using: &rng).prefix(count))
-    return all.indices.filter(drawn.contains).map { all[$0] }
+    let chosenIndices = Set(elements.indices.shuffled(using: &rng).prefix(count))
+    return elements.indices.filter(chosenIndices.contains).map { elements[$0] }
   }
 }
 
 extension Arguments {
-  /// Returns what `--sample` and `--seed` ask for, or nil without them.
+  /// Returns the sample that `--sample` and `--seed` specify, or nil if neither is given.
   func sample() throws -> EntrySample? {
     let count = try integer("--sample", in: 1...Int.max)
     let seed = try seed()

@@ -6,13 +6,13 @@ internal import SwiftSource
 
 /// The steps whose graders, solution or mutants differ from an earlier commit, ignoring comments.
 struct ChangedSteps {
-  /// A file's text before and after. The text is empty if the file doesn't exist.
+  /// A file's text before and after a change. The text is empty if the file doesn't exist.
   struct Change {
     let path: String
     let old, new: String
   }
 
-  /// Steps that a change can be attributed to.
+  /// Steps whose own grader, solution or mutants changed.
   private(set) var direct: Set<Step> = []
   /// Other steps that may be affected, because code that several steps share has changed.
   private(set) var indirect: Set<Step> = []
@@ -30,7 +30,7 @@ struct ChangedSteps {
     indirect.subtract(direct)
   }
 
-  /// Returns the affected steps: nil if the chapter is unaffected, or empty if any step may be.
+  /// Returns the affected steps, [] if any step might be affected, or nil if no step is.
   private static func steps(
     of chapter: Chapter, affectedBy change: Change, graderRoots: [String]
   ) -> [Step]? {
@@ -56,7 +56,7 @@ struct ChangedSteps {
     return path.hasSuffix(".swift") && (isShared || isReplacementFile) ? [] : nil
   }
 
-  /// What a catalog entry does, apart from its description and its position in the file.
+  /// A catalog entry without its description and its position in the file.
   private struct EntryContent: Hashable {
     let step: Step
     let parts: [[String]]
@@ -88,7 +88,6 @@ struct ChangedSteps {
   }
 }
 
-/// The workbook's git repository.
 struct Repository {
   let context: CommandContext
 

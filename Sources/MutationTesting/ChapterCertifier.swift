@@ -13,21 +13,20 @@ final class ChapterCertifier: Sendable {
     case compileError(String)
   }
 
-  /// The code to grade, which is compiled when the first step misses the cache.
+  /// The code to grade. It's compiled on the first cache miss.
   private struct Candidate {
     let job: GradingJob
     let digest: String
     var stepRunner: StepRunner?
   }
 
-  /// How many entries can be graded at once.
   let maxConcurrency: Int
   private let context: CommandContext
   private let reference: [String: SourceFile]
   private let cache: ResultCache<Outcome>
-  /// Nil if the fast path doesn't work, in which case each entry takes a `swift build`.
+  /// Nil if the fast path doesn't work, in which case each entry needs a `swift build`.
   private let compiler: SubmissionCompiler?
-  /// Whether a stub passes a step, by cache key, so that entries share one run.
+  /// The tasks that grade stubs, by cache key. Entries with the same stub share a task.
   private let stubRuns = Mutex<[String: Task<Bool, any Error>]>([:])
 
   /// Builds the chapter's runner. `toolchain` is the compiler's version.
@@ -52,20 +51,20 @@ final class ChapterCertifier: Sendable {
     cache = try ResultCache(
       in: context.url("\(Certifier.folder)/\(chapter.folder)"),
       version: ContentHash.digest(of: [toolchain, graderDigest]))
-    let solved = try chapter.solvedSources(in: context)
-    reference = solved.mapValues(SourceFile.init)
-    let fastPath = SubmissionCompiler(
+    let solutionFiles = try chapter.solvedSources(in: context)
+    reference = solutionFiles.mapValues(SourceFile.init)
+    let fastCompiler = SubmissionCompiler(
       runner: runner, copy: copy, cache: ("certify", 800), in: context)
-    if case .success = try await fastPath?.compile(Submission(solved, of: chapter)) {
-      // One more than the cores, because a mutant that blocks leaves its core idle for seconds.
-      (compiler, maxConcurrency) = (fastPath, ProcessInfo.processInfo.activeProcessorCount + 1)
+    if case .success = try await fastCompiler?.compile(Submission(solutionFiles, of: chapter)) {
+      // Run one extra job, because a mutant that blocks leaves its core idle for seconds.
+      (compiler, maxConcurrency) = (fastCompiler, ProcessInfo.processInfo.activeProcessorCount + 1)
     } else {
       (compiler, maxConcurrency) = (nil, 1)
       context.console.writeError("Each entry needs a full build here, so this will be slow.")
     }
   }
 
-  /// Returns each job's stub, if enough jobs share it that running it saves time.
+  /// Returns each job's stub, or nil if too few jobs share the stub for it to save time.
   func sharedStubs(of jobs: [GradingJob]) -> [[String: String]?] {
     let stubs = jobs.map { job in
       compiler != nil && job.steps.count > 1 ? job.stub(against: reference) : nil
@@ -74,10 +73,10 @@ final class ChapterCertifier: Sendable {
     return stubs.map { counts[$0, default: 0] >= 3 ? $0 : nil }
   }
 
-  /// Grades a job's steps in order, up to the first that fails.
+  /// Grades a job's steps in order, and stops at the first failure.
   func grade(_ job: GradingJob, stub: [String: String]?) async throws -> Certifier.Grade {
     var candidate = Candidate(job: job, digest: job.files.codeDigest)
-    let stubbed = stub.map { files in
+    let stubCandidate = stub.map { files in
       let stub = GradingJob(name: job.name, files: files, chapter: job.chapter, steps: [])
       return Candidate(job: stub, digest: files.codeDigest)
     }
@@ -85,8 +84,8 @@ final class ChapterCertifier: Sendable {
     for step in job.steps {
       let key = Self.key(for: candidate, step)
       // The last step always runs, which also shows that the entry compiles.
-      if cache[key] == nil, step != job.steps.last, job.extraRuns == 0, let stubbed,
-        try await passes(stubbed, step)
+      if cache[key] == nil, step != job.steps.last, job.extraRuns == 0, let stubCandidate,
+        try await passes(stubCandidate, step)
       {
         try cache.store(Self.passed, for: key)
       }
@@ -102,7 +101,7 @@ final class ChapterCertifier: Sendable {
     return .results(results)
   }
 
-  /// A pass in which no check was cut short by a `todo`.
+  /// The outcome of a step that passed without reaching a `todo`.
   private static let passed = Outcome.graded(.passed, violation: nil, unimplementedStep: nil)
 
   private static func key(for candidate: Candidate, _ step: Step) -> String {
@@ -138,7 +137,7 @@ final class ChapterCertifier: Sendable {
           files: job.files)
       case .failure(let log):
         try Task.checkCancellation()
-        // A compiler that crashed or was killed says nothing about the entry.
+        // If the compiler crashed or was killed, the entry may still be valid.
         guard let error = log.errors.first else {
           throw WorkbookError(
             "Can't build \(job.name):\n\(log.lines.suffix(20).joined(separator: "\n"))")
@@ -157,7 +156,7 @@ final class ChapterCertifier: Sendable {
     violation?.diagram = nil
     let outcome = Outcome.graded(
       result.status, violation: violation, unimplementedStep: result.unimplementedStep)
-    // An overloaded machine can cause a crash or a timeout, so keep those only if they're expected.
+    // Overload can cause a crash or a timeout, so cache these outcomes only if they're expected.
     if ![.crashed, .timeout].contains(result.status)
       || job.expectedRule != nil && result.violation?.rule.id == job.expectedRule
     {

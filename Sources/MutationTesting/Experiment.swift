@@ -5,7 +5,7 @@ internal import Grading
 internal import Platform
 internal import Synchronization
 
-/// A command that a chapter tells learners to try on broken code, and what it must print.
+/// A command that a chapter tells learners to try on broken code, and its expected output.
 struct Experiment: Hashable, Sendable {
   /// A code block in a Markdown file, from a given line to the block's end.
   struct Transcript: Hashable, Sendable {
@@ -13,18 +13,17 @@ struct Experiment: Hashable, Sendable {
     let firstLine: String
   }
 
-  /// What follows `swift run workbook`.
+  /// The arguments after `swift run workbook`.
   let command: String
   let position: SourcePosition
   var exitCode: Int32 = 0
   /// The lines of a script to pass with `--script`.
   var input: [String] = []
-  /// Phrases that the output must contain, wherever its lines are wrapped.
+  /// Phrases that the output must contain, ignoring line wrapping.
   var phrases: [String] = []
-  /// Transcripts whose every line must be in the output.
+  /// Transcripts whose lines must all appear in the output.
   var transcripts: [Transcript] = []
 
-  /// Returns the lines of the transcripts.
   func quotedLines(in context: CommandContext) throws -> [String] {
     try transcripts.flatMap { transcript in
       let lines = try context.read(transcript.path).components(separatedBy: "\n")
@@ -36,25 +35,25 @@ struct Experiment: Hashable, Sendable {
     }
   }
 
-  /// Describes how a run differs from what's expected, or returns nil if it doesn't.
-  func mismatch(exitCode actual: Int32, output: String, quotedLines: [String]) -> String? {
+  /// Describes how a run differs from the expected result, or returns nil if it matches.
+  func mismatch(exitCode actualCode: Int32, output: String, quotedLines: [String]) -> String? {
     func collapsed(_ text: String) -> String {
       text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     }
     let (lines, unwrapped) = (output.components(separatedBy: "\n"), collapsed(output))
-    let missing =
+    let missingText =
       phrases.first { !unwrapped.contains(collapsed($0)) }
       ?? quotedLines.first { !lines.contains($0) }
-    guard actual != exitCode || missing != nil else { return nil }
+    guard actualCode != exitCode || missingText != nil else { return nil }
     let problem =
-      actual != exitCode
-      ? "exited with \(actual) instead of \(exitCode)" : "didn't print '\(missing ?? "")'"
+      actualCode != exitCode
+      ? "exited with \(actualCode) instead of \(exitCode)" : "didn't print '\(missingText ?? "")'"
     let tail = lines.suffix(30).joined(separator: "\n").trimmed
     return "`\(command)` \(problem). Its output ends with:\n\(tail)"
   }
 }
 
-/// Runs experiments, and remembers those that passed.
+/// Runs experiments, and caches successful results.
 struct ExperimentRunner {
   private let context: CommandContext
   private let passed: ResultCache<Bool>
@@ -72,17 +71,18 @@ struct ExperimentRunner {
   /// Runs the experiments with the entry as the learner's code, and describes the first failure.
   func firstFailure(of experiments: [Experiment], with job: GradingJob) async throws -> String? {
     for experiment in experiments {
-      let quoted = try experiment.quotedLines(in: context)
+      let quotedLines = try experiment.quotedLines(in: context)
       // Comments count here, because a transcript may have a line number in it.
       let inputs = [
         job.files.sorted { $0.key < $1.key }.map(\.value), experiment.input, experiment.phrases,
-        quoted, [experiment.command, "\(experiment.exitCode)"],
+        quotedLines, [experiment.command, "\(experiment.exitCode)"],
       ]
       let key = ContentHash.digest(of: inputs.map(ContentHash.digest(of:)))
       guard passed[key] == nil else { continue }
       context.console.showProgress("running `\(experiment.command)` …", isMilestone: false)
       let (exitCode, output) = try await run(experiment, with: job)
-      let mismatch = experiment.mismatch(exitCode: exitCode, output: output, quotedLines: quoted)
+      let mismatch = experiment.mismatch(
+        exitCode: exitCode, output: output, quotedLines: quotedLines)
       if let mismatch { return mismatch }
       try passed.store(true, for: key)
     }
@@ -93,15 +93,15 @@ struct ExperimentRunner {
     let output = Mutex("")
     let console = Console.capturing { text in output.withLock { $0 += text } }
     let submission = Submission(job.files, of: job.chapter)
-    let exitCode = try await context.substituting([submission], on: console) { learner in
+    let exitCode = try await context.substituting([submission], on: console) { learnerContext in
       var arguments = experiment.command.split(separator: " ").map(String.init)
       if !experiment.input.isEmpty {
         let script = ".workbook/script"
-        try learner.write(experiment.input.joined(separator: "\n") + "\n", to: script)
-        arguments += ["--script", learner.url(script).path]
+        try learnerContext.write(experiment.input.joined(separator: "\n") + "\n", to: script)
+        arguments += ["--script", learnerContext.url(script).path]
       }
       return await CommandDispatcher(commands: ClusterCommands.all, console: console)
-        .run(arguments) { learner }
+        .run(arguments) { learnerContext }
     }
     return (exitCode, output.withLock { $0 })
   }

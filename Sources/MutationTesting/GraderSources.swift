@@ -5,7 +5,7 @@ internal import Grading
 internal import Platform
 
 extension String {
-  /// The source without blank lines and `//` lines, so that editing them doesn't change its hash.
+  /// The source without blank lines and `//` lines, so that comment edits don't change the hash.
   ///
   /// Everything else counts as code, including a comment at the end of a line.
   var withoutCommentLines: String {
@@ -57,7 +57,7 @@ struct GraderSources {
     return Dictionary(files) { first, _ in first }.codeDigest
   }
 
-  /// Returns values that change whenever one of the given folders and files is written.
+  /// Returns values that change whenever a source file under `roots` is modified.
   func stamps(of roots: [String]) -> [String?] {
     roots.flatMap(swiftFiles(under:)).map { FileStamp.of(context.url($0).path) }
   }

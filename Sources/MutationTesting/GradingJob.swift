@@ -1,23 +1,23 @@
 internal import Grading
 internal import SwiftSource
 
-/// A mutant or a variant as a learner's files, and the steps to grade it on.
+/// The source files of a mutant or variant, and the steps to grade.
 struct GradingJob: Sendable {
   let name: String
   /// The files, by their paths in the learner's folder.
   let files: [String: String]
   let chapter: Chapter
-  /// The steps to grade, in order. Grading stops at the first one that fails.
+  /// The steps to grade, in order. Grading stops at the first failure.
   var steps: [Step]
-  /// How many extra clusters the chapter's cluster step runs.
+  /// The number of additional simulation runs in the chapter's cluster step.
   var extraRuns = 0
-  /// The rule that should reject it, if that's known.
+  /// The rule that the code is expected to fail, if known.
   var expectedRule: String?
 
   /// Returns the files with `todo` in place of each function body that differs from the reference.
   ///
-  /// Grading is deterministic. So if a step passes this stub without reaching a `todo`, it passes
-  /// every job that has the same stub, and those jobs don't have to run.
+  /// Grading is deterministic. If this stub passes a step without reaching a `todo`, every job with
+  /// the same stub passes too, so those jobs can skip the step.
   func stub(against reference: [String: SourceFile]) -> [String: String]? {
     var stub: [String: String] = [:]
     for (path, text) in files {

@@ -21,7 +21,7 @@ struct MutationReport: Hashable {
   static let undetectedPath = "Tests/Mutants/not-found-yet.md"
   /// The catalog results of each certified step, by step number.
   var catalog: [String: CatalogCounts] = [:]
-  /// The results of each step whose generated mutants have all been graded, by step number.
+  /// The results for generated mutants, by step number. Only fully graded steps are included.
   var generated: [String: GeneratedCounts] = [:]
   /// The last revision at which every chapter passed in a single run.
   var lastFullRun: Revision?
@@ -116,14 +116,14 @@ extension MutationReport.Revision {
 }
 
 extension MutationReport {
-  /// Replaces the rows of whole chapters.
-  mutating func record(_ certificates: [Certificate], of chapters: [Chapter]) {
+  /// Replaces all rows of the given chapters.
+  mutating func record(_ results: [Certificate], of chapters: [Chapter]) {
     for step in chapters.flatMap(\.steps) {
-      let stepCertificates = certificates.filter { $0.mutant.step == step }
-      let variants = stepCertificates.filter(\.mutant.isVariant)
+      let stepResults = results.filter { $0.mutant.step == step }
+      let variants = stepResults.filter(\.mutant.isVariant)
       catalog[step.number] = CatalogCounts(
-        killed: stepCertificates.count { $0.status == .killed },
-        mutants: stepCertificates.count { $0.mutant.brokenRule != nil },
+        killed: stepResults.count { $0.status == .killed },
+        mutants: stepResults.count { $0.mutant.brokenRule != nil },
         accepted: variants.count { $0.status == .accepted }, variants: variants.count)
     }
   }
@@ -140,7 +140,7 @@ extension MutationReport {
     }
   }
 
-  /// Counts the headings such as "### name: 4.5.rule" in the list of undetected bugs, if it exists.
+  /// Counts each step's undetected bugs, which have headings such as "### name: 4.5.rule".
   static func undetected(in context: CommandContext) -> [String: Int] {
     let list = (try? context.read(undetectedPath)) ?? ""
     let headings = list.matches(of: /(?m)^### .*: (\d+\.\d+)/)

@@ -2,12 +2,12 @@ package import CLI
 internal import Foundation
 internal import Platform
 
-/// A table in Solutions/FIGURES.md that a command writes, between two markers.
+/// A generated table between two markers in Solutions/FIGURES.md.
 package struct RecordedTable {
   static let path = "Solutions/FIGURES.md"
-  /// What `certify --record` writes.
+  /// The table that `certify --record` writes.
   static let certificates = RecordedTable(name: "certify")
-  /// What `bench --record` writes.
+  /// The table that `bench --record` writes.
   package static let figures = RecordedTable(name: "bench")
 
   let name: String
@@ -15,7 +15,6 @@ package struct RecordedTable {
   private var startMarker: String { "<!-- \(name) --record -->" }
   private var endMarker: String { "<!-- end of \(name) --record -->" }
 
-  /// Formats a row of a Markdown table.
   package static func row(_ cells: [String]) -> String { "| \(cells.joined(separator: " | ")) |" }
 
   /// Returns the table's current lines. Throws a `WorkbookError` if its markers are missing.
@@ -25,11 +24,11 @@ package struct RecordedTable {
   }
 
   /// Replaces the table, and reports whether the file changed.
-  package func write(_ new: [String], in context: CommandContext) throws {
+  package func write(_ newLines: [String], in context: CommandContext) throws {
     var (lines, range) = try locate(in: context)
-    let old = lines
-    lines.replaceSubrange(range, with: [""] + new + [""])
-    guard lines != old else {
+    let oldLines = lines
+    lines.replaceSubrange(range, with: [""] + newLines + [""])
+    guard lines != oldLines else {
       return context.console.writeError("\(Self.path) is already up to date.")
     }
     try context.write(lines.joined(separator: "\n"), to: Self.path)

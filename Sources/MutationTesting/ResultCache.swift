@@ -10,7 +10,7 @@ final class ResultCache<Value: Codable & Sendable>: Sendable {
     let value: Value
   }
 
-  /// Older versions are kept too, so that undoing an edit costs nothing.
+  /// Older versions are kept too, so that undoing an edit doesn't require regrading.
   private static var maxVersions: Int { 8 }
 
   private let state: Mutex<(values: [String: Value], file: FileHandle)>
@@ -20,13 +20,13 @@ final class ResultCache<Value: Codable & Sendable>: Sendable {
     let manager = FileManager.default
     try manager.createDirectory(at: folder, withIntermediateDirectories: true)
     let url = folder.appendingPathComponent("\(version).jsonl")
-    let others = try manager.contentsOfDirectory(atPath: folder.path)
+    let oldFiles = try manager.contentsOfDirectory(atPath: folder.path)
       .filter { $0 != url.lastPathComponent }.map { "\(folder.path)/\($0)" }
       .map {
         (path: $0, date: try manager.attributesOfItem(atPath: $0)[.modificationDate] as? Date)
       }
       .sorted { $0.date ?? .distantPast > $1.date ?? .distantPast }
-    for old in others.dropFirst(Self.maxVersions - 1) { try manager.removeItem(atPath: old.path) }
+    for old in oldFiles.dropFirst(Self.maxVersions - 1) { try manager.removeItem(atPath: old.path) }
     if !manager.fileExists(atPath: url.path) { try Data().write(to: url) }
     let decoder = JSONDecoder()
     // A line truncated by a crash doesn't decode, and its result is computed again.
@@ -41,7 +41,7 @@ final class ResultCache<Value: Codable & Sendable>: Sendable {
   subscript(key: String) -> Value? { state.withLock { $0.values[key] } }
 
   func store(_ value: Value, for key: String) throws {
-    // The newline comes first, so that it also ends a truncated line.
+    // The newline comes first, in case the previous line was truncated.
     let line = Data("\n".utf8) + (try JSONEncoder().encode(Record(key: key, value: value)))
     try state.withLock { state in
       state.values[key] = value

@@ -2,8 +2,8 @@ public import Raft
 
 /// Tracks the snapshots that servers have received from their leaders.
 ///
-/// A server's report only shows that its log was compacted. Telling an installed snapshot from one
-/// the server took itself requires knowing what it received.
+/// A server's report shows only that its log was compacted. The received requests show whether the
+/// server installed a leader's snapshot or took its own.
 public struct ReceivedSnapshots: Sendable {
   /// The requests by message number.
   private var sent: [Int: InstallSnapshot] = [:]
@@ -11,7 +11,7 @@ public struct ReceivedSnapshots: Sendable {
 
   public init() {}
 
-  /// Processes the next event, and returns the request whose snapshot it installed, if any.
+  /// Processes the next event, and returns the request if a snapshot was installed.
   @discardableResult
   public mutating func process(_ event: Trace.Event) -> InstallSnapshot? {
     guard let id = event.server else { return nil }
@@ -23,11 +23,13 @@ public struct ReceivedSnapshots: Sendable {
     }
     guard let requests = received[id], let before = event.before else { return nil }
     let after = event.after ?? before
-    let (committed, base) = (before.commitIndex ?? 0, after.baseIndex ?? 0)
+    let (commitIndex, baseIndex) = (before.commitIndex ?? 0, after.baseIndex ?? 0)
     received[id] = requests.filter { $0.lastIncludedIndex > after.commitIndex ?? 0 }
-    // If two leaders sent the same snapshot, the one that arrived last was installed.
-    let last = requests.map(\.lastIncludedIndex).filter { $0 > committed && $0 <= base }.max()
-    return requests.last { $0.lastIncludedIndex == last }
+    // If two leaders sent the same snapshot, the server installed the later request.
+    let installedIndex = requests.map(\.lastIncludedIndex).filter {
+      $0 > commitIndex && $0 <= baseIndex
+    }.max()
+    return requests.last { $0.lastIncludedIndex == installedIndex }
   }
 }
 

@@ -11,13 +11,13 @@ extension Trace.Event {
     }
   }
 
-  /// Returns a send event. For a reply, `request` is the number of the request's message.
+  /// Returns a send event. For a reply, `requestNumber` is the request's message number.
   package static func sent(
     _ message: AnyMessage, _ number: Int, from id: ServerID, to peer: ServerID,
-    answering request: Int?
+    answering requestNumber: Int?
   ) -> Self {
     Self(.sent, id, peer: peer, number: number) {
-      ($0.message, $0.inReplyTo) = (Trace.Message(message.base), request)
+      ($0.message, $0.inReplyTo) = (Trace.Message(message.base), requestNumber)
     }
   }
 
@@ -32,7 +32,7 @@ extension Trace.Event {
     Self(kind, id) { ($0.timer, $0.due) = (timer, due) }
   }
 
-  /// Returns a state change made by the given handler, or by the server's own tasks if it's nil.
+  /// Returns a state change event. `handler` is nil if the server's own tasks made the change.
   package static func changed(
     _ id: ServerID, by handler: String? = nil, from before: ServerReport, to after: ServerReport
   ) -> Self {
@@ -43,7 +43,7 @@ extension Trace.Event {
     }
   }
 
-  /// Returns a role change, or nil if there was none. A candidate or leader in a new term counts.
+  /// Returns a role change event, if any. For a candidate or leader, a new term is also a change.
   package static func role(
     _ id: ServerID, from before: ServerReport, to after: ServerReport
   ) -> Self? {
@@ -97,7 +97,6 @@ extension Trace.Event {
 }
 
 extension Simulation {
-  /// The trace events that a check has recorded.
   package var events: [Trace.Event] { attachments.compactMap { $0 as? Trace.Event } }
 
   package func recordEvent(_ event: Trace.Event) { attach(event.at(nanoseconds)) }
@@ -105,23 +104,23 @@ extension Simulation {
 
 /// Why a message was lost or arrived too late.
 public enum LossReason: String, Hashable, Sendable {
-  /// The network dropped it, or a queue was full.
+  /// The network dropped the message, or a queue was full.
   case dropped
   /// A partition separated the two servers.
   case cut
   /// The receiver was down or unreachable.
   case down
-  /// It's a reply to an RPC that had already completed, been abandoned or been lost in a crash.
+  /// The message is a late reply. Its RPC had completed, was abandoned, or was lost in a crash.
   case unawaited
-  /// It was addressed to its sender, or to a server that isn't a peer.
+  /// The message was addressed to its own sender, or to a server that isn't a peer.
   case misaddressed
 }
 
 extension Trace {
   /// Appends a final event that names the violated rule.
   ///
-  /// The event points to the message and servers of the first invariant violation or misuse, if
-  /// there is one, and otherwise to `server`.
+  /// The event refers to the message and servers involved in the first invariant violation or
+  /// misuse. If the trace has neither, the event refers to `server`.
   package mutating func fail(
     _ rule: String, _ sentence: String, at time: Duration, by server: ServerID? = nil
   ) {
@@ -136,7 +135,7 @@ extension Trace {
 
   /// Describes a server's new role. For a leader, `votes` are the servers that elected it.
   public static func describeRoleChange(
-    _ id: ServerID, _ role: Role, _ term: Term, _ before: Role, _ votes: [ServerID]
+    _ id: ServerID, _ role: Role, _ term: Term, _ oldRole: Role, _ votes: [ServerID]
   ) -> String {
     switch role {
     case .candidate: return "\(id) starts an election in term \(term)"
@@ -146,11 +145,10 @@ extension Trace {
       if votes.count > 9 { voters += " and \(votes.count - 9) more" }
       return "\(id) wins term \(term)" + (votes.isEmpty ? "" : " with votes from \(voters)")
     case .follower:
-      return "\(id) \(before == .leader ? "steps down" : "becomes a follower") in term \(term)"
+      return "\(id) \(oldRole == .leader ? "steps down" : "becomes a follower") in term \(term)"
     }
   }
 
-  /// Describes a server's response to a client.
   public static func describeResponse(
     _ id: ServerID, _ command: Command, _ outcome: Outcome
   ) -> String {

@@ -42,9 +42,9 @@ extension Trace.Event {
       changes.append("appends \(range(after: log.kept, through: after.lastIndex))")
     }
     // Entries in the leader's snapshot were already committed.
-    let committed = max(before.commitIndex ?? 0, installedSnapshotIndex ?? 0)
-    if let commit = after.commitIndex, commit > committed {
-      changes.append("commits \(range(after: committed, through: commit))")
+    let oldCommitIndex = max(before.commitIndex ?? 0, installedSnapshotIndex ?? 0)
+    if let commitIndex = after.commitIndex, commitIndex > oldCommitIndex {
+      changes.append("commits \(range(after: oldCommitIndex, through: commitIndex))")
     }
     if let base = after.baseIndex, base > max(before.baseIndex ?? 0, installedSnapshotIndex ?? 0) {
       changes.append("takes a snapshot up to \(base)")

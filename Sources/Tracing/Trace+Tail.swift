@@ -3,7 +3,7 @@ internal import Raft
 extension Trace {
   /// Returns the last `count` events, preceded by each server's state at that point.
   ///
-  /// Viewers rebuild a server's state from its changes, so the dropped changes are merged into one.
+  /// Viewers rebuild state from changes, so each server's dropped changes become a single event.
   public func tail(_ count: Int) -> Trace {
     guard events.count > count else { return self }
     var servers: [ServerID: ServerSummary] = [:]
@@ -11,10 +11,10 @@ extension Trace {
       guard let id = event.server else { continue }
       servers[id, default: ServerSummary()].apply(event)
     }
-    let last = events.suffix(count)
-    let time = last.first?.time ?? 0
+    let keptEvents = events.suffix(count)
+    let time = keptEvents.first?.time ?? 0
     let prologue = servers.sorted { $0.key < $1.key }.flatMap { $1.events(of: $0, at: time) }
-    return Trace(header: header, events: prologue + last)
+    return Trace(header: header, events: prologue + keptEvents)
   }
 
   private struct ServerSummary {

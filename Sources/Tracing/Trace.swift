@@ -20,7 +20,7 @@ public struct Trace: Hashable, Sendable {
     public var seed: UInt64?
     /// The name passed to `simulate N --faults`, or a description of how the run was started.
     public var scenario: String
-    /// The command that replays the run, if there is one.
+    /// The command that replays the run, if any.
     public var command: String?
     /// The server that runs the learner's code, if all the others run the reference solution.
     public var seat: ServerID?
@@ -59,7 +59,7 @@ public struct Trace: Hashable, Sendable {
     public var peer: ServerID?
     /// The message's sequence number in the run, or the client's number for a command.
     ///
-    /// Duplicates of a message share its number, as do the handler calls and violations it causes.
+    /// A message shares its number with its duplicates and any calls and violations that it causes.
     public var number: Int?
     /// The number of the request that this message replies to.
     public var inReplyTo: Int?
@@ -80,7 +80,7 @@ public struct Trace: Hashable, Sendable {
     public var after: State?
     /// The change to the log. For `saved`, the change on disk, if the server manages its storage.
     public var log: Log.Change?
-    /// The last index of the leader's snapshot, if the server installed one in this event.
+    /// The last index of the snapshot that the server installed in this event, if any.
     public var installedSnapshotIndex: LogIndex?
     /// The votes that elected a leader.
     public var votes: [ServerID]?
@@ -117,8 +117,8 @@ public struct Trace: Hashable, Sendable {
   public enum Kind: String, Hashable, Codable, Sendable, CaseIterable {
     /// The server's lifecycle. `started` carries `after` and the whole `log`.
     case started, crashed, paused, resumed
-    /// The link from `server` to `peer` is cut, all links are restored, or latency or loss changes
-    /// as `sentence` describes, either for the whole network or for messages from `server`.
+    /// Network changes. `cut` blocks the link from `server` to `peer`; `healed` restores all links.
+    /// `conditions` changes latency or loss (see `sentence`) for `server` or for the whole network.
     case cut, healed, conditions
     /// A message's progress. For `lost`, `detail` is the reason.
     case sent, delivered, duplicated, lost
@@ -129,7 +129,6 @@ public struct Trace: Hashable, Sendable {
     case called
     /// The server's own tasks changed its state.
     case changed
-    /// The server's role changed.
     case role
     case saved
     /// A client submits a command, a client gets its response, or an entry is applied.
@@ -145,7 +144,6 @@ public struct Trace: Hashable, Sendable {
     case untold
   }
 
-  /// A server's state at one point in time.
   public struct State: Hashable, Codable, Sendable {
     public var term: Term
     public var votedFor: ServerID?
@@ -190,10 +188,10 @@ public struct Trace: Hashable, Sendable {
     private static func base(of log: Log) -> LogIndex? { log.baseIndex > 0 ? log.baseIndex : nil }
   }
 
-  /// Returns the change since `earlier` with its commands abbreviated, or nil if there is none.
-  public static func change(of log: Log, since earlier: Log) -> Log.Change? {
-    let change = log.changes(since: earlier)
-    guard change.kept < earlier.lastIndex || !change.appended.isEmpty else { return nil }
+  /// Returns the log's changes with abbreviated commands, or nil if the log hasn't changed.
+  public static func change(of log: Log, since earlierLog: Log) -> Log.Change? {
+    let change = log.changes(since: earlierLog)
+    guard change.kept < earlierLog.lastIndex || !change.appended.isEmpty else { return nil }
     return Log.Change(kept: change.kept, appended: change.appended.map(abbreviated))
   }
 

@@ -5,12 +5,12 @@ internal import MutationTesting
 
 /// The commands that need real servers, or that test the workbook itself.
 ///
-/// They're a separate executable so that a learner's first build stays short. `workbook` builds it
-/// on first use and replaces its own process with it.
+/// These commands are in a separate executable to keep a learner's first build short. `workbook`
+/// builds this executable on first use, and then runs it with `exec`.
 @main struct Tools {
   static func main() async { await CommandDispatcher.main(commands) }
 
-  /// Every command, including those that `workbook` implements.
+  /// All commands, including the commands that `workbook` implements.
   static let commands = ClusterCommands.all.implementing([
     "bench": BenchCommand.run, "certify": CertifyCommand.run,
   ])

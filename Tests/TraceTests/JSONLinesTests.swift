@@ -4,7 +4,7 @@ import Raft
 import Testing
 import Tracing
 
-/// Encoding traces, and taking their tails.
+/// Tests for encoding traces and for `Trace.tail`.
 @Suite(.concurrent) struct JSONLinesTests {
   private let header = Trace.Header(chapter: 4, servers: 2, seed: nil, scenario: "none")
 
@@ -33,18 +33,18 @@ import Tracing
   @Test func `an incomplete last line is ignored`() throws {
     var lines = trace.jsonLines
     lines.removeLast(3)
-    let read = try Trace(jsonLines: lines)
-    #expect(read.events == trace.events.dropLast())
+    let decoded = try Trace(jsonLines: lines)
+    #expect(decoded.events == trace.events.dropLast())
   }
 
-  @Test func `a malformed line is reported with its number`() {
+  @Test func `a malformed line is reported with its line number`() {
     let lines = trace.jsonLines + Data("nonsense\n".utf8)
     let error = #expect(throws: WorkbookError.self) { try Trace(jsonLines: lines) }
     #expect(error?.description == "Invalid trace: line 11 isn't an event.")
     #expect(throws: WorkbookError.self) { try Trace(jsonLines: Data()) }
   }
 
-  @Test func `a tail starts with a summary of the dropped events`() throws {
+  @Test func `a truncated trace starts with a summary of the dropped events`() throws {
     #expect(trace.tail(9) == trace)
     let tail = trace.tail(2)
     #expect(tail.header == header)
@@ -56,23 +56,23 @@ import Tracing
     #expect(first.log?.appended.map(\.command.text) == (1...7).map(String.init))
   }
 
-  @Test func `a tail preserves the base index of a compacted log`() throws {
+  @Test func `a truncated trace preserves the base index of a compacted log`() throws {
     #expect(!String(decoding: trace.jsonLines, as: UTF8.self).contains("baseIndex"))
-    var full = trace
-    for index in 5..<9 { full.events[index].after?.baseIndex = 4 }
-    #expect(try Trace(jsonLines: full.jsonLines) == full)
-    let first = full.tail(2).events[0]
+    var fullTrace = trace
+    for index in 5..<9 { fullTrace.events[index].after?.baseIndex = 4 }
+    #expect(try Trace(jsonLines: fullTrace.jsonLines) == fullTrace)
+    let first = fullTrace.tail(2).events[0]
     #expect(first.after?.baseIndex == 4 && first.log?.kept == 4)
     #expect(first.log?.appended.map(\.command.text) == ["5", "6", "7"])
   }
 
-  @Test func `a tail remembers which servers were down or paused`() {
-    var full = trace
-    full.events.append(change(2, at: 10, last: 1))
-    full.events.append(Trace.Event(at: 11, .crashed, 1))
-    full.events.append(Trace.Event(at: 12, .paused, 2))
-    full.events.append(Trace.Event(at: 13, .healed))
-    let tail = full.tail(1)
+  @Test func `a truncated trace records which servers were down or paused`() {
+    var fullTrace = trace
+    fullTrace.events.append(change(2, at: 10, last: 1))
+    fullTrace.events.append(Trace.Event(at: 11, .crashed, 1))
+    fullTrace.events.append(Trace.Event(at: 12, .paused, 2))
+    fullTrace.events.append(Trace.Event(at: 13, .healed))
+    let tail = fullTrace.tail(1)
     #expect(tail.events.map(\.kind) == [.changed, .paused, .healed])
     #expect(tail.events.map(\.server) == [2, 2, nil])
   }

@@ -11,7 +11,7 @@ import Tracing
 
   private func milliseconds(_ time: Int64) -> Int64 { time * 1_000_000 }
 
-  /// S1 wins with S2's vote while its request to S3 is lost, then sends heartbeats and crashes.
+  /// S1 wins with S2's vote, and its request to S3 is lost. S1 then sends heartbeats and crashes.
   private var election: Trace {
     var events: [Trace.Event] = (1...3).map { number in
       var event = Trace.Event(at: 0, .started, ServerID(number))
@@ -42,12 +42,12 @@ import Tracing
     add(160, .delivered, 1, peer: 2, number: 3)
     add(160, .changed, 1) { ($0.before, $0.after) = (state(1, .candidate), state(1, .leader)) }
     add(160, .role, 1) { $0.detail = "leader" }
-    for beat in 0..<8 {
+    for round in 0..<8 {
       let heartbeat = AppendEntries(term: 1, leaderID: 1)
-      add(160 + 50 * Int64(beat), .sent, 1, peer: 2, number: 10 + beat) {
+      add(160 + 50 * Int64(round), .sent, 1, peer: 2, number: 10 + round) {
         $0.message = .init(heartbeat)
       }
-      add(165 + 50 * Int64(beat), .delivered, 2, peer: 1, number: 10 + beat)
+      add(165 + 50 * Int64(round), .delivered, 2, peer: 1, number: 10 + round)
     }
     add(600, .crashed, 1)
     return Trace(header: .init(chapter: 3, servers: 3, seed: 1, scenario: "none"), events: events)
@@ -76,7 +76,7 @@ import Tracing
     for line in lines { #expect(line.count <= width) }
   }
 
-  @Test func `a tail says how many rows it omits`() {
+  @Test func `a truncated diagram says how many rows it omits`() {
     let lines = SequenceDiagram(election).tail(2).lines(width: 64)
     #expect(
       lines == [
@@ -90,9 +90,9 @@ import Tracing
 
   @Test func `a violation is marked on its server's lane`() {
     var trace = election
-    var broken = Trace.Event(at: milliseconds(610), .broken, 2)
-    broken.detail = "Election Safety"
-    trace.events.append(broken)
+    var violation = Trace.Event(at: milliseconds(610), .broken, 2)
+    violation.detail = "Election Safety"
+    trace.events.append(violation)
     #expect(
       SequenceDiagram(trace).lines(width: 64).last
         == "  0.610 s                    ✗ Election Safety")
@@ -134,8 +134,8 @@ import Tracing
   }
 
   @Test func `long commands and batches are abbreviated`() {
-    let long = LogEntry(term: 1, command: Command(String(repeating: "é", count: 500)))
-    let text = Trace.abbreviated(long).command.text
+    let longEntry = LogEntry(term: 1, command: Command(String(repeating: "é", count: 500)))
+    let text = Trace.abbreviated(longEntry).command.text
     #expect(text.count == 60 && text.hasSuffix("…"))
     let request = AppendEntries(
       term: 1, leaderID: 1, entries: Array(repeating: LogEntry(term: 1, command: "x"), count: 900))

@@ -24,7 +24,7 @@ import Tracing
         == ["A   ├┄┄┄┄┄┄   put x 1", "B     ├─┤     get x → 1"])
   }
 
-  @Test func `a call at the instant of a return overlaps it`() {
+  @Test func `operations overlap if one starts at the instant the other returns`() {
     #expect(
       lines(("A", "put", 0, 5), ("B", "get", 5, 5)) == ["A   ├───┤   put", "B     ├─┤   get"])
   }

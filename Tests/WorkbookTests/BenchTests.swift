@@ -43,7 +43,7 @@ import Testing
       ])
   }
 
-  @Test func `the Markdown table has the same contents`() {
+  @Test func `the Markdown table has the same contents as the terminal table`() {
     #expect(
       report.markdown() == [
         "Abacus 7, 2 cores, 25 GB, Debian 12. Swift 6.3.1, debug build.",
@@ -58,14 +58,14 @@ import Testing
       ])
   }
 
-  @Test func `recording keeps the parts that weren't measured this time`() {
-    let old = report.markdown().map { $0.replacingOccurrences(of: "3.4", with: "2.9") }
+  @Test func `recording keeps the sections that weren't measured this time`() {
+    let oldTable = report.markdown().map { $0.replacingOccurrences(of: "3.4", with: "2.9") }
     let builds = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "debug",
       parts: [.init(title: "builds", figures: [Metric("edit", .milliseconds(3_060))])])
-    let both = builds.markdown(keeping: old)
-    #expect(both == old + ["| **builds** |  |  |", "| edit | 3060.0 ms |  |"])
-    #expect(report.markdown(keeping: both) == report.markdown() + both.suffix(2))
+    let mergedTable = builds.markdown(keeping: oldTable)
+    #expect(mergedTable == oldTable + ["| **builds** |  |  |", "| edit | 3060.0 ms |  |"])
+    #expect(report.markdown(keeping: mergedTable) == report.markdown() + mergedTable.suffix(2))
   }
 
   @Test func `recording drops the results of a different build`() {
@@ -76,8 +76,8 @@ import Testing
   }
 
   @Test func `recording drops a table with different columns`() {
-    let old = [report.markdown()[0], "| metric | measured | wanted |", "| **builds** |  |  |"]
-    #expect(report.markdown(keeping: old) == report.markdown())
+    let oldTable = [report.markdown()[0], "| metric | measured | wanted |", "| **builds** |  |  |"]
+    #expect(report.markdown(keeping: oldTable) == report.markdown())
   }
 
   @Test func `strict mode names only the rows that missed their targets`() throws {
@@ -115,13 +115,13 @@ import Testing
     (["State.swift:3: error: oops", "Watching State.swift.", "  ✓ 1.1  Sequential awaits"], false),
     (["  ✓ 1.1  Sequential awaits"], false),
   ])
-  func `watch counts only when it reports a pass`(_ lines: [String], _ counts: Bool) async {
+  func `a watch result is timed only if the step passes`(_ lines: [String], _ isTimed: Bool) async {
     var output = AsyncStream<String> { continuation in
       for line in lines { continuation.yield(line) }
       continuation.finish()
     }.makeAsyncIterator()
     let passed = (try? await FeedbackLoop.waitUntilPassed("1.1", in: &output)) != nil
-    #expect(passed == counts)
+    #expect(passed == isTimed)
   }
 
   @Test func `the JSON has numbers, units and whether each target was met`() throws {
@@ -147,7 +147,7 @@ import Testing
     (Metric.Target.under(2), 1.99, true), (.under(2), 2, false), (.atMost(2), 2, true),
     (.atMost(2), 2.01, false),
   ])
-  func `only an inclusive target is met at its bound`(
+  func `a value equal to the bound meets atMost, but not under`(
     _ target: Metric.Target, _ number: Double, _ isMet: Bool
   ) {
     #expect(Metric("x", .init(number: number, unit: "s"), target: target).isMet == isMet)
@@ -172,7 +172,7 @@ import Testing
     #expect(folder.errors.text.hasPrefix("Choose only one of --cluster, --feedback and --all.\n"))
   }
 
-  @Test func `this machine has a name, a core and memory`() {
+  @Test func `the machine info includes the processor, system, cores and memory`() {
     let machine = MachineInfo.current
     #expect(!machine.processor.isEmpty && !machine.system.isEmpty)
     #expect(machine.cores > 0 && machine.memory > 0)

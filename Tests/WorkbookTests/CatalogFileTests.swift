@@ -47,7 +47,7 @@ import Testing
     #expect(folder.errors.text == "\(catalog):11: twice has the same code as once\n")
   }
 
-  @Test func `an entry can replace whole files with those in a folder`() async throws {
+  @Test func `an entry can replace whole files with the files in a folder`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let text = """

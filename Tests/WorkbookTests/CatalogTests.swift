@@ -200,7 +200,7 @@ import Testing
     #expect(!folder.exists(".build"))
   }
 
-  @Test func `an unknown name gets a suggestion`() async throws {
+  @Test func `the error for an unknown entry suggests a similar name`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write(Self.text, to: "Tests/Mutants/01-Tasks.md")

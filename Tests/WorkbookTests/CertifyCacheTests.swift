@@ -14,7 +14,7 @@ import Testing
     #expect("/// Doc.\n\(code)\n\n  // \"\"\"\n// The end.\n".withoutCommentLines == code)
   }
 
-  @Test func `a chapter's graders include what they import, and no other chapter`() throws {
+  @Test func `grader sources include imported modules, but not unrelated chapters`() throws {
     let sources = GraderSources(
       context: CommandContext(root: TestWorkbook.repositoryRoot, console: .silent))
     let (tasks, replication) = (Curriculum.chapters[0], Curriculum.chapters[3])
@@ -51,7 +51,7 @@ import Testing
       stub("var x = 0\nfunc a() { 1 }\nfunc b() {\n  func c() { 3 }\n  c()\n}  // b")
         == "var x = 0\nfunc a() { 1 }\nfunc b() { todo(\"stub\") }  // b")
     #expect(stub("func a() { 2 }\nfunc b() {\n  2\n}")?.hasPrefix("func a() { todo(") == true)
-    // An earlier step could reject this without calling it.
+    // An earlier step could reject this function without calling it.
     #expect(stub("func a() { Int.random(in: 1...2) }") == nil)
   }
 
@@ -62,18 +62,18 @@ import Testing
     return [steps.direct, steps.indirect].map { tasks.steps.filter($0.contains).map(\.number) }
   }
 
-  @Test func `a change is attributed to its step where that's possible`() throws {
+  @Test func `a change is attributed to a specific step when possible`() throws {
     let tasks = Curriculum.chapters[0]
-    let (all, solution) = (tasks.steps.map(\.number), try TestWorkbook.solution(of: tasks))
+    let (allSteps, solution) = (tasks.steps.map(\.number), try TestWorkbook.solution(of: tasks))
     let grader = "Sources/Curriculum/01-Tasks/Graders/A.swift"
     #expect(changed(grader, "Check(\"1.10.a\") {}", "Check(\"1.10.a\") { b }") == [["1.10"], []])
     #expect(changed(grader, "Check(\"1.3.a\")", "// Why.\nCheck(\"1.3.a\")") == [[], []])
-    #expect(changed(grader, "", "func helper() {}") == [[], all])
-    #expect(changed("Sources/Raft/A.swift", "a", "b") == [[], all])
+    #expect(changed(grader, "", "func helper() {}") == [[], allSteps])
+    #expect(changed("Sources/Raft/A.swift", "a", "b") == [[], allSteps])
     #expect(changed("Sources/RaftTesting/A.swift", "a", "b") == [[], []])
     let edited = solution.replacing("// END 1.3", with: "_ = 1\n// END 1.3")
     #expect(changed(tasks.solutionPath, solution, edited) == [["1.3"], []])
-    #expect(changed(tasks.solutionPath, solution, solution + "let a = 1") == [[], all])
+    #expect(changed(tasks.solutionPath, solution, solution + "let a = 1") == [[], allSteps])
     let (catalog, entry) = (Catalog.path(of: tasks), "### a: 1.2.r\n```diff f\n+ x\n```\n")
     #expect(changed(catalog, "## Mutants\n", "## Mutants\n" + entry) == [["1.2"], []])
     #expect(changed(catalog, "## Mutants\n" + entry, "Text.\n## Mutants\n" + entry) == [[], []])

@@ -14,7 +14,7 @@ import Testing
       .joined(separator: "\n")
   }
 
-  @Test func `a second run compiles nothing, until a grader's code changes`() async throws {
+  @Test func `mutants are recompiled only when a grader's code changes`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let context = try folder.withProducts()
@@ -44,11 +44,11 @@ import Testing
     #expect(folder.output.text.components(separatedBy: "failed 1.1 (").count == 4)
   }
 
-  @Test func `an experiment fails if its command prints something else`() async throws {
+  @Test func `an experiment fails if its command doesn't print the expected text`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let context = try folder.withProducts()
-    let before = try folder.read(Curriculum.chapters[0].statePath)
+    let originalSource = try folder.read(Curriculum.chapters[0].statePath)
     for (phrase, code) in [("each file exactly once.", 0), ("each file twice.", 1)] {
       let entry = mutant(
         "empty: 1.1.contents", in: "readInTurn", "- run: check 1.1", "- exit: 1",
@@ -57,7 +57,7 @@ import Testing
       #expect(await folder.run("certify 1 --only empty", in: context) == code)
     }
     #expect(folder.output.text.contains("twice.'"))
-    #expect(try folder.read(Curriculum.chapters[0].statePath) == before)
+    #expect(try folder.read(Curriculum.chapters[0].statePath) == originalSource)
     #expect(!folder.exists(".workbook"))
   }
 }

@@ -10,7 +10,7 @@ import Testing
 @Suite(.concurrent) struct GeneratedMutantTests {
   private let tasks = Curriculum.chapters[0]
 
-  /// Returns the operator name and replacement lines of each mutant of a function body.
+  /// Returns the operator name and replacement lines for each mutant generated from `code`.
   private func mutations(of code: String) throws -> [(name: String, code: String)] {
     let solution = "func f() {\n// BEGIN 1.1 Sequential awaits\n\(code)\n// END 1.1\n}\n"
     return try GeneratedMutant.all(of: tasks, solution: solution).map { mutant in
@@ -100,7 +100,7 @@ import Testing
       ])
   }
 
-  @Test func `only marked bodies are changed, and each mutant differs from all others`() throws {
+  @Test func `only marked bodies are changed, and all mutants are distinct`() throws {
     for chapter in Curriculum.chapters {
       let solution = try TestWorkbook.solution(of: chapter)
       let mutants = try GeneratedMutant.all(of: chapter, solution: solution)
@@ -110,13 +110,13 @@ import Testing
       let skeleton = try MarkedSource(solution).skeleton.split(separator: "\n")
       for mutant in mutants {
         // Every line of the skeleton must still be there, in order.
-        var rest = mutant.source.split(separator: "\n")[...]
+        var remainingLines = mutant.source.split(separator: "\n")[...]
         for line in skeleton where !line.lowercased().contains("todo") {
-          guard let index = rest.firstIndex(of: line) else {
+          guard let index = remainingLines.firstIndex(of: line) else {
             Issue.record("\(mutant.id) is missing: \(line)")
             break
           }
-          rest = rest[(index + 1)...]
+          remainingLines = remainingLines[(index + 1)...]
         }
       }
     }
@@ -131,19 +131,19 @@ import Testing
     #expect(ids == (try GeneratedMutant.all(of: tasks, solution: moved).map(\.id)))
     #expect(ids.contains("1.6-boolean-f832"))
     let changed = solution.replacing("fulfilled == nil", with: "nil == fulfilled")
-    let others = try GeneratedMutant.all(of: tasks, solution: changed).map(\.id)
-    #expect(Set(ids).subtracting(others).allSatisfy { $0.hasPrefix("1.6-") })
-    #expect(Set(ids) != Set(others))
+    let changedIDs = try GeneratedMutant.all(of: tasks, solution: changed).map(\.id)
+    #expect(Set(ids).subtracting(changedIDs).allSatisfy { $0.hasPrefix("1.6-") })
+    #expect(Set(ids) != Set(changedIDs))
   }
 
-  @Test func `a sample depends on its seed and keeps the order`() throws {
-    let all = try GeneratedMutant.all(of: tasks, solution: TestWorkbook.solution(of: tasks))
-    let drawn = EntrySample(count: 10, seed: 7).draw(from: all).map(\.id)
-    #expect(drawn.count == 10)
-    #expect(drawn == EntrySample(count: 10, seed: 7).draw(from: all).map(\.id))
-    #expect(drawn != EntrySample(count: 10, seed: 8).draw(from: all).map(\.id))
-    #expect(drawn == all.map(\.id).filter(drawn.contains))
-    #expect(EntrySample(count: 1_000, seed: 1).draw(from: all).count == all.count)
+  @Test func `a sample depends on its seed and preserves the original order`() throws {
+    let mutants = try GeneratedMutant.all(of: tasks, solution: TestWorkbook.solution(of: tasks))
+    let sampledIDs = EntrySample(count: 10, seed: 7).draw(from: mutants).map(\.id)
+    #expect(sampledIDs.count == 10)
+    #expect(sampledIDs == EntrySample(count: 10, seed: 7).draw(from: mutants).map(\.id))
+    #expect(sampledIDs != EntrySample(count: 10, seed: 8).draw(from: mutants).map(\.id))
+    #expect(sampledIDs == mutants.map(\.id).filter(sampledIDs.contains))
+    #expect(EntrySample(count: 1_000, seed: 1).draw(from: mutants).count == mutants.count)
   }
 
   @Test func `every mutant listed as equivalent is still generated`() throws {

@@ -16,7 +16,7 @@ import Testing
       })
   }
 
-  @Test func `any step can kill a mutant, but an equivalent one must survive`() {
+  @Test func `any step can kill a mutant, but an equivalent mutant must survive`() {
     let (first, second) = (tasks.steps[0], tasks.steps[1])
     #expect(GeneratedOutcome(grade([.failed]), reason: nil) == .killed(first))
     #expect(GeneratedOutcome(grade([.passed, .timeout]), reason: nil) == .killed(second))
@@ -53,7 +53,7 @@ import Testing
       ])
   }
 
-  @Test func `a survivor is shown with its diff and what to do about it`() throws {
+  @Test func `a survivor is shown with its diff and a suggested fix`() throws {
     let mutants = try GeneratedMutant.all(of: tasks, solution: TestWorkbook.solution(of: tasks))
     let mutant = try #require(mutants.first { $0.id == "1.6-boolean-f832" })
     let problem = try #require(GeneratedOutcome.survived.problem)
@@ -71,7 +71,7 @@ import Testing
     #expect(GeneratedOutcome.killed(tasks.steps[2]).problem == nil)
   }
 
-  @Test func `the list shows every mutant and grades none`() async throws {
+  @Test func `the list option shows mutants without grading them`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write("# Equivalent\n\n- `1.6-boolean-f832`: Because.\n", to: EquivalentMutants.path)

@@ -21,7 +21,7 @@ import Testing
     return report
   }
 
-  @Test func `a step that hasn't been run is marked, and so is its chapter`() throws {
+  @Test func `a step without results is marked as not run, and so is its chapter`() throws {
     let lines = sampleReport.lines
     #expect(
       lines[0]
@@ -55,7 +55,7 @@ import Testing
     #expect(MutationReport(["Some prose.", "", "| 9.9 | 1 of 1 |"]) == MutationReport())
   }
 
-  @Test func `a run replaces the rows of its chapters, and no others`() throws {
+  @Test func `a run replaces only the rows of the chapters that it covers`() throws {
     var report = sampleReport
     report.catalog["1.1"] = .init(killed: 1, mutants: 1, accepted: 1, variants: 1)
     let mutants = try GeneratedMutant.all(of: counter, solution: TestWorkbook.solution(of: counter))
@@ -77,11 +77,11 @@ import Testing
   @Test func `only the lines between the markers are replaced`() throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    let first = "Before.\n<!-- certify --record -->\n"
-    let last = "<!-- end of certify --record -->\nAfter.\n"
-    try folder.write(first + "old\n" + last, to: "Solutions/FIGURES.md")
+    let prefix = "Before.\n<!-- certify --record -->\n"
+    let suffix = "<!-- end of certify --record -->\nAfter.\n"
+    try folder.write(prefix + "old\n" + suffix, to: "Solutions/FIGURES.md")
     try RecordedTable.certificates.write(["new", "lines"], in: folder.context)
-    #expect(try folder.read("Solutions/FIGURES.md") == first + "\nnew\nlines\n\n" + last)
+    #expect(try folder.read("Solutions/FIGURES.md") == prefix + "\nnew\nlines\n\n" + suffix)
     #expect(try RecordedTable.certificates.lines(in: folder.context) == ["new", "lines"])
     try RecordedTable.certificates.write(["new", "lines"], in: folder.context)
     #expect(

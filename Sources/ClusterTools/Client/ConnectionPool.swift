@@ -2,14 +2,14 @@ internal import Foundation
 internal import Networking
 internal import Platform
 
-/// Reusable blocking connections to local ports. Every call has a timeout. It isn't thread-safe.
+/// A pool of blocking connections to local ports. Every call has a timeout. Not thread-safe.
 final class ConnectionPool {
   private var connections: [Int: LoopbackConnection] = [:]
 
   /// Sends a request to the server at `port`, and waits for the response.
   ///
   /// - Parameter parse: Receives each chunk of bytes, and returns the response once it's complete.
-  /// - Throws: `.refused` if the request definitely didn't arrive, or `.lost` if it may have.
+  /// - Throws: `.refused` if the request definitely didn't arrive, or `.lost` if that's unknown.
   func send<Response>(
     _ request: [UInt8], port: Int, timeout: Duration, parse: ([UInt8]) throws -> Response?
   ) throws(LoopbackConnection.Failure) -> Response {
@@ -71,8 +71,8 @@ struct ServerResponse {
 
   /// Parses a response, or returns nil if it's incomplete.
   init?(_ bytes: [UInt8]) {
-    guard let end = bytes.firstRange(of: [13, 10, 13, 10]) else { return nil }
-    let lines = String(decoding: bytes[..<end.lowerBound], as: UTF8.self)
+    guard let separator = bytes.firstRange(of: [13, 10, 13, 10]) else { return nil }
+    let lines = String(decoding: bytes[..<separator.lowerBound], as: UTF8.self)
       .components(separatedBy: "\r\n")
     var headers: [String: String] = [:]
     for line in lines.dropFirst() {
@@ -80,9 +80,9 @@ struct ServerResponse {
       if parts.count == 2 { headers[parts[0].lowercased()] = parts[1].trimmed }
     }
     let length = max(0, headers["content-length"].flatMap(Int.init) ?? 0)
-    guard bytes.count - end.upperBound >= length else { return nil }
+    guard bytes.count - separator.upperBound >= length else { return nil }
     status = lines[0].split(separator: " ").dropFirst().first.flatMap { Int($0) } ?? 0
     isKeepAlive = headers["connection"]?.lowercased() != "close"
-    body = Data(bytes[end.upperBound...].prefix(length))
+    body = Data(bytes[separator.upperBound...].prefix(length))
   }
 }

@@ -3,12 +3,11 @@ internal import Foundation
 internal import Networking
 package import Server
 
-/// A client of the replicated key-value store that speaks the Redis protocol.
+/// A client that accesses the replicated key-value store over the Redis protocol.
 ///
-/// It finds the leader, and distinguishes operations that definitely failed from those whose
-/// outcome is unknown. It isn't thread-safe.
+/// The client finds the leader, and distinguishes a definite failure from an unknown outcome. It
+/// isn't thread-safe.
 package final class StoreClient {
-  /// The outcome of one attempt.
   package enum Response: Hashable {
     case answered(KeyValue.Answer)
     /// No server accepted the request, so it's safe to retry.
@@ -33,7 +32,7 @@ package final class StoreClient {
   /// The servers' client ports, starting with S1.
   private let ports: [Int]
   private let connections = ConnectionPool()
-  /// The server to try first, which is the one that responded last.
+  /// The index of the server that responded last. The client tries this server first.
   private var index: Int
 
   package init(ports: [Int], startingAt index: Int = 0) {
@@ -41,7 +40,7 @@ package final class StoreClient {
     self.index = index % ports.count
   }
 
-  /// Tries each server in turn until one accepts the operation or the timeout expires.
+  /// Tries each server in turn until the operation is accepted or the timeout expires.
   package func run(_ operation: KeyValue.Operation, timeout: Duration) -> Response {
     let deadline = ContinuousClock.now + timeout
     var response: Response
@@ -63,12 +62,12 @@ package final class StoreClient {
   package func attempt(_ request: some StoreRequest, timeout: Duration) -> Response {
     var port = ports[index]
     for _ in 0..<Self.maxHops {
-      let (response, leader) = exchange(request, port: port, timeout: timeout)
-      guard let leader else {
+      let (response, leaderPort) = exchange(request, port: port, timeout: timeout)
+      guard let leaderPort else {
         if let serverIndex = ports.firstIndex(of: port) { index = serverIndex }
         return response
       }
-      port = leader
+      port = leaderPort
     }
     return .retryable("The servers keep redirecting to each other.")
   }
@@ -78,7 +77,7 @@ package final class StoreClient {
     exchange(operation, port: port, timeout: timeout).0
   }
 
-  /// Sends a request to one server, and returns its response and the port it redirects to, if any.
+  /// Sends a request to one server, and returns the response and the redirect port, if any.
   private func exchange(
     _ request: some StoreRequest, port: Int, timeout: Duration
   ) -> (Response, leader: Int?) {
@@ -98,7 +97,7 @@ package final class StoreClient {
     }
   }
 
-  /// Returns the port in a redirect like "MOVED 9502 127.0.0.1:8101", but only if it's on loopback.
+  /// Returns the port of a redirect to a loopback address, such as "MOVED 9502 127.0.0.1:8101".
   static func redirectPort(in value: RedisValue) -> Int? {
     guard case .error(let text) = value else { return nil }
     let words = text.split(separator: " ")
@@ -111,10 +110,9 @@ package final class StoreClient {
 
 /// A request that a client can send over the Redis protocol.
 package protocol StoreRequest {
-  /// The Redis command and its arguments.
   var redisArguments: [String] { get }
 
-  /// Decodes the store's answer from a Redis value, or returns nil if it doesn't fit this request.
+  /// Decodes the store's answer. Returns nil if `value` isn't a valid response to this request.
   func answer(in value: RedisValue) -> KeyValue.Answer?
 }
 
@@ -162,7 +160,6 @@ extension ClientRequest: StoreRequest {
 }
 
 extension StoreRequest {
-  /// Classifies a server's response to this request.
   func interpret(_ value: RedisValue, from server: String) -> StoreClient.Response {
     if let answer = answer(in: value) { return .answered(answer) }
     guard case .error(let text) = value else {

@@ -4,7 +4,7 @@ internal import Platform
 
 /// A command in the cluster console.
 enum ClusterCommand: Hashable {
-  /// The servers that a command applies to: specific ones, or whichever is the leader.
+  /// The servers that a command applies to: a list of servers, or the current leader.
   enum Target: Hashable {
     case servers([Int])
     case leader
@@ -27,7 +27,6 @@ enum ClusterCommand: Hashable {
   case help
   case quit
 
-  /// Whether the command changes the servers or the network.
   var changesCluster: Bool {
     switch self {
     case .kill, .restart, .pause, .resume, .partition, .slow, .elect, .heal, .add, .remove: true
@@ -38,7 +37,7 @@ enum ClusterCommand: Hashable {
   static let helpLines: [Subcommand.HelpEntry] = [
     .init("kill 3", "kill a server, like `kill -9` (also `kill 3,4` and `kill leader`)"),
     .init("restart 3", "restart a server from its persistent state"),
-    .init("pause 3", "freeze a server, which won't notice the time that passes"),
+    .init("pause 3", "freeze a server; it won't notice that time has passed"),
     .init("resume 3", "resume a paused server"),
     .init("cut 1,2 | 3,4,5", "partition the network (`cut leader` isolates the leader)"),
     .init("slow 3 200", "delay a server's messages by 200 ms (0 removes the delay)"),
@@ -47,7 +46,7 @@ enum ClusterCommand: Hashable {
     .init("add", "start a server with an empty disk and add it to the cluster (chapter 10)"),
     .init("remove 2", "remove a server from the cluster and shut it down (chapter 10)"),
     .init("put color dark blue", "write a key; the rest of the line is the value"),
-    .init("get color", "read a key's latest value, never a stale one"),
+    .init("get color", "read a key's latest value (reads are never stale)"),
     .init("delete color", "delete a key"),
     .init("log 3", "show the last entries in a server's log"),
     .init("status", "show the state of every server"),
@@ -136,10 +135,10 @@ enum ClusterCommand: Hashable {
     let groups = try words.joined(separator: " ")
       .split(separator: "|", omittingEmptySubsequences: false)
       .map { try parseTarget($0.split(separator: " ").map(String.init), after: "cut", servers) }
-    let named = groups.flatMap {
+    let listedServers = groups.flatMap {
       if case .servers(let numbers) = $0 { numbers } else { [] as [Int] }
     }
-    guard Set(named).count == named.count else {
+    guard Set(listedServers).count == listedServers.count else {
       throw WorkbookError("A server can be on only one side, as in `cut 1,2 | 3,4,5`.")
     }
     return groups

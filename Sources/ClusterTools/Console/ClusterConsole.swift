@@ -6,7 +6,6 @@ internal import Grading
 internal import Platform
 internal import Server
 
-/// A file of cluster commands.
 struct ClusterScript {
   let name: String
   let lines: [String]
@@ -122,10 +121,10 @@ struct ClusterConsole: Sendable {
       + "(try `\(example)`). Type `help` for a list of commands, or `quit` to stop."
   }
 
-  private func show(_ line: String, _ lines: [String], isOK: Bool = true) {
+  private func show(_ commandLine: String, _ lines: [String], isOK: Bool = true) {
     guard isJSON else { return console.write(lines.map { $0.hasPrefix("  ") ? $0 : "  " + $0 }) }
     let result = JSON.object([
-      ("command", .string(line.trimmed)), ("ok", .bool(isOK)),
+      ("command", .string(commandLine.trimmed)), ("ok", .bool(isOK)),
       ("said", .array(lines.map(JSON.string))), ("servers", .array(cluster.views.map(\.json))),
     ])
     console.write(result.description)

@@ -12,7 +12,7 @@ package struct ClusterSession: Sendable {
   package let style: TextStyle
   private let queue = SerialTaskQueue()
 
-  /// How long a read or write keeps looking for a server that accepts it.
+  /// How long to keep retrying a read or write that no server accepts.
   private static let storeTimeout = Duration.seconds(6)
   private static let leaderTimeout = Duration.seconds(10)
 
@@ -21,7 +21,6 @@ package struct ClusterSession: Sendable {
     self.style = style
   }
 
-  /// Runs a command, and returns the lines to display.
   func run(_ command: ClusterCommand) async throws -> [String] {
     guard command.changesCluster else { return try await execute(command) }
     // Serialize changes from the terminal and the page, so that a server can't be started twice.
@@ -36,7 +35,6 @@ package struct ClusterSession: Sendable {
     try LivePage.serving(.cluster, port: port) { await handle($0) }
   }
 
-  /// Runs a command line sent by the page.
   func handle(_ line: String) async -> LivePage.CommandResult {
     do {
       switch try ClusterCommand(line, servers: cluster.servers) {
@@ -94,11 +92,11 @@ package struct ClusterSession: Sendable {
   }
 
   private var help: [String] {
-    let redis =
+    let redisNote =
       "Other programs can use the servers as a Redis cluster, through a client library or "
       + "`redis-cli -c -p \(cluster.clientPorts[0])`. The supported commands are GET, SET (with NX "
       + "or IFEQ), DEL and EXISTS. A command with several keys handles them one at a time."
-    return style.table(ClusterCommand.helpLines) + style.wrapped(redis, indent: 2)
+    return style.table(ClusterCommand.helpLines) + style.wrapped(redisNote, indent: 2)
   }
 
   private func names(_ servers: [Int]) -> String {
@@ -114,11 +112,12 @@ package struct ClusterSession: Sendable {
 
   private func leader() async throws -> ServerStatus {
     if let leader = try await cluster.waitForLeader(timeout: Self.leaderTimeout) { return leader }
-    let total = cluster.members.count
-    let downCount = total - cluster.running.count
+    let memberCount = cluster.members.count
+    let downCount = memberCount - cluster.running.count
     let reason =
-      if 2 * downCount >= total {
-        "\(downCount) of \(total) servers are down, and a leader needs votes from a quorum (§5.2)."
+      if 2 * downCount >= memberCount {
+        "\(downCount) of \(memberCount) servers are down, and a leader needs votes from a "
+          + "quorum (§5.2)."
       } else if !cluster.networkFaults.withLock({ $0.blockedPeers.isEmpty }) {
         "The network is partitioned, and a leader must reach a quorum (§5.2). Try `heal`."
       } else {
@@ -153,7 +152,7 @@ package struct ClusterSession: Sendable {
     }
   }
 
-  /// Sends an operation on its own thread, since many requests may block waiting for a leader.
+  /// Sends an operation on a new thread, since many requests may block waiting for a leader.
   private func send(
     _ operation: KeyValue.Operation, startingAt index: Int
   ) async -> StoreClient.Response {
@@ -176,11 +175,11 @@ package struct ClusterSession: Sendable {
       ["  S\(server) has a \($0.bytes)-byte snapshot through index \($0.lastIncludedIndex)."]
     }
     guard !entries.isEmpty else { return snapshotLine ?? ["  S\(server) has no entries."] }
-    let commit = status.commitIndex ?? 0
+    let commitIndex = status.commitIndex ?? 0
     return (snapshotLine ?? []) + ["  S\(server)   index   term   command"].map(style.dim)
       + entries.map { entry in
         let numbers = "\(entry.index)".rightAligned(to: 12) + "\(entry.term)".rightAligned(to: 7)
-        let mark = entry.index <= commit ? "" : "   (not known to be committed)"
+        let mark = entry.index <= commitIndex ? "" : "   (not known to be committed)"
         return "\(numbers)   \(entry.command.escapingControlCharacters)\(mark)"
       }
   }

@@ -21,8 +21,8 @@ extension ClusterCommands {
     }
     let outcome = plan.spares > 0 ? "replaced" : "killed and restarted"
     let summary = "Done: \(plan.servers) servers were \(outcome), and no data was lost."
-    let next = (plan.clusterCommandLine, "run the same servers and inject your own faults")
-    console.write([""] + console.style.advice(summary, then: [next]))
+    let clusterTip = (plan.clusterCommandLine, "run the same servers and inject your own faults")
+    console.write([""] + console.style.advice(summary, then: [clusterTip]))
     return 0
   }
 }
@@ -34,15 +34,15 @@ extension LocalCluster {
   func failureReport(for error: any Error, style: TextStyle) -> [String] {
     let exit = unexpectedExits.withLock { $0.first }
     let option = plan.target == .solution ? " --solution" : ""
-    let grade = ("check \(plan.chapter.number)\(option)", "grade each step to locate the bug")
-    let explore = (plan.clusterCommandLine, "explore the same servers interactively")
+    let checkTip = ("check \(plan.chapter.number)\(option)", "grade each step to locate the bug")
+    let clusterTip = (plan.clusterCommandLine, "explore the same servers interactively")
     if let exit {
-      let unfinished = "Chapter \(plan.chapter.number) isn't finished yet. \(exit.message)"
-      if exit.isUnimplemented { return [""] + style.advice(unfinished, then: [grade]) }
-      return ["", "    \(style.failure("✗")) " + exit.message] + style.advice("", then: [grade])
+      let message = "Chapter \(plan.chapter.number) isn't finished yet. \(exit.message)"
+      if exit.isUnimplemented { return [""] + style.advice(message, then: [checkTip]) }
+      return ["", "    \(style.failure("✗")) " + exit.message] + style.advice("", then: [checkTip])
     }
     guard let failure = error as? RuleViolation else {
-      return [""] + style.advice("\(error)", then: [grade, explore])
+      return [""] + style.advice("\(error)", then: [checkTip, clusterTip])
     }
     var facts = failure.facts
     if let mismatch = failure.mismatch {
@@ -52,6 +52,6 @@ extension LocalCluster {
     return style.wrapped(failure.summary, after: "    \(style.failure("✗"))", column: 6)
       + style.wrapped("\(failure.rule.statement.dropLast()) (\(failure.rule.section)).", indent: 6)
       + facts.map { "        \($0.label.padded(to: width))   \($0.value)" }
-      + [""] + style.advice("Next:", then: [grade, explore])
+      + [""] + style.advice("Next:", then: [checkTip, clusterTip])
   }
 }

@@ -5,11 +5,11 @@ internal import Grading
 internal import Synchronization
 
 extension Finale {
-  /// How long to wait for an isolated leader. A correct one never acknowledges the write, and a
-  /// buggy one does so immediately.
+  /// How long to wait for an isolated leader's response. A correct leader never acknowledges the
+  /// write, and a buggy leader acknowledges it immediately.
   private static let isolatedWriteTimeout = Duration.seconds(1)
 
-  /// Isolates the leader, checks that it doesn't acknowledge a write, and kills it before healing.
+  /// Isolates the leader, checks that it can't acknowledge a write, and then kills it.
   mutating func killIsolatedLeader() async throws {
     try await restartAll()
     reportPass("All \(cluster.plan.servers) servers are running again.")
@@ -19,8 +19,9 @@ extension Finale {
     try writeToIsolatedLeader(oldLeader.server)
     try await cluster.kill(oldLeader.server)
     try cluster.heal()
-    let next = try await successor(of: oldLeader)
-    reportPass("S\(oldLeader.server) is down, and S\(next.server) leads term \(next.term).")
+    let newLeader = try await successor(of: oldLeader)
+    reportPass(
+      "S\(oldLeader.server) is down, and S\(newLeader.server) leads term \(newLeader.term).")
   }
 
   private mutating func writeToIsolatedLeader(_ server: Int) throws {
@@ -43,8 +44,8 @@ extension Finale {
 
   /// Simulates a power failure on every server at once, which loses all unsynced writes.
   ///
-  /// This happens three times, because some bugs need more than one failure. Records appended after
-  /// a torn write are lost in the second, and by the third the server has rewritten its log.
+  /// Some bugs take three failures to appear. The second failure loses records that were appended
+  /// after a torn write. By the third failure, the server has rewritten its log.
   mutating func failPower() async throws {
     for _ in 1...3 {
       try write(5)
@@ -54,17 +55,17 @@ extension Finale {
         let response = client.run(.put(key: key, value: value), timeout: .seconds(1))
         if case .answered = response { isAcknowledged = true }
       }
-      // No disk has the write, so only a buggy server acknowledges it. The reads will expose that.
+      // Only a buggy server acknowledges this unsynced write. The reads below expose the bug.
       if isAcknowledged { acknowledged[key] = value }
       try await restartAll()
       let leader = try await leader()
       reportPass("All servers are back, and S\(leader.server) leads term \(leader.term).")
-      if let lost = try findLostWrite() {
+      if let lostWrite = try findLostWrite() {
         throw cluster.violation(
-          lost.summary,
+          lostWrite.summary,
           "Steps 5.5 and 5.7: a server saves its state and calls fsync before it responds, so an "
             + "acknowledged write survives a power failure.", "Figure 2",
-          powerFailureLosses, expected: lost.expected, actual: lost.actual)
+          powerFailureLosses, expected: lostWrite.expected, actual: lostWrite.actual)
       }
       reportPass(noLossMessage)
     }

@@ -7,43 +7,44 @@ internal import RaftTesting
 /// Chapter 10's finale, which replaces every server while clients increment a counter.
 extension Finale {
   mutating func replaceAll() async throws {
-    let originals = Array(cluster.servers)
-    beginSection("All \(originals.count) servers agree and compact their logs")
+    let originalIDs = Array(cluster.servers)
+    beginSection("All \(originalIDs.count) servers agree and compact their logs")
     try await reportLeader(isFirst: true)
     try writeUntilCompacted()
 
     beginSection("The servers are replaced one by one while clients increment a counter")
-    let ports = Array(cluster.allClientPorts.prefix(2 * originals.count))
+    let ports = Array(cluster.allClientPorts.prefix(2 * originalIDs.count))
     let counter = SoakCounter(ports: ports, readsWithoutSession: true)
     counter.start()
     defer { counter.stop() }
-    for _ in originals {
+    for _ in originalIDs {
       do {
-        reportPass(try await replaceOne(of: originals, counter))
+        reportPass(try await replaceOne(of: originalIDs, counter))
       } catch let error as WorkbookError {
         throw cluster.membershipViolation(error)
       }
     }
 
-    beginSection("All \(originals.count) original servers are gone")
+    beginSection("All \(originalIDs.count) original servers are gone")
     reportPass(try await counter.verify(cluster))
     client = StoreClient(ports: cluster.clientPorts)
-    let before = try await leader()
+    let leaderBeforeReads = try await leader()
     try verifyWrites()
-    let last = try await leader()
+    let finalLeader = try await leader()
     reportPass(
-      last.lastIndex == before.lastIndex
+      finalLeader.lastIndex == leaderBeforeReads.lastIndex
         ? "These reads added nothing to the log." : "Reads go through the log until step 10.11.")
-    guard last.servers?.sorted() == cluster.members,
-      Set(cluster.members).isDisjoint(with: originals)
+    guard finalLeader.servers?.sorted() == cluster.members,
+      Set(cluster.members).isDisjoint(with: originalIDs)
     else {
       throw cluster.violation(
-        "The configuration on S\(last.server), the leader, doesn't match the running servers.",
+        "The configuration on leader S\(finalLeader.server) doesn't match the running servers.",
         "Each server uses the latest configuration in its log.", "dissertation, §4.1",
         expected: "configuration \(cluster.members.names)",
-        actual: "configuration \((last.servers ?? []).names)")
+        actual: "configuration \((finalLeader.servers ?? []).names)")
     }
-    reportPass("S\(last.server) is the leader. The configuration is \(cluster.members.names).")
+    reportPass(
+      "S\(finalLeader.server) is the leader. The configuration is \(cluster.members.names).")
   }
 
   private mutating func writeUntilCompacted() throws {
@@ -64,21 +65,21 @@ extension Finale {
   }
 
   /// Replaces one of the original servers, preferring the leader, while another server is down.
-  private func replaceOne(of originals: [Int], _ counter: SoakCounter) async throws -> String {
+  private func replaceOne(of originalIDs: [Int], _ counter: SoakCounter) async throws -> String {
     let progress = ProgressIndicator("replacing …", on: console)
     defer { progress.end() }
     var summary = ""
     let pause = try await counter.longestPause(within: Self.timeout) {
       let newServer = try await cluster.add()
       let leader = try await leader().server
-      let oldServer = originals.contains(leader) ? leader : cluster.members.first ?? leader
-      let bystander = cluster.running.last { ![oldServer, newServer, leader].contains($0) }
-      if let bystander { try await cluster.kill(bystander) }
+      let oldServer = originalIDs.contains(leader) ? leader : cluster.members.first ?? leader
+      let crashedServer = cluster.running.last { ![oldServer, newServer, leader].contains($0) }
+      if let crashedServer { try await cluster.kill(crashedServer) }
       try await cluster.remove(oldServer)
-      if let bystander { try await cluster.restart(bystander) }
+      if let crashedServer { try await cluster.restart(crashedServer) }
       summary =
         "S\(newServer) replaced S\(oldServer)\(oldServer == leader ? ", the leader" : ""). "
-        + (bystander.map { "S\($0) was killed during the change, then restarted. " } ?? "")
+        + (crashedServer.map { "S\($0) was killed during the change, then restarted. " } ?? "")
     }
     guard let pause else {
       throw cluster.violation(
@@ -91,7 +92,6 @@ extension Finale {
 }
 
 extension LocalCluster {
-  /// Returns the violation for a membership change that failed with `error`.
   func membershipViolation(_ error: WorkbookError) -> RuleViolation {
     violation(
       "\(error)", "A membership change that's retried eventually completes.", "§6",

@@ -1,28 +1,28 @@
 internal import CLI
 internal import Grading
 
-/// Chapter 9's finale, in which a server starts after the entries it needs have been compacted.
+/// Chapter 9's finale, in which a server starts late and has to catch up from a snapshot.
 extension Finale {
-  /// The number of compactions to wait for. A server may take snapshots rarely, so after
-  /// `maxWrites` writes one is enough.
+  /// The number of compactions to wait for. A solution may take snapshots rarely, so a single
+  /// compaction is enough after `maxWrites` writes.
   private static let targetCompactions = 10
 
   /// Starts the last server once all the others have compacted their logs.
   mutating func startLastServer() async throws {
-    let last = cluster.plan.servers
-    beginSection("S\(last) stays down while the others accept writes and crash in turn")
+    let lastServer = cluster.plan.servers
+    beginSection("S\(lastServer) stays down while the others accept writes and crash in turn")
     try await compactLogsWithCrashes()
     let logs = cluster.statuses.map { ($0.snapshot?.lastIncludedIndex ?? 0, $0.lastIndex ?? 0) }
-    let (compacted, total) = (logs.map(\.0).min() ?? 0, logs.map(\.1).max() ?? 0)
+    let (compactedCount, total) = (logs.map(\.0).min() ?? 0, logs.map(\.1).max() ?? 0)
     reportPass(
       "Of \(total) entries, no log holds more than \(logs.map { $1 - $0 }.max() ?? 0). "
-        + "Every server has compacted the first \(compacted).")
+        + "Every server has compacted the first \(compactedCount).")
 
-    beginSection("S\(last) starts for the first time, with an empty disk")
-    try await cluster.restart(last)
-    let snapshot = try await waitForSnapshot(on: last)
+    beginSection("S\(lastServer) starts for the first time, with an empty disk")
+    try await cluster.restart(lastServer)
+    let snapshot = try await waitForSnapshot(on: lastServer)
     reportPass(
-      "S\(last) received a \(snapshot.bytes)-byte snapshot that replaces "
+      "S\(lastServer) received a \(snapshot.bytes)-byte snapshot that replaces "
         + "\(snapshot.lastIncludedIndex) entries.")
   }
 
@@ -34,13 +34,13 @@ extension Finale {
     var writes: Int { writeCount - initialCount }
     // The snapshot indexes observed on each server.
     var snapshotIndexes: [Int: Set<Int>] = [:]
-    var kills = 0
+    var crashCount = 0
     while writes < Self.maxWrites,
       servers.contains(where: { snapshotIndexes[$0, default: []].count < Self.targetCompactions })
     {
-      let server = servers[kills % servers.count]
+      let server = servers[crashCount % servers.count]
       try await cluster.kill(server)
-      kills += 1
+      crashCount += 1
       if cluster.running.count >= quorum { try writeBatch() }
       try await cluster.restart(server)
       try writeBatch()
@@ -53,13 +53,13 @@ extension Finale {
       throw cluster.violation(
         "S\(server) took no snapshot during \(writes) writes to \(Self.keyCount) keys, "
           + "so its log grows forever.",
-        "Steps 9.3 and 9.5: `save` takes a snapshot whenever `isSnapshotDue` says one is needed.",
+        "Steps 9.3 and 9.5: `save` takes a snapshot whenever `isSnapshotDue` returns true.",
         "§7", expected: "at least one snapshot", actual: "no snapshot")
     }
-    let fewest = snapshotIndexes.values.map(\.count).min() ?? 0
+    let minCompactions = snapshotIndexes.values.map(\.count).min() ?? 0
     reportPass(
-      "\(writes) writes to \(Self.keyCount) keys were acknowledged despite \(kills) crashes. "
-        + "Every log was compacted at least \(fewest) times.")
+      "\(writes) writes to \(Self.keyCount) keys were acknowledged despite \(crashCount) crashes. "
+        + "Every log was compacted at least \(minCompactions) times.")
   }
 
   mutating func writeBatch() throws {
@@ -82,15 +82,15 @@ extension Finale {
       "§7", expected: "a snapshot on S\(server)", actual: "no snapshot")
   }
 
-  /// Makes each server the leader in turn and reads every key, to check each one's state machine.
+  /// Checks each server's state machine by making that server the leader and reading every key.
   func readFromEach() async throws {
     for server in cluster.servers {
       try await makeLeader(server)
-      if let lost = try findLostWrite() {
+      if let lostWrite = try findLostWrite() {
         throw cluster.violation(
-          "S\(server) is the leader. \(lost.summary)",
+          "S\(server) is the leader. \(lostWrite.summary)",
           "A snapshot includes the effects of every entry it replaces.", "§7",
-          expected: lost.expected, actual: lost.actual)
+          expected: lostWrite.expected, actual: lostWrite.actual)
       }
     }
     reportPass("Each server took a turn as leader. \(noLossMessage)")
@@ -98,12 +98,13 @@ extension Finale {
 
   private func makeLeader(_ server: Int) async throws {
     let deadline = ContinuousClock.now + Self.timeout
-    while case let current = try await leader().server, current != server {
+    while case let currentLeader = try await leader().server, currentLeader != server {
       guard ContinuousClock.now < deadline else {
         throw cluster.violation(
-          "S\(server) started election after election with all servers running, but never won.",
-          "A server whose log is as up to date as the others' gets their votes.", "§5.4.1",
-          expected: "S\(server) is the leader", actual: "S\(current) is the leader")
+          "S\(server) started many elections but never won, although all servers are running.",
+          "A server votes for a candidate whose log is at least as up to date as its own.",
+          "§5.4.1",
+          expected: "S\(server) is the leader", actual: "S\(currentLeader) is the leader")
       }
       // This fails if the server has just won, because a leader has no election timer.
       try? cluster.elect(server)

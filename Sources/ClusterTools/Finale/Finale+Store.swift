@@ -4,7 +4,6 @@ internal import Foundation
 internal import Grading
 internal import Raft
 
-/// The finale's reads and writes.
 extension Finale {
   /// Sends an operation, retrying even if the last attempt's outcome is unknown.
   ///
@@ -38,7 +37,7 @@ extension Finale {
     reportPass("\(count) consecutive writes were acknowledged.")
   }
 
-  /// Makes one write, and remembers its value once it's acknowledged.
+  /// Writes one key, and records the value once the write is acknowledged.
   mutating func writeOnce(keyCount: Int = .max) throws {
     let (key, value) = nextPair(keyCount: keyCount)
     if let reason = try send(.put(key: key, value: value)).reason {
@@ -52,14 +51,14 @@ extension Finale {
 
   /// Checks that every acknowledged write can still be read.
   func verifyWrites() throws {
-    guard let lost = try findLostWrite() else { return reportPass(noLossMessage) }
+    guard let lostWrite = try findLostWrite() else { return reportPass(noLossMessage) }
     throw cluster.violation(
-      lost.summary,
+      lostWrite.summary,
       "Every later leader has all committed entries, so an acknowledged write is never lost.",
-      "§5.4", expected: lost.expected, actual: lost.actual)
+      "§5.4", expected: lostWrite.expected, actual: lostWrite.actual)
   }
 
-  /// Reads every key, and describes the first one that doesn't have its acknowledged value.
+  /// Reads every key, and describes the first acknowledged write that was lost.
   func findLostWrite() throws -> (summary: String, expected: String, actual: String)? {
     let progress = ProgressIndicator("reading …", on: console)
     defer { progress.end() }
@@ -83,10 +82,10 @@ extension Finale {
 
   /// Checks that a cluster without a quorum neither elects a leader nor commits anything.
   mutating func verifyNoProgress() async throws {
-    let time = ResultFormatter.describe(Self.observationTime)
-    let progress = ProgressIndicator("watching for \(time) …", on: console)
+    let duration = ResultFormatter.describe(Self.observationTime)
+    let progress = ProgressIndicator("watching for \(duration) …", on: console)
     defer { progress.end() }
-    let before = cluster.statuses
+    let statusesBefore = cluster.statuses
     let end = ContinuousClock.now + Self.observationTime
     var attempts = 0
     while ContinuousClock.now < end {
@@ -96,47 +95,52 @@ extension Finale {
       if case .answered = client.attempt(put, timeout: .milliseconds(500)) {
         throw cluster.violation(
           "A write was acknowledged with only \(runningDescription).",
-          "Committing an entry takes a majority of all servers, not just of those running.",
+          "Committing an entry takes a majority of all servers, including servers that are down.",
           "§5.3", expected: "no acknowledgment", actual: "write acknowledged")
       }
       client.moveToNextServer()
-      for status in cluster.statuses { try check(status, against: before) }
+      for status in cluster.statuses { try check(status, against: statusesBefore) }
       try await Task.sleep(for: .milliseconds(100))
     }
-    let after = cluster.statuses
-    reportPass("None of \(attempts) writes in \(time) was acknowledged, and nothing was committed.")
-    guard let old = before.map(\.term).max(), let new = after.map(\.term).max() else { return }
-    guard new > old else {
+    let statusesAfter = cluster.statuses
+    reportPass(
+      "None of \(attempts) writes in \(duration) was acknowledged, and nothing was committed.")
+    guard let oldTerm = statusesBefore.map(\.term).max(),
+      let newTerm = statusesAfter.map(\.term).max()
+    else { return }
+    guard newTerm > oldTerm else {
       throw cluster.violation(
-        "No server started an election during \(time) without a leader.",
+        "No server started an election during \(duration) without a leader.",
         "If a candidate's election timer fires, it starts a new election in a higher term.", "§5.2",
-        expected: "a term above \(old)", actual: "term \(new)")
+        expected: "a term above \(oldTerm)", actual: "term \(newTerm)")
     }
-    reportPass("Elections keep failing: the term rose from \(old) to \(new) without a leader.")
+    reportPass(
+      "Elections keep failing: the term rose from \(oldTerm) to \(newTerm) without a leader.")
   }
 
   private var runningDescription: String {
     "\(cluster.running.count) of \(cluster.plan.servers) servers running"
   }
 
-  private func check(_ status: ServerStatus, against before: [ServerStatus]) throws {
+  private func check(_ status: ServerStatus, against earlierStatuses: [ServerStatus]) throws {
     if status.isLeader {
       throw cluster.violation(
         "S\(status.server) became the leader in term \(status.term) with only "
           + "\(runningDescription).",
-        "A candidate needs votes from a majority of all servers, not just of those that reply.",
+        "A candidate needs votes from a majority of all servers, even if some don't reply.",
         "§5.2", expected: "no leader", actual: "S\(status.server) is the leader")
     }
-    let old = before.first { $0.server == status.server }
-    if let old, let current = status.commitIndex, let earlier = old.commitIndex, current > earlier {
+    let oldStatus = earlierStatuses.first { $0.server == status.server }
+    if let oldStatus, let newIndex = status.commitIndex, let oldIndex = oldStatus.commitIndex,
+      newIndex > oldIndex
+    {
       throw cluster.violation(
         "S\(status.server) advanced its commitIndex, although there's no leader.",
         "A follower advances its commitIndex only when a leader tells it to.", "§5.3",
-        expected: "commitIndex \(earlier)", actual: "commitIndex \(current)")
+        expected: "commitIndex \(oldIndex)", actual: "commitIndex \(newIndex)")
     }
   }
 
-  /// Checks that all the logs converge.
   func compareLogs() async throws {
     let progress = ProgressIndicator("comparing the logs …", on: console)
     defer { progress.end() }

@@ -10,7 +10,6 @@ struct Finale {
   var client: StoreClient
   /// The last acknowledged value of each key, which must survive every later fault.
   var acknowledged: [String: String] = [:]
-  /// The number of writes attempted so far.
   var writeCount = 0
   private var sectionNumber = 0
 
@@ -19,7 +18,7 @@ struct Finale {
   static let timeoutDescription = ResultFormatter.describe(timeout)
   /// How long to watch a cluster that has no quorum.
   static var observationTime: Duration { LocalCluster.electionTimeout.upperBound * 10 }
-  /// The number of keys to overwrite while waiting for compaction. Few keys keep snapshots small.
+  /// How many keys to overwrite while waiting for compaction. A low count keeps snapshots small.
   static let keyCount = 8
   /// The number of writes after which every log must have been compacted.
   static let maxWrites = 5_000
@@ -107,22 +106,22 @@ struct Finale {
 
   /// Checks that a healthy leader's heartbeats keep its followers from starting elections.
   ///
-  /// A busy machine can starve a server for longer than an election timeout, so this tries three
-  /// times. Servers that ignore heartbeats fail every time.
+  /// A busy machine can stall a server for longer than an election timeout, so the check gets three
+  /// attempts. Servers that ignore heartbeats fail all three.
   private func verifyStableTerm(of leader: ServerStatus) async throws {
     let time = LocalCluster.electionTimeout.upperBound * 5
-    let length = ResultFormatter.describe(time)
-    let progress = ProgressIndicator("watching for \(length) …", on: console)
+    let duration = ResultFormatter.describe(time)
+    let progress = ProgressIndicator("watching for \(duration) …", on: console)
     defer { progress.end() }
     var terms = [leader.term]
     for _ in 1...3 {
-      let old = try await self.leader()
+      let oldLeader = try await self.leader()
       try await Task.sleep(for: time)
-      let new = try await self.leader()
-      if new.term == old.term {
-        return reportPass("Heartbeats kept the term at \(new.term) for \(length).")
+      let newLeader = try await self.leader()
+      if newLeader.term == oldLeader.term {
+        return reportPass("Heartbeats kept the term at \(newLeader.term) for \(duration).")
       }
-      terms.append(new.term)
+      terms.append(newLeader.term)
     }
     throw cluster.violation(
       "The term kept rising, although there were no faults.",
@@ -131,28 +130,28 @@ struct Finale {
   }
 
   private func killLeader() async throws {
-    let old = try await leader()
+    let oldLeader = try await leader()
     let start = ContinuousClock.now
-    try await cluster.kill(old.server)
-    let new = try await successor(of: old)
+    try await cluster.kill(oldLeader.server)
+    let newLeader = try await successor(of: oldLeader)
     let milliseconds = Int((ContinuousClock.now - start) / .milliseconds(1))
     reportPass(
-      "S\(old.server) is down, and S\(new.server) won term \(new.term) after \(milliseconds) ms.")
+      "S\(oldLeader.server) is down, and S\(newLeader.server) won term \(newLeader.term) "
+        + "after \(milliseconds) ms.")
   }
 
-  /// Waits for a new leader to replace one that was killed.
-  func successor(of old: ServerStatus) async throws -> ServerStatus {
-    let new = try await leader()
-    guard new.term > old.term else {
+  /// Waits for a new leader after `oldLeader` has been killed.
+  func successor(of oldLeader: ServerStatus) async throws -> ServerStatus {
+    let newLeader = try await leader()
+    guard newLeader.term > oldLeader.term else {
       throw cluster.violation(
-        "S\(new.server) leads term \(new.term), although S\(old.server) already led term "
-          + "\(old.term).", "Each term has at most one leader.", "§5.2",
-        expected: "a term above \(old.term)", actual: "term \(new.term)")
+        "S\(newLeader.server) leads term \(newLeader.term), although S\(oldLeader.server) "
+          + "already led term \(oldLeader.term).", "Each term has at most one leader.", "§5.2",
+        expected: "a term above \(oldLeader.term)", actual: "term \(newLeader.term)")
     }
-    return new
+    return newLeader
   }
 
-  /// Starts every server that is down.
   func restartAll() async throws {
     for server in cluster.servers where !cluster.running.contains(server) {
       try await cluster.restart(server)
@@ -161,20 +160,20 @@ struct Finale {
 
   /// Kills the leader and enough followers to break the quorum.
   ///
-  /// They're killed together, so that the survivors can't elect a leader in between.
+  /// The servers are killed together, so that the survivors can't elect a leader in between.
   private func killMajority() async throws {
     let running = cluster.running
-    let current = try await leader()
-    let others = running.filter { $0 != current.server }
+    let currentLeader = try await leader()
+    let followers = running.filter { $0 != currentLeader.server }
     let count = running.count - (servers - quorum)
-    try await cluster.kill([current.server] + others.prefix(max(0, count - 1)))
+    try await cluster.kill([currentLeader.server] + followers.prefix(max(0, count - 1)))
     let names = cluster.servers.filter { !cluster.running.contains($0) }.map { "S\($0)" }
     reportPass("\(names.joined(separator: ", ")) are down, including the leader.")
   }
 }
 
 extension LocalCluster {
-  /// Returns a rule violation that shows each server's current state after the given facts.
+  /// Returns a rule violation that lists the given facts, followed by each server's state.
   func violation(
     _ summary: String, _ rule: String, _ section: String, _ facts: [Fact] = [], expected: String,
     actual: String

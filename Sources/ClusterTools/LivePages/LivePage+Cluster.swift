@@ -6,17 +6,17 @@ internal import Server
 
 /// The state that the live page shows for a real cluster.
 extension LivePage {
-  /// The number of log entries to fetch, from which recent writes are derived.
+  /// The number of log entries to fetch. The page derives the recent writes from these entries.
   static let maxFetchedEntries = 64
   private static let maxShownEntries = 10
   private static let maxShownKeys = 8
 
   /// Shows the servers, and the messages they've sent since the last update.
   func show(_ servers: [ServerView], _ messages: [ServerStatus.Message]) {
-    let mostCommitted = servers.max { $0.status?.commitIndex ?? 0 < $1.status?.commitIndex ?? 0 }
+    let mostUpToDate = servers.max { $0.status?.commitIndex ?? 0 < $1.status?.commitIndex ?? 0 }
     let state = JSON.object([
       ("messages", .array(messages.map(Self.json))), ("servers", .array(servers.map(Self.json))),
-      ("store", .array(mostCommitted?.status.map(Self.store) ?? [])),
+      ("store", .array(mostUpToDate?.status.map(Self.store) ?? [])),
     ])
     show(state.description)
   }
@@ -58,7 +58,7 @@ extension LivePage {
 
   /// Returns the values written by a server's recent committed entries, newest first.
   ///
-  /// A key with a later compare-and-set is omitted, because its value depends on older entries.
+  /// A key is omitted if its last write is a compare-and-set, which depends on older entries.
   private static func store(of status: ServerStatus) -> [JSON] {
     var items: [JSON] = []
     var seenKeys: Set<String> = []
@@ -75,12 +75,11 @@ extension LivePage {
     return items
   }
 
-  /// Truncates a string, since clients can store long ones.
+  /// Truncates a string, since keys and values can be long.
   private static func abbreviated(_ text: String) -> JSON {
     .string(text.count > 60 ? text.prefix(60) + "…" : text)
   }
 
-  /// Returns an object without its nil members.
   private static func object(_ members: [(String, JSON?)]) -> JSON {
     .object(members.compactMap { name, value in value.map { (name, $0) } })
   }

@@ -3,7 +3,7 @@ internal import Foundation
 internal import Platform
 
 extension LivePage {
-  /// Serves a page on `port`, or on any free port if it's 0.
+  /// Serves a page on `port`, or on any free port if `port` is 0.
   ///
   /// - Throws: `WorkbookError` if the port is unavailable.
   static func serving(

@@ -5,7 +5,7 @@ internal import Grading
 internal import Platform
 internal import Server
 
-/// A simulation on a live page, which reruns when the learner saves a file or changes its settings.
+/// A simulation on a live page. It reruns when the learner saves a file or changes a setting.
 package actor LiveSimulation {
   private let context: CommandContext
   private let queue = SerialTaskQueue()
@@ -21,7 +21,7 @@ package actor LiveSimulation {
   /// Serves the page until the process is stopped.
   ///
   /// - Parameter port: The port to listen on, or 0 for any free port.
-  package func serve(port: Int, opening: Bool) async throws {
+  package func serve(port: Int, opening opensBrowser: Bool) async throws {
     let page = try LivePage.serving(.simulation, port: port) { await self.execute($0) }
     self.page = page
     let files = options.chapter.paths
@@ -30,7 +30,7 @@ package actor LiveSimulation {
       options.target == .learner
         ? "Running your code. Save your file to run it again." : "Running the reference solution.")
     context.console.write("Watch it in a browser: \(page.address)")
-    if opening, let address = URL(string: page.address) { _ = await context.open(address) }
+    if opensBrowser, let address = URL(string: page.address) { _ = await context.open(address) }
     if options.target == .learner {
       context.console.write(
         "Save \(files.joined(separator: " or ")) to run it again. Press Ctrl-C to stop.")
@@ -68,7 +68,6 @@ package actor LiveSimulation {
     return LivePage.CommandResult(succeeded: !isError, [message])
   }
 
-  /// Runs a command sent by the page.
   private func execute(_ line: String) async -> LivePage.CommandResult {
     let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
     let argument = parts.count == 2 ? parts[1] : ""
@@ -88,7 +87,7 @@ package actor LiveSimulation {
         return reject("Invalid faults '\(argument)'. \(ManualFaults.usage)")
       }
       options.manualFaults = faults
-      return await rerun("The run now takes a different course after that point.")
+      return await rerun("The run now continues differently from that point.")
     default: return reject("Unknown command '\(line)'. Use `seed 7` or `hand`.")
     }
   }

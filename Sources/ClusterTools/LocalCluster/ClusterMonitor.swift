@@ -10,7 +10,7 @@ package final class ClusterMonitor: Sendable {
     /// The most recent messages sent since the last update.
     var messages: [ServerStatus.Message] = []
     var hasChanges = false
-    /// In nanoseconds.
+    /// A monotonic clock reading, in nanoseconds.
     var lastUpdateTime = Int64.min
   }
 
@@ -22,7 +22,7 @@ package final class ClusterMonitor: Sendable {
   private let observations = Mutex(Observations())
   private let isStopped = Atomic(false)
 
-  /// Creates a monitor that updates `page` and calls `show`, never concurrently, on each change.
+  /// Creates a monitor that updates `page` and calls `show` on each change. Calls never overlap.
   package init(
     _ cluster: LocalCluster, page: LivePage?,
     show: @escaping @Sendable ([ServerView]) -> Void = { _ in }
@@ -37,18 +37,18 @@ package final class ClusterMonitor: Sendable {
 
   /// Starts polling any servers that aren't being polled yet.
   ///
-  /// Each gets its own thread, so that a slow server doesn't hold up the others.
+  /// Each server is polled on its own thread, so that a slow server doesn't hold up the others.
   package func start() {
-    let all = cluster.servers
-    let new = observations.withLock { observed in
+    let allServers = cluster.servers
+    let newServers = observations.withLock { observed in
       let isFirst = observed.servers.isEmpty
-      let new = all.dropFirst(observed.servers.count)
-      observed.servers += new.map { ServerView(server: $0, state: "starting") }
+      let newServers = allServers.dropFirst(observed.servers.count)
+      observed.servers += newServers.map { ServerView(server: $0, state: "starting") }
       // Show something before any server has responded.
       if isFirst { show(observed.servers) }
-      return new
+      return newServers
     }
-    for server in new { Thread { self.poll(server) }.start() }
+    for server in newServers { Thread { self.poll(server) }.start() }
   }
 
   package func stop() { isStopped.store(true, ordering: .relaxed) }
@@ -62,7 +62,7 @@ package final class ClusterMonitor: Sendable {
       var view = cluster.view(of: server, using: connections, since: cursor)
       cursor = view.status?.sent ?? cursor
       let messages = view.status?.messages.take() ?? []
-      // These change constantly and aren't displayed, so they shouldn't trigger an update.
+      // These fields change constantly and aren't displayed, so they shouldn't trigger updates.
       view.status?.sent = nil
       view.status?.memory = nil
       view.status?.storage = nil
@@ -71,7 +71,7 @@ package final class ClusterMonitor: Sendable {
     }
   }
 
-  /// Records a poll's result. Updates are throttled, so a later poll may be the one to publish it.
+  /// Records a poll's result. Updates are throttled, so the result may be published later.
   private func record(_ view: ServerView, _ messages: [ServerStatus.Message]) {
     let now = MonotonicClock.nanoseconds
     let interval = Int64(pollInterval * 1e9)
@@ -97,9 +97,10 @@ extension LocalCluster {
   func view(
     of server: Int, using connections: ConnectionPool = ConnectionPool(), since cursor: Int? = nil
   ) -> ServerView {
-    let (blocked, delay) = networkFaults(of: server)
+    let (blockedPeers, delay) = networkFaults(of: server)
     func makeView(_ state: String, _ status: ServerStatus? = nil) -> ServerView {
-      ServerView(server: server, state: state, status: status, blockedPeers: blocked, delay: delay)
+      ServerView(
+        server: server, state: state, status: status, blockedPeers: blockedPeers, delay: delay)
     }
     switch state(of: server) {
     case .killed: return makeView(isRemoved(server) ? "removed" : "killed")
@@ -111,7 +112,7 @@ extension LocalCluster {
       let port = clientPorts[server - 1]
       let status = ServerStatus.fetch(port: port, using: connections, query: query)
       if let status { return makeView(status.role, status) }
-      // It may have been killed during the request.
+      // The server may have been killed during the request.
       return state(of: server) == .running
         ? makeView("silent") : view(of: server, using: connections, since: cursor)
     }
@@ -124,16 +125,16 @@ extension LocalCluster {
   /// The statuses of all servers that are running and responding.
   package var statuses: [ServerStatus] { running.compactMap { status(of: $0) } }
 
-  /// The leader that's recognized and reachable by a quorum, counting itself.
+  /// The leader that a quorum recognizes and can reach. The leader counts toward that quorum.
   var leader: ServerStatus? {
     let statuses = statuses
-    let blocked = networkFaults.withLock { $0.blockedPeers }
+    let blockedPeers = networkFaults.withLock { $0.blockedPeers }
     return statuses.filter(\.isLeader).first { candidate in
       // Chapter 3's servers don't report the leader, but every server reports its vote.
       let supporters = statuses.count {
         $0.term == candidate.term && ($0.leader ?? $0.votedFor) == candidate.server
           && candidate.servers?.contains($0.server) != false
-          && blocked[candidate.server]?.contains($0.server) != true
+          && blockedPeers[candidate.server]?.contains($0.server) != true
       }
       return 2 * supporters > candidate.servers?.count ?? plan.servers
     }

@@ -19,7 +19,7 @@ extension LocalCluster {
     for server in servers { await waitForExit(server) }
   }
 
-  /// Simulates a power failure during an fsync, so that nothing `write` sends reaches a disk.
+  /// Simulates a power failure during an fsync, so that no data from `write` reaches a disk.
   func failPower(_ servers: [Int], while write: () -> Void) async throws {
     for server in servers {
       try requireSuccess(injectFault("sync", "", at: server), "Can't stall the disk of S\(server)")
@@ -51,7 +51,7 @@ extension LocalCluster {
     try applyNetworkFaults(to: server, timeout: plan.startTimeout)
   }
 
-  /// Freezes a server, as heavy swapping or a VM migration would.
+  /// Freezes a server, to simulate heavy swapping or a VM migration.
   func pause(_ server: Int) throws {
     try transition(server, from: .running, to: .paused, orFailWith: "isn't running") { $0.pause() }
     trace?.record(.paused, server)
@@ -60,7 +60,7 @@ extension LocalCluster {
   /// Resumes a paused server, which is unaware that time has passed.
   func resume(_ server: Int) throws {
     try transition(server, from: .paused, to: .running, orFailWith: "isn't paused") {
-      // Record this first, so that it precedes the server's own events in the trace.
+      // Record this event first, so that it precedes the server's own events in the trace.
       trace?.record(.resumed, server)
       $0.resume()
     }
@@ -68,12 +68,13 @@ extension LocalCluster {
   }
 
   private func transition(
-    _ server: Int, from old: ProcessState, to new: ProcessState, orFailWith problem: String,
+    _ server: Int, from oldState: ProcessState, to newState: ProcessState,
+    orFailWith problem: String,
     _ action: (RunningChild) -> Void
   ) throws {
     let child = processes.withLock { processes -> RunningChild? in
-      guard processes[server - 1].state == old else { return nil }
-      processes[server - 1].state = new
+      guard processes[server - 1].state == oldState else { return nil }
+      processes[server - 1].state = newState
       return processes[server - 1].child
     }
     guard let child else { throw WorkbookError("S\(server) \(problem).") }
@@ -82,14 +83,14 @@ extension LocalCluster {
 
   /// Partitions the network into groups.
   ///
-  /// A server that isn't in any group can reach everyone. A single group is separated from all
-  /// other servers.
+  /// A server that isn't in any group can reach every server. If there's only one group, it's
+  /// isolated from all the other servers.
   func partition(_ groups: [[Int]]) throws {
-    let named = Set(groups.joined())
-    let groups = groups.count == 1 ? groups + [servers.filter { !named.contains($0) }] : groups
+    let listedIDs = Set(groups.joined())
+    let groups = groups.count == 1 ? groups + [servers.filter { !listedIDs.contains($0) }] : groups
     var blocked: [Int: Set<Int>] = [:]
     for group in groups {
-      for server in group { blocked[server] = named.union(groups.joined()).subtracting(group) }
+      for server in group { blocked[server] = listedIDs.union(groups.joined()).subtracting(group) }
     }
     if !networkFaults.withLock({ $0.blockedPeers.isEmpty }) { trace?.record(.healed) }
     networkFaults.withLock { [blocked] in $0.blockedPeers = blocked }
@@ -107,18 +108,16 @@ extension LocalCluster {
     try applyNetworkFaults(to: server)
   }
 
-  /// Removes all partitions and delays.
   func heal() throws {
-    let delayed = networkFaults.withLock { faults in
+    let delayedServers = networkFaults.withLock { faults in
       defer { faults = NetworkFaults() }
       return faults.delays.keys.sorted()
     }
-    for server in delayed { trace?.record(.conditions, server, delay: 0) }
+    for server in delayedServers { trace?.record(.conditions, server, delay: 0) }
     trace?.record(.healed)
     for server in running { try applyNetworkFaults(to: server) }
   }
 
-  /// Fires a server's election timer.
   func elect(_ server: Int) throws {
     try requireRunning(server)
     let response = injectFault("elect", "", at: server)
@@ -145,14 +144,14 @@ extension LocalCluster {
 
   /// Tells a server which peers to ignore and how long to delay its messages.
   ///
-  /// A server that's down or paused is told when it returns. Until then, the servers on the other
-  /// side of the partition enforce it.
+  /// A server that's down or paused is updated when it comes back. Until then, the servers on the
+  /// other side enforce the partition.
   private func applyNetworkFaults(to server: Int, timeout: Duration = .seconds(5)) throws {
     let (peers, delay) = networkFaults(of: server)
-    let list = peers.sorted().map(String.init).joined(separator: ",")
+    let peerList = peers.sorted().map(String.init).joined(separator: ",")
     let message = "Can't change the network faults of S\(server)"
     try requireSuccess(
-      injectFault("cut", "{\"peers\":[\(list)]}", at: server, timeout: timeout), message)
+      injectFault("cut", "{\"peers\":[\(peerList)]}", at: server, timeout: timeout), message)
     try requireSuccess(injectFault("slow", "{\"milliseconds\":\(delay)}", at: server), message)
   }
 
@@ -170,7 +169,7 @@ extension LocalCluster {
     throw WorkbookError("\(message): \(problem).")
   }
 
-  /// Kills every server and waits for them to exit. Their state is durable, so killing is safe.
+  /// Kills all servers and waits for them to exit. That's safe because their state is durable.
   func stop() async {
     trace?.finish()
     let children = processes.withLock { processes in

@@ -46,7 +46,7 @@ extension LocalCluster {
       onExit: onExit)
   }
 
-  /// Starts the servers, calls `body`, and then stops them, even if it throws.
+  /// Starts the servers, calls `body`, and then stops the servers, even if `body` throws.
   package func run<Result: Sendable>(_ body: () async throws -> Result) async throws -> Result {
     let result = await Swift.Result {
       try await start()
@@ -61,8 +61,8 @@ extension LocalCluster {
 
   /// Waits for an unresponsive server to exit.
   ///
-  /// A server that crashed stops responding while it prints its backtrace, and that report is more
-  /// useful than the symptoms that the other servers saw.
+  /// A crashed server stops responding while it prints its backtrace. The backtrace is more useful
+  /// than the symptoms on the other servers.
   private func waitForCrashReport() async {
     let deadline = ContinuousClock.now + .seconds(10)
     while ContinuousClock.now < deadline, unexpectedExits.withLock({ $0.isEmpty }) {

@@ -7,12 +7,11 @@ internal import Synchronization
 
 /// Membership changes, for chapter 10.
 extension LocalCluster {
-  /// The servers that haven't been removed.
   var members: [Int] { servers.filter { !isRemoved($0) } }
 
   func isRemoved(_ server: Int) -> Bool { processes.withLock { $0[server - 1].isRemoved } }
 
-  /// How long a change may take, which includes copying the log to a new server.
+  /// The time limit for a membership change, including copying the log to a new server.
   private static let changeTimeout = Duration.seconds(20)
 
   private static let barrier = KeyValue.Operation.compareAndSet(key: "", expected: "", value: "")
@@ -46,7 +45,7 @@ extension LocalCluster {
     try await changeConfiguration { $0.contains(server) ? $0 : $0 + [server] }
   }
 
-  /// Removes a server from the configuration, and leaves its process alone.
+  /// Removes a server from the configuration, but leaves its process running.
   func removeFromConfiguration(_ server: Int) async throws {
     try await changeConfiguration { $0.filter { $0 != server } }
     processes.withLock { $0[server - 1].isRemoved = true }
@@ -69,8 +68,8 @@ extension LocalCluster {
 
   /// Starts an election right away, since the removed leader is never coming back.
   ///
-  /// Timers fire one at a time to avoid a split vote. Nobody can win until a quorum has timed out
-  /// and forgotten the old leader, so the servers with the longest logs go last.
+  /// Timers fire one at a time to avoid a split vote. No candidate can win until a quorum has timed
+  /// out and forgotten the old leader, so the servers with the longest logs go last.
   private func triggerElection(after term: Int) async throws {
     for server in statuses.sorted(by: { $0.lastIndex ?? 0 < $1.lastIndex ?? 0 }).map(\.server) {
       guard statuses.allSatisfy({ $0.term <= term }) else { return }
@@ -88,19 +87,19 @@ extension LocalCluster {
 
   /// Retries a membership change until it's committed.
   ///
-  /// - Parameter transform: Returns the desired configuration, given the current one.
+  /// - Parameter transform: Maps the current configuration to the desired configuration.
   private func changeConfiguration(_ transform: ([Int]) -> [Int]) async throws {
     let client = StoreClient(ports: clientPorts)
     let deadline = ContinuousClock.now + Self.changeTimeout
     var reason = "There is no leader."
     while ContinuousClock.now < deadline {
       try checkForUnexpectedExit()
-      if let current = leader?.servers {
-        let desired = transform(current)
+      if let currentServers = leader?.servers {
+        let desiredServers = transform(currentServers)
         // A configuration that's already in the leader's log commits with the next entry. Reads may
         // bypass the log, so the barrier is a write that changes nothing.
         let request: any StoreRequest =
-          desired == current ? Self.barrier : ConfigurationRequest(desired)
+          desiredServers == currentServers ? Self.barrier : ConfigurationRequest(desiredServers)
         let response = client.attempt(request, timeout: .seconds(2))
         if case .answered = response { return }
         reason = response.reason ?? reason
@@ -115,7 +114,7 @@ extension LocalCluster {
 }
 
 extension LocalCluster.Plan {
-  /// The initial servers, plus any added or removed in an earlier run whose data was kept.
+  /// The initial servers, plus the membership changes from an earlier run if its data was kept.
   var existingProcesses: [LocalCluster.ServerProcess] {
     func exists(_ name: String) -> Bool {
       FileManager.default.fileExists(atPath: folder.appendingPathComponent(name).path)
@@ -125,7 +124,6 @@ extension LocalCluster.Plan {
   }
 }
 
-/// A request to change the configuration to the given servers.
 private struct ConfigurationRequest: StoreRequest {
   let redisArguments: [String]
 

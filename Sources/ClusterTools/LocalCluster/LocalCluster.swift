@@ -7,8 +7,8 @@ internal import Tracing
 
 /// A cluster of server processes on this machine.
 ///
-/// The servers never outlive this process. Each watches a pipe that closes when this process exits,
-/// and a paused server gets the SIGHUP that the system sends to an orphaned process group.
+/// The servers never outlive this process. Each server watches a pipe that closes when this process
+/// exits. A paused server gets the SIGHUP that the system sends to an orphaned process group.
 package final class LocalCluster: Sendable {
   package struct Plan: Sendable {
     package let chapter: Chapter
@@ -22,7 +22,7 @@ package final class LocalCluster: Sendable {
     var simulatesPowerFailure = false
     /// Whether the last server stays down when the others start.
     package var holdsBackLastServer = false
-    /// How long a server may take to start, which includes reading its whole log.
+    /// The time limit for a server to start, including reading its whole log.
     var startTimeout = Duration.seconds(30)
 
     package init(
@@ -47,18 +47,17 @@ package final class LocalCluster: Sendable {
     case exited(ServerExit)
   }
 
-  /// Passed to the servers along with `heartbeatInterval`, so that code waiting for an election
-  /// knows how long one takes.
+  /// The servers' election timeout. It's passed to them along with `heartbeatInterval`, so that the
+  /// tools know how long an election takes.
   static let electionTimeout: ClosedRange<Duration> = .milliseconds(300) ... .milliseconds(600)
   static let heartbeatInterval = Duration.milliseconds(75)
 
   /// A server's current or most recent process.
   struct ServerProcess {
     var state = ProcessState.killed
-    /// Whether it has been removed from the configuration.
     var isRemoved = false
     var child: RunningChild?
-    /// The last lines of its output.
+    /// The last lines of the process's output.
     var lines: [String] = []
     /// Finishes when the process exits.
     var task: Task<Void, Never>?
@@ -69,7 +68,6 @@ package final class LocalCluster: Sendable {
   let processes: Mutex<[ServerProcess]>
 
   struct NetworkFaults {
-    /// The peers that each server can't reach.
     var blockedPeers: [Int: Set<Int>] = [:]
     /// The delay of each server's outgoing messages in milliseconds.
     var delays: [Int: Int] = [:]
@@ -84,7 +82,7 @@ package final class LocalCluster: Sendable {
   /// The ports of all servers, including spares.
   private let ports: [(peer: Int, client: Int)]
 
-  /// Every server so far, including removed ones.
+  /// All servers created so far, including removed servers.
   var servers: ClosedRange<Int> { 1...processes.withLock { $0.count } }
   package var clientPorts: [Int] { servers.map { ports[$0 - 1].client } }
 
@@ -104,7 +102,7 @@ package final class LocalCluster: Sendable {
     self.plan = plan
     self.onExit = onExit
     lock = Mutex(try Self.prepareFolder(for: plan, keepingData: keepingData))
-    // A server may restart hours from now, when the cache has long evicted the library.
+    // Copy the library, because the cache may evict it before a server restarts hours from now.
     let copy = try plugin.map { plugin in
       let copy = plan.folder.appendingPathComponent(".chapter.so")
       try Data(contentsOf: plugin).write(to: copy, options: .atomic)
@@ -122,7 +120,7 @@ package final class LocalCluster: Sendable {
     processes = Mutex(plan.existingProcesses)
   }
 
-  /// Locks the folder, and empties it unless its data is to be kept.
+  /// Locks the folder, and empties it unless `keepingData` is true.
   private static func prepareFolder(for plan: Plan, keepingData: Bool) throws -> FileLock {
     let manager = FileManager.default
     let marker = plan.folder.appendingPathComponent("servers")
@@ -132,10 +130,10 @@ package final class LocalCluster: Sendable {
       guard let lock = try FileLock(plan.folder.appendingPathComponent("lock")) else {
         throw WorkbookError("Another cluster is using \(plan.folder.path). Stop it first.")
       }
-      let previous = try? String(contentsOf: marker, encoding: .utf8)
-      if keepingData, let previous, previous != text {
+      let previousText = try? String(contentsOf: marker, encoding: .utf8)
+      if keepingData, let previousText, previousText != text {
         throw WorkbookError(
-          "\(plan.folder.path) holds the logs for \(previous.dropLast()). Changing the servers "
+          "\(plan.folder.path) holds the logs for \(previousText.dropLast()). Changing the servers "
             + "between runs could elect two leaders (§6). Omit --keep to start from scratch.")
       }
       if !keepingData {
@@ -152,11 +150,11 @@ package final class LocalCluster: Sendable {
 
   /// Starts the servers, and waits until they're all reachable.
   ///
-  /// - Throws: `WorkbookError` with the server's own message if one fails to start.
+  /// - Throws: `WorkbookError` with the server's own message if a server fails to start.
   func start() async throws {
-    let initial = members.dropLast(plan.holdsBackLastServer ? 1 : 0)
-    for server in initial { launch(server) }
-    for server in initial { try await waitUntilReady(server) }
+    let initialServers = members.dropLast(plan.holdsBackLastServer ? 1 : 0)
+    for server in initialServers { launch(server) }
+    for server in initialServers { try await waitUntilReady(server) }
   }
 
   func state(of server: Int) -> ProcessState { processes.withLock { $0[server - 1].state } }
@@ -180,9 +178,9 @@ package final class LocalCluster: Sendable {
 
   private static let environment: [String: String] = {
     var environment = StepRunner.environment
-    // Give each server its own hash seed, as in production, so that none can rely on hash order.
+    // Give each server its own hash seed, as in production, so code can't rely on hash order.
     environment["SWIFT_DETERMINISTIC_HASHING"] = nil
-    // A larger glibc thread cache saves a fifth of a server's time with a thousand clients. Other
+    // A larger glibc thread cache saves 20% of a server's time under 1,000 clients. Other
     // systems ignore this variable.
     let allocator = ["GLIBC_TUNABLES": "glibc.malloc.tcache_count=4000"]
     return environment.merging(allocator) { existing, _ in existing }
@@ -206,7 +204,7 @@ package final class LocalCluster: Sendable {
       + (plan.simulatesPowerFailure ? ["--power-cuts"] : []) + (trace?.arguments(for: server) ?? [])
   }
 
-  /// Runs one incarnation of a server, and records how it ended.
+  /// Runs one server process, and records how it exited.
   private func supervise(_ server: Int, _ child: ChildProcess) async {
     let status: ProcessExit
     do {

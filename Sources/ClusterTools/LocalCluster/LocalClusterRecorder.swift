@@ -10,7 +10,7 @@ struct LocalClusterRecorder {
   private let traceFile, pageFile: URL?
   private let context: CommandContext
 
-  /// The HTML page shows only this many of the most recent events.
+  /// The maximum number of events on the HTML page. Older events are dropped.
   private static let maxPageEvents = 50_000
 
   /// Checks up front that the files are writable, so that a long run isn't wasted.
@@ -43,7 +43,7 @@ struct LocalClusterRecorder {
     do {
       try await write(cluster, seed, isQuiet)
     } catch {
-      // The run's own error takes priority over a failure to write, unless it was just Ctrl-C.
+      // An error from the run takes priority over a write error, unless the run was canceled.
       if !task.isCancelled { _ = try result.get() }
       throw error
     }
@@ -58,14 +58,14 @@ struct LocalClusterRecorder {
     let header = Trace.Header(
       chapter: cluster.plan.chapter.number, servers: cluster.servers.count, seed: seed,
       scenario: "\(cluster.servers.count) server processes")
-    let merged = try clusterTrace.merged(header)
-    if let traceFile { try merged.jsonLines.write(toPath: traceFile.path) }
+    let mergedTrace = try clusterTrace.merged(header)
+    if let traceFile { try mergedTrace.jsonLines.write(toPath: traceFile.path) }
     if let pageFile {
-      try TracePage(of: merged.tail(Self.maxPageEvents)).html.write(toPath: pageFile.path)
+      try TracePage(of: mergedTrace.tail(Self.maxPageEvents)).html.write(toPath: pageFile.path)
     }
     guard !isQuiet else { return }
     if let name = traceFile?.lastPathComponent {
-      context.console.writeWrapped("Wrote \(merged.events.count) events to \(name).")
+      context.console.writeWrapped("Wrote \(mergedTrace.events.count) events to \(name).")
     }
     if let pageFile { await context.show(pageFile, opening: false) }
   }
@@ -75,7 +75,8 @@ extension Data {
   /// Writes the data atomically, and throws a readable `WorkbookError` on failure.
   func write(toPath path: String) throws {
     do { try write(to: URL(fileURLWithPath: path), options: .atomic) } catch {
-      throw WorkbookError("Can't write \(path). Its folder may be missing, or the disk full.")
+      throw WorkbookError(
+        "Can't write \(path). Check that its folder exists and the disk isn't full.")
     }
   }
 }

@@ -24,7 +24,7 @@ final class LocalClusterTrace: Sendable {
     }
   }
 
-  /// Returns a new file for a server's next incarnation.
+  /// Returns a new trace file for a server that's about to start.
   func file(for server: Int) -> URL {
     state.withLock { state in
       let file = folder.appendingPathComponent("S\(server)-\(state.files.count + 1).jsonl")
@@ -40,7 +40,7 @@ final class LocalClusterTrace: Sendable {
 
   /// Records a fault or a recovery.
   ///
-  /// - Parameter delay: The server's new outgoing delay in nanoseconds, if that's what changed.
+  /// - Parameter delay: The server's new outgoing delay in nanoseconds, if the delay changed.
   func record(_ kind: Trace.Kind, _ server: Int? = nil, peer: Int? = nil, delay: Int64? = nil) {
     state.withLock { state in
       guard !state.isOver else { return }
@@ -75,14 +75,14 @@ final class LocalClusterTrace: Sendable {
   }
 }
 
-/// Fills in the message events that killed servers had no chance to write.
+/// Fills in the message events that killed servers didn't have time to write.
 ///
 /// Afterward, every delivered message was also sent, and every sent message is delivered, lost, or
 /// still in flight at the end.
 private struct MergedMessages {
   private(set) var events: [Trace.Event] = []
   private var sent: Set<Int> = []
-  /// The link of each message that never arrives and hasn't been marked as lost yet.
+  /// Maps each message that never arrives to its link, until the message is marked as lost.
   private var undelivered: [Int: Link] = [:]
   private var blockedLinks: Set<Link> = []
   private var downServers: Set<ServerID> = []
@@ -98,13 +98,13 @@ private struct MergedMessages {
   }
 
   init(_ events: [Trace.Event]) {
-    let arrived = Set(
+    let settledMessages = Set(
       events.lazy.filter { $0.kind == .delivered || $0.kind == .lost }.compactMap(\.number))
     self.events.reserveCapacity(events.count)
-    for event in events { add(event, arrived) }
+    for event in events { add(event, settledMessages) }
   }
 
-  private mutating func add(_ event: Trace.Event, _ arrived: Set<Int>) {
+  private mutating func add(_ event: Trace.Event, _ settledMessages: Set<Int>) {
     var event = event
     switch event.kind {
     case .sent: if let number = event.number { sent.insert(number) }
@@ -112,7 +112,7 @@ private struct MergedMessages {
       addMissingSend(for: event)
       (event.message, event.inReplyTo) = (nil, nil)
     case .lost:
-      // Skip the loss of a message whose send was never recorded.
+      // Skip this event if the message has no send event.
       guard let number = event.number, sent.contains(number) else { return }
     case .cut: if let link = Link(of: event) { blockedLinks.insert(link) }
     case .healed: blockedLinks = []
@@ -121,13 +121,13 @@ private struct MergedMessages {
     default: break
     }
     events.append(event)
-    if event.kind == .sent, let number = event.number, !arrived.contains(number) {
+    if event.kind == .sent, let number = event.number, !settledMessages.contains(number) {
       undelivered[number] = Link(of: event)
     }
     if [.sent, .cut, .crashed].contains(event.kind) { addLosses(at: event.time) }
   }
 
-  /// Adds a send event if the sender was killed before it could write one.
+  /// Adds a send event if the sender was killed before it could write the event.
   private mutating func addMissingSend(for event: Trace.Event) {
     guard let number = event.number, let sender = event.peer, let message = event.message,
       sent.insert(number).inserted
@@ -140,11 +140,11 @@ private struct MergedMessages {
   /// Marks messages as lost if a partition or crash now keeps them from arriving.
   private mutating func addLosses(at time: Int64) {
     for (number, link) in undelivered.sorted(by: { $0.key < $1.key }) {
-      let isCut = blockedLinks.contains(link)
-      guard isCut || !downServers.isDisjoint(with: [link.from, link.to]) else { continue }
+      let isPartitioned = blockedLinks.contains(link)
+      guard isPartitioned || !downServers.isDisjoint(with: [link.from, link.to]) else { continue }
       undelivered[number] = nil
       var event = Trace.Event(at: time, .lost, link.to, peer: link.from, number: number)
-      event.detail = isCut ? "cut" : "down"
+      event.detail = isPartitioned ? "cut" : "down"
       events.append(event)
     }
   }

@@ -4,13 +4,12 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// A description of a server that exited unexpectedly.
 package struct ServerExit: Hashable, Sendable {
   let message: String
-  /// Whether it reached a step that isn't implemented yet.
+  /// Whether the server reached a step that isn't implemented yet.
   let isUnimplemented: Bool
 
-  /// Explains an exit from the process's status and its last lines of output.
+  /// Determines why a server exited, based on its exit status and last lines of output.
   init(_ server: Int, status: ProcessExit, lines: [String], root: URL, chapter: Chapter? = nil) {
     let lastLine = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(below: root)
     isUnimplemented = status == .exited(3)

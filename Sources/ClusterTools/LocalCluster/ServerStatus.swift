@@ -23,7 +23,6 @@ package struct ServerStatus: Hashable, Decodable {
     let due, period: Int64
   }
 
-  /// A message that the server has sent.
   struct Message: Hashable, Decodable {
     let id, from, to: Int
     /// The paper's name for the RPC. A reply has the same kind as its request.
@@ -31,7 +30,7 @@ package struct ServerStatus: Hashable, Decodable {
     let reply: Bool
     let term: Int
     let lost: Bool
-    /// The last index of the snapshot that it carries, if any.
+    /// The snapshot's last included index, if the message carries a snapshot.
     var snapshotIndex: Int?
   }
 
@@ -60,7 +59,7 @@ package struct ServerStatus: Hashable, Decodable {
 
   package var isLeader: Bool { role == "leader" }
 
-  /// Fetches the status of the server at `port`, or returns nil if it doesn't respond in time.
+  /// Fetches the status of the server at `port`, or returns nil if the request fails.
   static func fetch(
     port: Int, using connections: ConnectionPool = ConnectionPool(), query: String = "",
     timeout: Duration = .seconds(1)
@@ -70,7 +69,7 @@ package struct ServerStatus: Hashable, Decodable {
     return try? JSONDecoder().decode(ServerStatus.self, from: response.body)
   }
 
-  /// Fetches a server's whole log one page at a time, or returns nil if it doesn't respond.
+  /// Fetches a server's whole log one page at a time, or returns nil if a request fails.
   static func fetchLog(port: Int) -> [Entry]? {
     let connections = ConnectionPool()
     var entries: [Entry] = []

@@ -5,15 +5,15 @@ internal import Server
 /// A server's state as observed from outside.
 package struct ServerView: Hashable {
   let server: Int
-  /// Its role, or else "starting", "killed", "removed", "paused", "ended" or "silent".
+  /// The server's role, or else "starting", "killed", "removed", "paused", "ended" or "silent".
   let state: String
-  /// Its status, if it responded.
+  /// Nil if the server didn't respond.
   var status: ServerStatus?
   var blockedPeers: Set<Int> = []
-  /// The delay of its outgoing messages in milliseconds.
+  /// The delay of the server's outgoing messages in milliseconds.
   var delay = 0
 
-  /// Whether it's in its own configuration, or nil in chapters without membership changes.
+  /// Whether the server is in its own configuration. Nil in chapters without membership changes.
   private var isMember: Bool? { status?.servers?.contains(server) }
 
   /// The view as JSON. Every key is always present.

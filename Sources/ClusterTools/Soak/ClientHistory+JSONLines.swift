@@ -16,7 +16,7 @@ extension ClientOperation {
   /// of a delete or compareAndSet is whether it changed anything. `expected` is also null for a
   /// compareAndSet that expects no value.
   ///
-  /// The outcome is "ok", "failed" (it definitely had no effect) or "unknown" (it may have). Times
+  /// The outcome is "ok", "failed" (definitely not applied) or "unknown" (possibly applied). Times
   /// are nanoseconds on a monotonic clock.
   fileprivate var json: JSON {
     let (name, value, expected): (String, String?, String?) =

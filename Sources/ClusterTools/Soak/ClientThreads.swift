@@ -8,7 +8,6 @@ package final class ClientThreads: Sendable {
 
   package init() {}
 
-  /// Whether clients may start another operation.
   package var shouldContinue: Bool { !isStopped.load(ordering: .sequentiallyConsistent) }
 
   /// Starts `count` clients, numbered from 1.
@@ -24,7 +23,7 @@ package final class ClientThreads: Sendable {
 
   func stop() { isStopped.store(true, ordering: .sequentiallyConsistent) }
 
-  /// Stops the clients, and waits for their operations in flight.
+  /// Stops the clients, and waits for their in-flight operations to finish.
   package func finish() async throws {
     stop()
     while runningCount.load(ordering: .sequentiallyConsistent) > 0 {

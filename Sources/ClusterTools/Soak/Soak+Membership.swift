@@ -1,8 +1,8 @@
 internal import Platform
 
-/// The membership changes of `soak --chapter 10`, which start together with a round's faults.
+/// The membership changes of `soak --chapter 10`. Each change starts with a round's faults.
 extension Soak {
-  /// Starts the change for a round, if it has one. The task returns a description of the change.
+  /// Starts the round's membership change, if any. The task returns a description of the change.
   ///
   /// Additions and removals alternate, and are spread out so that the spare IDs don't run out.
   func startChange(inRound number: Int) async throws -> Task<String, any Error>? {
@@ -24,7 +24,7 @@ extension Soak {
     }
   }
 
-  /// Waits for a change to finish now that the faults are over, and stops any removed server.
+  /// Waits for a membership change to finish, and stops any removed server.
   func finish(_ change: Task<String, any Error>) async throws -> String {
     do {
       let description = try await withTaskCancellationHandler {

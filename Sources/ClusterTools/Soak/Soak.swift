@@ -16,7 +16,7 @@ struct Soak: Sendable {
 
   private static let timeout = Duration.seconds(30)
 
-  /// Runs every round, then reads every key. Throws a `RuleViolation` if the cluster fails either.
+  /// Runs every round, then reads every key. Throws a `RuleViolation` if a check fails.
   func run() async throws {
     try await expectLeader()
     // The counter's retries are safe only with client sessions.
@@ -40,10 +40,11 @@ struct Soak: Sendable {
     try await expectLeader()
     if let counter { console.writeWrapped(try await counter.verify(cluster), indent: 0) }
     if cluster.plan.spares > 0 {
-      let added = cluster.servers.count - cluster.plan.servers
-      let removed = cluster.servers.count(where: cluster.isRemoved)
+      let addedCount = cluster.servers.count - cluster.plan.servers
+      let removedCount = cluster.servers.count(where: cluster.isRemoved)
       console.writeWrapped(
-        "During the faults, \(added) servers joined and \(removed) were removed.", indent: 0)
+        "During the faults, \(addedCount) servers joined and \(removedCount) were removed.",
+        indent: 0)
     }
     let readProgress = ProgressIndicator("reading every key one last time …", on: console)
     defer { readProgress.end() }
@@ -83,19 +84,19 @@ struct Soak: Sendable {
 
   /// Injects the faults, and returns a description of them.
   private func inject(_ faults: [SoakRound.Fault]) async throws -> String {
-    var healthy = cluster.running
+    var healthyServers = cluster.running
     let leader = cluster.leader?.server
-    var isolated: [Int] = []
+    var isolatedServers: [Int] = []
     var descriptions: [String] = []
-    /// Picks a server that's still healthy, if there is one, and applies a fault to it.
+    /// Applies a fault to a healthy server, if any are left.
     func apply(
       to target: SoakRound.Target, _ description: String, _ fault: (Int) async throws -> Void
     ) async throws {
-      guard !healthy.isEmpty else { return }
+      guard !healthyServers.isEmpty else { return }
       let server =
         switch target {
-        case .leader: healthy.remove(at: healthy.firstIndex { $0 == leader } ?? 0)
-        case .other(let number): healthy.remove(at: number % healthy.count)
+        case .leader: healthyServers.remove(at: healthyServers.firstIndex { $0 == leader } ?? 0)
+        case .other(let number): healthyServers.remove(at: number % healthyServers.count)
         }
       try await fault(server)
       descriptions.append("S\(server)\(server == leader ? ", the leader," : "") \(description)")
@@ -103,14 +104,14 @@ struct Soak: Sendable {
     for fault in faults {
       switch fault {
       case .killAll:
-        try await cluster.kill(healthy)
+        try await cluster.kill(healthyServers)
         descriptions.append("all servers are killed at once")
       case .kill(let target): try await apply(to: target, "is killed", cluster.kill)
       case .pause(let target): try await apply(to: target, "is paused", cluster.pause)
       case .isolate(let target):
         try await apply(to: target, "is isolated") { server in
-          isolated.append(server)
-          try cluster.partition([isolated])
+          isolatedServers.append(server)
+          try cluster.partition([isolatedServers])
         }
       case .slow(let target, let delay):
         try await apply(to: target, "is slowed by \(delay) ms") { try cluster.slow($0, by: delay) }
@@ -124,7 +125,7 @@ struct Soak: Sendable {
     throw cluster.violation(
       "No leader was elected within \(ResultFormatter.describe(Self.timeout)), although all "
         + "servers are running and connected.",
-      "Servers that don't hear from a leader elect a new one.", "§5.2",
+      "Servers that don't hear from a leader elect a new leader.", "§5.2",
       expected: "a leader", actual: "no leader")
   }
 
@@ -160,14 +161,14 @@ struct Soak: Sendable {
     guard let leader, let log = ServerStatus.fetchLog(port: cluster.clientPorts[leader.server - 1])
     else { throw WorkbookError("Can't read the leader's whole log.") }
     let commands = Set(log.map(\.command))
-    let lost = history.operations.first {
+    let lostWrite = history.operations.first {
       guard case .put = $0.operation, $0.ending == .ok(.done) else { return false }
       return !commands.contains($0.operation.command.text)
     }
-    guard let lost else { return }
-    self.history.add([lost])
+    guard let lostWrite else { return }
+    self.history.add([lostWrite])
     throw cluster.violation(
-      "`\(lost.operation.command.text)` was acknowledged, but it isn't in the leader's log.",
+      "`\(lostWrite.operation.command.text)` was acknowledged, but it isn't in the leader's log.",
       "Every later leader has all committed entries.", "§5.4",
       expected: "an entry for the write", actual: "no such entry")
   }
@@ -189,11 +190,11 @@ extension ClusterCommands {
         + "\(rounds.count) rounds of faults.", indent: 0)
     do {
       try await recorder.run(cluster, seed: seed) {
-        let run = await Result(catching: soak.run)
+        let result = await Result(catching: soak.run)
         if let file = arguments.values["--history"] {
           try Data(clients.history.jsonLines.utf8).write(toPath: file)
         }
-        try run.get()
+        try result.get()
         try soak.checkHistory()
       }
       let (ok, failed, unknown) = clients.history.counts

@@ -7,8 +7,8 @@ internal import Synchronization
 /// Clients that read and write during a soak test, and record every operation.
 final class SoakClients: Sendable {
   static let count = 8
-  /// Few keys are active at a time, so that clients contend for them. Each is retired after about
-  /// `operationsPerKey` operations, which keeps the linearizability check tractable.
+  /// Only a few keys are active at a time, so that clients contend for them. Each key is retired
+  /// after about `operationsPerKey` operations to keep the linearizability check tractable.
   private static let activeKeyCount = 4
   private static let operationsPerKey = 60
   /// Slightly longer than a server's own timeout.
@@ -32,13 +32,12 @@ final class SoakClients: Sendable {
 
   func start() { threads.start(Self.count) { self.runClient($0) } }
 
-  /// Stops the clients, and waits for their operations in flight.
   func finish() async throws { try await threads.finish() }
 
   private func runClient(_ number: Int) {
     var rng = SeededGenerator(seed: seed &* 1_000 &+ UInt64(number))
     let store = StoreClient(ports: ports, startingAt: number)
-    var client = number
+    var clientID = number
     var lastReadValues: [String: String] = [:]
     var count = 0
     while threads.shouldContinue {
@@ -46,27 +45,28 @@ final class SoakClients: Sendable {
       count += 1
       let value = "\(number)-\(count)"
       let operation = Self.operation(index, value, lastReadValues, using: &rng)
-      let finished = record(operation, as: client) {
+      let completed = record(operation, as: clientID) {
         store.attempt(operation, timeout: Self.timeout)
       }.operation
-      if case .ok(.value(let value)) = finished.ending { lastReadValues[operation.key] = value }
+      if case .ok(.value(let value)) = completed.ending { lastReadValues[operation.key] = value }
       // An operation with an unknown outcome may take effect at any later time. Switch to a new
       // client ID, so that each client in the history has only one operation in flight.
-      if finished.ending == .unknown { client += Self.count }
-      if finished.ending == .failed { store.moveToNextServer() }
+      if completed.ending == .unknown { clientID += Self.count }
+      if completed.ending == .failed { store.moveToNextServer() }
       Thread.sleep(forTimeInterval: Double.random(in: 0..<0.02, using: &rng))
     }
   }
 
   private static func operation(
-    _ index: Int, _ value: String, _ lastRead: [String: String], using rng: inout SeededGenerator
+    _ index: Int, _ value: String, _ lastReadValues: [String: String],
+    using rng: inout SeededGenerator
   ) -> KeyValue.Operation {
     let generation = index / (operationsPerKey * activeKeyCount)
     let key = "k\(generation)-\(Int.random(in: 0..<activeKeyCount, using: &rng))"
     switch Int.random(in: 0..<100, using: &rng) {
     case 0..<40: return .put(key: key, value: value)
     case 40..<80: return .get(key: key)
-    case 80..<95: return .compareAndSet(key: key, expected: lastRead[key], value: value)
+    case 80..<95: return .compareAndSet(key: key, expected: lastReadValues[key], value: value)
     default: return .delete(key: key)
     }
   }
@@ -75,17 +75,17 @@ final class SoakClients: Sendable {
   private func record(
     _ operation: KeyValue.Operation, as client: Int, _ send: () -> StoreClient.Response
   ) -> (operation: ClientOperation, response: StoreClient.Response) {
-    let called = MonotonicClock.nanoseconds
+    let callTime = MonotonicClock.nanoseconds
     let response = send()
-    let returned = MonotonicClock.nanoseconds
-    let ending: ClientOperation.Ending =
+    let returnTime = MonotonicClock.nanoseconds
+    let outcome: ClientOperation.Ending =
       switch response {
       case .answered(let answer): .ok(answer)
       case .retryable, .rejected: .failed
       case .unknown, .mismatched: .unknown
       }
     let finished = ClientOperation(
-      client: client, operation, called: called, returned: returned, ending: ending)
+      client: client, operation, called: callTime, returned: returnTime, ending: outcome)
     operations.withLock { $0.append(finished) }
     return (finished, response)
   }

@@ -6,17 +6,16 @@ internal import Synchronization
 
 /// Clients that increment a shared counter with compare-and-set while servers fail.
 ///
-/// They use sessions, and retry each command until it gets a response. If any command is applied
+/// The clients use sessions, and retry each command until it's answered. If any command is applied
 /// twice or lost, the final count is wrong.
 package final class SoakCounter: Sendable {
   private static let clientCount = 3
   private static let key = "counter"
-  /// Short enough that a struggling server triggers a retry, which can duplicate a log entry.
+  /// Short enough that a slow server triggers a retry, which can duplicate a log entry.
   private static let attemptTimeout = Duration.milliseconds(300)
   /// Much longer than a round of faults, which lasts a few seconds.
   private static let retryTimeout = Duration.seconds(60)
 
-  /// The totals for all clients.
   private struct Tally {
     /// The number of acknowledged increments.
     var increments = 0
@@ -32,7 +31,7 @@ package final class SoakCounter: Sendable {
   private let tally = Mutex(Tally())
   private let readsWithoutSession: Bool
 
-  /// Creates the clients. Without a session, their reads are plain gets that can use ReadIndex.
+  /// Creates the clients. A read without a session is a plain get, which can use ReadIndex.
   package init(ports: [Int], readsWithoutSession: Bool = false) {
     self.ports = ports
     self.readsWithoutSession = readsWithoutSession
@@ -51,8 +50,8 @@ package final class SoakCounter: Sendable {
   /// Stops the clients without waiting, since a broken cluster may never respond to them.
   package func stop() { threads.stop() }
 
-  /// Returns the longest gap between increments, from the start of `body` to the first increment
-  /// after it. Returns nil if that increment doesn't come within `timeout`.
+  /// Returns the longest gap between increments while `body` runs and until the next increment.
+  /// Returns nil if there's no increment within `timeout` after `body` returns.
   package func longestPause(
     within timeout: Duration, while body: () async throws -> Void
   ) async throws -> Duration? {
@@ -94,15 +93,16 @@ package final class SoakCounter: Sendable {
   }
 
   private func runClient(using store: StoreClient) throws {
-    var client: Int?
+    var clientID: Int?
     var number = 0
     func call(_ operation: KeyValue.Operation) throws -> KeyValue.Answer {
-      if client == nil, case .registered(let new) = try send(ClientRequest.register, using: store) {
-        client = new
+      if clientID == nil, case .registered(let id) = try send(ClientRequest.register, using: store)
+      {
+        clientID = id
       }
       number += 1
       let command = NumberedCommand(
-        client: client ?? 0, number: number, firstAwaited: number, operation)
+        client: clientID ?? 0, number: number, firstAwaited: number, operation)
       let answer = try send(ClientRequest.command(command), using: store)
       guard answer == .expired else { return answer }
       throw WorkbookError("Client \(command.client)'s session expired while it was still active.")
@@ -115,8 +115,8 @@ package final class SoakCounter: Sendable {
         throw WorkbookError(
           "A read returned \(value ?? "nothing") after the counter had reached \(minimum).")
       }
-      let next = "\((value.flatMap(Int.init) ?? 0) + 1)"
-      let answer = try call(.compareAndSet(key: Self.key, expected: value, value: next))
+      let nextValue = "\((value.flatMap(Int.init) ?? 0) + 1)"
+      let answer = try call(.compareAndSet(key: Self.key, expected: value, value: nextValue))
       guard answer == .swapped(true) else { continue }
       tally.withLock { tally in
         let now = ContinuousClock.now

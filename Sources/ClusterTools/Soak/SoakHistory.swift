@@ -7,7 +7,7 @@ internal import Tracing
 /// A timeline of the injected faults, shown when a soak test fails.
 final class SoakHistory: Sendable {
   private struct Event {
-    /// On the same clock as the clients' operations.
+    /// A reading of the monotonic clock that also times the clients' operations.
     let time: Int64
     let text: String
     /// Whether this is a client operation involved in the failure.
@@ -43,20 +43,20 @@ final class SoakHistory: Sendable {
   var lines: [String] {
     let events = events.withLock { $0 }.sorted { $0.time < $1.time }
     let operations = events.indices.filter { events[$0].isOperation }
-    let shown = events.indices.filter { index in
+    let shownIndices = events.indices.filter { index in
       operations.isEmpty
         ? index >= events.count - Self.maxLines
         : operations.contains { abs($0 - index) <= Self.contextLines }
     }
     var lines: [String] = []
-    var next = 0
-    for index in shown {
-      if index > next { lines.append("       …") }
-      next = index + 1
+    var nextIndex = 0
+    for index in shownIndices {
+      if index > nextIndex { lines.append("       …") }
+      nextIndex = index + 1
       let time = String(format: "%7.3f s", Double(events[index].time - start) / 1e9)
       lines.append("\(time)  \(events[index].text)")
     }
-    if next < events.count, !shown.isEmpty { lines.append("       …") }
+    if nextIndex < events.count, !shownIndices.isEmpty { lines.append("       …") }
     return lines
   }
 }

@@ -2,7 +2,7 @@ internal import Simulator
 
 /// One round of a soak test: a quiet period, a period of faults, and then a full recovery.
 ///
-/// The recovery lets the cluster make progress between rounds, however severe their faults.
+/// The recovery lets the cluster make progress between rounds, even after severe faults.
 struct SoakRound: Hashable, Sendable {
   enum Target: Hashable, Sendable {
     case leader
@@ -11,11 +11,11 @@ struct SoakRound: Hashable, Sendable {
   }
 
   enum Fault: Hashable, Sendable {
-    /// SIGKILL.
+    /// Sends SIGKILL.
     case kill(Target)
-    /// SIGSTOP.
+    /// Sends SIGSTOP.
     case pause(Target)
-    /// Keeps running, but is partitioned from the healthy servers.
+    /// Partitions a running server from the healthy servers.
     case isolate(Target)
     /// Delays the server's outgoing messages.
     case slow(Target, milliseconds: Int)
@@ -37,8 +37,8 @@ struct SoakRound: Hashable, Sendable {
       .milliseconds(Int.random(in: range, using: &rng))
     }
     var rounds: [SoakRound] = []
-    var end = Duration.zero
-    while end < duration {
+    var totalTime = Duration.zero
+    while totalTime < duration {
       let quietTime = milliseconds(300...1_000)
       let isPowerFailure = Int.random(in: 0..<12, using: &rng) == 0
       let count = min(Int.random(in: 1...2, using: &rng), servers)
@@ -47,7 +47,7 @@ struct SoakRound: Hashable, Sendable {
         ? [.killAll] : (0..<count).map { _ in Self.randomFault(servers: servers, using: &rng) }
       let faultTime = milliseconds(300...1_500)
       rounds.append(SoakRound(quietTime: quietTime, faults: faults, faultTime: faultTime))
-      end += quietTime + faultTime
+      totalTime += quietTime + faultTime
     }
     return rounds
   }

@@ -7,10 +7,10 @@ internal import SwiftSource
 extension Catalog {
   typealias Item = (mutant: Mutant, job: GradingJob)
 
-  /// Joins a chapter's files into one text, so that a diff can match a function in any of them.
+  /// Separates a chapter's concatenated files, so that a diff can match a function in any file.
   private static let fileSeparator = "\n// The next file\n"
 
-  /// Returns the entries of whole chapters, plus each chapter's reference solution.
+  /// Returns all entries for the given chapters, plus each chapter's reference solution.
   ///
   /// - Parameters:
   ///   - only: The name of a single entry to return instead.
@@ -30,8 +30,8 @@ extension Catalog {
     }
   }
 
-  /// Returns a step's mutants, all of its chapter's variants and the reference, each to be graded
-  /// on that step alone.
+  /// Returns a step's mutants, its chapter's variants and the reference solution. Each entry is
+  /// graded on that step only.
   static func entries(
     for step: Step, of chapter: Chapter, in context: CommandContext
   ) throws -> [Item] {
@@ -58,22 +58,23 @@ extension Catalog {
       let chapterFiles = [path(of: chapter), chapter.solutionPath]
       let selected = chosen.filter { chapterFiles.contains($0.position.file) }
       guard !selected.isEmpty else { continue }
-      let solved = try chapter.solvedSources(in: context)
-      let paths = solved.keys.sorted()
-      let solution = SourceFile(paths.compactMap { solved[$0] }.joined(separator: fileSeparator))
-      var names = [normalized(solved): "the solution"]
+      let solutionFiles = try chapter.solvedSources(in: context)
+      let paths = solutionFiles.keys.sorted()
+      let solution = SourceFile(
+        paths.compactMap { solutionFiles[$0] }.joined(separator: fileSeparator))
+      var namesByCode = [normalized(solutionFiles): "the solution"]
       for mutant in selected {
         do {
           let files: [String: String]
           if let folder = mutant.replacementFolder {
-            files = try replacementFiles(folder, of: chapter, mutant, solved, in: context)
+            files = try replacementFiles(folder, of: chapter, mutant, solutionFiles, in: context)
           } else {
             let texts = try mutant.applied(to: solution).components(separatedBy: fileSeparator)
             files = Dictionary(uniqueKeysWithValues: zip(paths, texts))
           }
           let steps = try mutant.steps(of: chapter)
           if mutant.kind != .reference,
-            let duplicate = names.updateValue(mutant.name, forKey: normalized(files))
+            let duplicate = namesByCode.updateValue(mutant.name, forKey: normalized(files))
           {
             throw mutant.position.error("\(mutant.name) has the same code as \(duplicate)")
           }
@@ -90,17 +91,17 @@ extension Catalog {
     throw WorkbookError(errors.map(\.description).joined(separator: "\n"))
   }
 
-  /// Returns the chapter's files from a folder, using the solution for any that are missing.
+  /// Returns the chapter's files from a folder, using the solution for any missing file.
   private static func replacementFiles(
-    _ folder: String, of chapter: Chapter, _ mutant: Mutant, _ solved: [String: String],
+    _ folder: String, of chapter: Chapter, _ mutant: Mutant, _ solutionFiles: [String: String],
     in context: CommandContext
   ) throws -> [String: String] {
-    var files = solved
+    var files = solutionFiles
     for path in chapter.paths {
       let name = path.split(separator: "/").last ?? ""
       files[path] = (try? context.read("Tests/Mutants/\(folder)/\(name)")) ?? files[path]
     }
-    guard files != solved else {
+    guard files != solutionFiles else {
       throw mutant.position.error(
         "\(mutant.name): Tests/Mutants/\(folder) has no learner file for chapter \(chapter.number)")
     }

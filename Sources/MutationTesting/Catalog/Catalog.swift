@@ -14,7 +14,7 @@ internal import Platform
 ///     - votedFor = nil
 ///     ```
 ///
-/// A mutant's name is followed by the rule that it breaks, and any other entry's by its step.
+/// A mutant's heading names the rule that it breaks. Any other heading names a step.
 /// Solutions/TESTING.md describes the whole format.
 struct Catalog: Sendable {
   private(set) var mutants: [Mutant] = []
@@ -37,17 +37,17 @@ struct Catalog: Sendable {
   init(_ text: String, file: String) {
     var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)[...]
     var section: Section?
-    // Whether the lines that follow belong to the last of `mutants`.
+    // Whether the lines that follow belong to the last entry in `mutants`.
     var isInEntry = false
     while let line = lines.popFirst() {
       let position = SourcePosition(file: file, line: lines.startIndex)
       if line.hasPrefix("```") {
-        let fenced = lines.prefix { !$0.hasPrefix("```") }
-        lines = lines.dropFirst(fenced.count)
+        let blockLines = lines.prefix { !$0.hasPrefix("```") }
+        lines = lines.dropFirst(blockLines.count)
         if lines.popFirst() == nil {
           addError("unclosed code fence", at: position)
         } else if isInEntry {
-          readDiff(Array(fenced), info: line.dropFirst(3).trimmed, at: position)
+          readDiff(Array(blockLines), info: line.dropFirst(3).trimmed, at: position)
         }
       } else if line.hasPrefix("### ") {
         isInEntry = beginEntry(line.dropFirst(4).trimmed, in: section, at: position)
@@ -88,8 +88,8 @@ struct Catalog: Sendable {
 
   /// Starts an entry, and returns whether its heading is valid.
   ///
-  /// A mutant's heading is "name: 3.1.rule", or "name: 3.1 rule" if the rule isn't one of the
-  /// step's own. A variant's is "name: 3.1".
+  /// A mutant's heading is "name: 3.1.rule", or "name: 3.1 rule" if the rule doesn't belong to that
+  /// step. A variant's heading is "name: 3.1".
   private mutating func beginEntry(
     _ heading: String, in section: Section?, at position: SourcePosition
   ) -> Bool {
@@ -102,13 +102,13 @@ struct Catalog: Sendable {
     }
     let parts = heading.split(separator: ":", maxSplits: 1).map(\.trimmed)
     let words = parts.count == 2 ? parts[1].split(separator: " ").map(String.init) : []
-    let number = words.first?.split(separator: ".").prefix(2).joined(separator: ".") ?? ""
+    let stepNumber = words.first?.split(separator: ".").prefix(2).joined(separator: ".") ?? ""
     let isVariant = section != .mutants
-    guard (1...2).contains(words.count), (words == [number]) == isVariant else {
+    guard (1...2).contains(words.count), (words == [stepNumber]) == isVariant else {
       return reject(isVariant ? "expected '### NAME: STEP'" : "expected '### NAME: RULE'")
     }
-    guard let step = Curriculum.step(number)?.step else {
-      return reject("unknown step \(number)")
+    guard let step = Curriculum.step(stepNumber)?.step else {
+      return reject("unknown step \(stepNumber)")
     }
     if mutants.contains(where: { $0.name == parts[0] }) {
       addError("duplicate entry '\(parts[0])'", at: position)
@@ -168,13 +168,13 @@ struct Catalog: Sendable {
     }
   }
 
-  /// Reads a fenced diff. `info` is the text after the opening fence, which is at `position`.
+  /// Reads a fenced diff. The opening fence is at `position`, and `info` is the text after it.
   private mutating func readDiff(_ lines: [String], info: String, at position: SourcePosition) {
     let words = info.split(separator: " ", maxSplits: 1).map(\.trimmed)
     guard words.first == "diff" else { return addError("expected a ```diff block", at: position) }
     do throws(CatalogError) {
-      let first = SourcePosition(file: position.file, line: position.line + 1)
-      let patch = try Patch(lines, in: words.dropFirst().first, at: first)
+      let firstLine = SourcePosition(file: position.file, line: position.line + 1)
+      let patch = try Patch(lines, in: words.dropFirst().first, at: firstLine)
       mutants[mutants.count - 1].patches.append(patch)
     } catch {
       errors.append(error)

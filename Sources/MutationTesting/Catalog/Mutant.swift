@@ -4,7 +4,7 @@ internal import SwiftSource
 /// A catalog entry: a change to the solution, and the result that grading it must produce.
 struct Mutant: Hashable, Sendable {
   enum Kind: Hashable, Sendable {
-    /// A bug that its step must reject, by the given rule.
+    /// A bug that must fail the given rule in the entry's step.
     case mutant(rule: String)
     /// A correct solution that every step must accept.
     case variant
@@ -15,19 +15,19 @@ struct Mutant: Hashable, Sendable {
   }
 
   let name: String
-  /// The position of its heading in the catalog.
+  /// The position of the entry's heading in the catalog.
   let position: SourcePosition
   let step: Step
   let kind: Kind
   var patches: [Patch] = []
-  /// A folder in `Tests/Mutants` whose files replace the chapter's, for a solution that was
-  /// written independently.
+  /// A folder in `Tests/Mutants` with an independently written solution. Its files replace the
+  /// chapter's files.
   var replacementFolder: String?
-  /// How many extra clusters the chapter's cluster step runs.
+  /// The number of additional simulation runs in the chapter's cluster step.
   var extraRuns = 0
   var experiments: [Experiment] = []
 
-  /// The ID of the rule that it breaks, if it's a bug.
+  /// The ID of the rule that the entry breaks, or nil if the entry isn't a bug.
   var brokenRule: String? { if case .mutant(let rule) = kind { rule } else { nil } }
   var isVariant: Bool { kind == .variant }
 
@@ -37,7 +37,7 @@ struct Mutant: Hashable, Sendable {
       step: chapter.steps[0], kind: .reference)
   }
 
-  /// Returns the steps that it's graded on. A bug must pass all steps before its own.
+  /// Returns the steps to grade. A mutant must pass every step before the step that kills it.
   func steps(of chapter: Chapter) throws(CatalogError) -> [Step] {
     guard let index = chapter.steps.firstIndex(of: step) else {
       throw position.error("step \(step.number) is in another chapter")
@@ -49,7 +49,6 @@ struct Mutant: Hashable, Sendable {
     }
   }
 
-  /// Returns the solution's text with this mutant's patches applied.
   func applied(to solution: SourceFile) throws -> String {
     var source = solution
     for patch in patches { try patch.apply(to: &source) }
@@ -57,7 +56,6 @@ struct Mutant: Hashable, Sendable {
   }
 }
 
-/// An error in a mutant catalog.
 struct CatalogError: Error, Hashable, CustomStringConvertible {
   let position: SourcePosition
   let problem: String

@@ -16,11 +16,10 @@ struct Patch: Hashable, Sendable {
   /// Consecutive lines of the solution, and their replacement.
   struct Hunk: Hashable, Sendable {
     let old, new: [String]
-    /// The hunk's position in the catalog.
     let position: SourcePosition
   }
 
-  /// The function to change. It can be nil if the old lines are unique in the chapter's files.
+  /// The function to change. May be nil if the old lines are unique in the chapter's files.
   let function: String?
   /// The sections between "…" lines. A single hunk with no old lines replaces the whole body.
   let hunks: [Hunk]
@@ -36,8 +35,8 @@ struct Patch: Hashable, Sendable {
       throw position.error("this diff changes nothing")
     }
     let replacesBody = function != nil && hunks.count == 1
-    if let added = hunks.first(where: { $0.old.isEmpty }), !replacesBody {
-      throw added.position.error(
+    if let insertion = hunks.first(where: { $0.old.isEmpty }), !replacesBody {
+      throw insertion.position.error(
         "add a context line, or name the function to replace its whole body")
     }
   }
@@ -59,15 +58,15 @@ struct Patch: Hashable, Sendable {
   }
 
   private func patched(_ lines: [String]) throws(CatalogError) -> [String] {
-    var changed = lines.map { [$0] }
+    var replacements = lines.map { [$0] }
     for hunk in hunks {
       let range = try hunk.range(in: lines)
       let indent = lines[range.lowerBound].prefix { $0 == " " }
         .dropLast(hunk.old[0].prefix { $0 == " " }.count)
-      for index in range { changed[index] = [] }
-      changed[range.lowerBound] = hunk.new.map { indent + $0 }
+      for index in range { replacements[index] = [] }
+      replacements[range.lowerBound] = hunk.new.map { indent + $0 }
     }
-    return changed.flatMap { $0 }
+    return replacements.flatMap { $0 }
   }
 }
 

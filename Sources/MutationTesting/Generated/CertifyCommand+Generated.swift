@@ -10,23 +10,24 @@ extension CertifyCommand {
   static func certifyGenerated(
     of chapters: [Chapter], _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
-    let all = try chapters.flatMap { chapter in
+    let allMutants = try chapters.flatMap { chapter in
       try GeneratedMutant.all(of: chapter, solution: context.read(chapter.solutionPath))
     }
     let equivalents = EquivalentMutants(try context.read(EquivalentMutants.path))
-    let stale = equivalents.staleIDs(given: all, of: chapters).map {
+    let staleErrors = equivalents.staleIDs(given: allMutants, of: chapters).map {
       "\(EquivalentMutants.path): \($0) is no longer generated. Remove it."
     }
-    let problems = equivalents.errors.map(\.description) + stale
+    let problems = equivalents.errors.map(\.description) + staleErrors
     guard problems.isEmpty else { throw WorkbookError(problems.joined(separator: "\n")) }
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
     let isPartial = sample != nil || only != nil
     guard !arguments.has("--record") || !isPartial && !arguments.has("--list") else {
       throw UsageError("--record can't be used with --sample, --only or --list.")
     }
-    let mutants = sample?.draw(from: all) ?? all.filter { only == nil || $0.id == only }
+    let mutants =
+      sample?.draw(from: allMutants) ?? allMutants.filter { only == nil || $0.id == only }
     if let only, mutants.isEmpty {
-      let hint = only.suggestion(among: all.map(\.id))
+      let hint = only.suggestion(among: allMutants.map(\.id))
       throw UsageError("Unknown generated mutant '\(only)'.\(hint)")
     }
     let console = context.console
@@ -38,9 +39,9 @@ extension CertifyCommand {
       console.write(mutants.count == 1 ? "1 mutant" : "\(mutants.count) mutants")
       return 0
     }
-    let solved = try Dictionary(
+    let solutionFiles = try Dictionary(
       uniqueKeysWithValues: chapters.map { ($0, try $0.solvedSources(in: context)) })
-    let jobs = mutants.map { $0.job(in: solved[$0.chapter] ?? [:]) }
+    let jobs = mutants.map { $0.job(in: solutionFiles[$0.chapter] ?? [:]) }
     func outcome(of mutant: GeneratedMutant, _ grade: Certifier.Grade) -> GeneratedOutcome {
       GeneratedOutcome(grade, reason: equivalents.reasons[mutant.id])
     }

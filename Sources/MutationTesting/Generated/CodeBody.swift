@@ -13,8 +13,8 @@ struct Lexeme: Hashable, Sendable {
 
 /// A marked function body, parsed just enough to mutate it.
 ///
-/// It works on tokens, so comments and string contents are never changed. It only understands
-/// brackets, statements and conditions. A misparse yields code that doesn't compile and is ignored.
+/// The parser works on tokens, so it never changes comments or strings. It knows only brackets,
+/// statements and conditions. A misparse yields code that doesn't compile, which is ignored.
 struct CodeBody: Sendable {
   /// A zero-based position between two characters.
   struct Position: Hashable, Comparable, Sendable {
@@ -29,7 +29,7 @@ struct CodeBody: Sendable {
   struct Change: Hashable, Sendable {
     let start, end: Position
     let replacement: String
-    /// A more specific name for the bug, if its operator produces several kinds.
+    /// A more specific name for the bug, if the operator produces several kinds of bugs.
     var kind: String?
   }
 
@@ -81,11 +81,11 @@ struct CodeBody: Sendable {
     }
     // A string token doesn't record its length, so measure up to the next lexeme.
     let line = lines[lexeme.line]
-    let next =
+    let nextColumn =
       index + 1 < lexemes.count && lexemes[index + 1].line == lexeme.line
       ? lexemes[index + 1].columns.lowerBound : line.count
-    let spaces = line.prefix(next).reversed().prefix { $0 == " " }.count
-    return Position(line: lexeme.line, column: next - spaces)
+    let spaces = line.prefix(nextColumn).reversed().prefix { $0 == " " }.count
+    return Position(line: lexeme.line, column: nextColumn - spaces)
   }
 
   /// Returns the source text of a range of lexemes, with line breaks replaced by spaces.

@@ -25,9 +25,9 @@ struct EquivalentMutants: Sendable {
 
   /// Returns the listed IDs in these chapters that no operator generates anymore.
   func staleIDs(given mutants: [GeneratedMutant], of chapters: [Chapter]) -> [String] {
-    let known = Set(mutants.map(\.id))
+    let generatedIDs = Set(mutants.map(\.id))
     return reasons.keys.sorted().filter { id in
-      !known.contains(id)
+      !generatedIDs.contains(id)
         && (chapters.contains { id.hasPrefix("\($0.number).") } || id.first?.isNumber != true)
     }
   }

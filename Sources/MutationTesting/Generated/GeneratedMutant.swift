@@ -17,11 +17,11 @@ struct GeneratedMutant: Sendable {
   /// The complete mutated file.
   let source: String
 
-  /// Returns a job that grades the mutant together with the chapter's other solved files.
-  func job(in solved: [String: String]) -> GradingJob {
-    var files = solved
+  /// Returns a job that grades the mutant together with the chapter's other solution files.
+  func job(in solutionFiles: [String: String]) -> GradingJob {
+    var files = solutionFiles
     files[chapter.statePath] = source
-    // Its own step goes first, since it kills most mutants and the table shows what it misses.
+    // Grade the mutant's own step first. It usually kills the mutant, and misses are reported.
     let steps = [step] + chapter.steps.filter { $0 != step }
     return GradingJob(name: id, files: files, chapter: chapter, steps: steps)
   }
@@ -39,8 +39,8 @@ struct GeneratedMutant: Sendable {
   static func all(of chapter: Chapter, solution: String) throws -> [GeneratedMutant] {
     let marked = try MarkedSource(solution)
     let tokens = SourceFile(solution).tokens
-    var seen: Set<String> = [marked.replacing { Array(marked.lines[$0.body]) }]
-    var ids: [String: Int] = [:]
+    var seenSources: Set<String> = [marked.replacing { Array(marked.lines[$0.body]) }]
+    var idCounts: [String: Int] = [:]
     var mutants: [GeneratedMutant] = []
     for region in marked.regions {
       guard let step = chapter.steps.first(where: { $0.number == region.step }) else { continue }
@@ -52,12 +52,12 @@ struct GeneratedMutant: Sendable {
           return marked.lines[other.body.lowerBound..<change.start.line] + new
             + marked.lines[change.end.line + 1..<other.end]
         }
-        guard seen.insert(text).inserted else { continue }
+        guard seenSources.insert(text).inserted else { continue }
         let code = ([region.function ?? ""] + old + ["→"] + new).map(\.trimmed)
         let digits = idSuffix(for: code.joined(separator: "\n"))
         let id = "\(step.number)-\(change.kind ?? name)-\(digits)"
-        ids[id, default: 0] += 1
-        let count = ids[id] ?? 1
+        idCounts[id, default: 0] += 1
+        let count = idCounts[id] ?? 1
         mutants.append(
           GeneratedMutant(
             id: count == 1 ? id : "\(id)-\(count)", chapter: chapter, step: step,
@@ -69,7 +69,7 @@ struct GeneratedMutant: Sendable {
   }
 
   /// Returns four hexadecimal digits of the code's 64-bit FNV-1a hash. Changing this would rename
-  /// every entry of `equivalent.md`.
+  /// every entry in `equivalent.md`.
   private static func idSuffix(for code: String) -> String {
     var hash: UInt64 = 0xcbf2_9ce4_8422_2325
     for byte in code.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
@@ -77,11 +77,11 @@ struct GeneratedMutant: Sendable {
   }
 
   private static func changes(in body: CodeBody) -> [(name: String, change: CodeBody.Change)] {
-    let found = MutationOperator.all.flatMap { mutation in
+    let allChanges = MutationOperator.all.flatMap { mutation in
       mutation.changes(body).map { (name: mutation.name, change: $0) }
     }
     // Break ties by operator order, since sorting isn't guaranteed to be stable.
-    return found.enumerated().sorted {
+    return allChanges.enumerated().sorted {
       ($0.element.change.start, $0.offset) < ($1.element.change.start, $1.offset)
     }.map(\.element)
   }

@@ -1,18 +1,17 @@
 internal import Grading
 internal import Platform
 
-/// The outcome of grading a generated mutant.
 enum GeneratedOutcome: Hashable, Sendable {
-  /// Rejected by this step, which is either its own or the first other step that fails.
+  /// The given step rejected the mutant. The mutant's own step is tried first.
   case killed(Step)
-  /// It doesn't compile, so it doesn't count.
+  /// The mutant doesn't compile, so it doesn't count.
   case stillborn
-  /// It survived, but is equivalent to the solution for the given reason.
+  /// The mutant survived, but is equivalent to the solution for the given reason.
   case equivalent(String)
   case survived
-  /// It's listed as equivalent, but this step rejected it.
+  /// The mutant is listed as equivalent, but the given step rejected it.
   case notEquivalent(Step)
-  /// It was killed, but the failure message has the given flaw.
+  /// The mutant was killed, but the failure message has the given flaw.
   case unclearFailure(String)
 
   init(_ grade: Certifier.Grade, reason: String?) {
@@ -46,7 +45,6 @@ enum GeneratedOutcome: Hashable, Sendable {
     }
   }
 
-  /// Formats a table of outcome counts for each step.
   static func table(
     of results: [(mutant: GeneratedMutant, outcome: Self)], in chapters: [Chapter], style: TextStyle
   ) -> [String] {

@@ -1,6 +1,6 @@
 /// Operators that delete, negate or reorder statements and conditions.
 extension MutationOperator {
-  /// Returns whether an `await` precedes this index, so that a check here revalidates state.
+  /// Returns whether an `await` precedes `index`. If so, a check there revalidates state.
   private static func isRecheck(_ index: Int, in body: CodeBody) -> Bool {
     body.contains("await", in: 0..<index)
   }
@@ -21,8 +21,8 @@ extension MutationOperator {
         let kind = isRecheck(parts[index].lowerBound, in: body) ? "drop-recheck" : nil
         // Replace this condition and its neighbor with just the neighbor.
         let neighbor = index + 1 < parts.count ? index + 1 : index - 1
-        let both = parts[min(index, neighbor)].lowerBound..<parts[max(index, neighbor)].upperBound
-        return body.change(both, to: body.source(parts[neighbor]), kind: kind)
+        let span = parts[min(index, neighbor)].lowerBound..<parts[max(index, neighbor)].upperBound
+        return body.change(span, to: body.source(parts[neighbor]), kind: kind)
       }
     }
   }
@@ -70,7 +70,6 @@ extension MutationOperator {
     }.map { body.change($0, to: "") }
   }
 
-  /// Deletes a `continue` or `break`.
   static let dropJump = MutationOperator(name: "drop-jump") { body in
     body.statements.filter { ["continue", "break"].contains(body.lexemes[$0.lowerBound].text) }
       .map { body.change($0, to: "") }
@@ -85,8 +84,8 @@ extension MutationOperator {
         guard let left = body.operand(before: index, stops: stops),
           let right = body.operand(after: index, stops: stops)
         else { return [] }
-        let both = left.lowerBound..<right.upperBound
-        return [right, left].map { body.change(both, to: body.source($0)) }
+        let span = left.lowerBound..<right.upperBound
+        return [right, left].map { body.change(span, to: body.source($0)) }
       }
   }
 }

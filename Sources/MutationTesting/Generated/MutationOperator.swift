@@ -3,7 +3,7 @@ struct MutationOperator: Sendable {
   let name: String
   let changes: @Sendable (CodeBody) -> [CodeBody.Change]
 
-  /// All operators. If several make the same change, the first one names it.
+  /// All operators. If several operators make the same change, the first operator's name is used.
   static let all = [
     comparison, dropGuard, dropConjunct, alwaysTrue, negate, earlyCheck, dropAssignment, dropCall,
     dropJump, swapArguments, offByOne, logic, dropOperand, boolean, minMax, arithmetic,

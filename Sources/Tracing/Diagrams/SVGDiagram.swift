@@ -56,28 +56,28 @@ public struct SVGDiagram {
 
   private mutating func layOutTimeAxis() {
     var x = Double(Self.leftMargin) + 14
-    var last: Int64?
+    var previousTime: Int64?
     var nextTick = 0
     for time in model.eventTimes {
-      let gap = Double(time - (last ?? time)) / 1e6
-      let shown = min(gap, Self.maxIdleTime)
-      if shown < gap {
-        let middle = Int(x + shown * Self.pixelsPerMillisecond / 2)
-        drawVerticalLine(at: middle, "break")
-        drawText("\(Int(gap.rounded())) ms later", middle, bottom + 14, "quiet middle")
+      let gap = Double(time - (previousTime ?? time)) / 1e6
+      let drawnGap = min(gap, Self.maxIdleTime)
+      if drawnGap < gap {
+        let middle = Int(x + drawnGap * Self.pixelsPerMillisecond / 2)
+        drawVerticalLine(at: middle, "time-gap")
+        drawText("\(Int(gap.rounded())) ms later", middle, bottom + 14, "muted centered")
       }
-      x += shown * Self.pixelsPerMillisecond
+      x += drawnGap * Self.pixelsPerMillisecond
       xPositions[time] = Int(x.rounded())
       if Int(x) >= nextTick {
         let tickX = Int(x.rounded())
         drawVerticalLine(at: tickX, "tick")
-        drawText(Trace.formatTime(time), tickX, 16, "quiet middle")
+        drawText(Trace.formatTime(time), tickX, 16, "muted centered")
         nextTick = tickX + 58
       }
-      last = time
+      previousTime = time
     }
-    let ends = model.notes.map { Box($0.text, from: self.x($0.time), y: 0).x.upperBound + 8 }
-    right = max(Int(x) + 90, ends.max() ?? 0)
+    let noteEnds = model.notes.map { Box($0.text, from: self.x($0.time), y: 0).x.upperBound + 8 }
+    right = max(Int(x) + 90, noteEnds.max() ?? 0)
   }
 
   // MARK: Lanes
@@ -86,29 +86,29 @@ public struct SVGDiagram {
     let segments = model.segments[server - 1]
     let y = y(server)
     let first = segments.lastIndex { $0.time <= model.span.lowerBound } ?? 0
-    drawText("S\(server)", 8, y + 5, "name")
+    drawText("S\(server)", 8, y + 5, "server-name")
     for index in first..<segments.count where segments[index].time <= model.span.upperBound {
       let segment = segments[index]
       let start = index == first ? Self.leftMargin : x(segment.time)
-      let next = index + 1 < segments.count ? segments[index + 1].time : .max
-      let end = next <= model.span.upperBound ? x(next) : right - 24
+      let nextTime = index + 1 < segments.count ? segments[index + 1].time : .max
+      let end = nextTime <= model.span.upperBound ? x(nextTime) : right - 24
       guard end > start else { continue }
       if segment.lane != .down {
         let bounds = "x='\(start)' y='\(y - 9)' width='\(end - start)' height='18'"
-        add("rect", "t\(segment.term % 4)", bounds)
+        add("rect", "term\(segment.term % 4)", bounds)
       }
       add("line", segment.lane.rawValue, "x1='\(start)' y1='\(y)' x2='\(end)' y2='\(y)'")
       if index == first {
-        drawText(segment.lane.rawValue, 34, y - 1, "quiet")
-        drawText("term \(segment.term)", 34, y + 13, "quiet")
+        drawText(segment.lane.rawValue, 34, y - 1, "muted")
+        drawText("term \(segment.term)", 34, y + 13, "muted")
       }
     }
   }
 
   private mutating func drawNetworkEvents() {
     for (time, text) in model.networkEvents {
-      drawVerticalLine(at: x(time), "cut")
-      drawText(text, x(time) + 4, 32, "strong")
+      drawVerticalLine(at: x(time), "partition")
+      drawText(text, x(time) + 4, 32, "fault")
       labelBoxes.append(Box(text, from: x(time) + 4, y: 32))
     }
   }
@@ -122,7 +122,7 @@ public struct SVGDiagram {
         let box = Box(note.text, from: start, y: y(note.server) + 23 + row * 13)
         guard !labelBoxes.contains(where: box.overlaps) else { continue }
         labelBoxes.append(box)
-        drawText(note.text, start, box.y, note.text == "crashes" ? "strong" : "note")
+        drawText(note.text, start, box.y, note.text == "crashes" ? "fault" : "note")
         break
       }
     }
@@ -132,14 +132,14 @@ public struct SVGDiagram {
 
   private func line(of arrow: SVGDiagramModel.Arrow) -> (x1: Int, y1: Int, x2: Int, y2: Int) {
     let (x1, y1, x2, y2) = (x(arrow.start), y(arrow.from), x(arrow.end), y(arrow.to))
-    // A lost message stops short. One that's lost immediately still gets a stub of an arrow.
+    // A lost message's arrow ends early. Even an immediately lost message gets a short arrow.
     guard arrow.isLost else { return (x1, y1, x2, y2) }
     if x1 == x2 { return (x1, y1, x1 + 8, y1 + (y2 - y1) * 2 / 5) }
     return (x1, y1, x1 + (x2 - x1) * 4 / 5, y1 + (y2 - y1) * 4 / 5)
   }
 
   private func style(of arrow: SVGDiagramModel.Arrow) -> String {
-    if arrow.isHeartbeat { return "beat" }
+    if arrow.isHeartbeat { return "heartbeat" }
     return arrow.message.kind.request == "RequestVote" ? "vote" : "append"
   }
 
@@ -166,7 +166,7 @@ public struct SVGDiagram {
       let isOnLane = (1...model.segments.count).contains { abs(y($0) + 4 - labelY) < 16 }
       guard !isOnLane, !labelBoxes.contains(where: box.overlaps) else { continue }
       labelBoxes.append(box)
-      return drawText(text, middle, labelY, style(of: arrow) + " middle")
+      return drawText(text, middle, labelY, style(of: arrow) + " centered")
     }
   }
 
@@ -197,10 +197,10 @@ public struct SVGDiagram {
       "Chapter \(header.chapter), \(header.servers) servers, faults: \(header.scenario)"
       + (header.seed.map { ", seed \($0)" } ?? "")
     let height = bottom + 44
-    let markers = ["vote", "append", "beat"].map {
+    let markers = ["vote", "append", "heartbeat"].map {
       "<marker id='\($0)' viewBox='0 0 10 10' refX='9' refY='5' markerWidth='8' markerHeight='8' "
         + "markerUnits='userSpaceOnUse' orient='auto'>"
-        + "<path class='\($0) head' d='M0 1L10 5L0 9z'/></marker>"
+        + "<path class='\($0) arrowhead' d='M0 1L10 5L0 9z'/></marker>"
     }
     let legend =
       "Lanes: thin = follower, dashed = candidate, thick = leader. Arrows: dashed = reply, "
@@ -210,8 +210,10 @@ public struct SVGDiagram {
       "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 \(right) \(height)' role='img'>",
       "<title>\(Self.escape(title))</title>", "<style>\(Self.stylesheet)</style>", "<defs>",
     ]
-    let ground = ["</defs>", "<rect class='ground' width='\(right)' height='\(height)' rx='6'/>"]
-    let foot = ["<text class='quiet' x='8' y='\(height - 8)'>\(legend)</text>", "</svg>", ""]
-    return (head + markers + ground + elements + foot).joined(separator: "\n")
+    let background = [
+      "</defs>", "<rect class='background' width='\(right)' height='\(height)' rx='6'/>",
+    ]
+    let footer = ["<text class='muted' x='8' y='\(height - 8)'>\(legend)</text>", "</svg>", ""]
+    return (head + markers + background + elements + footer).joined(separator: "\n")
   }
 }

@@ -8,7 +8,7 @@ struct SVGDiagramModel {
     let start, end: Int64
     let message: Trace.Message
     let isReply: Bool
-    /// Whether the message is a heartbeat or the reply to one.
+    /// Whether the message is a heartbeat or a heartbeat reply.
     let isHeartbeat: Bool
     let isLost: Bool
   }

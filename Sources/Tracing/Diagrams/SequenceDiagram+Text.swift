@@ -7,8 +7,9 @@ extension SequenceDiagram {
   public func lines(width: Int) -> [String] {
     guard let last = rows.last else { return [] }
     let layout = TextLayout(width: width, servers: last.lanes.count)
-    let omitted = total - rows.count
-    let note = omitted > 0 ? ["… \(omitted) earlier \(omitted == 1 ? "row" : "rows")"] : []
+    let omittedCount = total - rows.count
+    let note =
+      omittedCount > 0 ? ["… \(omittedCount) earlier \(omittedCount == 1 ? "row" : "rows")"] : []
     return note + [layout.header] + rows.map(layout.line)
   }
 
@@ -16,7 +17,6 @@ extension SequenceDiagram {
   public static let legend = "│ follower   ┊ candidate   ║ leader   · paused   ✗ lost"
 }
 
-/// The layout of lanes in a terminal of a given width.
 private struct TextLayout {
   private let width: Int
   private let lanes: [Int]
@@ -25,8 +25,8 @@ private struct TextLayout {
 
   init(width: Int, servers: Int) {
     self.width = max(width, 40)
-    let step = max(4, min(26, (self.width - Self.margin - 1) / max(servers, 1)))
-    lanes = (0..<servers).map { Self.margin + 1 + $0 * step }
+    let spacing = max(4, min(26, (self.width - Self.margin - 1) / max(servers, 1)))
+    lanes = (0..<servers).map { Self.margin + 1 + $0 * spacing }
   }
 
   var header: String {
@@ -79,22 +79,23 @@ private struct TextLayout {
     line.overwrite(from < to ? "├" : "┤", at: from)
     let head = to > from ? to - 1 : to + 1
     line.overwrite(isLost ? "✗" : (to > from ? "▶" : "◀"), at: head)
-    let room = right - left - 4
-    guard let label = labels.first(where: { $0.count <= room }) ?? labels.last,
-      label.count <= room + 1
+    let maxLength = right - left - 4
+    guard let label = labels.first(where: { $0.count <= maxLength }) ?? labels.last,
+      label.count <= maxLength + 1
     else { return }
     // Put the label next to the sender, since the arrowhead already marks the receiver.
     line.overwrite(label, at: from < to ? left + 2 : right - 1 - label.count)
   }
 
-  /// Draws a label to the right of its lane, or to the left if it only fits there.
+  /// Draws a label to the right of its lane, or to the left if there's room only on the left.
   private func drawLabel(_ line: inout [Character], _ symbol: String, _ text: String, at lane: Int)
   {
     line.overwrite(symbol, at: lane)
-    let room = width - lane - 2
-    if text.count <= room || lane - TextLayout.margin < text.count + 2 {
+    let maxLength = width - lane - 2
+    if text.count <= maxLength || lane - TextLayout.margin < text.count + 2 {
       line.overwrite(
-        " \(text.count <= room ? text : text.prefix(max(0, room - 1)) + "…") ", at: lane + 1)
+        " \(text.count <= maxLength ? text : text.prefix(max(0, maxLength - 1)) + "…") ",
+        at: lane + 1)
     } else {
       line.overwrite(" \(text) ", at: lane - text.count - 2)
     }

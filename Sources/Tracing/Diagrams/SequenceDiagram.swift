@@ -3,10 +3,10 @@ internal import Raft
 /// A sequence diagram of a run, with time flowing down and one lane per server.
 ///
 /// To fit in a terminal, each message takes one row, at the time it's delivered or lost. Heartbeats
-/// that change nothing and repeatedly lost snapshots are omitted, and a long run of them is
-/// replaced by a count.
+/// that change nothing are omitted, as are repeated losses of a snapshot. A long series of omitted
+/// messages is replaced by a count.
 public struct SequenceDiagram: Hashable, Codable, Sendable {
-  /// The number of rows, including earlier ones that `rows` leaves out.
+  /// The number of rows, including earlier rows that were dropped from `rows`.
   public private(set) var total: Int
   public private(set) var rows: [Row]
 
@@ -37,13 +37,13 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
     total = rows.count
   }
 
-  /// Returns the last rows leading up to the first violation, or to the end if there is none.
+  /// Returns the last `count` rows, ending at the first violation, if any.
   public func tail(_ count: Int) -> SequenceDiagram {
     var tail = self
     let violation = rows.firstIndex { if case .violation = $0.content { true } else { false } }
-    let leadUp = rows.prefix((violation ?? rows.count - 1) + 1)
-    tail.total = leadUp.count
-    tail.rows = Array(leadUp.suffix(count))
+    let relevantRows = rows.prefix((violation ?? rows.count - 1) + 1)
+    tail.total = relevantRows.count
+    tail.rows = Array(relevantRows.suffix(count))
     return tail
   }
 }
@@ -124,7 +124,7 @@ private struct RowBuilder {
     addRow(event.time, .message(from: from, to: to, labels: labels, isLost: isLost))
   }
 
-  /// Returns whether a message is a routine heartbeat, a reply to one, or another lost snapshot.
+  /// Returns whether a message is a routine heartbeat, its reply, or a repeatedly lost snapshot.
   private mutating func isRedundant(
     _ message: Trace.Message, _ number: Int, _ from: ServerID, _ to: ServerID, isLost: Bool
   ) -> Bool {
@@ -140,7 +140,7 @@ private struct RowBuilder {
 }
 
 extension Trace.Event {
-  /// The server's state after this event, or nil if the event doesn't say.
+  /// The server's state after this event, or nil if the event doesn't include it.
   var laneState: SequenceDiagram.LaneState? {
     switch kind {
     case .crashed: .down

@@ -8,7 +8,7 @@ internal import Platform
 /// C           ├─┤   get x → no value
 /// ```
 ///
-/// The bars show order and overlap, not duration, which keeps a short history narrow enough for any
+/// The bars show order and overlap, not duration. That keeps a short history narrow enough for any
 /// terminal.
 public struct Timeline: Sendable {
   public struct Operation: Hashable, Sendable {
@@ -16,7 +16,7 @@ public struct Timeline: Sendable {
     /// The operation and its result, such as "get x → 1".
     public let text: String
     public let called: Int64
-    /// Nil if there was no response, so the operation may take effect at any later time, or never.
+    /// Nil if there was no response. Such an operation may take effect at any later time, or never.
     public let returned: Int64?
 
     public init(client: String, _ text: String, called: Int64, returned: Int64?) {
@@ -42,8 +42,8 @@ public struct Timeline: Sendable {
     ).sorted()
     let columns = Dictionary(uniqueKeysWithValues: zip(endpoints, endpoints.indices.map { 2 * $0 }))
     // An operation with no response extends past every other endpoint.
-    let isOpen = operations.contains { $0.returned == nil }
-    let length = 2 * endpoints.count + (isOpen ? 1 : -1)
+    let hasPendingOperation = operations.contains { $0.returned == nil }
+    let length = 2 * endpoints.count + (hasPendingOperation ? 1 : -1)
     bars = self.operations.map { operation in
       let start = columns[Endpoint(time: operation.called)] ?? 0
       let end = operation.returned.flatMap { columns[Endpoint(time: $0, isReturn: true)] }

@@ -54,13 +54,13 @@ import Testing
   {
     try await run(5) { cluster in
       let leader = try await helper.leader(of: cluster).server
-      let others = cluster.members.filter { $0 != leader }
-      try await cluster.remove(others[0])
-      try await cluster.removeFromConfiguration(others[1])
-      try await cluster.kill(others[2])
-      // By the time this returns, the others have noticed which servers are gone.
-      try await waitForRedirect(from: others[1], to: [leader, others[3]], in: cluster)
-      try await cluster.kill(others[1])
+      let followers = cluster.members.filter { $0 != leader }
+      try await cluster.remove(followers[0])
+      try await cluster.removeFromConfiguration(followers[1])
+      try await cluster.kill(followers[2])
+      // By the time this returns, the other servers have noticed which servers are gone.
+      try await waitForRedirect(from: followers[1], to: [leader, followers[3]], in: cluster)
+      try await cluster.kill(followers[1])
       let client = StoreClient(ports: cluster.clientPorts)
       let end = ContinuousClock.now + .milliseconds(1_500)
       repeat { helper.put("1", at: "x", client) } while ContinuousClock.now < end
@@ -68,25 +68,28 @@ import Testing
     }
   }
 
-  @Test func `an isolated server names a master after the initial members are gone`() async throws {
+  @Test func `an isolated server still reports a Redis master after the initial member leaves`()
+    async throws
+  {
     try await run(1) { cluster in
       for _ in 2...4 { _ = try await cluster.add() }
       try await cluster.remove(1)
       let leader = try await helper.leader(of: cluster).server
-      let isolated = try #require(cluster.members.first { $0 != leader })
-      let rest = cluster.members.filter { $0 != isolated }
-      try cluster.partition([[isolated]])
-      try await waitForRedirect(from: isolated, to: rest, in: cluster)
-      guard case .bytes(let nodes) = try send("CLUSTER", "NODES", at: isolated, of: cluster) else {
+      let isolatedServer = try #require(cluster.members.first { $0 != leader })
+      let otherServers = cluster.members.filter { $0 != isolatedServer }
+      try cluster.partition([[isolatedServer]])
+      try await waitForRedirect(from: isolatedServer, to: otherServers, in: cluster)
+      guard case .bytes(let nodes) = try send("CLUSTER", "NODES", at: isolatedServer, of: cluster)
+      else {
         throw WorkbookError("CLUSTER NODES didn't return a string.")
       }
       let masters = String(decoding: nodes, as: UTF8.self).split(separator: "\n")
         .filter { $0.contains("master") }.compactMap { Int($0.prefix(40)) }
-      #expect(masters.count == 1 && masters.allSatisfy(rest.contains))
+      #expect(masters.count == 1 && masters.allSatisfy(otherServers.contains))
     }
   }
 
-  @Test func `a distant server joins under steady writes`() async throws {
+  @Test func `a high-latency server can join while clients keep writing`() async throws {
     try await run(3) { cluster in
       let counter = SoakCounter(ports: cluster.clientPorts, readsWithoutSession: true)
       counter.start()

@@ -15,7 +15,7 @@ import Testing
     let lines = try folder.read(".workbook/compose/compose.yaml").components(separatedBy: "\n")
     #expect(lines.count { $0 == "    image: raft-workbook" } == 5)
     #expect(lines.count { $0 == "    networks: [raft]" } == 5)
-    let all = (1...5).map { "\($0)=node\($0):7100/127.0.0.1:\(8100 + $0)" }
+    let peers = (1...5).map { "\($0)=node\($0):7100/127.0.0.1:\(8100 + $0)" }
     for server in 1...5 {
       #expect(lines.contains("  node\(server):"))
       #expect(lines.contains("    container_name: node\(server)"))
@@ -24,17 +24,17 @@ import Testing
       #expect(lines.contains("  data\(server):"))
       let arguments =
         ["node", "4", "--subject", "solution", "--id", "\(server)", "--data", "/data"]
-        + ["--peers", all.joined(separator: ","), "--client", "0.0.0.0:8100", "--open", "--tell"]
+        + ["--peers", peers.joined(separator: ","), "--client", "0.0.0.0:8100", "--open", "--tell"]
       let list = arguments.map { "\"\($0)\"" }.joined(separator: ", ")
       #expect(lines.contains("    command: [\(list)]"))
     }
     #expect(!lines.contains("  node6:"))
     #expect(lines.count { $0 == "    pull_policy: never" } == 5)
-    // Starting one service must not start any other.
+    // Starting one service must not start any other service.
     #expect(!lines.contains { $0.contains("depends_on") })
   }
 
-  @Test func `chapter 4 keeps the plain volume names, and other chapters get their own`()
+  @Test func `each chapter has its own volume names, and chapter 4's have no prefix`()
     async throws
   {
     let folder = try TestWorkbook()
@@ -43,9 +43,9 @@ import Testing
     for chapter in Curriculum.chapters(with: .cluster) {
       #expect(await folder.run("compose 1 --chapter \(chapter.number)") == 0)
       let file = try folder.read(".workbook/compose/compose.yaml")
-      let used = try #require(file.firstMatch(of: /volumes: \["([\w-]+):\/data"\]/)).1
-      #expect(file.contains("\nvolumes:\n  \(used):\n"))
-      volumes[chapter.number] = String(used)
+      let volume = try #require(file.firstMatch(of: /volumes: \["([\w-]+):\/data"\]/)).1
+      #expect(file.contains("\nvolumes:\n  \(volume):\n"))
+      volumes[chapter.number] = String(volume)
     }
     #expect(volumes[4] == "data1")
     #expect(Set(volumes.values).count == Curriculum.chapters(with: .cluster).count)
@@ -103,26 +103,26 @@ import Testing
     #expect(ignored.split(separator: "\n") == [".build", ".git", ".swiftpm", ".workbook"])
   }
 
-  @Test func `an outside folder refers to the workbook by its absolute path`() async throws {
+  @Test func `a project outside the workbook refers to it by absolute path`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    let other = folder.url.path + "-compose"
-    defer { try? FileManager.default.removeItem(atPath: other) }
-    #expect(await folder.run("compose 1 --output \(other)") == 0)
-    let file = try String(contentsOfFile: other + "/compose.yaml", encoding: .utf8)
+    let outputFolder = folder.url.path + "-compose"
+    defer { try? FileManager.default.removeItem(atPath: outputFolder) }
+    #expect(await folder.run("compose 1 --output \(outputFolder)") == 0)
+    let file = try String(contentsOfFile: outputFolder + "/compose.yaml", encoding: .utf8)
     #expect(file.contains("      context: \"\(folder.url.path)\"\n"))
-    #expect(file.contains("      dockerfile: \"\(other)/Dockerfile\"\n"))
+    #expect(file.contains("      dockerfile: \"\(outputFolder)/Dockerfile\"\n"))
   }
 
   @Test(arguments: ["", "/Sources/compose", "/compose"])
   func `an output folder among the workbook's own files is rejected`(_ path: String) async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
-    let before = folder.list("")
+    let originalFiles = folder.list("")
     #expect(await folder.run("compose 3 --output \(folder.url.path)\(path)") == 1)
     let errors = folder.errors.text.replacing("\n", with: " ")
     #expect(errors.contains("is among the workbook's own files"))
-    #expect(folder.list("") == before)
+    #expect(folder.list("") == originalFiles)
   }
 
   @Test func `a symbolic link can't bypass the output folder check`() async throws {

@@ -70,14 +70,15 @@ import Testing
     defer { try? FileManager.default.removeItem(at: folder) }
     try await run(3) { cluster, client in
       put("1", at: "a", client)
-      let old = try await leader(of: cluster)
-      try await cluster.kill(old.server)
-      #expect(cluster.view(of: old.server) == ServerView(server: old.server, state: "killed"))
-      let new = try await leader(of: cluster)
-      #expect(new.term > old.term)
+      let oldLeader = try await leader(of: cluster)
+      try await cluster.kill(oldLeader.server)
+      #expect(
+        cluster.view(of: oldLeader.server) == ServerView(server: oldLeader.server, state: "killed"))
+      let newLeader = try await leader(of: cluster)
+      #expect(newLeader.term > oldLeader.term)
       expect("1", at: "a", client)
       put("2", at: "a", client)
-      try await cluster.restart(old.server)
+      try await cluster.restart(oldLeader.server)
       try await cluster.kill(Array(cluster.servers))
       for server in cluster.servers { try await cluster.restart(server) }
       expect("2", at: "a", client)
@@ -112,23 +113,23 @@ import Testing
   {
     defer { try? FileManager.default.removeItem(at: folder) }
     try await run(3) { cluster, _ in
-      // Start at the new leader, because a request to the old one would hang.
+      // Start at the new leader, because a request to the old leader would hang.
       func client(of leader: ServerStatus) -> StoreClient {
         StoreClient(ports: cluster.clientPorts, startingAt: leader.server - 1)
       }
-      let first = try await leader(of: cluster)
-      try cluster.partition([[first.server]])
-      let second = try await leader(of: cluster)
-      #expect(second.server != first.server)
-      put("1", at: "a", client(of: second))
+      let firstLeader = try await leader(of: cluster)
+      try cluster.partition([[firstLeader.server]])
+      let secondLeader = try await leader(of: cluster)
+      #expect(secondLeader.server != firstLeader.server)
+      put("1", at: "a", client(of: secondLeader))
       try cluster.heal()
-      try await cluster.expect(first.server, toFollow: second.term)
-      try cluster.pause(second.server)
-      let third = try await leader(of: cluster)
-      #expect(third.server != second.server)
-      expect("1", at: "a", client(of: third))
+      try await cluster.expect(firstLeader.server, toFollow: secondLeader.term)
+      try cluster.pause(secondLeader.server)
+      let thirdLeader = try await leader(of: cluster)
+      #expect(thirdLeader.server != secondLeader.server)
+      expect("1", at: "a", client(of: thirdLeader))
       try cluster.resume(second.server)
-      try await cluster.expect(second.server, toFollow: third.term)
+      try await cluster.expect(second.server, toFollow: thirdLeader.term)
     }
   }
 
@@ -151,54 +152,54 @@ import Testing
   {
     defer { try? FileManager.default.removeItem(at: folder) }
     try await run(3) { cluster, client in
-      let first = try await leader(of: cluster)
+      let firstLeader = try await leader(of: cluster)
       // The delay is longer than any election timeout, and affects all followers at once.
-      try cluster.slow(first.server, by: 5_000)
-      #expect(cluster.view(of: first.server).delay == 5_000)
-      let second = try await cluster.leader(after: first)
-      #expect(second.server != first.server)
+      try cluster.slow(firstLeader.server, by: 5_000)
+      #expect(cluster.view(of: firstLeader.server).delay == 5_000)
+      let secondLeader = try await cluster.leader(after: firstLeader)
+      #expect(secondLeader.server != firstLeader.server)
       try cluster.heal()
-      #expect(cluster.view(of: first.server).delay == 0)
-      try await cluster.expect(first.server, toFollow: second.term)
+      #expect(cluster.view(of: firstLeader.server).delay == 0)
+      try await cluster.expect(firstLeader.server, toFollow: secondLeader.term)
       // The leader has no election timer, so pick a follower.
-      let third = try await leader(of: cluster)
-      let other = try #require(cluster.servers.first { $0 != third.server })
-      try cluster.elect(other)
-      _ = try await cluster.leader(after: third)
+      let thirdLeader = try await leader(of: cluster)
+      let follower = try #require(cluster.servers.first { $0 != thirdLeader.server })
+      try cluster.elect(follower)
+      _ = try await cluster.leader(after: thirdLeader)
       put("1", at: "a", client)
       expect("1", at: "a", client)
     }
   }
 
-  @Test func `a fault that doesn't apply to a server's state is rejected`() async throws {
+  @Test func `a fault is rejected if the server is in the wrong state`() async throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     try await run(1) { cluster, _ in
       #expect(throws: WorkbookError("S1 isn't paused.")) { try cluster.resume(1) }
       _ = try await leader(of: cluster)
-      let noTimer =
+      let noTimerMessage =
         "S1's election timer isn't running. A leader doesn't have one; only the other servers do "
         + "(§5.2)."
-      #expect(throws: WorkbookError(noTimer)) { try cluster.elect(1) }
+      #expect(throws: WorkbookError(noTimerMessage)) { try cluster.elect(1) }
       try cluster.pause(1)
-      let isPaused = WorkbookError("S1 is paused. Use `resume 1` first.")
-      #expect(throws: isPaused) { try cluster.slow(1, by: 100) }
-      #expect(throws: isPaused) { try cluster.elect(1) }
+      let pausedError = WorkbookError("S1 is paused. Use `resume 1` first.")
+      #expect(throws: pausedError) { try cluster.slow(1, by: 100) }
+      #expect(throws: pausedError) { try cluster.elect(1) }
       try cluster.resume(1)
       await #expect(throws: WorkbookError("S1 is already running. Use `kill 1` first.")) {
         try await cluster.restart(1)
       }
       try await cluster.kill(1)
       #expect(throws: WorkbookError("S1 isn't running.")) { try cluster.pause(1) }
-      let isDown = WorkbookError("S1 isn't running. Use `restart 1` to start it.")
-      #expect(throws: isDown) { try cluster.slow(1, by: 100) }
-      #expect(throws: isDown) { try cluster.elect(1) }
-      await #expect(throws: isDown) { try await cluster.kill(1) }
+      let notRunningError = WorkbookError("S1 isn't running. Use `restart 1` to start it.")
+      #expect(throws: notRunningError) { try cluster.slow(1, by: 100) }
+      #expect(throws: notRunningError) { try cluster.elect(1) }
+      await #expect(throws: notRunningError) { try await cluster.kill(1) }
       #expect(throws: WorkbookError.self) { try LocalCluster(plan(1)) }
     }
     #expect(throws: WorkbookError.self) { try LocalCluster(plan(2), keepingData: true) }
   }
 
-  @Test func `a server that can't start says why`() async throws {
+  @Test func `a server that can't start reports the reason`() async throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     try await run(1) { _, client in
       for number in 1...20 { put("\(number)", at: "a", client) }
@@ -222,23 +223,23 @@ private final class Anchor {
 extension LocalCluster {
   /// Creates a cluster with the runner that was built alongside these tests.
   convenience init(_ plan: Plan, keepingData: Bool = false) throws {
-    let programs = Anchor.runner.deletingLastPathComponent()
+    let productsFolder = Anchor.runner.deletingLastPathComponent()
     try self.init(
-      plan, runner: programs.appendingPathComponent(plan.chapter.runnerName),
+      plan, runner: productsFolder.appendingPathComponent(plan.chapter.runnerName),
       keepingData: keepingData)
   }
 
   /// Waits for a leader in a higher term.
-  fileprivate func leader(after old: ServerStatus) async throws -> ServerStatus {
+  fileprivate func leader(after oldLeader: ServerStatus) async throws -> ServerStatus {
     let deadline = ContinuousClock.now + LocalClusterTests.timeout
     while ContinuousClock.now < deadline {
-      if let new = leader, new.term > old.term { return new }
+      if let newLeader = leader, newLeader.term > oldLeader.term { return newLeader }
       try await Task.sleep(for: .milliseconds(20))
     }
-    throw WorkbookError("No leader was elected in a term above \(old.term).")
+    throw WorkbookError("No leader was elected in a term above \(oldLeader.term).")
   }
 
-  /// Waits until a server is a non-leader in the given term or a higher one.
+  /// Waits until a server has reached at least the given term and isn't the leader.
   fileprivate func expect(_ server: Int, toFollow term: Int) async throws {
     let deadline = ContinuousClock.now + LocalClusterTests.timeout
     while ContinuousClock.now < deadline {

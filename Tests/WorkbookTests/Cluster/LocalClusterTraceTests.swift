@@ -57,7 +57,7 @@ import Tracing
     #expect(merged.events[0].message == vote && merged.events[2].message == nil)
   }
 
-  @Test func `a send that a killed server didn't record is recovered from its receiver`() throws {
+  @Test func `a missing send event is reconstructed from the receiver's trace`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
     try write([], for: 1, to: trace)
@@ -78,9 +78,10 @@ import Tracing
     trace.record(.crashed, 2)
     trace.finish()
     trace.record(.crashed, 1)
-    let last: Int64 = 3_600_000_000_000
+    let endTime: Int64 = 3_600_000_000_000
     try write(
-      [sent(3, at: last, from: 3, to: 2), sent(4, at: last, from: 3, to: 1)], for: 3, to: trace)
+      [sent(3, at: endTime, from: 3, to: 2), sent(4, at: endTime, from: 3, to: 1)], for: 3,
+      to: trace)
     #expect(
       summaries(try trace.merged(header)) == [
         "sent S1 S2 1", "sent S1 S3 2", "cut S1 S3", "lost S3 S1 2 cut", "healed", "crashed S2",
@@ -88,7 +89,7 @@ import Tracing
       ])
   }
 
-  @Test func `missing and incomplete files are skipped, but a malformed one is reported`() throws {
+  @Test func `missing and incomplete files are skipped, but a malformed file is reported`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
     _ = trace.file(for: 1)
@@ -168,17 +169,17 @@ extension LocalClusterTests {
     #expect(workbook.output.text.contains("Wrote \(trace.events.count) events to trace.jsonl."))
   }
 
-  /// Checks that each message is sent once before it arrives or gets a reply, and that terms never
-  /// decrease.
+  /// Checks that terms never decrease, and that each message is sent exactly once, before its
+  /// delivery and its reply.
   private func expectOrder(_ trace: Trace) {
-    var sent: Set<Int> = []
+    var sentNumbers: Set<Int> = []
     var terms: [ServerID: Term] = [:]
     for event in trace.events {
       switch event.kind {
       case .sent:
-        #expect(sent.insert(event.number ?? 0).inserted, "\(event)")
-        if let request = event.inReplyTo { #expect(sent.contains(request), "\(event)") }
-      case .delivered, .lost: #expect(sent.contains(event.number ?? 0), "\(event)")
+        #expect(sentNumbers.insert(event.number ?? 0).inserted, "\(event)")
+        if let request = event.inReplyTo { #expect(sentNumbers.contains(request), "\(event)") }
+      case .delivered, .lost: #expect(sentNumbers.contains(event.number ?? 0), "\(event)")
       default: break
       }
       guard let id = event.server, let term = event.after?.term, event.kind != .saved else {
@@ -187,9 +188,9 @@ extension LocalClusterTests {
       #expect(term >= terms[id] ?? 0, "\(event)")
       terms[id] = term
     }
-    let arrived = trace.events.count { $0.kind == .delivered }
-    let called = trace.events.count { $0.kind == .called }
-    #expect(arrived > called && called > 10)
+    let deliveryCount = trace.events.count { $0.kind == .delivered }
+    let callCount = trace.events.count { $0.kind == .called }
+    #expect(deliveryCount > callCount && callCount > 10)
   }
 }
 

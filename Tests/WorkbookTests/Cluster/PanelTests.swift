@@ -16,19 +16,19 @@ import Testing
   @Test func `updating the panel doesn't move the cursor`() {
     let console = makeConsole(height: 12)
     #expect(console.showPanel(["one", "two"]))
-    let first = output.text
+    let firstOutput = output.text
     // The old text scrolls away, the last ten rows become the scroll region, and the cursor is
     // restored.
     #expect(
-      first == String(repeating: "\n", count: 12) + "\u{1B}[3;12r\u{1B}[12;1H"
+      firstOutput == String(repeating: "\n", count: 12) + "\u{1B}[3;12r\u{1B}[12;1H"
         + "\u{1B}7\u{1B}[H\u{1B}[2Kone\r\n\u{1B}[2Ktwo\r\n\u{1B}8")
     console.showPanel(["one", "three"])
-    #expect(output.text == first + "\u{1B}7\u{1B}[H\u{1B}[2Kone\r\n\u{1B}[2Kthree\r\n\u{1B}8")
+    #expect(output.text == firstOutput + "\u{1B}7\u{1B}[H\u{1B}[2Kone\r\n\u{1B}[2Kthree\r\n\u{1B}8")
     console.endPanel()
     #expect(output.text.hasSuffix("\u{1B}8\u{1B}[r\u{1B}[12;1H\n"))
-    let end = output.text
+    let finalOutput = output.text
     console.endPanel()
-    #expect(output.text == end)
+    #expect(output.text == finalOutput)
   }
 
   @Test(arguments: [(9, true), (nil, true), (40, false)])

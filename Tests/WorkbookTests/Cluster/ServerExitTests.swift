@@ -25,13 +25,13 @@ import Testing
     #expect(
       ServerExit(3, status: .exited(71), lines: [], root: root).message
         == "S3 exited with code 71.")
-    let trap = [
+    let crashOutput = [
       "State/State.swift:38: Fatal error: Index out of range",
       "*** Program crashed: Illegal instruction",
       "3 State.f() + 92 in runner at /raft/Chapters/04-Replication/State.swift:38:9",
     ]
     #expect(
-      ServerExit(3, status: .signaled(4), lines: trap, root: root).message
+      ServerExit(3, status: .signaled(4), lines: crashOutput, root: root).message
         == "S3 crashed: Index out of range (Chapters/04-Replication/State.swift:38).")
   }
 

@@ -43,7 +43,7 @@ import Testing
         + #""result":null,"return":2,"value":"v"}"#
     ),
   ])
-  func `an operation is one line of JSON`(_ operation: ClientOperation, _ line: String) {
+  func `an operation is encoded as one line of JSON`(_ operation: ClientOperation, _ line: String) {
     #expect(ClientHistory([operation]).jsonLines == line + "\n")
   }
 
@@ -57,9 +57,9 @@ import Testing
   }
 
   @Test func `the seed determines the rounds`() {
-    let plan = SoakRound.generate(seed: 7, servers: 5, duration: .seconds(60))
-    #expect(plan == SoakRound.generate(seed: 7, servers: 5, duration: .seconds(60)))
-    #expect(plan != SoakRound.generate(seed: 8, servers: 5, duration: .seconds(60)))
+    let rounds = SoakRound.generate(seed: 7, servers: 5, duration: .seconds(60))
+    #expect(rounds == SoakRound.generate(seed: 7, servers: 5, duration: .seconds(60)))
+    #expect(rounds != SoakRound.generate(seed: 8, servers: 5, duration: .seconds(60)))
   }
 
   @Test func `a failure report shows the faults injected near the failing operations`() {
@@ -79,19 +79,19 @@ import Testing
       ])
   }
 
-  @Test func `faults are brief, and every kind occurs`() {
-    var seen: Set<String> = []
+  @Test func `faults are brief, and every kind of fault occurs`() {
+    var faultKinds: Set<String> = []
     for seed in 1...20 {
-      let plan = SoakRound.generate(seed: UInt64(seed), servers: 5, duration: .seconds(60))
-      for round in plan {
+      let rounds = SoakRound.generate(seed: UInt64(seed), servers: 5, duration: .seconds(60))
+      for round in rounds {
         #expect(round.faultTime <= .seconds(1.5))
         #expect(round.quietTime >= .milliseconds(300))
         #expect((1...2).contains(round.faults.count))
-        for fault in round.faults { seen.insert("\(fault)".prefix { $0 != "(" }.description) }
+        for fault in round.faults { faultKinds.insert("\(fault)".prefix { $0 != "(" }.description) }
       }
-      let time = plan.reduce(Duration.zero) { $0 + $1.quietTime + $1.faultTime }
+      let time = rounds.reduce(Duration.zero) { $0 + $1.quietTime + $1.faultTime }
       #expect((Duration.seconds(60)..<Duration.seconds(63)).contains(time))
     }
-    #expect(seen == ["kill", "killAll", "pause", "isolate", "slow"])
+    #expect(faultKinds == ["kill", "killAll", "pause", "isolate", "slow"])
   }
 }

@@ -70,11 +70,11 @@ import Testing
   }
 
   @Test func `a port is allocated only once, even if nothing has opened it yet`() throws {
-    let all = try (1...5).flatMap { _ in
+    let ports = try (1...5).flatMap { _ in
       var rng = SeededGenerator(seed: 2)
       return try #require(LoopbackPort.allocate(4, using: &rng))
     }
-    #expect(Set(all).count == 20)
+    #expect(Set(ports).count == 20)
   }
 
   @Test func `a refused connection is safe to retry`() throws {
