@@ -18,7 +18,7 @@ import Testing
     _: Variant.Type, _ start: SearchSetup
   ) throws -> ModelChecker<VariantNode<Variant>>.Result {
     try ModelChecker<VariantNode<Variant>>(
-      chapter: 3, start: start, handlers: .elections
+      chapter: 3, setup: start, handlers: .elections
     ).search(maxStates: Self.maxStates)
   }
 
@@ -26,7 +26,7 @@ import Testing
     _: Variant.Type, _ start: SearchSetup
   ) throws -> ModelChecker<VariantNode<Variant>>.Result {
     try ModelChecker<VariantNode<Variant>>(
-      chapter: 4, start: start, handlers: .replication
+      chapter: 4, setup: start, handlers: .replication
     ).search(maxStates: Self.maxStates)
   }
 
@@ -110,7 +110,7 @@ import Testing
   @Test func `a counterexample is reported as one of the chapter's rules`() throws {
     let start = SearchSetup.replication[1]
     let checker = ModelChecker<VariantNode<CommitsOldTerms>>(
-      chapter: 4, start: start, handlers: .replication)
+      chapter: 4, setup: start, handlers: .replication)
     let counterexample = try #require(try checker.search(maxStates: Self.maxStates).counterexample)
     let violation = checker.violation(counterexample, of: ReplicationScenario.properties)
     #expect(violation.rule.id == "4.10.safe")

@@ -219,7 +219,7 @@ public struct FunctionCarrier: Sendable {
         .flatMap({ $0.owner == helper.owner ? $0 : nil })
         ?? declarations.last(where: { $0.owner == helper.owner })
       {
-        lines[last.lines.upperBound] += [""] + new
+        lines[last.lines.upperBound] += [""] + newLines
       }
     }
     let imports = moves.flatMap(\.source.imports).unique.filter { !file.lines.contains($0) }

@@ -55,7 +55,7 @@ extension FaultPlan {
       guard !enabledKinds.isEmpty else { return }
       time = Int64(rng.pick(in: 0...400))
       while time < end {
-        let kind = possible[rng.pick(from: possible.count)]
+        let kind = enabledKinds[rng.pick(from: enabledKinds.count)]
         switch kind {
         case .crashes: addCrash()
         case .partitions: addPartition()

@@ -174,7 +174,7 @@ extension AppendEntries: Describable {
     let log =
       ", prevLogIndex \(prevLogIndex), prevLogTerm \(prevLogTerm), entries \(entries), "
       + "leaderCommit \(leaderCommit)"
-    return "AppendEntries(term \(term), leader \(leaderID)\(isBare ? "" : log))"
+    return "AppendEntries(term \(term), leader \(leaderID)\(omitsLogFields ? "" : log))"
   }
 }
 

@@ -128,8 +128,8 @@ import Testing
       let thirdLeader = try await leader(of: cluster)
       #expect(thirdLeader.server != secondLeader.server)
       expect("1", at: "a", client(of: thirdLeader))
-      try cluster.resume(second.server)
-      try await cluster.expect(second.server, toFollow: thirdLeader.term)
+      try cluster.resume(secondLeader.server)
+      try await cluster.expect(secondLeader.server, toFollow: thirdLeader.term)
     }
   }
 
