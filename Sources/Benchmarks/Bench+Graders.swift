@@ -6,7 +6,7 @@ internal import Platform
 internal import Simulator
 
 extension Bench {
-  func graders() async throws -> [Metric] {
+  func graderMetrics() async throws -> [Metric] {
     [try explorerThroughput(), try await gradingMemory(), try await linearizabilityCheck()]
   }
 
@@ -15,7 +15,7 @@ extension Bench {
     let rates = try (0..<5).map { _ -> Double in
       var jobCount = 0
       let time = try ContinuousClock().measure {
-        jobCount = try SchedulerBenchmark.jobs(calls: 300_000)
+        jobCount = try SchedulerBenchmark.countJobs(calls: 300_000)
       }
       return Double(jobCount) / time.inSeconds / 1_000_000
     }
@@ -27,8 +27,9 @@ extension Bench {
     var peak = (bytes: 0, step: "")
     for chapter in Curriculum.chapters {
       let stepRunner = StepRunner(
-        program: ChapterProgram(executable: try await runner(of: chapter)), root: context.root)
-      let progress = ProgressIndicator("grading chapter \(chapter.number) …", on: context.console)
+        program: ChapterProgram(executable: try await runner(for: chapter)), root: context.root)
+      let progress = ProgressIndicator(
+        "grading chapter \(chapter.number) …", console: context.console)
       defer { progress.end() }
       for result in try await stepRunner.grade(chapter, target: .solution)
       where result.peakMemory ?? 0 > peak.bytes {

@@ -35,7 +35,7 @@ extension Bench {
       throw WorkbookError("\(address) isn't a valid page address.")
     }
     let deadline = MonotonicClock.nanoseconds + 5_000_000_000
-    let connection = try LoopbackConnection(port: port, until: deadline)
+    let connection = try LoopbackConnection(port: port, deadline: deadline)
     let request = "GET /events HTTP/1.1\r\nHost: 127.0.0.1:\(port)\r\n\r\n"
     try connection.send(Array(request.utf8), until: deadline)
     return connection

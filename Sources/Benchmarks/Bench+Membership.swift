@@ -6,15 +6,15 @@ internal import Platform
 extension Bench {
   /// Measures how long a server with 200 ms of round-trip latency takes to join under write load.
   func highLatencyJoin() async throws -> Metric {
-    try await withCluster(of: 3, Curriculum.chapters(with: .membership)[0]) { cluster in
+    try await withCluster(serverCount: 3, Curriculum.chapters(with: .membership)[0]) { cluster in
       let counter = SoakCounter(ports: cluster.clientPorts)
       counter.start()
       defer { counter.stop() }
-      guard try await counter.longestPause(within: .seconds(30), while: {}) != nil else {
+      guard try await counter.longestPause(timeout: .seconds(30), during: {}) != nil else {
         throw WorkbookError("No server acknowledged a write within 30 s.")
       }
       let server = try await cluster.startSpare()
-      try cluster.slow(server, by: 200)
+      try cluster.slow(server, milliseconds: 200)
       let start = ContinuousClock.now
       try await cluster.addToConfiguration(server)
       let time = ContinuousClock.now - start

@@ -9,7 +9,7 @@ internal import Platform
 
 /// The results of a `redis-benchmark` run against either the workbook's servers or Redis.
 struct RedisBenchmarkResult: Hashable {
-  let perSecond: Double
+  let requestsPerSecond: Double
   /// Latencies in milliseconds.
   let medianLatency, p99Latency: Double
 
@@ -25,25 +25,26 @@ struct RedisBenchmarkResult: Hashable {
     guard let rate = value("rps"), let median = value("p50_latency_ms"),
       let p99 = value("p99_latency_ms")
     else { return nil }
-    (perSecond, medianLatency, p99Latency) = (rate, median, p99)
+    (requestsPerSecond, medianLatency, p99Latency) = (rate, median, p99)
   }
 }
 
 extension Bench {
   struct Workload {
     var test = "set"
-    let clients: Int
+    let clientCount: Int
     /// The number of commands that each client sends before it waits for responses.
     var pipelineDepth = 1
     /// The size of each value, in bytes.
     var valueSize = 3
-    let count: Int
+    let requestCount: Int
     /// The number of keys to choose from at random.
-    var keys = 1
+    var keyCount = 1
 
     var arguments: [String] {
-      let load = ["-c", "\(clients)", "-P", "\(pipelineDepth)", "-d", "\(valueSize)"]
-      return ["-t", test] + load + ["-n", "\(count)"] + (keys > 1 ? ["-r", "\(keys)"] : [])
+      let load = ["-c", "\(clientCount)", "-P", "\(pipelineDepth)", "-d", "\(valueSize)"]
+      return ["-t", test] + load + ["-n", "\(requestCount)"]
+        + (keyCount > 1 ? ["-r", "\(keyCount)"] : [])
     }
   }
 
@@ -78,16 +79,19 @@ extension Bench {
   ///
   /// There's no target, because Redis doesn't replicate anything here.
   func writeThroughput() async throws -> [Metric] {
-    let workload = Workload(clients: 1_000, count: 100_000)
+    let workload = Workload(clientCount: 1_000, requestCount: 100_000)
     let redisRate = try await redisThroughput(workload)
     var metrics =
       redisRate.map { [Metric("writes, 1 Redis with appendfsync always", .rate($0))] } ?? []
     for (chapter, name) in [
-      (Self.replication, "writes, 3 servers"),
-      (Curriculum.chapters(with: .ownDisk)[0], "writes, 3 servers with their own write-ahead logs"),
+      (Self.replicationChapter, "writes, 3 servers"),
+      (
+        Curriculum.chapters(with: .persistence)[0],
+        "writes, 3 servers with their own write-ahead logs"
+      ),
       (Curriculum.chapters(with: .snapshots)[0], "writes, 3 servers with snapshots"),
     ] {
-      let rate = try await throughput(workload, of: chapter)
+      let rate = try await throughput(workload, chapter: chapter)
       let ratio = redisRate.map { Metric.Value.ratio(rate / $0, to: "Redis", digits: 2) }
       metrics.append(ratio.map { Metric(name, .rate(rate), $0) } ?? Metric(name, .rate(rate)))
     }
@@ -98,9 +102,10 @@ extension Bench {
   ///
   /// There's no target, because the difference is small enough for noise to reverse it.
   func readThroughput() async throws -> [Metric] {
-    let workload = Workload(test: "get", clients: 1_000, count: 100_000)
-    let logReadRate = try await throughput(workload, of: Self.replication)
-    let readIndexRate = try await throughput(workload, of: Curriculum.chapters(with: .readIndex)[0])
+    let workload = Workload(test: "get", clientCount: 1_000, requestCount: 100_000)
+    let logReadRate = try await throughput(workload, chapter: Self.replicationChapter)
+    let readIndexRate = try await throughput(
+      workload, chapter: Curriculum.chapters(with: .readIndex)[0])
     let ratio = Metric.Value.ratio(readIndexRate / logReadRate, to: "log reads", digits: 2)
     return [
       Metric("reads through the log, 3 servers", .rate(logReadRate)),
@@ -108,8 +113,10 @@ extension Bench {
     ]
   }
 
-  private func throughput(_ workload: Workload, of chapter: Chapter) async throws -> Double {
-    try await withCluster(of: 3, chapter) { try await benchmark(workload, on: $0).perSecond }
+  private func throughput(_ workload: Workload, chapter: Chapter) async throws -> Double {
+    try await withCluster(serverCount: 3, chapter) {
+      try await benchmark(workload, on: $0).requestsPerSecond
+    }
   }
 
   /// Returns the commands per second of a single Redis server, or nil if Redis isn't installed.
@@ -134,7 +141,7 @@ extension Bench {
       let task = Task { _ = try await child.run { _ in } }
       let rate = await Result {
         try await waitForRedis(port: port)
-        return try await benchmark(workload, port: port).perSecond
+        return try await benchmark(workload, port: port).requestsPerSecond
       }
       task.cancel()
       _ = try? await task.value

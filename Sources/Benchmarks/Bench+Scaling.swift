@@ -5,16 +5,16 @@ internal import Simulator
 extension Bench {
   private typealias Cost = (microseconds: Double, memory: Int)
 
-  func scaling() async throws -> [Metric] {
+  func scalingMetrics() async throws -> [Metric] {
     var metrics = try [2, 3, 4].map { tasks in
       var coverage = Coverage(schedules: 0, isComplete: false)
       let time = try ContinuousClock().measure {
-        coverage = try SchedulerBenchmark.schedules(tasks: tasks)
+        coverage = try SchedulerBenchmark.exploreSchedules(tasks: tasks)
       }
       return Metric("explorer, \(tasks) increments, \(coverage)", .milliseconds(time))
     }
     for servers in [3, 7] {
-      let cost = try await replicate(10_000, on: servers)
+      let cost = try await replicate(10_000, serverCount: servers)
       metrics.append(metric(for: cost, commands: 10_000, servers: servers))
     }
     return metrics + (try await logGrowth())
@@ -27,7 +27,7 @@ extension Bench {
     // Take the best of three runs, so that one slow run can't cause a missed target.
     for _ in 1...3 {
       for (index, count) in counts.enumerated() {
-        let cost = try await replicate(count, on: 5)
+        let cost = try await replicate(count, serverCount: 5)
         if cost.microseconds < lowestCosts[index].microseconds { lowestCosts[index] = cost }
       }
     }
@@ -50,7 +50,7 @@ extension Bench {
   }
 
   /// Replicates commands in the simulator and returns the time per command and the peak memory.
-  private func replicate(_ commands: Int, on servers: Int) async throws -> Cost {
+  private func replicate(_ commands: Int, serverCount servers: Int) async throws -> Cost {
     let (time, lines) = try await timeRunner(chapter: 4, [.commands: commands, .servers: servers])
     guard let memory = lines.last.flatMap({ Int($0) }) else {
       throw WorkbookError("The runner didn't report its memory use.")

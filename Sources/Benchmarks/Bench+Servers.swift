@@ -7,18 +7,18 @@ internal import Platform
 
 extension Bench {
   /// Measures clusters of the reference solution. Servers and clients all run on this machine.
-  func realServers() async throws -> [Metric] {
+  func clusterMetrics() async throws -> [Metric] {
     var metrics: [Metric] = []
     for servers in [3, 5] {
-      metrics += try await withCluster(of: servers, Self.replication) { cluster in
+      metrics += try await withCluster(serverCount: servers, Self.replicationChapter) { cluster in
         var metrics: [Metric] = []
         for clients in servers == 3 ? [1, 10, 100, 1_000] : [1, 1_000] where hasRedisBenchmark {
-          metrics += try await writes(to: cluster, by: clients)
+          metrics += try await writeMetrics(for: cluster, clientCount: clients)
         }
         guard servers == 3 else { return metrics }
         metrics.append(try await livePageLatency(in: cluster))
-        metrics.append(try await failover(in: cluster))
-        return hasRedisBenchmark ? metrics + (try await restart(in: cluster)) : metrics
+        metrics.append(try await failoverTime(in: cluster))
+        return hasRedisBenchmark ? metrics + (try await restartMetrics(for: cluster)) : metrics
       }
     }
     return metrics + [try await highLatencyJoin()]
@@ -26,30 +26,34 @@ extension Bench {
 
   /// Calls `body` with a running cluster of the chapter's reference solution.
   func withCluster<Result: Sendable>(
-    of servers: Int, _ chapter: Chapter, holdsBackLastServer: Bool = false,
+    serverCount servers: Int, _ chapter: Chapter, startsLastServerLate: Bool = false,
     _ body: (LocalCluster) async throws -> Result
   ) async throws -> Result {
     let plan = LocalCluster.Plan(
-      chapter: chapter, target: .solution, servers: servers,
+      chapter: chapter, target: .solution, serverCount: servers,
       folder: context.url(".workbook/bench"), root: context.root,
-      holdsBackLastServer: holdsBackLastServer)
-    let cluster = try LocalCluster(plan, runner: try await runner(of: chapter))
+      startsLastServerLate: startsLastServerLate)
+    let cluster = try LocalCluster(plan, runner: try await runner(for: chapter))
     return try await cluster.run { try await body(cluster) }
   }
 
   /// Measures 256-byte writes. Each client waits until its write is durable on a quorum.
-  private func writes(to cluster: LocalCluster, by clients: Int) async throws -> [Metric] {
+  private func writeMetrics(for cluster: LocalCluster, clientCount clients: Int) async throws
+    -> [Metric]
+  {
     let totalsBefore = fsyncTotals(of: cluster)
     // More clients finish more writes in the same time.
-    let workload = Workload(clients: clients, valueSize: 256, count: min(60_000, 3_000 * clients))
+    let workload = Workload(
+      clientCount: clients, valueSize: 256, requestCount: min(60_000, 3_000 * clients))
     let writes = try await benchmark(workload, on: cluster)
     let totalsAfter = fsyncTotals(of: cluster)
     let fsyncs = max(1, totalsAfter.fsyncs - totalsBefore.fsyncs)
     let fsyncTime = (totalsAfter.milliseconds - totalsBefore.milliseconds) / Double(fsyncs)
-    let load = "\(cluster.plan.servers) servers, \(clients) \(clients == 1 ? "client" : "clients")"
-    let batchSize = Double(workload.count) / Double(fsyncs)
+    let load =
+      "\(cluster.plan.serverCount) servers, \(clients) \(clients == 1 ? "client" : "clients")"
+    let batchSize = Double(workload.requestCount) / Double(fsyncs)
     return [
-      Metric("writes, \(load)", .rate(writes.perSecond)),
+      Metric("writes, \(load)", .rate(writes.requestsPerSecond)),
       Metric(
         "  latency", .milliseconds(writes.medianLatency, label: "median"),
         .milliseconds(writes.p99Latency, label: "p99")),
@@ -73,7 +77,7 @@ extension Bench {
     let client = StoreClient(ports: cluster.clientPorts)
     let deadline = ContinuousClock.now + .seconds(30)
     while ContinuousClock.now < deadline {
-      for server in cluster.running {
+      for server in cluster.runningServers {
         let response = client.send(
           .put(key: "bench", value: value), port: cluster.clientPorts[server - 1],
           timeout: .seconds(6))
@@ -85,7 +89,7 @@ extension Bench {
   }
 
   /// Measures the median time from killing the leader to the next acknowledged write.
-  private func failover(in cluster: LocalCluster) async throws -> Metric {
+  private func failoverTime(in cluster: LocalCluster) async throws -> Metric {
     var times: [Duration] = []
     for number in 1...5 {
       let leader = try await write("before \(number)", to: cluster)
@@ -99,9 +103,9 @@ extension Bench {
   }
 
   /// Measures how long a restarted server takes to apply the log left by the earlier benchmarks.
-  private func restart(in cluster: LocalCluster) async throws -> [Metric] {
+  private func restartMetrics(for cluster: LocalCluster) async throws -> [Metric] {
     let leader = try await write("last", to: cluster)
-    guard let server = cluster.running.first(where: { $0 != leader }) else {
+    guard let server = cluster.runningServers.first(where: { $0 != leader }) else {
       throw WorkbookError("Only one server is left.")
     }
     let lastIndex = cluster.statuses.compactMap(\.lastIndex).max() ?? 0

@@ -6,18 +6,20 @@ extension Bench {
     for servers in [3, 5, 7] {
       let (time, _) = try await timeRunner(
         chapter: 3, [.runs: 1, .seconds: 400, .servers: servers])
-      metrics.append(Metric("\(servers) servers, invariants checked", speed(of: 400, in: time)))
+      metrics.append(
+        Metric("\(servers) servers, invariants checked", speed(virtualSeconds: 400, elapsed: time)))
     }
     let (timeWithFaults, _) = try await timeRunner(chapter: 4, [.runs: 20, .seconds: 20])
     let (timeForSeeds, _) = try await timeRunner(chapter: 3, [.runs: 1000, .seconds: 10])
     return metrics + [
-      Metric("5 servers with clients and faults", speed(of: 400, in: timeWithFaults)),
+      Metric(
+        "5 servers with clients and faults", speed(virtualSeconds: 400, elapsed: timeWithFaults)),
       Metric("1,000 seeds of 10 virtual seconds each", .seconds(timeForSeeds)),
       try await tracingOverhead(),
     ]
   }
 
-  private func speed(of virtualSeconds: Double, in time: Duration) -> Metric.Value {
+  private func speed(virtualSeconds: Double, elapsed time: Duration) -> Metric.Value {
     .init(number: virtualSeconds / time.inSeconds, unit: "virtual s/s")
   }
 

@@ -8,15 +8,18 @@ internal import Synchronization
 
 /// Measures the benefits and costs of snapshots (chapter 9).
 extension Bench {
-  func snapshots() async throws -> [Metric] { try await longRunningServer() + [snapshotStall()] }
+  func snapshotMetrics() async throws -> [Metric] {
+    try await compactionMetrics() + [snapshotStall()]
+  }
 
   private var snapshotChapter: Chapter { Curriculum.chapters(with: .snapshots)[0] }
 
   /// Overwrites a small set of keys many times, then measures disk usage and restart time.
-  private func longRunningServer() async throws -> [Metric] {
-    try await withCluster(of: 3, snapshotChapter) { cluster in
-      let workload = Workload(clients: 100, pipelineDepth: 16, count: 200_000, keys: 1_000)
-      let writeRate = try await benchmark(workload, on: cluster).perSecond
+  private func compactionMetrics() async throws -> [Metric] {
+    try await withCluster(serverCount: 3, snapshotChapter) { cluster in
+      let workload = Workload(
+        clientCount: 100, pipelineDepth: 16, requestCount: 200_000, keyCount: 1_000)
+      let writeRate = try await benchmark(workload, on: cluster).requestsPerSecond
       guard let follower = cluster.statuses.first(where: { !$0.isLeader }),
         let snapshot = follower.snapshot
       else { throw WorkbookError("No server has taken a snapshot.") }
@@ -45,9 +48,10 @@ extension Bench {
 
   /// Measures the slowest write while 10 MB snapshots are saved and sent to a lagging server.
   private func snapshotStall() async throws -> Metric {
-    try await withCluster(of: 3, snapshotChapter, holdsBackLastServer: true) { cluster in
+    try await withCluster(serverCount: 3, snapshotChapter, startsLastServerLate: true) { cluster in
       let preload = Workload(
-        clients: 10, pipelineDepth: 16, valueSize: 1_000, count: 60_000, keys: 10_000)
+        clientCount: 10, pipelineDepth: 16, valueSize: 1_000, requestCount: 60_000, keyCount: 10_000
+      )
       _ = try await benchmark(preload, on: cluster)
       let threads = ClientThreads()
       let maxLatency = Mutex(Duration.zero)
@@ -64,7 +68,8 @@ extension Bench {
       }
       // Write enough to trigger the next snapshot.
       _ = try await benchmark(
-        Workload(clients: 1, pipelineDepth: 16, valueSize: 1_000, count: 25_000), on: cluster)
+        Workload(clientCount: 1, pipelineDepth: 16, valueSize: 1_000, requestCount: 25_000),
+        on: cluster)
       try await cluster.restart(3)
       while cluster.status(of: 3)?.snapshot == nil { try await Task.sleep(for: .milliseconds(20)) }
       try await threads.finish()

@@ -5,7 +5,7 @@ internal import Platform
 
 extension Bench {
   /// Measures the size of a page with 50,000 events, and its load time if a browser is installed.
-  func tracePage() async throws -> [Metric] {
+  func tracePageMetrics() async throws -> [Metric] {
     try await withTemporaryFolder { folder in
       let page = folder.appendingPathComponent("run.html")
       _ = try await timeRunner(chapter: 4, [.events: 50000, .html: page.path])

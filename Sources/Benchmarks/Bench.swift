@@ -15,7 +15,7 @@ final class Bench: Sendable {
   init(context: CommandContext) { self.context = context }
 
   /// Returns the chapter's runner, building it on first use.
-  func runner(of chapter: Chapter) async throws -> URL {
+  func runner(for chapter: Chapter) async throws -> URL {
     if let runner = runners.withLock({ $0[chapter.number] }) { return runner }
     let program = try await Grader(context).runner(for: chapter, target: .solution).get()
     runners.withLock { $0[chapter.number] = program.executable }
@@ -23,20 +23,20 @@ final class Bench: Sendable {
   }
 
   /// Chapter 4. Most benchmarks run its reference solution.
-  static var replication: Chapter { Curriculum.chapters[3] }
+  static var replicationChapter: Chapter { Curriculum.chapters[3] }
 
   /// Runs the benchmarks that `bench` includes by default.
-  func defaultParts() async throws -> [BenchReport.Part] {
+  func defaultSections() async throws -> [BenchReport.Section] {
     [
-      .init(title: "graders", figures: try await graders()),
+      .init(title: "graders", figures: try await graderMetrics()),
       .init(title: "simulator", figures: try await simulatorSpeed()),
-      .init(title: "trace viewer", figures: try await tracePage()),
-      .init(title: "scaling", figures: try await scaling()),
+      .init(title: "trace viewer", figures: try await tracePageMetrics()),
+      .init(title: "scaling", figures: try await scalingMetrics()),
     ]
   }
 
-  func clusterParts(includingSnapshots: Bool) async throws -> [BenchReport.Part] {
-    var parts = [BenchReport.Part(title: "real servers", figures: try await realServers())]
+  func clusterSections(includingSnapshots: Bool) async throws -> [BenchReport.Section] {
+    var parts = [BenchReport.Section(title: "real servers", figures: try await clusterMetrics())]
     guard hasRedisBenchmark else {
       context.console.writeError(
         "redis-benchmark isn't installed, so the rows that need it are skipped.")
@@ -45,7 +45,7 @@ final class Bench: Sendable {
     let title = "throughput with `redis-benchmark -c 1000 -d 3 -n 100000`"
     parts.append(.init(title: title, figures: try await writeThroughput() + readThroughput()))
     if includingSnapshots {
-      parts.append(.init(title: "snapshots", figures: try await snapshots()))
+      parts.append(.init(title: "snapshots", figures: try await snapshotMetrics()))
     }
     return parts
   }
@@ -62,7 +62,7 @@ final class Bench: Sendable {
   func timeRunner(chapter number: Int, _ workload: RunOptions) async throws -> (Duration, [String])
   {
     guard let chapter = Curriculum.chapter(number) else { return (.zero, []) }
-    let runner = try await runner(of: chapter)
+    let runner = try await runner(for: chapter)
     let start = ContinuousClock.now
     var request = RunnerRequest(.pace, chapter, workload)
     request.options[.subject] = GradingTarget.solution.rawValue
@@ -79,7 +79,7 @@ final class Bench: Sendable {
   ) async throws -> [String] {
     let name = URL(fileURLWithPath: program).lastPathComponent
     let command = ([name] + arguments).joined(separator: " ")
-    let progress = ProgressIndicator("\(command) …", on: context.console)
+    let progress = ProgressIndicator("\(command) …", console: context.console)
     defer { progress.end() }
     let (lines, status) = try await makeProcess(program, arguments, in: folder).output()
     guard status == .exited(0) else {
@@ -121,13 +121,13 @@ package enum BenchCommand {
     }
     let isAll = arguments.has("--all")
     let bench = Bench(context: context)
-    var parts: [BenchReport.Part] = []
+    var parts: [BenchReport.Section] = []
     if isAll || arguments.has("--feedback") {
-      parts.append(.init(title: "feedback loop", figures: try await bench.feedbackLoop()))
+      parts.append(.init(title: "feedback loop", figures: try await bench.feedbackLoopMetrics()))
     }
-    if isAll || selection.isEmpty { parts += try await bench.defaultParts() }
+    if isAll || selection.isEmpty { parts += try await bench.defaultSections() }
     if isAll || arguments.has("--cluster") {
-      parts += try await bench.clusterParts(includingSnapshots: isAll)
+      parts += try await bench.clusterSections(includingSnapshots: isAll)
     }
     let report = BenchReport(
       machine: .current, toolchain: try await bench.toolchain(), build: BenchReport.currentBuild,
@@ -135,8 +135,9 @@ package enum BenchCommand {
     context.console.write(
       arguments.has("--json") ? [try report.json] : report.lines(style: context.console.style))
     if arguments.has("--record") {
-      let previousTable = try RecordedTable.figures.lines(in: context)
-      try RecordedTable.figures.write(report.markdown(keeping: previousTable), in: context)
+      let previousTable = try RecordedTable.benchmarkResults.lines(in: context)
+      try RecordedTable.benchmarkResults.write(
+        report.markdown(mergingInto: previousTable), in: context)
     }
     if arguments.has("--strict") { try report.requireTargets() }
     return 0

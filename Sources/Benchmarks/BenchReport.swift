@@ -4,7 +4,7 @@ internal import Platform
 
 /// Benchmark results, with the machine and build that produced them.
 struct BenchReport: Encodable {
-  struct Part: Encodable {
+  struct Section: Encodable {
     let title: String
     let figures: [Metric]
   }
@@ -14,7 +14,7 @@ struct BenchReport: Encodable {
   let toolchain: String
   /// How the workbook was built: "debug" or "release".
   let build: String
-  let parts: [Part]
+  let parts: [Section]
 
   static var currentBuild: String {
     #if DEBUG
@@ -56,7 +56,7 @@ struct BenchReport: Encodable {
   ///
   /// - Parameter previousTable: The table recorded earlier. Sections that weren't measured this
   ///   time are kept, unless the machine, the build or the columns have changed.
-  func markdown(keeping previousTable: [String] = []) -> [String] {
+  func markdown(mergingInto previousTable: [String] = []) -> [String] {
     let heading = TextStyle(width: 100, usesColor: false).wrapped(header, indent: 0)
     let columns = RecordedTable.row(["metric", "measured", "target"])
     var blocks =

@@ -7,7 +7,7 @@ internal import SwiftSource
 
 /// Measures how long learners and maintainers wait for a result after an edit.
 extension Bench {
-  func feedbackLoop() async throws -> [Metric] {
+  func feedbackLoopMetrics() async throws -> [Metric] {
     try await withTemporaryFolder { try await FeedbackLoop(bench: self, folder: $0).metrics() }
   }
 }
@@ -30,30 +30,32 @@ struct FeedbackLoop {
   /// An empty directory for the baseline program and the clone.
   let folder: URL
 
-  private var clone: URL { folder.appendingPathComponent("workbook") }
-  private var workbook: URL { clone.appendingPathComponent(".build/debug/workbook") }
+  private var cloneFolder: URL { folder.appendingPathComponent("workbook") }
+  private var workbookExecutable: URL {
+    cloneFolder.appendingPathComponent(".build/debug/workbook")
+  }
 
   func metrics() async throws -> [Metric] {
     try write(Self.baselineProgram, to: folder.appendingPathComponent("main.swift"))
     // The first compilation may have to fill the module cache.
     _ = try await timeBaseline()
-    let baseline = try await median(of: 5, timeBaseline)
+    let baseline = try await median(runs: 5, timeBaseline)
     let coldStart = try await timeFirstResult()
-    let (tasks, replication) = (Curriculum.chapters[0], Bench.replication)
+    let (tasks, replication) = (Curriculum.chapters[0], Bench.replicationChapter)
     return [
       Metric("baseline: `\(Self.baselineCommand)`", .seconds(baseline)),
       Metric("clone to first result", .ratio(coldStart / baseline, digits: 0), .seconds(coldStart)),
       try await compare("`swift run workbook check 1.1`", rounds: 5, target: 6) {
-        try edit(step: "1.1", of: tasks)
+        try edit(step: "1.1", chapter: tasks)
         return try await timeWorkbook("check", "1.1")
       },
-      try await watch(step: "1.1", of: tasks, target: 3.5),
-      try await watch(step: "4.4", of: replication, target: 8),
+      try await measureWatch(step: "1.1", chapter: tasks, target: 3.5),
+      try await measureWatch(step: "4.4", chapter: replication, target: 8),
       try await compare("`.build/debug/workbook check 4`", rounds: 3, target: 25) {
-        try edit(step: "4.4", of: replication)
-        return try await time(workbook.path, ["check", "4"], in: clone)
+        try edit(step: "4.4", chapter: replication)
+        return try await time(workbookExecutable.path, ["check", "4"], in: cloneFolder)
       },
-      try await certify(),
+      try await measureCertify(),
     ]
   }
 
@@ -61,8 +63,9 @@ struct FeedbackLoop {
 
   private func timeFirstResult() async throws -> Duration {
     let root = bench.context.root
-    let cloneTime = try await time("git", ["clone", "--quiet", root.path, clone.path], in: folder)
-    try edit(step: "1.1", of: Curriculum.chapters[0])
+    let cloneTime = try await time(
+      "git", ["clone", "--quiet", root.path, cloneFolder.path], in: folder)
+    try edit(step: "1.1", chapter: Curriculum.chapters[0])
     return try await cloneTime + timeWorkbook("check", "1.1")
   }
 
@@ -74,7 +77,7 @@ struct FeedbackLoop {
   ) async throws -> Metric {
     _ = try await measure()
     var baselines: [Duration] = []
-    let time = try await median(of: rounds) {
+    let time = try await median(runs: rounds) {
       baselines.append(try await timeBaseline())
       return try await measure()
     }
@@ -84,13 +87,13 @@ struct FeedbackLoop {
   }
 
   /// Measures the time from a save until a running `watch` reports that the step passed.
-  private func watch(step: String, of chapter: Chapter, target: Double) async throws -> Metric {
-    let progress = ProgressIndicator("workbook watch \(step) …", on: bench.context.console)
+  private func measureWatch(step: String, chapter: Chapter, target: Double) async throws -> Metric {
+    let progress = ProgressIndicator("workbook watch \(step) …", console: bench.context.console)
     defer { progress.end() }
-    try edit(step: step, of: chapter)
+    try edit(step: step, chapter: chapter)
     let (output, continuation) = AsyncStream<String>.makeStream()
     // Run the executable directly: on Linux, the baseline hangs while a `swift run` is active.
-    let child = bench.makeProcess(workbook.path, ["watch", step], in: clone)
+    let child = bench.makeProcess(workbookExecutable.path, ["watch", step], in: cloneFolder)
     let watcher = Task {
       defer { continuation.finish() }
       // Without a timeout, a save that `watch` misses would hang the benchmark.
@@ -98,11 +101,11 @@ struct FeedbackLoop {
     }
     let metric = await Result {
       var lines = output.makeAsyncIterator()
-      try await Self.waitUntilPassed(step, in: &lines)
+      try await Self.waitUntilPassed(step, output: &lines)
       return try await compare("`watch \(step)`", rounds: 5, target: target) {
-        try edit(step: step, of: chapter)
+        try edit(step: step, chapter: chapter)
         let start = ContinuousClock.now
-        try await Self.waitUntilPassed(step, in: &lines)
+        try await Self.waitUntilPassed(step, output: &lines)
         return ContinuousClock.now - start
       }
     }
@@ -117,7 +120,7 @@ struct FeedbackLoop {
   /// - Throws: `WorkbookError` unless the step passed. Otherwise, a compile error would count as a
   ///   fast result, because it arrives before grading starts.
   static func waitUntilPassed(
-    _ step: String, in lines: inout AsyncStream<String>.Iterator
+    _ step: String, output lines: inout AsyncStream<String>.Iterator
   ) async throws {
     var linesRead: [String] = []
     while let line = await lines.next() {
@@ -133,12 +136,12 @@ struct FeedbackLoop {
   }
 
   /// Times `certify` for one step after a grader edit, relative to grading the whole chapter.
-  private func certify() async throws -> Metric {
+  private func measureCertify() async throws -> Metric {
     // These two runs build the tools and warm the cache.
     _ = try await timeWorkbook("certify", "4.5")
     _ = try await timeWorkbook("check", "4", "--solution")
-    let checkTime = try await median(of: 3) { try await timeWorkbook("check", "4", "--solution") }
-    let grader = clone.appendingPathComponent(Self.graderPath)
+    let checkTime = try await median(runs: 3) { try await timeWorkbook("check", "4", "--solution") }
+    let grader = cloneFolder.appendingPathComponent(Self.graderPath)
     let number = Self.uniqueNumber()
     try write(read(grader) + "\nfunc edit\(number)() -> Int { \(number) }\n", to: grader)
     let time = try await timeWorkbook("certify", "4.5")
@@ -150,9 +153,10 @@ struct FeedbackLoop {
   // MARK: - Edits
 
   /// Saves the reference solution as the learner's file, with a new statement in `step`.
-  private func edit(step: String, of chapter: Chapter) throws {
-    let edited = try Self.editing(step: step, in: read(clone.appending(path: chapter.solutionPath)))
-    try write(edited, to: clone.appending(path: chapter.statePath))
+  private func edit(step: String, chapter: Chapter) throws {
+    let edited = try Self.editing(
+      step: step, in: read(cloneFolder.appending(path: chapter.solutionPath)))
+    try write(edited, to: cloneFolder.appending(path: chapter.statePath))
   }
 
   /// Returns the solution without its markers and with a unique statement at the start of `step`.
@@ -163,7 +167,7 @@ struct FeedbackLoop {
     guard let targetRegion = source.regions.first(where: { $0.step == step }) else {
       throw WorkbookError("Can't edit step \(step): the solution has no `// BEGIN \(step)` marker.")
     }
-    return source.replacing { region in
+    return source.replacingBodies { region in
       (region == targetRegion ? ["\(region.indent)_ = String(\(uniqueNumber()))"] : [])
         + source.lines[region.body]
     }
@@ -190,7 +194,7 @@ struct FeedbackLoop {
   }
 
   private func timeWorkbook(_ arguments: String...) async throws -> Duration {
-    try await time("swift", ["run", "workbook"] + arguments, in: clone)
+    try await time("swift", ["run", "workbook"] + arguments, in: cloneFolder)
   }
 
   private func time(_ program: String, _ arguments: [String], in folder: URL) async throws
@@ -201,7 +205,7 @@ struct FeedbackLoop {
     return ContinuousClock.now - start
   }
 
-  private func median(of count: Int, _ measure: () async throws -> Duration) async throws
+  private func median(runs count: Int, _ measure: () async throws -> Duration) async throws
     -> Duration
   {
     var times: [Duration] = []

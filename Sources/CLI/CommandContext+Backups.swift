@@ -6,8 +6,8 @@ extension CommandContext {
   /// Overwrites one of the learner's files, after backing it up outside the package's sources.
   ///
   /// - Returns: Instructions for restoring the backup, or no lines if there was nothing to back up.
-  func replace(_ file: String, of chapter: Chapter, with text: String) throws -> [String] {
-    let backup = try backUp(file, of: chapter)
+  func replace(_ file: String, chapter: Chapter, with text: String) throws -> [String] {
+    let backup = try backUp(file, chapter: chapter)
     try write(text, to: file)
     guard let backup else { return [] }
     // Don't wrap the command, so that it can be copied and pasted.
@@ -16,7 +16,7 @@ extension CommandContext {
   }
 
   /// Backs up a file and returns the path of the copy, or nil if the file is missing or empty.
-  func backUp(_ file: String, of chapter: Chapter) throws -> String? {
+  func backUp(_ file: String, chapter: Chapter) throws -> String? {
     guard fileExists(file) else { return nil }
     let folder = ".workbook/backups/\(chapter.folder)"
     let name = URL(fileURLWithPath: file).deletingPathExtension().lastPathComponent

@@ -16,7 +16,7 @@ struct EmptySkeleton {
   private let firstTodo, streamTodo: String
 
   /// - Parameter solutions: The chapter's solution, followed by its predecessors' solutions.
-  init(of chapter: Chapter, _ solutions: [MarkedSource]) {
+  init(chapter: Chapter, _ solutions: [MarkedSource]) {
     let title = chapter.folder.dropFirst(3)
     preface = [
       "/// Chapter \(chapter.number), with your own design. Only the public interface is declared "
@@ -59,7 +59,7 @@ struct EmptySkeleton {
         if line.hasPrefix("  public ") {
           if output.last?.hasSuffix("{") == false { output.append("") }
           // A stored property's comment describes the solution's design, so drop it.
-          output += (member.count > 1 ? comments : []) + emptied(member)
+          output += (member.count > 1 ? comments : []) + removingBody(member)
         }
         comments = []
       }
@@ -68,7 +68,7 @@ struct EmptySkeleton {
   }
 
   /// Returns a member without its implementation.
-  private func emptied(_ member: [String]) -> [String] {
+  private func removingBody(_ member: [String]) -> [String] {
     guard let open = member.firstIndex(where: { $0.contains("{") }) else {
       // A stored property becomes a computed property, unless it has an initial value.
       guard let line = member.first, line.contains(": ") else { return member }

@@ -11,7 +11,8 @@ package enum ClusterCommands {
     _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     try await Subcommand.simulate(arguments, context) { options, port, opensBrowser in
-      try await LiveSimulation(options, in: context).serve(port: port, opening: opensBrowser)
+      try await LiveSimulation(options, context: context).serve(
+        port: port, opensBrowser: opensBrowser)
     }
   }
 }

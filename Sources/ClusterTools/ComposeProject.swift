@@ -6,7 +6,7 @@ internal import Platform
 
 /// The Dockerfile and Compose file for running a cluster in containers.
 struct ComposeProject {
-  let servers: Int
+  let serverCount: Int
   let chapter: Chapter
   let target: GradingTarget
   /// The output folder and the workbook's root.
@@ -19,7 +19,7 @@ struct ComposeProject {
 
   /// All servers. A chapter with membership changes also has one spare per initial member.
   var allServers: ClosedRange<Int> {
-    1...servers * (chapter.features.contains(.membership) ? 2 : 1)
+    1...serverCount * (chapter.features.contains(.membership) ? 2 : 1)
   }
 
   private var isInsideWorkbook: Bool { folder.path.hasPrefix(root.path + "/") }
@@ -73,17 +73,17 @@ struct ComposeProject {
 
   var composeFile: String {
     var lines = [
-      "# Written by `swift run workbook compose`: \(servers) servers for chapter "
+      "# Written by `swift run workbook compose`: \(serverCount) servers for chapter "
         + "\(chapter.number).", "name: raft", "", "services:",
     ]
     for server in allServers { lines += service(server) }
     lines += ["", "networks:", "  raft:", "", "volumes:"]
-    lines += allServers.map { "  \(volume(of: $0)):" }
+    lines += allServers.map { "  \(volumeName(for: $0)):" }
     return lines.joined(separator: "\n") + "\n"
   }
 
   private func service(_ server: Int) -> [String] {
-    let foundersOption = ["--founders", (1...servers).map(String.init).joined(separator: ",")]
+    let foundersOption = ["--founders", (1...serverCount).map(String.init).joined(separator: ",")]
     let command =
       [
         "node", "\(chapter.number)", "--subject", target.rawValue, "--id", "\(server)",
@@ -92,7 +92,7 @@ struct ComposeProject {
         "--open",
         // Lets `docker logs` show the elections.
         "--tell",
-      ] + (allServers.count > servers ? foundersOption : [])
+      ] + (allServers.count > serverCount ? foundersOption : [])
     let build = [
       "    build:", "      context: \(Self.quoted(buildContext))",
       "      dockerfile: \(Self.quoted(path + "/Dockerfile"))",
@@ -108,16 +108,16 @@ struct ComposeProject {
       "    command: [\(command.map(Self.quoted).joined(separator: ", "))]",
       "    ports: [\"127.0.0.1:\(Self.firstClientPort + server - 1):\(Self.clientPort)\"]",
       "    networks: [raft]",
-      "    volumes: [\"\(volume(of: server)):/data\"]",
+      "    volumes: [\"\(volumeName(for: server)):/data\"]",
       "    init: true",
-    ] + (server > servers ? ["    profiles: [spare]"] : [])
+    ] + (server > serverCount ? ["    profiles: [spare]"] : [])
   }
 
   /// Returns the name of a server's data volume.
   ///
   /// Each chapter has its own volumes, because some chapters reject another chapter's data. Chapter
   /// 4's names have no prefix, so that existing volumes keep working.
-  private func volume(of server: Int) -> String {
+  private func volumeName(for server: Int) -> String {
     chapter.number == 4 ? "data\(server)" : "chapter\(chapter.number)-data\(server)"
   }
 
@@ -126,9 +126,9 @@ struct ComposeProject {
   }
 
   /// Returns the commands that replace the first server with a spare, if there are spares.
-  func replacementCommands(using file: String) -> [String] {
-    guard allServers.count > servers else { return [] }
-    let spare = servers + 1
+  func replacementCommands(composePath file: String) -> [String] {
+    guard allServers.count > serverCount else { return [] }
+    let spare = serverCount + 1
     func change(to members: ClosedRange<Int>) -> String {
       "  redis-cli -c -p \(Self.firstClientPort) servers" + members.map { " \($0)" }.joined()
     }
@@ -168,7 +168,7 @@ extension ClusterCommands {
     let chapter = try arguments.chapter(among: Curriculum.chapters(with: .cluster))
     let folder = try composeFolder(arguments.values["--output"], root: context.root)
     let compose = ComposeProject(
-      servers: servers, chapter: chapter, target: arguments.gradingTarget, folder: folder,
+      serverCount: servers, chapter: chapter, target: arguments.gradingTarget, folder: folder,
       root: context.root)
     let paths = try compose.write()
     let console = context.console
@@ -182,7 +182,7 @@ extension ClusterCommands {
         "  docker compose -f \(file) up -d --build", "  docker logs node1 -f",
         "  redis-cli -c -p \(firstPort) set color blue",
         "  docker compose -f \(file)\(profile) down",
-      ] + compose.replacementCommands(using: file))
+      ] + compose.replacementCommands(composePath: file))
     console.writeWrapped(
       "Clients reach node1 to node\(servers) on ports \(firstPort) to \(firstPort + servers - 1).",
       indent: 0)

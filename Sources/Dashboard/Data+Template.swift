@@ -2,7 +2,7 @@ internal import Foundation
 
 extension Data {
   /// Renders a template, replacing each `{{name}}` with its value. Unknown names are removed.
-  init(template: [UInt8], _ values: [String: Data]) {
+  init(template: [UInt8], values: [String: Data]) {
     self.init()
     let pieces = String(decoding: template, as: UTF8.self).split(separator: /\{\{|\}\}/)
     for (index, piece) in pieces.enumerated() {

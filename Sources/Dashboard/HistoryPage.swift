@@ -15,7 +15,7 @@ public struct HistoryPage: Sendable {
       "script": Data(scripts.joined()),
       "history": TracePage.escapedForScript(try Self.json(history)),
     ]
-    html = Data(template: PackageResources.history_html, values)
+    html = Data(template: PackageResources.history_html, values: values)
   }
 
   /// Encodes the operations as JSON, adding a human-readable description to each.

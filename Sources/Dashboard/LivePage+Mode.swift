@@ -37,6 +37,6 @@ extension LivePage.Mode {
   }
 
   private static func controls(_ template: [UInt8]) -> Data {
-    Data(template: template, ["actions": Data(PackageResources.actions_html)])
+    Data(template: template, values: ["actions": Data(PackageResources.actions_html)])
   }
 }

@@ -15,7 +15,7 @@ public final class LivePage: @unchecked Sendable {
     let succeeded: Bool
     let lines: [String]
 
-    public init(succeeded: Bool, _ lines: [String]) {
+    public init(succeeded: Bool, lines: [String]) {
       self.succeeded = succeeded
       self.lines = lines
     }
@@ -64,7 +64,7 @@ public final class LivePage: @unchecked Sendable {
     }
     loopback.port = port
     loop = try EventLoop()
-    let listener = try Listener(at: loopback, on: loop)
+    let listener = try Listener(address: loopback, loop: loop)
     address = "http://\(listener.address)/"
     allowedHosts = ["127.0.0.1:\(listener.address.port)", "localhost:\(listener.address.port)"]
     var values = mode.templateValues
@@ -80,7 +80,7 @@ public final class LivePage: @unchecked Sendable {
     limits.responseTimeout = commandTimeout * 1_000_000_000
     limits.maxBodySize = 64 << 10
     self.port = ClientPort(listener, limits, handler: { [weak self] in self?.handle($0, then: $1) })
-    loop.start("page")
+    loop.start(threadName: "page")
     loop.execute { [self] in
       self.port?.start()
       loop.every(1_000_000_000) { [weak self] in self?.port?.sweep(MonotonicClock.nanoseconds) }
@@ -130,9 +130,9 @@ extension LivePage {
       case ("/trace", "GET"): respond(try traceResponse())
       case ("/command", "POST"): try runCommand(request, respond)
       case ("/", _), ("/events", _), ("/trace", _):
-        throw .error(.methodNotAllowed, "This path supports only GET.", allowed: "GET")
+        throw .error(.methodNotAllowed, "This path supports only GET.", allowedMethods: "GET")
       case ("/command", _):
-        throw .error(.methodNotAllowed, "Commands must use POST.", allowed: "POST")
+        throw .error(.methodNotAllowed, "Commands must use POST.", allowedMethods: "POST")
       default: throw .error(.notFound, "Not found. The dashboard is at /.")
       }
     } catch {
@@ -155,7 +155,7 @@ extension LivePage {
     var values = templateValues
     values["nonce"] = Data(nonce.utf8)
     values["token"] = Data(token.utf8)
-    let page = Data(template: PackageResources.page_html, values)
+    let page = Data(template: PackageResources.page_html, values: values)
     let policy =
       "default-src 'none'; script-src 'nonce-\(nonce)'; style-src 'nonce-\(nonce)'; "
       + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"

@@ -7,7 +7,7 @@ public import Tracing
 public struct TracePage: Sendable {
   public let html: Data
 
-  public init(of trace: Trace) {
+  public init(trace: Trace) {
     let scripts = [
       PackageResources.elements_js, PackageResources.trace_js, PackageResources.playback_js,
       PackageResources.diagram_js, PackageResources.panels_js,
@@ -16,7 +16,7 @@ public struct TracePage: Sendable {
       "style": Data(PackageResources.base_css + PackageResources.trace_css),
       "script": Data(scripts.joined()), "trace": Self.escapedForScript(trace.jsonLines),
     ]
-    html = Data(template: PackageResources.trace_html, values)
+    html = Data(template: PackageResources.trace_html, values: values)
   }
 
   /// Escapes every "<" so that the JSON can't close its `<script>` element.

@@ -11,7 +11,7 @@ package struct RecoveredState {
   private var baseIndex: Int?
   private var entries: [LogEntry] = []
 
-  package init(after snapshot: Snapshot?) { metadata = PersistentState(snapshot: snapshot) }
+  package init(snapshot: Snapshot?) { metadata = PersistentState(snapshot: snapshot) }
 
   private var snapshotIndex: LogIndex { metadata.snapshot?.lastIncludedIndex ?? 0 }
 

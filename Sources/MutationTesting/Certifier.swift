@@ -18,8 +18,8 @@ final class Certifier {
   private let toolchain: String
   /// When to stop; nil to grade everything.
   private let deadline: ContinuousClock.Instant?
-  private var chapters: [Chapter: ChapterCertifier] = [:]
-  private var experiments: ExperimentRunner?
+  private var chapterCertifiers: [Chapter: ChapterCertifier] = [:]
+  private var experimentRunner: ExperimentRunner?
 
   /// Takes the workbook's `certify` lock.
   ///
@@ -39,18 +39,19 @@ final class Certifier {
   var isOutOfTime: Bool { deadline.map { $0 <= .now } ?? false }
 
   /// Grades catalog entries and runs their experiments, omitting entries that miss the deadline.
-  func certify(_ items: [Catalog.Item]) async throws -> [Certificate] {
-    var results: [Certificate] = []
+  func certify(_ items: [Catalog.Item]) async throws -> [MutationResult] {
+    var results: [MutationResult] = []
     for (item, grade) in zip(items, try await grade(items.map(\.job))) {
       guard let grade else { continue }
-      var result = Certificate(of: item.mutant, graded: grade)
+      var result = MutationResult(mutant: item.mutant, grade: grade)
       // Some experiments start real servers, so they run one at a time on an idle machine.
       if result.isSuccess, !item.mutant.experiments.isEmpty {
         guard !isOutOfTime else { continue }
-        let runner = try experiments ?? ExperimentRunner(toolchain: toolchain, in: context)
-        experiments = runner
+        let runner =
+          try experimentRunner ?? ExperimentRunner(toolchain: toolchain, context: context)
+        experimentRunner = runner
         result.experimentFailure = try await runner.firstFailure(
-          of: item.mutant.experiments, with: item.job)
+          in: item.mutant.experiments, job: item.job)
       }
       results.append(result)
     }
@@ -69,10 +70,11 @@ final class Certifier {
     let indicesByChapter = Dictionary(grouping: jobs.indices) { jobs[$0].chapter }
     for (chapter, indices) in indicesByChapter.sorted(by: { $0.key.number < $1.key.number }) {
       guard !isOutOfTime else { break }
-      if chapters[chapter] == nil {
-        chapters[chapter] = try await ChapterCertifier(chapter, toolchain: toolchain, in: context)
+      if chapterCertifiers[chapter] == nil {
+        chapterCertifiers[chapter] = try await ChapterCertifier(
+          chapter, toolchain: toolchain, context: context)
       }
-      guard let certifier = chapters[chapter] else { continue }
+      guard let certifier = chapterCertifiers[chapter] else { continue }
       try await grade(indices.map { jobs[$0] }, with: certifier) { offset, grade in
         grades[indices[offset]] = grade
         onGrade(indices[offset], grade)

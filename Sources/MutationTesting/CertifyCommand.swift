@@ -11,7 +11,7 @@ package enum CertifyCommand {
     let chapters = selection.map { [$0.chapter] } ?? Curriculum.chapters
     try arguments.rejectConflictingCertifyOptions(isOneStep: selection?.step != nil)
     if arguments.has("--generate") {
-      return try await certifyGenerated(of: chapters, arguments, context)
+      return try await certifyGeneratedMutants(for: chapters, arguments, context)
     }
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
     let timeLimit = try arguments.integer("--seconds", in: 1...86_400).map(Duration.seconds)
@@ -20,19 +20,19 @@ package enum CertifyCommand {
     }
     let items =
       if let step = selection?.step {
-        try Catalog.entries(for: step, of: chapters[0], in: context)
+        try Catalog.entries(for: step, chapter: chapters[0], in: context)
       } else {
         try Catalog.entries(of: chapters, only: only, sample: sample, in: context)
       }
     // Get the revision first, because the results don't cover edits made during the run.
     let isFullRun = arguments.has("--record") && selection == nil
-    let revision = isFullRun ? try await MutationReport.Revision(of: context) : nil
+    let revision = isFullRun ? try await MutationReport.Revision(context: context) : nil
     let results = try await Certifier(context).certify(items)
     let console = context.console
     for chapter in chapters {
       let chapterResults = results.filter { chapter.steps.contains($0.mutant.step) }
       if !chapterResults.isEmpty {
-        console.write(chapterResults.matrix(of: chapter, style: console.style))
+        console.write(chapterResults.killMatrix(for: chapter, style: console.style))
       }
     }
     console.writeWrapped(results.summary, indent: 0)
@@ -40,7 +40,7 @@ package enum CertifyCommand {
       console.writeError("The results weren't recorded: --record is ignored with --sample.")
     } else if arguments.has("--record") {
       try MutationReport.update(in: context) { report in
-        report.record(results, of: chapters)
+        report.record(results, chapters: chapters)
         if let revision, results.allSatisfy(\.isSuccess) { report.lastFullRun = revision }
       }
     }
@@ -55,7 +55,7 @@ package enum CertifyCommand {
     let console = context.console
     let steps = try await changedSteps(in: chapters, seed: sample?.seed ?? 1, context)
     let certifier = try await Certifier(context, timeLimit: timeLimit)
-    var allResults: [Certificate] = []
+    var allResults: [MutationResult] = []
     /// Returns whether all entries finished before the deadline.
     func certify(_ title: String, _ items: [Catalog.Item]) async throws -> Bool {
       let results = try await certifier.certify(items)
@@ -69,7 +69,7 @@ package enum CertifyCommand {
     }
     var remainingSteps = steps[...]
     while let (chapter, step) = remainingSteps.first, !certifier.isOutOfTime,
-      try await certify(step.number, Catalog.entries(for: step, of: chapter, in: context))
+      try await certify(step.number, Catalog.entries(for: step, chapter: chapter, in: context))
     {
       remainingSteps.removeFirst()
     }
@@ -92,7 +92,7 @@ package enum CertifyCommand {
     var rng = SeededGenerator(seed: seed)
     let steps = chapters.flatMap { chapter in chapter.steps.map { (chapter: chapter, step: $0) } }
       .shuffled(using: &rng)
-    let report = try MutationReport(RecordedTable.certificates.lines(in: context))
+    let report = try MutationReport(RecordedTable.mutationResults.lines(in: context))
     guard let commit = report.lastFullRun?.commit,
       let changes = try await Repository(context: context).changes(since: commit)
     else {
@@ -102,13 +102,13 @@ package enum CertifyCommand {
     }
     let sources = GraderSources(context: context)
     let roots = Dictionary(
-      uniqueKeysWithValues: try chapters.map { ($0, try sources.roots(of: $0)) })
+      uniqueKeysWithValues: try chapters.map { ($0, try sources.roots(for: $0)) })
     let changed = ChangedSteps(changes, graderRoots: roots)
     context.console.writeWrapped(
-      "Steps changed since \(commit): \(changed.direct.count) directly, "
-        + "\(changed.indirect.count) through shared code.", indent: 0)
-    return steps.filter { changed.direct.contains($0.step) }
-      + steps.filter { changed.indirect.contains($0.step) }
+      "Steps changed since \(commit): \(changed.directSteps.count) directly, "
+        + "\(changed.indirectSteps.count) through shared code.", indent: 0)
+    return steps.filter { changed.directSteps.contains($0.step) }
+      + steps.filter { changed.indirectSteps.contains($0.step) }
   }
 
   /// Prints how many entries passed and failed, and returns the exit code.

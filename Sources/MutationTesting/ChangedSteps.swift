@@ -9,25 +9,31 @@ struct ChangedSteps {
   /// A file's text before and after a change. The text is empty if the file doesn't exist.
   struct Change {
     let path: String
-    let old, new: String
+    let oldText, newText: String
   }
 
   /// Steps whose own grader, solution or mutants changed.
-  private(set) var direct: Set<Step> = []
+  private(set) var directSteps: Set<Step> = []
   /// Other steps that may be affected, because code that several steps share has changed.
-  private(set) var indirect: Set<Step> = []
+  private(set) var indirectSteps: Set<Step> = []
 
   /// Attributes changes to steps, given the paths that each chapter's graders are built from.
   init(_ changes: [Change], graderRoots: [Chapter: [String]]) {
-    let changes = changes.filter { $0.old.withoutCommentLines != $0.new.withoutCommentLines }
+    let changes = changes.filter {
+      $0.oldText.withoutCommentLines != $0.newText.withoutCommentLines
+    }
     for (chapter, roots) in graderRoots {
       for change in changes {
         guard let steps = Self.steps(of: chapter, affectedBy: change, graderRoots: roots)
         else { continue }
-        if steps.isEmpty { indirect.formUnion(chapter.steps) } else { direct.formUnion(steps) }
+        if steps.isEmpty {
+          indirectSteps.formUnion(chapter.steps)
+        } else {
+          directSteps.formUnion(steps)
+        }
       }
     }
-    indirect.subtract(direct)
+    indirectSteps.subtract(directSteps)
   }
 
   /// Returns the affected steps, [] if any step might be affected, or nil if no step is.
@@ -35,18 +41,18 @@ struct ChangedSteps {
     of chapter: Chapter, affectedBy change: Change, graderRoots: [String]
   ) -> [Step]? {
     let path = change.path
-    if path == Catalog.path(of: chapter) {
-      let added = entries(in: change.new).subtracting(entries(in: change.old))
+    if path == Catalog.path(for: chapter) {
+      let added = entries(in: change.newText).subtracting(entries(in: change.oldText))
       return added.isEmpty
         ? nil : chapter.steps.filter { step in added.contains { $0.step == step } }
     }
     if path == chapter.solutionPath {
-      let (old, new) = (bodies(in: change.old), bodies(in: change.new))
+      let (old, new) = (bodies(in: change.oldText), bodies(in: change.newText))
       return chapter.steps.filter { old[$0.number] != new[$0.number] }
     }
     if path.hasPrefix("Sources/Curriculum/\(chapter.folder)/Graders/") {
       // A grader names its step in the IDs of its rules.
-      return chapter.steps.filter { (change.old + change.new).contains("\"\($0.number).") }
+      return chapter.steps.filter { (change.oldText + change.newText).contains("\"\($0.number).") }
     }
     let isReplacementFile =
       path.hasPrefix("Tests/Mutants/") && path.contains("/\(chapter.folder.prefix(3))")
@@ -66,7 +72,7 @@ struct ChangedSteps {
     Set(
       Catalog(catalog, file: "").mutants.map { mutant in
         let patches = mutant.patches.flatMap { patch in
-          [[patch.function ?? ""]] + patch.hunks.flatMap { [$0.old, $0.new] }
+          [[patch.function ?? ""]] + patch.hunks.flatMap { [$0.oldLines, $0.newLines] }
         }
         let experiments = mutant.experiments.map {
           [$0.command, "\($0.exitCode)"] + $0.input + $0.phrases + $0.transcripts.map(\.firstLine)
@@ -104,7 +110,8 @@ struct Repository {
     var changes: [ChangedSteps.Change] = []
     for path in tracked + untracked {
       let old = try await git(["show", "\(commit):\(path)"])?.joined(separator: "\n")
-      changes.append(.init(path: path, old: old ?? "", new: (try? context.read(path)) ?? ""))
+      changes.append(
+        .init(path: path, oldText: old ?? "", newText: (try? context.read(path)) ?? ""))
     }
     return changes
   }

@@ -22,7 +22,7 @@ final class ChapterCertifier: Sendable {
 
   let maxConcurrency: Int
   private let context: CommandContext
-  private let reference: [String: SourceFile]
+  private let referenceFiles: [String: SourceFile]
   private let cache: ResultCache<Outcome>
   /// Nil if the fast path doesn't work, in which case each entry needs a `swift build`.
   private let compiler: SubmissionCompiler?
@@ -30,10 +30,10 @@ final class ChapterCertifier: Sendable {
   private let stubRuns = Mutex<[String: Task<Bool, any Error>]>([:])
 
   /// Builds the chapter's runner. `toolchain` is the compiler's version.
-  init(_ chapter: Chapter, toolchain: String, in context: CommandContext) async throws {
+  init(_ chapter: Chapter, toolchain: String, context: CommandContext) async throws {
     self.context = context
     let sources = GraderSources(context: context)
-    let roots = try sources.roots(of: chapter)
+    let roots = try sources.roots(for: chapter)
     let stamps = sources.stamps(of: roots)
     async let digest = sources.digest(of: roots)
     let runner = try await ChapterBuilder(context).runner(for: chapter)
@@ -49,13 +49,14 @@ final class ChapterCertifier: Sendable {
       throw WorkbookError("The graders changed while they were being built. Run the command again.")
     }
     cache = try ResultCache(
-      in: context.url("\(Certifier.folder)/\(chapter.folder)"),
+      folder: context.url("\(Certifier.folder)/\(chapter.folder)"),
       version: ContentHash.digest(of: [toolchain, graderDigest]))
     let solutionFiles = try chapter.solvedSources(in: context)
-    reference = solutionFiles.mapValues(SourceFile.init)
+    referenceFiles = solutionFiles.mapValues(SourceFile.init)
     let fastCompiler = SubmissionCompiler(
-      runner: runner, copy: copy, cache: ("certify", 800), in: context)
-    if case .success = try await fastCompiler?.compile(Submission(solutionFiles, of: chapter)) {
+      runner: runner, copy: copy, cache: ("certify", 800), context: context)
+    if case .success = try await fastCompiler?.compile(Submission(solutionFiles, chapter: chapter))
+    {
       // Run one extra job, because a mutant that blocks leaves its core idle for seconds.
       (compiler, maxConcurrency) = (fastCompiler, ProcessInfo.processInfo.activeProcessorCount + 1)
     } else {
@@ -67,7 +68,7 @@ final class ChapterCertifier: Sendable {
   /// Returns each job's stub, or nil if too few jobs share the stub for it to save time.
   func sharedStubs(of jobs: [GradingJob]) -> [[String: String]?] {
     let stubs = jobs.map { job in
-      compiler != nil && job.steps.count > 1 ? job.stub(against: reference) : nil
+      compiler != nil && job.steps.count > 1 ? job.stub(reference: referenceFiles) : nil
     }
     let counts = Dictionary(stubs.map { ($0, 1) }, uniquingKeysWith: +)
     return stubs.map { counts[$0, default: 0] >= 3 ? $0 : nil }
@@ -130,7 +131,7 @@ final class ChapterCertifier: Sendable {
     if let existing = candidate.stepRunner {
       stepRunner = existing
     } else {
-      switch try await build(Submission(job.files, of: job.chapter)) {
+      switch try await build(Submission(job.files, chapter: job.chapter)) {
       case .success(let program):
         stepRunner = StepRunner(
           program: program, root: context.root, writesPages: false, extraRuns: job.extraRuns,

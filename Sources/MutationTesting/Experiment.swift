@@ -56,20 +56,20 @@ struct Experiment: Hashable, Sendable {
 /// Runs experiments, and caches successful results.
 struct ExperimentRunner {
   private let context: CommandContext
-  private let passed: ResultCache<Bool>
+  private let passedExperiments: ResultCache<Bool>
 
-  init(toolchain: String, in context: CommandContext) throws {
+  init(toolchain: String, context: CommandContext) throws {
     self.context = context
     // A command can use any part of the workbook.
     let code = try GraderSources(context: context)
       .digest(of: ["Package.swift", "Sources", "Solutions"])
-    passed = try ResultCache(
-      in: context.url("\(Certifier.folder)/experiments"),
+    passedExperiments = try ResultCache(
+      folder: context.url("\(Certifier.folder)/experiments"),
       version: ContentHash.digest(of: [toolchain, code]))
   }
 
   /// Runs the experiments with the entry as the learner's code, and describes the first failure.
-  func firstFailure(of experiments: [Experiment], with job: GradingJob) async throws -> String? {
+  func firstFailure(in experiments: [Experiment], job: GradingJob) async throws -> String? {
     for experiment in experiments {
       let quotedLines = try experiment.quotedLines(in: context)
       // Comments count here, because a transcript may have a line number in it.
@@ -78,22 +78,23 @@ struct ExperimentRunner {
         quotedLines, [experiment.command, "\(experiment.exitCode)"],
       ]
       let key = ContentHash.digest(of: inputs.map(ContentHash.digest(of:)))
-      guard passed[key] == nil else { continue }
+      guard passedExperiments[key] == nil else { continue }
       context.console.showProgress("running `\(experiment.command)` …", isMilestone: false)
-      let (exitCode, output) = try await run(experiment, with: job)
+      let (exitCode, output) = try await run(experiment, job: job)
       let mismatch = experiment.mismatch(
         exitCode: exitCode, output: output, quotedLines: quotedLines)
       if let mismatch { return mismatch }
-      try passed.store(true, for: key)
+      try passedExperiments.store(true, for: key)
     }
     return nil
   }
 
-  private func run(_ experiment: Experiment, with job: GradingJob) async throws -> (Int32, String) {
+  private func run(_ experiment: Experiment, job: GradingJob) async throws -> (Int32, String) {
     let output = Mutex("")
     let console = Console.capturing { text in output.withLock { $0 += text } }
-    let submission = Submission(job.files, of: job.chapter)
-    let exitCode = try await context.substituting([submission], on: console) { learnerContext in
+    let submission = Submission(job.files, chapter: job.chapter)
+    let exitCode = try await context.withSubmissions([submission], console: console) {
+      learnerContext in
       var arguments = experiment.command.split(separator: " ").map(String.init)
       if !experiment.input.isEmpty {
         let script = ".workbook/script"

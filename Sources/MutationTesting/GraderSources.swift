@@ -39,7 +39,7 @@ struct GraderSources {
   ]
 
   /// Returns the folders and files that a chapter's graders are built from.
-  func roots(of chapter: Chapter) throws -> [String] {
+  func roots(for chapter: Chapter) throws -> [String] {
     let folder = "Sources/Curriculum/\(chapter.folder)"
     let code = try swiftFiles(under: folder).map(context.read).joined()
     let imported = Curriculum.chapters.filter {
@@ -59,12 +59,14 @@ struct GraderSources {
 
   /// Returns values that change whenever a source file under `roots` is modified.
   func stamps(of roots: [String]) -> [String?] {
-    roots.flatMap(swiftFiles(under:)).map { FileStamp.of(context.url($0).path) }
+    roots.flatMap(swiftFiles(under:)).map { FileStamp.stamp(forFile: context.url($0).path) }
   }
 
   private func swiftFiles(under root: String) -> [String] {
     let location = context.url(root).path
-    guard !root.hasSuffix(".swift") else { return FileStamp.of(location) == nil ? [] : [root] }
+    guard !root.hasSuffix(".swift") else {
+      return FileStamp.stamp(forFile: location) == nil ? [] : [root]
+    }
     let names = (try? FileManager.default.subpathsOfDirectory(atPath: location)) ?? []
     return names.filter { $0.hasSuffix(".swift") && !"/\($0)".contains("/.") }
       .map { "\(root)/\($0)" }

@@ -18,7 +18,7 @@ struct GradingJob: Sendable {
   ///
   /// Grading is deterministic. If this stub passes a step without reaching a `todo`, every job with
   /// the same stub passes too, so those jobs can skip the step.
-  func stub(against reference: [String: SourceFile]) -> [String: String]? {
+  func stub(reference: [String: SourceFile]) -> [String: String]? {
     var stub: [String: String] = [:]
     for (path, text) in files {
       guard let original = reference[path] else { return nil }

@@ -20,9 +20,9 @@ struct MutationReport: Hashable {
   var undetected: [String: Int] = [:]
   static let undetectedPath = "Tests/Mutants/not-found-yet.md"
   /// The catalog results of each certified step, by step number.
-  var catalog: [String: CatalogCounts] = [:]
+  var catalogCounts: [String: CatalogCounts] = [:]
   /// The results for generated mutants, by step number. Only fully graded steps are included.
-  var generated: [String: GeneratedCounts] = [:]
+  var generatedCounts: [String: GeneratedCounts] = [:]
   /// The last revision at which every chapter passed in a single run.
   var lastFullRun: Revision?
 
@@ -46,12 +46,12 @@ struct MutationReport: Hashable {
       let numbers = [cells[1], cells[3]].flatMap { $0.components(separatedBy: " of ") }
         .compactMap { Int($0) }
       if numbers.count == 4 {
-        catalog[cells[0]] = CatalogCounts(
+        catalogCounts[cells[0]] = CatalogCounts(
           killed: numbers[0], mutants: numbers[1], accepted: numbers[2], variants: numbers[3])
       }
       let counts = cells[4...].compactMap { Int($0) }
       if counts.count == 4 {
-        generated[cells[0]] = GeneratedCounts(
+        generatedCounts[cells[0]] = GeneratedCounts(
           total: counts[0], killed: counts[1], stillborn: counts[2], equivalent: counts[3])
       }
     }
@@ -77,11 +77,15 @@ struct MutationReport: Hashable {
     let rows = Curriculum.chapters.flatMap { chapter -> [[String]] in
       let numbers = chapter.steps.map(\.number)
       let sums = cells(
-        sum(numbers.map { catalog[$0] }, of: [\.killed, \.mutants, \.accepted, \.variants]),
+        sum(
+          numbers.map { catalogCounts[$0] }, fields: [\.killed, \.mutants, \.accepted, \.variants]),
         numbers.reduce(0) { $0 + (undetected[$1] ?? 0) },
-        sum(numbers.map { generated[$0] }, of: [\.total, \.killed, \.stillborn, \.equivalent]))
+        sum(
+          numbers.map { generatedCounts[$0] },
+          fields: [\.total, \.killed, \.stillborn, \.equivalent]))
       let chapterRow = (["\(chapter.number) \(chapter.title)"] + sums).map { "**\($0)**" }
-      return [chapterRow] + numbers.map { [$0] + cells(catalog[$0], undetected[$0], generated[$0]) }
+      return [chapterRow]
+        + numbers.map { [$0] + cells(catalogCounts[$0], undetected[$0], generatedCounts[$0]) }
     }
     let alignments = ["---"] + Array(repeating: "---:", count: Self.columnTitles.count - 1)
     let table = ([Self.columnTitles, alignments] + rows).map(RecordedTable.row)
@@ -89,7 +93,7 @@ struct MutationReport: Hashable {
   }
 
   /// Adds up the given fields, or returns nil if any part is missing.
-  private func sum<Part>(_ parts: [Part?], of fields: [WritableKeyPath<Part, Int>]) -> Part? {
+  private func sum<Part>(_ parts: [Part?], fields: [WritableKeyPath<Part, Int>]) -> Part? {
     guard var sum = parts.first ?? nil else { return nil }
     for part in parts.dropFirst() {
       guard let part else { return nil }
@@ -103,7 +107,7 @@ struct MutationReport: Hashable {
 
 extension MutationReport.Revision {
   /// Describes the working tree. Returns nil outside a git repository.
-  init?(of context: CommandContext) async throws {
+  init?(context: CommandContext) async throws {
     let repository = Repository(context: context)
     guard let commit = try await repository.head() else { return nil }
     let changes = try await repository.changes(since: commit)
@@ -117,11 +121,11 @@ extension MutationReport.Revision {
 
 extension MutationReport {
   /// Replaces all rows of the given chapters.
-  mutating func record(_ results: [Certificate], of chapters: [Chapter]) {
+  mutating func record(_ results: [MutationResult], chapters: [Chapter]) {
     for step in chapters.flatMap(\.steps) {
       let stepResults = results.filter { $0.mutant.step == step }
       let variants = stepResults.filter(\.mutant.isVariant)
-      catalog[step.number] = CatalogCounts(
+      catalogCounts[step.number] = CatalogCounts(
         killed: stepResults.count { $0.status == .killed },
         mutants: stepResults.count { $0.mutant.brokenRule != nil },
         accepted: variants.count { $0.status == .accepted }, variants: variants.count)
@@ -129,11 +133,11 @@ extension MutationReport {
   }
 
   mutating func record(
-    _ results: [(mutant: GeneratedMutant, outcome: GeneratedOutcome)], of chapters: [Chapter]
+    _ results: [(mutant: GeneratedMutant, outcome: GeneratedOutcome)], chapters: [Chapter]
   ) {
     for step in chapters.flatMap(\.steps) {
       let outcomes = results.filter { $0.mutant.step == step }.map(\.outcome)
-      generated[step.number] = GeneratedCounts(
+      generatedCounts[step.number] = GeneratedCounts(
         total: outcomes.count, killed: outcomes.count(where: \.isKilled),
         stillborn: outcomes.count { $0 == .stillborn },
         equivalent: outcomes.count(where: \.isEquivalent))
@@ -141,7 +145,7 @@ extension MutationReport {
   }
 
   /// Counts each step's undetected bugs, which have headings such as "### name: 4.5.rule".
-  static func undetected(in context: CommandContext) -> [String: Int] {
+  static func countUndetectedBugs(in context: CommandContext) -> [String: Int] {
     let list = (try? context.read(undetectedPath)) ?? ""
     let headings = list.matches(of: /(?m)^### .*: (\d+\.\d+)/)
     return Dictionary(headings.map { (String($0.1), 1) }, uniquingKeysWith: +)
@@ -149,9 +153,9 @@ extension MutationReport {
 
   /// Reads the report from Solutions/FIGURES.md, applies `change`, and writes it back.
   static func update(in context: CommandContext, _ change: (inout MutationReport) -> Void) throws {
-    var report = MutationReport(try RecordedTable.certificates.lines(in: context))
+    var report = MutationReport(try RecordedTable.mutationResults.lines(in: context))
     change(&report)
-    report.undetected = undetected(in: context)
-    try RecordedTable.certificates.write(report.lines, in: context)
+    report.undetected = countUndetectedBugs(in: context)
+    try RecordedTable.mutationResults.write(report.lines, in: context)
   }
 }

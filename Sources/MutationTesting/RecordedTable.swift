@@ -6,9 +6,9 @@ internal import Platform
 package struct RecordedTable {
   static let path = "Solutions/FIGURES.md"
   /// The table that `certify --record` writes.
-  static let certificates = RecordedTable(name: "certify")
+  static let mutationResults = RecordedTable(name: "certify")
   /// The table that `bench --record` writes.
-  package static let figures = RecordedTable(name: "bench")
+  package static let benchmarkResults = RecordedTable(name: "bench")
 
   let name: String
 

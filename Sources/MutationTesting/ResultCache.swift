@@ -16,7 +16,7 @@ final class ResultCache<Value: Codable & Sendable>: Sendable {
   private let state: Mutex<(values: [String: Value], file: FileHandle)>
 
   /// Opens the cache for `version` in `folder`, and deletes the least recently written versions.
-  init(in folder: URL, version: String) throws {
+  init(folder: URL, version: String) throws {
     let manager = FileManager.default
     try manager.createDirectory(at: folder, withIntermediateDirectories: true)
     let url = folder.appendingPathComponent("\(version).jsonl")

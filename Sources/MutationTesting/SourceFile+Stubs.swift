@@ -15,7 +15,7 @@ extension SourceFile {
       guard !originalFunctions.contains(wholeLines(of: function)), let open = function.tokens.first,
         let close = function.tokens.last
       else { continue }
-      if !ForbiddenCalls.calls(in: function.tokens, declared: declared).isEmpty { return nil }
+      if !ForbiddenAPI.calls(in: function.tokens, declared: declared).isEmpty { return nil }
       result += lines[nextLine..<open.line - 1]
       result.append(
         lines[open.line - 1].prefix(open.column) + "{ todo(\"stub\") }"
@@ -26,6 +26,6 @@ extension SourceFile {
   }
 
   private func wholeLines(of function: Function) -> String {
-    lines[function.line - 1..<function.close].joined(separator: "\n")
+    lines[function.line - 1..<function.closeBraceLine].joined(separator: "\n")
   }
 }

@@ -43,14 +43,14 @@ public final class Connection: Pollable, @unchecked Sendable {
   var wantsToWrite: Bool { phase == .connecting || isBlocked }
 
   /// Starts connecting, or throws if the attempt can't be started.
-  init(to address: SocketAddress.Resolved, on loop: EventLoop) throws(SystemError) {
-    descriptor = try Socket.connecting(to: address)
+  init(address: SocketAddress.Resolved, loop: EventLoop) throws(SystemError) {
+    descriptor = try Socket.startConnecting(to: address)
     self.loop = loop
     phase = .connecting
     loop.register(self)
   }
 
-  init(accepted descriptor: Int32, on loop: EventLoop) {
+  init(acceptedDescriptor descriptor: Int32, loop: EventLoop) {
     self.descriptor = descriptor
     self.loop = loop
     phase = .open
@@ -64,7 +64,7 @@ public final class Connection: Pollable, @unchecked Sendable {
   }
 
   /// Returns whether sending has made no progress for more than `timeout` nanoseconds.
-  public func isStalled(for timeout: Int64, at now: Int64) -> Bool {
+  public func isStalled(timeout: Int64, now: Int64) -> Bool {
     unsentByteCount > 0 && now - lastProgressTime > timeout
   }
 

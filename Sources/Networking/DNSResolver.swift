@@ -9,7 +9,7 @@ internal import Synchronization
 final class DNSResolver: Sendable {
   typealias Resolution = Result<SocketAddress.Resolved, SystemError>
 
-  private let waiting = Mutex<[SocketAddress: [@Sendable (Resolution) -> Void]]>([:])
+  private let pendingCallbacks = Mutex<[SocketAddress: [@Sendable (Resolution) -> Void]]>([:])
   private let lookup: @Sendable (SocketAddress) -> Resolution
 
   /// Creates a resolver that uses `lookup`, which may block for a long time.
@@ -21,14 +21,14 @@ final class DNSResolver: Sendable {
 
   /// Resolves `address` and calls `completion` on another thread.
   func resolve(_ address: SocketAddress, completion: @escaping @Sendable (Resolution) -> Void) {
-    let isFirst = waiting.withLock { waiting in
+    let isFirst = pendingCallbacks.withLock { waiting in
       waiting[address, default: []].append(completion)
       return waiting[address]?.count == 1
     }
     guard isFirst else { return }
     Thread { [self] in
       let resolution = lookup(address)
-      for completion in waiting.withLock({ $0.removeValue(forKey: address) }) ?? [] {
+      for completion in pendingCallbacks.withLock({ $0.removeValue(forKey: address) }) ?? [] {
         completion(resolution)
       }
     }.start()
@@ -57,6 +57,6 @@ extension Connection {
   private static func startConnecting(
     _ resolved: SocketAddress.Resolved, _ loop: EventLoop
   ) -> Result<Connection, SystemError> {
-    Result { () throws(SystemError) in try Connection(to: resolved, on: loop) }
+    Result { () throws(SystemError) in try Connection(address: resolved, loop: loop) }
   }
 }

@@ -19,7 +19,7 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
 
   /// The work submitted by other threads, or nil once the loop has finished.
   private let inbox = Mutex<[Work]?>([])
-  private var ready: [Work] = []
+  private var readyWork: [Work] = []
   private var endOfTurnCallbacks: [() -> Void] = []
   private var pendingWriters: [Connection] = []
   private var timers = TimerHeap<() -> Void>()
@@ -46,18 +46,18 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
   public func run() {
     Self.current.value = self
     isRunning = true
-    while isRunning { turn(mayWait: true) }
+    while isRunning { runTurn(mayWait: true) }
     // Run one last turn for the work that's already queued. Any work left after that is dropped.
-    turn(mayWait: false)
+    runTurn(mayWait: false)
     // Any remaining sockets and timers refer to this loop and would keep it alive forever.
     poller.removeAll()
-    (timers, endOfTurnCallbacks, pendingWriters, ready) = (TimerHeap(), [], [], [])
+    (timers, endOfTurnCallbacks, pendingWriters, readyWork) = (TimerHeap(), [], [], [])
     Self.current.value = nil
     // Release the work outside the lock, because a deinitializer may call back into this loop.
     _ = inbox.withLock { $0.take() }
   }
 
-  public func start(_ name: String) {
+  public func start(threadName name: String) {
     let thread = Thread { self.run() }
     thread.name = name
     // Leave room for deep recursion in a learner's code, including recursive deallocation.
@@ -79,7 +79,7 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
   public func enqueue(_ job: consuming ExecutorJob) { add(.job(UnownedJob(job))) }
 
   private func add(_ work: Work) {
-    if isCurrent { return ready.append(work) }
+    if isCurrent { return readyWork.append(work) }
     let needsWakeup = inbox.withLock { inbox in
       // A finished loop drops new work. Retaining it would keep the loop and its files alive.
       inbox?.append(work)
@@ -121,12 +121,12 @@ extension EventLoop {
   /// Prevents work that keeps scheduling more work from starving the sockets.
   private static let maxBatchesPerTurn = 64
 
-  private func turn(mayWait: Bool) {
+  private func runTurn(mayWait: Bool) {
     drainInbox()
-    runReady()
+    runReadyWork()
     runEndOfTurnCallbacks()
     flushWrites()
-    let isIdle = ready.isEmpty && endOfTurnCallbacks.isEmpty && pendingWriters.isEmpty
+    let isIdle = readyWork.isEmpty && endOfTurnCallbacks.isEmpty && pendingWriters.isEmpty
     let readySockets = poller.wait(nanoseconds: mayWait && isRunning && isIdle ? pollTimeout : 0)
     for (pollable, events) in readySockets { Poller.dispatch(pollable, events) }
     runDueTimers()
@@ -148,16 +148,16 @@ extension EventLoop {
   }
 
   private func drainInbox() {
-    ready += inbox.withLock { inbox in
+    readyWork += inbox.withLock { inbox in
       defer { inbox?.removeAll() }
       return inbox ?? []
     }
   }
 
-  private func runReady() {
+  private func runReadyWork() {
     var batch: [Work] = []
-    for _ in 0..<Self.maxBatchesPerTurn where !ready.isEmpty {
-      swap(&batch, &ready)
+    for _ in 0..<Self.maxBatchesPerTurn where !readyWork.isEmpty {
+      swap(&batch, &readyWork)
       for work in batch {
         switch work {
         case .job(let job): job.runSynchronously(on: asUnownedTaskExecutor())

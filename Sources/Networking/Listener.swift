@@ -18,8 +18,8 @@ public final class Listener: Pollable, @unchecked Sendable {
   /// Binds to the address. Incoming connections wait in the backlog until `start()`.
   ///
   /// - Throws: An error if the port is in use or the address doesn't belong to this machine.
-  public init(at address: SocketAddress, on loop: EventLoop) throws(SystemError) {
-    let (descriptor, port) = try Socket.listening(at: address)
+  public init(address: SocketAddress, loop: EventLoop) throws(SystemError) {
+    let (descriptor, port) = try Socket.makeListener(address: address)
     self.descriptor = descriptor
     self.loop = loop
     var bound = address
@@ -47,7 +47,7 @@ public final class Listener: Pollable, @unchecked Sendable {
       for _ in 0..<128 where !isClosed {
         let accepted = try Socket.performIO("accepting") { Int(accept(descriptor, nil, nil)) }
         guard let accepted else { return }
-        let connection = Connection(accepted: Int32(accepted), on: loop)
+        let connection = Connection(acceptedDescriptor: Int32(accepted), loop: loop)
         if let onConnection { onConnection(connection) } else { connection.close() }
       }
     } catch {

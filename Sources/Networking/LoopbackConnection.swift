@@ -21,10 +21,10 @@ public final class LoopbackConnection: Sendable {
   private static let ignoreSIGPIPE: Void = { _ = signal(SIGPIPE) { _ in } }()
 
   /// Connects to a port, giving up at `deadline` on the `MonotonicClock`.
-  public init(port: Int, until deadline: Int64) throws(Failure) {
+  public init(port: Int, deadline: Int64) throws(Failure) {
     guard let address = SocketAddress("127.0.0.1:\(port)"),
       let resolved = try? address.resolved(allowingDNS: false),
-      let descriptor = try? Socket.connecting(to: resolved)
+      let descriptor = try? Socket.startConnecting(to: resolved)
     else { throw .refused }
     self.descriptor = descriptor
     Self.ignoreSIGPIPE
@@ -42,7 +42,7 @@ public final class LoopbackConnection: Sendable {
   public func send(_ bytes: [UInt8], until deadline: Int64) throws(Failure) {
     var sent = 0
     while sent < bytes.count {
-      sent += try retry(when: POLLOUT, until: deadline) {
+      sent += try retry(events: POLLOUT, until: deadline) {
         try Socket.write(bytes, from: sent, to: descriptor)
       }
     }
@@ -51,7 +51,7 @@ public final class LoopbackConnection: Sendable {
   /// Waits for bytes to arrive and returns them, or returns an empty array at end of file.
   public func receive(atMost count: Int, until deadline: Int64) throws(Failure) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: count)
-    let received = try retry(when: POLLIN, until: deadline) {
+    let received = try retry(events: POLLIN, until: deadline) {
       try Socket.performIO("reading") { read(descriptor, &bytes, count) }
     }
     return Array(bytes.prefix(received))
@@ -59,7 +59,7 @@ public final class LoopbackConnection: Sendable {
 
   /// Retries `attempt` each time `events` occur, until it reads or writes something.
   private func retry(
-    when events: Int32, until deadline: Int64, _ attempt: () throws -> Int?
+    events: Int32, until deadline: Int64, _ attempt: () throws -> Int?
   ) throws(Failure) -> Int {
     repeat {
       do { if let count = try attempt() { return count } } catch { throw .lost }
@@ -108,7 +108,7 @@ public enum LoopbackPort {
 
   private static func isFree(_ port: Int) -> Bool {
     guard let address = SocketAddress("127.0.0.1:\(port)"),
-      let (descriptor, _) = try? Socket.listening(at: address)
+      let (descriptor, _) = try? Socket.makeListener(address: address)
     else { return false }
     close(descriptor)
     return true

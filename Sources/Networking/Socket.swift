@@ -15,7 +15,7 @@ enum Socket {
     _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
   }
 
-  static func make(_ family: Int32) throws(SystemError) -> Int32 {
+  static func make(family: Int32) throws(SystemError) -> Int32 {
     let descriptor = socket(family, streamType, 0)
     guard descriptor >= 0 else { throw .last("creating a socket") }
     configure(descriptor)
@@ -33,9 +33,9 @@ enum Socket {
   }
 
   /// Returns a listening socket and the port it's bound to.
-  static func listening(at address: SocketAddress) throws(SystemError) -> (Int32, port: Int) {
+  static func makeListener(address: SocketAddress) throws(SystemError) -> (Int32, port: Int) {
     let resolved = try address.resolved(allowingDNS: true)
-    let descriptor = try make(resolved.family)
+    let descriptor = try make(family: resolved.family)
     enableOption(descriptor, SOL_SOCKET, SO_REUSEADDR)
     let bindResult = resolved.bytes.withUnsafeBytes {
       bind(descriptor, $0.baseAddress!.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))
@@ -60,8 +60,8 @@ enum Socket {
   }
 
   /// Starts connecting. The outcome is known once the socket becomes writable.
-  static func connecting(to address: SocketAddress.Resolved) throws(SystemError) -> Int32 {
-    let descriptor = try make(address.family)
+  static func startConnecting(to address: SocketAddress.Resolved) throws(SystemError) -> Int32 {
+    let descriptor = try make(family: address.family)
     let result = address.bytes.withUnsafeBytes {
       connect(
         descriptor, $0.baseAddress!.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))

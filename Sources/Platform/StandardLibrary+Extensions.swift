@@ -1,8 +1,8 @@
 extension StringProtocol {
   /// The string without leading or trailing whitespace.
-  package var trimmed: String { String(trimmedEnd.drop(while: \.isWhitespace)) }
+  package var trimmed: String { String(trimmingTrailingWhitespace.drop(while: \.isWhitespace)) }
 
-  package var trimmedEnd: String {
+  package var trimmingTrailingWhitespace: String {
     var text = self[...]
     while text.last?.isWhitespace == true { text.removeLast() }
     return String(text)

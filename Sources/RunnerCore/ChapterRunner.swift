@@ -59,7 +59,7 @@ extension ChapterRunner {
     let options = request.options
     switch request.command {
     case .check: check(request, with: grader)
-    case .rules: return .lines(rules(request, of: grader))
+    case .rules: return .lines(rules(request, grader: grader))
     case .explore: return try (grader as? any ExplorationProvider.Type)?.explore(options)
     case .simulate: return try (grader as? any SimulationProvider.Type)?.simulate(options)
     case .pace: return try (grader as? any BenchmarkProvider.Type)?.benchmark(options)
@@ -96,8 +96,7 @@ extension ChapterRunner {
   }
 
   /// Returns the heading and the distinct rules of each requested step.
-  private static func rules(_ request: RunnerRequest, of grader: any ChapterGrader.Type) -> [String]
-  {
+  private static func rules(_ request: RunnerRequest, grader: any ChapterGrader.Type) -> [String] {
     let style = TextStyle(width: request.options.width, usesColor: false)
     let steps = Curriculum.chapter(request.chapter)?.steps ?? []
     return steps.filter { (request.step ?? $0.id) == $0.id }.flatMap { step in

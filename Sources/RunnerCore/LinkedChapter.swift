@@ -9,11 +9,11 @@ package struct LinkedChapter: Sendable {
   package let state: @Sendable (GradingTarget) -> Any
   let grader: @Sendable (GradingTarget) -> any ChapterGrader.Type
   /// Replaces the learner's `State`. Returns false if the type doesn't conform to the contract.
-  private let replaceLearner: @Sendable (Any) -> Bool
+  private let replaceLearnerState: @Sendable (Any) -> Bool
 
   package init<State: Sendable>(
     _ linked: State, _ solution: State,
-    gradedBy grader: @escaping @Sendable (State) -> any ChapterGrader.Type
+    grader: @escaping @Sendable (State) -> any ChapterGrader.Type
   ) {
     let learner = Locked(linked)
     @Sendable func state(of target: GradingTarget) -> State {
@@ -21,7 +21,7 @@ package struct LinkedChapter: Sendable {
     }
     self.state = state
     self.grader = { grader(state(of: $0)) }
-    replaceLearner = { loaded in
+    replaceLearnerState = { loaded in
       guard let loaded = loaded as? State else { return false }
       learner.withLock { $0 = loaded }
       return true
@@ -33,7 +33,7 @@ package struct LinkedChapter: Sendable {
     do { try DynamicLibrary.load(path) } catch { fail("\(error)", code: 69) }
     let name = "\(ChapterProgram.pluginModule).\(ChapterProgram.holderClass)"
     guard let holder = NSClassFromString(name) as? any StateHolder.Type,
-      replaceLearner(holder.state)
+      replaceLearnerState(holder.state)
     else { fail("\(path) has no State for this chapter", code: 69) }
   }
 }

@@ -33,7 +33,9 @@ extension ClusterRunner {
       let settings = try NodeSettings(arguments: rest)
       if let warning = settings.warning { logToStandardError(warning) }
       let loop = try EventLoop()
-      guard let node = try makeNode(server(of: chapter.state(target)), of: number, settings, loop)
+      guard
+        let node = try makeNode(
+          serverType(for: chapter.state(target)), chapter: number, settings, loop)
       else { fail("Chapter \(number) has no runnable server in this build.", code: 69) }
       withExtendedLifetime(node) { loop.run() }
       exit(0)
@@ -60,16 +62,18 @@ extension ClusterRunner {
   }
 
   private static func makeNode(
-    _ server: Any, of chapter: Int, _ settings: NodeSettings, _ loop: EventLoop
+    _ server: Any, chapter: Int, _ settings: NodeSettings, _ loop: EventLoop
   ) throws -> RaftNode? {
     func node<Server: RaftServer>(
       _: Server.Type, _ commands: Commands<Server>?, _ persistence: Saving<Server>?
     ) throws -> RaftNode {
       let environment = try HostEnvironment(
-        settings, NodeLimits(), on: loop, chapter: chapter, managesOwnFiles: persistence != nil,
+        settings, NodeLimits(), loop: loop, chapter: chapter, managesOwnFiles: persistence != nil,
         rng: SystemRandomNumberGenerator(), log: logToStandardError,
-        fail: { fail("\($0)", code: $0.exitCode) })
-      return try RaftNode(Server.self, of: chapter, commands, persistence, in: environment) {
+        onFailure: { fail("\($0)", code: $0.exitCode) })
+      return try RaftNode(
+        Server.self, chapter: chapter, commands, persistence, environment: environment
+      ) {
         client, peer in
         print(#"{"ready":1,"client":"\#(client)","peer":"\#(peer)"}"#)
       }

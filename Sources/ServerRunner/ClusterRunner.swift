@@ -7,13 +7,13 @@ package import Tracing
 /// The runner for a chapter with a cluster. It can also host real servers and render trace pages.
 package protocol ClusterRunner: ChapterRunner {
   /// Returns the server type that wraps `state`, or `state` itself if it's already a server type.
-  static func server(of state: Any) -> Any
+  static func serverType(for state: Any) -> Any
 }
 
 extension ClusterRunner {
-  package static func server(of state: Any) -> Any { state }
+  package static func serverType(for state: Any) -> Any { state }
 
-  package static func page(of trace: Trace) -> Data? { TracePage(of: trace).html }
+  package static func page(of trace: Trace) -> Data? { TracePage(trace: trace).html }
   package static func page(of history: [ClientOperation]) throws -> Data? {
     try HistoryPage(history).html
   }

@@ -6,7 +6,7 @@ public enum SchedulerBenchmark {
   }
 
   /// Runs one task that alternates between two actors, and returns the number of jobs it took.
-  public static func jobs(calls: Int) throws -> Int {
+  public static func countJobs(calls: Int) throws -> Int {
     let simulation = Simulation(schedule: .seeded(1), limits: SimulationLimits(maxSteps: .max))
     try simulation.run { _ in
       let left = Counter()
@@ -20,7 +20,7 @@ public enum SchedulerBenchmark {
   }
 
   /// Explores every schedule for the given number of concurrent atomic increments.
-  public static func schedules(tasks: Int) throws -> Coverage {
+  public static func exploreSchedules(tasks: Int) throws -> Coverage {
     try Simulation.explore(
       { _ in
         let counter = Counter()

@@ -15,10 +15,10 @@ public final class Simulation: @unchecked Sendable {
   private var remainingPicks: ArraySlice<Int> = []
   private let limits: SimulationLimits
   private let inbox = Mutex<[ReadyJob]>([])
-  private let hasForeignJobs = Atomic(false)
+  private let hasExternalJobs = Atomic(false)
   /// The count is atomic because the watchdog reads it from its own thread.
   private let stepCount = Atomic(0)
-  private var ready: ContiguousArray<ReadyJob> = []
+  private var readyJobs: ContiguousArray<ReadyJob> = []
   private(set) var taskExecutor: SimulatedTaskExecutor!
   private(set) var mainExecutor: SimulatedSerialExecutor!
 
@@ -66,7 +66,9 @@ public final class Simulation: @unchecked Sendable {
   public var sleepingTaskCount: Int { sleepers.count }
 
   /// The earliest virtual time at which another task can run, or `now` if a task is ready.
-  package var nextActivity: Duration { ready.isEmpty ? .nanoseconds(sleepers.nextDue) : now }
+  package var nextActivityTime: Duration {
+    readyJobs.isEmpty ? .nanoseconds(sleepers.nextDue) : now
+  }
 
   /// Adds an event to the trace. `lane` names the event's owner, such as "task 1" or "S2".
   public func record(_ lane: String, _ text: String) {
@@ -117,7 +119,7 @@ extension Simulation {
       do { box.result = .success(try await body(self)) } catch { box.result = .failure(error) }
     }
     defer { shutDown(root) }
-    let watchdog = limits.jobTimeout.map { Watchdog(watching: self, timeout: $0) }
+    let watchdog = limits.jobTimeout.map { Watchdog(simulation: self, timeout: $0) }
     defer { watchdog?.stop() }
     try withExtendedLifetime(box) { while box.result == nil { try step() } }
     if let result = box.result { return try result.get() }
@@ -137,24 +139,24 @@ extension Simulation {
   func enqueue(_ job: UnownedJob, on serial: SimulatedSerialExecutor? = nil) {
     guard Simulation.running.value === self else {
       inbox.withLock { $0.append(ReadyJob(job: job, serial: serial)) }
-      hasForeignJobs.store(true, ordering: .releasing)
+      hasExternalJobs.store(true, ordering: .releasing)
       return
     }
     if steps >= limits.maxSteps, isInsideJob, limits.trapsAtStepLimit {
       fatalError(SimulationError.stepLimitExceeded(after: steps).description)
     }
-    ready.append(ReadyJob(job: job, serial: serial))
+    readyJobs.append(ReadyJob(job: job, serial: serial))
   }
 
   /// Runs one job, or advances the clock to the next sleeper.
   private func step() throws {
-    if hasForeignJobs.load(ordering: .acquiring) { drainInbox() }
+    if hasExternalJobs.load(ordering: .acquiring) { drainInbox() }
     if sleepers.nextDue <= nanoseconds { wakeSleepers() }
-    if !ready.isEmpty {
+    if !readyJobs.isEmpty {
       if steps >= limits.maxSteps, !limits.trapsAtStepLimit || steps >= limits.maxSteps + 10_000 {
         throw SimulationError.stepLimitExceeded(after: steps)
       }
-      runNext(recording: true)
+      runNextJob(recordsDecision: true)
     } else if sleepers.nextDue < .max {
       nanoseconds = max(nanoseconds, sleepers.nextDue)
       wakeSleepers()
@@ -163,16 +165,16 @@ extension Simulation {
     }
   }
 
-  private func runNext(recording: Bool) {
+  private func runNextJob(recordsDecision: Bool) {
     var pick = 0
-    if ready.count > 1 {
+    if readyJobs.count > 1 {
       // Clamp a recorded choice that's out of range for this run.
       pick =
-        scheduleRNG?.pick(from: ready.count)
-        ?? min(max(remainingPicks.popFirst() ?? 0, 0), ready.count - 1)
-      if recording { decisions.append(Decision(pick: pick, count: ready.count)) }
+        scheduleRNG?.nextIndex(below: readyJobs.count)
+        ?? min(max(remainingPicks.popFirst() ?? 0, 0), readyJobs.count - 1)
+      if recordsDecision { decisions.append(Decision(pick: pick, count: readyJobs.count)) }
     }
-    let next = ready.remove(at: pick)
+    let next = readyJobs.remove(at: pick)
     // Only this thread writes the count, so it doesn't need an atomic increment.
     stepCount.store(steps &+ 1, ordering: .relaxed)
     isInsideJob = true
@@ -191,13 +193,13 @@ extension Simulation {
   }
 
   private func drainInbox() {
-    hasForeignJobs.store(false, ordering: .relaxed)
+    hasExternalJobs.store(false, ordering: .relaxed)
     let jobs = inbox.withLock { inbox in
       defer { inbox = [] }
       return inbox
     }
     if !jobs.isEmpty { recordLeak(.realThread) }
-    ready.append(contentsOf: jobs)
+    readyJobs.append(contentsOf: jobs)
   }
 
   /// Cancels the remaining tasks and lets them finish, so that nothing leaks into the next run.
@@ -205,9 +207,13 @@ extension Simulation {
     isShuttingDown = true
     root.cancel()
     var budget = 100_000
-    while budget > 0, !ready.isEmpty || sleepers.count > 0 {
+    while budget > 0, !readyJobs.isEmpty || sleepers.count > 0 {
       budget -= 1
-      if ready.isEmpty { sleepers.popFirst()?(true) } else { runNext(recording: false) }
+      if readyJobs.isEmpty {
+        sleepers.popFirst()?(true)
+      } else {
+        runNextJob(recordsDecision: false)
+      }
     }
   }
 }

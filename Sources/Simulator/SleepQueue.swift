@@ -6,10 +6,10 @@ struct SleepQueue {
 
   private var heap = TimerHeap<Sleeper>()
   /// The IDs of canceled sleepers, which stay in the heap until they reach the top.
-  private var canceled: Set<Int> = []
+  private var canceledIDs: Set<Int> = []
 
   /// The number of sleepers that haven't been canceled.
-  var count: Int { heap.count - canceled.count }
+  var count: Int { heap.count - canceledIDs.count }
 
   /// When the next sleeper is due, or `Int64.max` if the queue is empty.
   private(set) var nextDue = Int64.max
@@ -28,15 +28,15 @@ struct SleepQueue {
 
   /// Removes and returns a sleeper for the caller to wake. Returns nil if it already woke up.
   mutating func cancel(_ id: Int) -> Sleeper? {
-    guard !canceled.contains(id), let element = heap.element(withID: id) else { return nil }
-    canceled.insert(id)
+    guard !canceledIDs.contains(id), let element = heap.element(withID: id) else { return nil }
+    canceledIDs.insert(id)
     updateNextDue()
     return element.action
   }
 
   /// Discards canceled sleepers at the top of the heap, so the clock skips their deadlines.
   private mutating func updateNextDue() {
-    while let top = heap.first, canceled.remove(top.id) != nil { _ = heap.popFirst() }
+    while let top = heap.first, canceledIDs.remove(top.id) != nil { _ = heap.popFirst() }
     nextDue = heap.first?.due ?? .max
   }
 }

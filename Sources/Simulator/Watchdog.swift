@@ -12,7 +12,7 @@ final class Watchdog: @unchecked Sendable {
   private let condition = NSCondition()
   private var isStopped = false
 
-  init(watching simulation: Simulation, timeout: Double) {
+  init(simulation: Simulation, timeout: Double) {
     self.simulation = simulation
     Thread { [self] in watch(timeout: timeout) }.start()
   }
@@ -25,7 +25,7 @@ final class Watchdog: @unchecked Sendable {
   }
 
   private func watch(timeout: Double) {
-    var detector = HangDetector(seconds: timeout)
+    var detector = HangDetector(cpuLimit: timeout)
     condition.lock()
     defer { condition.unlock() }
     while !isStopped {
@@ -51,13 +51,13 @@ struct HangDetector {
   }
 
   /// The maximum CPU time for one job, in seconds.
-  let seconds: Double
+  let cpuLimit: Double
   private var step: Int?
   private var sampleCount = 0
   private var cpuSecondsAtStart = 0.0
 
   /// The number of seconds between samples.
-  var sampleInterval: Double { seconds / 4 }
+  var sampleInterval: Double { cpuLimit / 4 }
 
   /// The real-time limit, as a multiple of `cpuLimit`. It catches blocked jobs, which use no CPU.
   private static let blockedTimeoutFactor = 4.0
@@ -65,7 +65,7 @@ struct HangDetector {
   /// The CPU utilization below which a thread counts as blocked.
   private static let idleThreshold = 0.02
 
-  init(seconds: Double) { self.seconds = seconds }
+  init(cpuLimit: Double) { self.cpuLimit = cpuLimit }
 
   /// Records a sample, and returns the kind of hang if the current job has taken too long.
   ///
@@ -80,7 +80,7 @@ struct HangDetector {
     sampleCount += 1
     let elapsed = Double(sampleCount) * sampleInterval
     let cpuTime = cpuSeconds - cpuSecondsAtStart
-    guard cpuTime >= seconds || elapsed >= seconds * Self.blockedTimeoutFactor else { return nil }
+    guard cpuTime >= cpuLimit || elapsed >= cpuLimit * Self.blockedTimeoutFactor else { return nil }
     // On a busy machine, a loop may get little CPU time, but a blocked thread uses none.
     return cpuTime >= elapsed * Self.idleThreshold ? .loop : .blocked
   }

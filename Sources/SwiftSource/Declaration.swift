@@ -6,7 +6,7 @@ package struct Declaration {
   /// The enclosing type, or nil at the top level.
   package let owner: String?
   /// The token index of the enclosing type's or extension's opening brace, or nil at the top level.
-  package let block: Int?
+  package let ownerBraceIndex: Int?
   package let isFunction: Bool
   /// The name, including a function's argument labels.
   package let title: String
@@ -59,7 +59,7 @@ extension SourceFile {
         if depth == 1 { scope = type(openedAt: index).map { ($0, index) } }
       }
       guard depth == 0 || depth == 1 && scope != nil, index + 1 < tokens.count,
-        isDeclared(at: index)
+        startsDeclaration(at: index)
       else { continue }
       found.append(declaration(at: index, in: depth == 0 ? nil : scope))
     }
@@ -74,7 +74,7 @@ extension SourceFile {
   }
 
   /// Returns whether the token at `index` is a keyword that starts a declaration.
-  private func isDeclared(at index: Int) -> Bool {
+  private func startsDeclaration(at index: Int) -> Bool {
     if tokens[index].text == "init" { return functions.contains { $0.start == index } }
     guard Self.keywords.contains(tokens[index].text) else { return false }
     let name = tokens[index + 1].text
@@ -97,8 +97,9 @@ extension SourceFile {
     let isMovable =
       scope != nil && hasOwnLines && end.isClosed && !isStored && tokens[index].text != "typealias"
     return Declaration(
-      name: name, owner: scope?.owner, block: scope?.block, isFunction: function != nil,
-      title: function?.labels ?? name, signature: function?.signature ?? name, isMovable: isMovable,
+      name: name, owner: scope?.owner, ownerBraceIndex: scope?.block, isFunction: function != nil,
+      title: function?.labeledName ?? name, signature: function?.signature ?? name,
+      isMovable: isMovable,
       line: first + 1, tokens: tokens[index...end.index], lines: start(of: first)...last)
   }
 

@@ -50,9 +50,9 @@ public struct MarkedSource: Sendable {
   public let regions: [Region]
 
   /// The text with one `todo` in place of each marked body.
-  public var skeleton: String { replacing { [$0.todo] } }
+  public var skeleton: String { replacingBodies { [$0.todo] } }
 
-  public var stripped: String { replacing { Array(lines[$0.body]) } }
+  public var withoutMarkers: String { replacingBodies { Array(lines[$0.body]) } }
 
   /// - Throws: `WorkbookError` if the markers are mismatched or nested.
   public init(_ text: String) throws(WorkbookError) {
@@ -60,7 +60,7 @@ public struct MarkedSource: Sendable {
     lines = source.lines
     regions = try Self.findRegions(in: lines).map { region in
       var region = region
-      region.function = source.function(around: region.begin)
+      region.function = source.function(containingLine: region.begin)
       return region
     }
   }
@@ -101,7 +101,7 @@ public struct MarkedSource: Sendable {
   }
 
   /// Returns the text with each marked body and its markers replaced.
-  public func replacing(_ replacement: (Region) -> [String]) -> String {
+  public func replacingBodies(_ replacement: (Region) -> [String]) -> String {
     var result: [String] = []
     var next = 0
     for region in regions {
@@ -116,6 +116,6 @@ public struct MarkedSource: Sendable {
 extension Substring {
   /// Returns what follows `prefix`, without trailing whitespace, or nil if there's no such prefix.
   fileprivate func after(_ prefix: String) -> String? {
-    hasPrefix(prefix) ? String(dropFirst(prefix.count).trimmedEnd) : nil
+    hasPrefix(prefix) ? String(dropFirst(prefix.count).trimmingTrailingWhitespace) : nil
   }
 }

@@ -5,10 +5,13 @@ extension SourceFile {
   /// Returns the name of the function that encloses a zero-based line, if any.
   ///
   /// The name includes argument labels, and also types if the labels alone are ambiguous.
-  public func function(around line: Int) -> String? {
-    guard let function = functions.last(where: { ($0.open...$0.close).contains(line + 1) })
+  public func function(containingLine line: Int) -> String? {
+    guard
+      let function = functions.last(where: {
+        ($0.openBraceLine...$0.closeBraceLine).contains(line + 1)
+      })
     else { return nil }
-    return isAmbiguous(function.labels) ? function.signature : function.labels
+    return isAmbiguous(function.labeledName) ? function.signature : function.labeledName
   }
 
   /// Finds a function by its base name, its labeled name, or its signature.
@@ -27,9 +30,9 @@ extension SourceFile {
   /// Returns the lines between a function's braces, or nil if there is no such function.
   public func body(of name: String) -> [String]? {
     guard let function = find(name) else { return nil }
-    let (first, last) = (lines[function.open - 1], lines[function.close - 1])
+    let (first, last) = (lines[function.openBraceLine - 1], lines[function.closeBraceLine - 1])
     let (start, end) = columns(of: function)
-    guard function.open < function.close else {
+    guard function.openBraceLine < function.closeBraceLine else {
       let inside = first.prefix(end).dropFirst(start).trimmed
       return inside.isEmpty ? [] : [inside]
     }
@@ -37,7 +40,7 @@ extension SourceFile {
     let indent = lines[function.line - 1].prefix { $0.isWhitespace } + "  "
     let (afterOpenBrace, beforeCloseBrace) = (first.dropFirst(start), last.prefix(end))
     if !afterOpenBrace.trimmed.isEmpty { body.append(indent + afterOpenBrace.trimmed) }
-    body += lines[function.open..<function.close - 1]
+    body += lines[function.openBraceLine..<function.closeBraceLine - 1]
     if !beforeCloseBrace.trimmed.isEmpty {
       body.append(beforeCloseBrace.prefix { $0.isWhitespace } + beforeCloseBrace.trimmed)
     }
@@ -49,14 +52,15 @@ extension SourceFile {
   public mutating func replaceBody(of name: String, with body: [String]) -> Bool {
     guard let function = find(name) else { return false }
     let (start, end) = columns(of: function)
-    let head = String(lines[function.open - 1].prefix(start))
-    var tail = lines[function.close - 1]
+    let head = String(lines[function.openBraceLine - 1].prefix(start))
+    var tail = lines[function.closeBraceLine - 1]
     // Unless the closing brace is already indented on its own line, align it with the signature.
     if end == 0 || !tail.prefix(end).trimmed.isEmpty {
       tail = String(lines[function.line - 1].prefix { $0 == " " } + tail.dropFirst(end))
     }
     var lines = lines
-    lines.replaceSubrange(function.open - 1...function.close - 1, with: [head] + body + [tail])
+    lines.replaceSubrange(
+      function.openBraceLine - 1...function.closeBraceLine - 1, with: [head] + body + [tail])
     self = SourceFile(lines.joined(separator: "\n"))
     return true
   }

@@ -6,7 +6,7 @@ public struct SourceFile: Sendable {
   package struct Function: Sendable {
     package let name: String
     /// The name with its argument labels, such as `increment(upTo:asking:)`.
-    let labels: String
+    let labeledName: String
     /// The name with labels and types, such as `receive(_: RequestVote)`, to distinguish overloads.
     let signature: String
     package let line: Int
@@ -16,11 +16,11 @@ public struct SourceFile: Sendable {
     package let tokens: ArraySlice<Token>
 
     /// The one-based lines of the body's braces.
-    var open: Int { tokens.first?.line ?? line }
-    package var close: Int { tokens.last?.line ?? line }
+    var openBraceLine: Int { tokens.first?.line ?? line }
+    package var closeBraceLine: Int { tokens.last?.line ?? line }
 
     package func matches(_ name: String) -> Bool {
-      name == self.name || name == labels || name == signature
+      name == self.name || name == labeledName || name == signature
     }
   }
 
@@ -42,13 +42,17 @@ public struct SourceFile: Sendable {
   public func line(of name: String) -> Int? { functions.first { $0.matches(name) }?.line }
 
   /// Returns the lines with an `await` in the named functions and the functions that they call.
-  package func suspensions(from names: [String]) -> [Int] {
-    Set(reachable(from: names).flatMap { $0.tokens.filter { $0.text == "await" }.map(\.line) })
-      .sorted()
+  package func awaitLines(reachableFrom names: [String]) -> [Int] {
+    Set(
+      reachableFunctions(from: names).flatMap {
+        $0.tokens.filter { $0.text == "await" }.map(\.line)
+      }
+    )
+    .sorted()
   }
 
   /// Returns the named functions and every function in this file that they call, directly or not.
-  package func reachable(from names: [String]) -> [Function] {
+  package func reachableFunctions(from names: [String]) -> [Function] {
     var found = functions.indices.filter { index in
       names.contains { functions[index].matches($0) }
     }
@@ -86,7 +90,7 @@ public struct SourceFile: Sendable {
       let parameters = tokens[(open + 1)..<close]
       functions.append(
         Function(
-          name: baseName, labels: "\(baseName)(\(labels(parameters)))",
+          name: baseName, labeledName: "\(baseName)(\(labels(parameters)))",
           signature: "\(baseName)(\(signature(parameters)))", line: token.line, start: index,
           tokens: tokens[body...end]))
     }

@@ -36,8 +36,8 @@ struct Lexer {
   private static let slash = UInt8(ascii: "/")
   private static let star = UInt8(ascii: "*")
   private static let backslash = UInt8(ascii: "\\")
-  private static let open = UInt8(ascii: "(")
-  private static let close = UInt8(ascii: ")")
+  private static let openParenthesis = UInt8(ascii: "(")
+  private static let closeParenthesis = UInt8(ascii: ")")
 
   /// A character's role in a token.
   private enum Kind { case letter, digit, underscore, sigil, space, newline, other }
@@ -116,8 +116,8 @@ struct Lexer {
       case .other where byte == Self.slash && peek(1) == Self.slash: skipLine()
       case .other where byte == Self.slash && peek(1) == Self.star: skipBlockComment()
       case .other:
-        if inInterpolation, byte == Self.close, depth == 0 { return }
-        depth += byte == Self.open ? 1 : byte == Self.close ? -1 : 0
+        if inInterpolation, byte == Self.closeParenthesis, depth == 0 { return }
+        depth += byte == Self.openParenthesis ? 1 : byte == Self.closeParenthesis ? -1 : 0
         let (start, column) = (position, column)
         advance(over: character)
         tokens.append(Token(text: text(from: start, to: position), line: line, column: column))
@@ -177,7 +177,7 @@ struct Lexer {
         return advance(by: quotes + hashes)
       }
       if peek() == Self.backslash, runLength(of: Self.hash, at: 1) >= hashes {
-        let isInterpolation = peek(hashes + 1) == Self.open
+        let isInterpolation = peek(hashes + 1) == Self.openParenthesis
         advance(by: hashes + 2)
         guard isInterpolation else { continue }
         run(inInterpolation: true)

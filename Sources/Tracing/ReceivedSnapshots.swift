@@ -6,8 +6,8 @@ public import Raft
 /// server installed a leader's snapshot or took its own.
 public struct ReceivedSnapshots: Sendable {
   /// The requests by message number.
-  private var sent: [Int: InstallSnapshot] = [:]
-  private var received: [ServerID: [InstallSnapshot]] = [:]
+  private var sentRequests: [Int: InstallSnapshot] = [:]
+  private var receivedRequests: [ServerID: [InstallSnapshot]] = [:]
 
   public init() {}
 
@@ -16,15 +16,15 @@ public struct ReceivedSnapshots: Sendable {
   public mutating func process(_ event: Trace.Event) -> InstallSnapshot? {
     guard let id = event.server else { return nil }
     if let number = event.number,
-      let request = event.message?.base as? InstallSnapshot ?? sent[number]
+      let request = event.message?.base as? InstallSnapshot ?? sentRequests[number]
     {
-      if event.kind == .sent { sent[number] = request }
-      if event.kind == .delivered { received[id, default: []].append(request) }
+      if event.kind == .sent { sentRequests[number] = request }
+      if event.kind == .delivered { receivedRequests[id, default: []].append(request) }
     }
-    guard let requests = received[id], let before = event.before else { return nil }
+    guard let requests = receivedRequests[id], let before = event.before else { return nil }
     let after = event.after ?? before
     let (commitIndex, baseIndex) = (before.commitIndex ?? 0, after.baseIndex ?? 0)
-    received[id] = requests.filter { $0.lastIncludedIndex > after.commitIndex ?? 0 }
+    receivedRequests[id] = requests.filter { $0.lastIncludedIndex > after.commitIndex ?? 0 }
     // If two leaders sent the same snapshot, the server installed the later request.
     let installedIndex = requests.map(\.lastIncludedIndex).filter {
       $0 > commitIndex && $0 <= baseIndex

@@ -7,14 +7,14 @@ package import Simulator
 extension Trace.Event {
   package static func started(_ id: ServerID, _ report: ServerReport) -> Self {
     Self(.started, id) {
-      ($0.after, $0.log) = (Trace.State(report), Trace.change(of: report.log, since: Log()))
+      ($0.after, $0.log) = (Trace.State(report), Trace.change(in: report.log, since: Log()))
     }
   }
 
   /// Returns a send event. For a reply, `requestNumber` is the request's message number.
   package static func sent(
     _ message: AnyMessage, _ number: Int, from id: ServerID, to peer: ServerID,
-    answering requestNumber: Int?
+    inReplyTo requestNumber: Int?
   ) -> Self {
     Self(.sent, id, peer: peer, number: number) {
       ($0.message, $0.inReplyTo) = (Trace.Message(message.base), requestNumber)
@@ -27,24 +27,24 @@ extension Trace.Event {
   }
 
   package static func timer(
-    _ kind: Trace.Kind, _ timer: TimerKind, of id: ServerID, due: Int64? = nil
+    _ kind: Trace.Kind, _ timer: TimerKind, server id: ServerID, due: Int64? = nil
   ) -> Self {
     Self(kind, id) { ($0.timer, $0.due) = (timer, due) }
   }
 
   /// Returns a state change event. `handler` is nil if the server's own tasks made the change.
   package static func changed(
-    _ id: ServerID, by handler: String? = nil, from before: ServerReport, to after: ServerReport
+    _ id: ServerID, handler: String? = nil, from before: ServerReport, to after: ServerReport
   ) -> Self {
     Self(handler == nil ? .changed : .called, id) {
       ($0.detail, $0.before, $0.after) = (handler, Trace.State(before), Trace.State(after))
       if $0.after == $0.before { $0.after = nil }
-      $0.log = Trace.change(of: after.log, since: before.log)
+      $0.log = Trace.change(in: after.log, since: before.log)
     }
   }
 
   /// Returns a role change event, if any. For a candidate or leader, a new term is also a change.
-  package static func role(
+  package static func roleChange(
     _ id: ServerID, from before: ServerReport, to after: ServerReport
   ) -> Self? {
     let isNewTerm = before.currentTerm != after.currentTerm
@@ -65,7 +65,7 @@ extension Trace.Event {
       guard let before else { return }
       // Even an empty change is recorded, so that viewers know this server has a disk.
       $0.log =
-        Trace.change(of: disk.log, since: before.log)
+        Trace.change(in: disk.log, since: before.log)
         ?? Log.Change(kept: disk.log.lastIndex, appended: [])
     }
   }
@@ -121,14 +121,14 @@ extension Trace {
   ///
   /// The event refers to the message and servers involved in the first invariant violation or
   /// misuse. If the trace has neither, the event refers to `server`.
-  package mutating func fail(
-    _ rule: String, _ sentence: String, at time: Duration, by server: ServerID? = nil
+  package mutating func recordFailure(
+    _ rule: String, _ sentence: String, at time: Duration, server: ServerID? = nil
   ) {
     let cause = events.first { $0.kind == .broken || $0.kind == .misuse }
     // The model checker has no clock, so make sure that this event sorts last.
     let end = max(time.nanoseconds, events.last?.time ?? 0)
     events.append(
-      Event(at: end, .failed, cause?.server ?? server, peer: cause?.peer, number: cause?.number) {
+      Event(time: end, .failed, cause?.server ?? server, peer: cause?.peer, number: cause?.number) {
         ($0.detail, $0.sentence) = (rule, sentence)
       })
   }
@@ -177,7 +177,7 @@ extension Trace {
   }
 
   /// Describes a change in the extra latency of a server's messages, given in nanoseconds.
-  public static func describeDelay(_ id: ServerID, by delay: Int64) -> String {
+  public static func describeDelay(_ id: ServerID, nanoseconds delay: Int64) -> String {
     delay == 0
       ? "\(id)'s messages are no longer delayed"
       : "\(id)'s messages are delayed by \(delay / 1_000_000) ms"

@@ -13,7 +13,7 @@ extension Trace {
     }
     let keptEvents = events.suffix(count)
     let time = keptEvents.first?.time ?? 0
-    let prologue = servers.sorted { $0.key < $1.key }.flatMap { $1.events(of: $0, at: time) }
+    let prologue = servers.sorted { $0.key < $1.key }.flatMap { $1.events(for: $0, at: time) }
     return Trace(header: header, events: prologue + keptEvents)
   }
 
@@ -40,13 +40,13 @@ extension Trace {
       }
     }
 
-    func events(of id: ServerID, at time: Int64) -> [Event] {
+    func events(for id: ServerID, at time: Int64) -> [Event] {
       guard let state else { return [] }
-      var event = Event(at: time, .changed, id)
+      var event = Event(time: time, .changed, id)
       event.before = state
       event.after = state
       event.log = Log.Change(kept: log.baseIndex, appended: log.entries)
-      return [event] + (isPaused ? [Event(at: time, .paused, id)] : [])
+      return [event] + (isPaused ? [Event(time: time, .paused, id)] : [])
     }
   }
 }

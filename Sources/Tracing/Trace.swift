@@ -102,7 +102,7 @@ public struct Trace: Hashable, Sendable {
 
     // Inlinable, because clusters record millions of events.
     @inlinable public init(
-      at time: Int64 = 0, _ kind: Kind, _ server: ServerID? = nil, peer: ServerID? = nil,
+      time: Int64 = 0, _ kind: Kind, _ server: ServerID? = nil, peer: ServerID? = nil,
       number: Int? = nil, _ fill: (inout Event) -> Void = { _ in }
     ) {
       self.time = time
@@ -189,7 +189,7 @@ public struct Trace: Hashable, Sendable {
   }
 
   /// Returns the log's changes with abbreviated commands, or nil if the log hasn't changed.
-  public static func change(of log: Log, since earlierLog: Log) -> Log.Change? {
+  public static func change(in log: Log, since earlierLog: Log) -> Log.Change? {
     let change = log.changes(since: earlierLog)
     guard change.kept < earlierLog.lastIndex || !change.appended.isEmpty else { return nil }
     return Log.Change(kept: change.kept, appended: change.appended.map(abbreviated))

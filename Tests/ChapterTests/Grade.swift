@@ -28,7 +28,7 @@ func isSelected(_ chapter: Int) -> Bool {
 }
 
 /// A step that didn't pass. It's an error because Swift Testing prints errors most compactly.
-struct NotPassed: Error, CustomStringConvertible {
+struct StepFailure: Error, CustomStringConvertible {
   let description: String
 }
 
@@ -40,16 +40,16 @@ private final class Anchor {}
 actor StepResults {
   private var tasks: [String: Task<StepResult, any Error>] = [:]
 
-  func result(for step: Step, of chapter: Chapter) async throws -> StepResult {
-    let task = start(step, of: chapter)
+  func result(for step: Step, chapter: Chapter) async throws -> StepResult {
+    let task = startGrading(step, chapter: chapter)
     let next = chapter.steps.drop { $0 != step }.dropFirst().first
-    if gradesWholeChapter, let next { _ = start(next, of: chapter) }
+    if gradesWholeChapter, let next { _ = startGrading(next, chapter: chapter) }
     return try await task.value
   }
 
-  private func start(_ step: Step, of chapter: Chapter) -> Task<StepResult, any Error> {
+  private func startGrading(_ step: Step, chapter: Chapter) -> Task<StepResult, any Error> {
     if let task = tasks[step.number] { return task }
-    let runner = StepRunner.forTests(of: chapter, anchor: Anchor.self)
+    let runner = StepRunner.forTests(chapter: chapter, anchor: Anchor.self)
     let task = Task { try await runner.grade(step, of: chapter, target: .learner) }
     tasks[step.number] = task
     return task
@@ -61,14 +61,14 @@ let results = StepResults()
 /// Grades the learner's code for one step, and fails the current test unless it passes.
 func grade(_ number: String) async throws {
   let (chapter, step) = try #require(Curriculum.step(number))
-  let result = try await results.result(for: step, of: chapter)
+  let result = try await results.result(for: step, chapter: chapter)
   let message = ResultFormatter.testOutput(for: result)
   switch result.status {
   case .passed: break
   case .todo where !requiresEveryStep || result.isComplete:
     try Test.cancel(Comment(rawValue: message))
   case .todo, .failed, .crashed, .timeout:
-    let error = NotPassed(description: message)
+    let error = StepFailure(description: message)
     // A thrown error points at the test, while a recorded issue can point at the learner's code.
     guard let position = result.position else { throw error }
     Issue.record(error, sourceLocation: SourceLocation(position))

@@ -13,13 +13,13 @@ import Testing
     var statuses: [StepResult.Status] = []
     for chapter in Curriculum.chapters {
       for step in chapter.steps {
-        statuses.append(try await results.result(for: step, of: chapter).status)
+        statuses.append(try await results.result(for: step, chapter: chapter).status)
       }
     }
     let passed = statuses.count { $0 == .passed }
     let unimplemented = statuses.count { $0 == .todo }
     if unimplemented == statuses.count, try Curriculum.chapters.allSatisfy(hasEveryTodo) {
-      throw NotPassed(
+      throw StepFailure(
         description: "Nothing has been implemented yet. To get started, read "
           + "Chapters/01-Tasks/README.md and run `swift run workbook check 1.1`.")
     }

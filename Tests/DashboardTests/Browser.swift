@@ -22,14 +22,14 @@ enum Browser {
   /// Runs `script` in a trace's page and returns the lines that the script passed to `note`. The
   /// browser uses virtual time, so timers fire immediately.
   static func run(
-    in trace: Trace, at fragment: String = "", dark: Bool = false, _ script: String
+    in trace: Trace, fragment: String = "", dark: Bool = false, _ script: String
   ) async throws -> [String] {
-    try await run(in: TracePage(of: trace).html, at: fragment, dark: dark, script)
+    try await run(in: TracePage(trace: trace).html, fragment: fragment, dark: dark, script)
   }
 
   /// Runs `script` in any page and returns the lines that the script passed to `note`.
   static func run(
-    in html: Data, at fragment: String = "", dark: Bool = false, _ script: String
+    in html: Data, fragment: String = "", dark: Bool = false, _ script: String
   ) async throws -> [String] {
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-browser-\(UUID().uuidString)")
@@ -56,7 +56,7 @@ enum Browser {
     try page.replacingOccurrences(of: "<head>", with: animationShim)
       .replacingOccurrences(of: "</body>", with: driver)
       .write(to: file, atomically: true, encoding: .utf8)
-    return try await dumpDOM(of: file.absoluteString + fragment, in: folder, dark: dark)
+    return try await dumpDOM(url: file.absoluteString + fragment, folder: folder, dark: dark)
       .filter { $0.hasPrefix("noted: ") }.map { String($0.dropFirst(7)) }
   }
 
@@ -76,7 +76,7 @@ enum Browser {
   }
 
   private static func dumpDOM(
-    of address: String, in folder: URL, dark: Bool
+    url address: String, folder: URL, dark: Bool
   ) async throws -> [String] {
     let program = try #require(program)
     let lines = Mutex<[String]>([])

@@ -60,9 +60,9 @@ import Testing
     defer { try? FileManager.default.removeItem(at: folder) }
     var plan = LocalCluster.Plan(
       chapter: try #require(Curriculum.chapter(4)), target: .solution,
-      servers: 5, folder: folder, root: StepRunner.root())
+      serverCount: 5, folder: folder, root: StepRunner.root())
     plan.startTimeout = .seconds(600)
-    let cluster = try LocalCluster(plan, runner: Anchor.runner)
+    let cluster = try LocalCluster(plan, runner: BuildProducts.runner)
     let session = ClusterSession(cluster: cluster, style: .plain)
     let driver = try LivePageDriver(.cluster, Self.script) { await session.handle($0) }
     let monitor = ClusterMonitor(cluster, page: driver.page)
@@ -84,11 +84,11 @@ import Testing
 }
 
 /// Locates the build products.
-final class Anchor {
+final class BuildProducts {
   static let runner = runner(ofChapter: "4")
 
   static func runner(ofChapter number: Substring) -> URL {
     let chapter = Int(number).flatMap(Curriculum.chapter) ?? Curriculum.chapters[0]
-    return StepRunner.forTests(of: chapter, anchor: Anchor.self).runner
+    return StepRunner.forTests(chapter: chapter, anchor: BuildProducts.self).executableURL
   }
 }

@@ -33,7 +33,8 @@ struct LivePageDriver {
 
   init(
     _ mode: LivePage.Mode, _ script: String,
-    command: @escaping LivePage.CommandHandler = { _ in LivePage.CommandResult(succeeded: true, [])
+    command: @escaping LivePage.CommandHandler = { _ in
+      LivePage.CommandResult(succeeded: true, lines: [])
     }
   ) throws {
     let (notes, continuation) = AsyncStream<String>.makeStream()
@@ -47,7 +48,7 @@ struct LivePageDriver {
     ) { line in
       guard line.hasPrefix("note ") else { return await command(line) }
       continuation.yield(String(line.dropFirst(5)))
-      return LivePage.CommandResult(succeeded: true, [])
+      return LivePage.CommandResult(succeeded: true, lines: [])
     }
   }
 

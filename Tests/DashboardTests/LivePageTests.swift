@@ -15,7 +15,7 @@ import Testing
     let page = try LivePage(
       mode, port: 0, rng: SeededGenerator(seed: 7), script: "", commandTimeout: 3_600
     ) { line in
-      LivePage.CommandResult(succeeded: line != "bad", ["did \(line)"])
+      LivePage.CommandResult(succeeded: line != "bad", lines: ["did \(line)"])
     }
     defer { page.stop() }
     let port = try #require(URL(string: page.address)?.port)
@@ -41,7 +41,7 @@ import Testing
   }
 
   private static func response(to text: String, port: Int) throws -> String {
-    let connection = try LoopbackConnection(port: port, until: deadline)
+    let connection = try LoopbackConnection(port: port, deadline: deadline)
     try connection.send(Array(text.utf8), until: deadline)
     var bytes: [UInt8] = []
     while case let chunk = try connection.receive(atMost: 64 << 10, until: deadline), !chunk.isEmpty
@@ -169,7 +169,7 @@ import Testing
   @Test func `the state is sent when a page connects and after every change`() async throws {
     try await withPage { page, port in
       page.show(#"{"a":1}"#)
-      let connection = try LoopbackConnection(port: port, until: Self.deadline)
+      let connection = try LoopbackConnection(port: port, deadline: Self.deadline)
       let request = "GET /events HTTP/1.1\r\nHost: 127.0.0.1:\(port)\r\n\r\n"
       try connection.send(Array(request.utf8), until: Self.deadline)
       var buffer = ""
@@ -186,7 +186,7 @@ import Testing
   @Test func `at most 16 pages can listen at a time`() async throws {
     try await withPage { page, port in
       func listen() throws -> (LoopbackConnection, String) {
-        let connection = try LoopbackConnection(port: port, until: Self.deadline)
+        let connection = try LoopbackConnection(port: port, deadline: Self.deadline)
         let request = "GET /events HTTP/1.1\r\nHost: 127.0.0.1:\(port)\r\n\r\n"
         try connection.send(Array(request.utf8), until: Self.deadline)
         let firstChunk = try connection.receive(atMost: 64 << 10, until: Self.deadline)

@@ -19,7 +19,7 @@ import Tracing
     defer { try? FileManager.default.removeItem(at: folder) }
     let file = folder.appendingPathComponent("diagram.svg")
     let child = ChildProcess(
-      executable: Anchor.runner(ofChapter: command.split(separator: " ")[1]),
+      executable: BuildProducts.runner(ofChapter: command.split(separator: " ")[1]),
       arguments: command.split(separator: " ").map(String.init)
         + ["--subject", "solution", "--svg", file.path],
       environment: ["SWIFT_DETERMINISTIC_HASHING": "1"])
@@ -35,10 +35,10 @@ import Tracing
 
   @Test func `a diagram loads no resources and runs no scripts`() throws {
     var trace = try trace()
-    var event = Trace.Event(at: 1, .called, 1)
+    var event = Trace.Event(time: 1, .called, 1)
     (event.detail, event.command) = ("propose", "</text><script>alert(1)</script>&")
     trace.events.insert(event, at: 3)
-    let svg = SVGDiagram(of: trace, between: 0...1_000_000_000).svg
+    let svg = SVGDiagram(trace: trace, span: 0...1_000_000_000).svg
     #expect(svg.hasPrefix("<svg ") && svg.hasSuffix("</svg>\n"))
     #expect(svg.contains("rejects “&lt;/text&gt;&lt;script&gt;alert(1)&lt;/script&gt;&amp;”"))
     for word in ["<script", "href", "url(h", "@import", "<image", "https:"] {
@@ -50,11 +50,11 @@ import Tracing
     let trace = try trace()
     let lost = try #require(trace.events.first { $0.kind == .lost })
     let sent = try #require(trace.events.first { $0.kind == .sent && $0.number == lost.number })
-    let svg = SVGDiagram(of: trace, between: sent.time...lost.time).svg
+    let svg = SVGDiagram(trace: trace, span: sent.time...lost.time).svg
     #expect(svg.contains("class='cross'"))
-    let fullDiagram = SVGDiagram(of: trace, between: 0...trace.events[trace.events.count - 1].time)
+    let fullDiagram = SVGDiagram(trace: trace, span: 0...trace.events[trace.events.count - 1].time)
       .svg
     #expect(fullDiagram.contains("ms later</text>"))
-    #expect(SVGDiagram(of: trace, between: 0...0).svg.contains(">S3</text>"))
+    #expect(SVGDiagram(trace: trace, span: 0...0).svg.contains(">S3</text>"))
   }
 }

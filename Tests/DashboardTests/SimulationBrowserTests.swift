@@ -94,7 +94,7 @@ import Testing
   @Test func `a run can be stepped through, played, and modified`() async throws {
     let simulation = FakeSimulation()
     let driver = try LivePageDriver(.simulation, Self.script) { simulation.execute($0) }
-    try simulation.begin(on: driver.page)
+    try simulation.start(page: driver.page)
     let notes = try await driver.run()
     driver.page.stop()
     #expect(
@@ -168,7 +168,7 @@ import Testing
       let messages = stateWithMessages(upTo: words.last.flatMap { Int($0) } ?? 0)
       let updatedState = messages.replacingOccurrences(of: #""left":1500"#, with: #""left":999"#)
       page.withLock { $0?.show(words.first == "late" ? updatedState : messages) }
-      return LivePage.CommandResult(succeeded: true, ["done"])
+      return LivePage.CommandResult(succeeded: true, lines: ["done"])
     }
     page.withLock { $0 = driver.page }
     driver.page.show(state(""))
@@ -187,7 +187,7 @@ import Testing
 private final class FakeSimulation: Sendable {
   private let state = Mutex<(page: LivePage?, seed: UInt64, runs: Int)>((nil, 1, 0))
 
-  func begin(on page: LivePage) throws {
+  func start(page: LivePage) throws {
     state.withLock { $0.page = page }
     show(try trace(), "Your own code.")
   }
@@ -198,15 +198,15 @@ private final class FakeSimulation: Sendable {
       show(try? trace(seed: seed), "Seed \(seed).")
     } else if line.hasPrefix("hand") {
       let text = String(line.dropFirst(5))
-      let plan = ManualFaults(text, servers: 3)?.plan ?? FaultPlan()
-      show(try? trace(seed: state.withLock { $0.seed }, plan: plan), "", byHand: text)
+      let plan = ManualFaults(text, serverCount: 3)?.plan ?? FaultPlan()
+      show(try? trace(seed: state.withLock { $0.seed }, plan: plan), "", manualFaults: text)
     } else {
       show(nil, "Your code crashed in this run.")
     }
-    return LivePage.CommandResult(succeeded: true, ["done"])
+    return LivePage.CommandResult(succeeded: true, lines: ["done"])
   }
 
-  private func show(_ trace: Trace?, _ message: String, byHand: String = "") {
+  private func show(_ trace: Trace?, _ message: String, manualFaults: String = "") {
     state.withLock { state in
       if let trace {
         state.runs += 1
@@ -214,7 +214,7 @@ private final class FakeSimulation: Sendable {
       }
       state.page?.show(
         """
-        {"run":\(state.runs),"isTrouble":\(trace == nil),"said":"\(message)","byHand":"\(byHand)"}
+        {"run":\(state.runs),"isTrouble":\(trace == nil),"said":"\(message)","byHand":"\(manualFaults)"}
         """)
     }
   }

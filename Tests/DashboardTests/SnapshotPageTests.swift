@@ -20,7 +20,7 @@ import Tracing
       _ before: Trace.State? = nil, _ after: Trace.State? = nil
     ) -> Trace.Event {
       var event = Trace.Event(
-        at: milliseconds * 1_000_000, kind, id, peer: peer, number: peer == nil ? nil : 1)
+        time: milliseconds * 1_000_000, kind, id, peer: peer, number: peer == nil ? nil : 1)
       (event.before, event.after) = (before, after)
       return event
     }

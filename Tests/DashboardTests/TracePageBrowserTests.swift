@@ -6,14 +6,14 @@ import Tracing
 /// Tests the trace page in a real browser, using its keyboard shortcuts.
 @Suite(.concurrent, Browser.isAvailable) struct TracePageBrowserTests {
   /// A trace in which S2 votes for both S1 and S3 in the same term.
-  private var doubleVote: Trace {
+  private var doubleVoteTrace: Trace {
     var events: [Trace.Event] = []
     func add(
       _ milliseconds: Int64, _ kind: Trace.Kind, _ server: ServerID, peer: ServerID? = nil,
       number: Int? = nil, _ configure: (inout Trace.Event) -> Void = { _ in }
     ) {
       var event = Trace.Event(
-        at: milliseconds * 1_000_000, kind, server, peer: peer, number: number)
+        time: milliseconds * 1_000_000, kind, server, peer: peer, number: number)
       configure(&event)
       events.append(event)
     }
@@ -57,7 +57,7 @@ import Tracing
 
   @Test func `the page opens at the violation`() async throws {
     let notes = try await Browser.run(
-      in: doubleVote,
+      in: doubleVoteTrace,
       """
       note(textOf("title"));
       note(textOf("command"));
@@ -79,7 +79,7 @@ import Tracing
 
   @Test func `the keyboard steps through the run`() async throws {
     let notes = try await Browser.run(
-      in: doubleVote,
+      in: doubleVoteTrace,
       """
       const report = async () => { await frame(); note(textOf("clock") + " " + textOf("now")); };
       press("ArrowLeft"); await report();
@@ -105,7 +105,7 @@ import Tracing
 
   @Test func `the URL fragment sets the playback position`() async throws {
     let notes = try await Browser.run(
-      in: doubleVote, at: "#t=0.1005",
+      in: doubleVoteTrace, fragment: "#t=0.1005",
       """
       note(textOf("clock"));
       for (const address of ["#t=0.105000&e=7", "#t=9", "#e=nonsense"]) {
@@ -120,7 +120,7 @@ import Tracing
 
   @Test func `stepping skips hidden events`() async throws {
     let notes = try await Browser.run(
-      in: doubleVote,
+      in: doubleVoteTrace,
       """
       const boxes = [...document.querySelectorAll("#filters input")];
       note(view.steps.length + " of " + boxes.length);
@@ -134,7 +134,7 @@ import Tracing
 
   @Test func `playback runs to the end and stops`() async throws {
     let notes = try await Browser.run(
-      in: doubleVote,
+      in: doubleVoteTrace,
       """
       press("Home");
       document.getElementById("speed").value = "1";
@@ -150,7 +150,7 @@ import Tracing
   @Test(arguments: [false, true])
   func `every color is drawn in both light and dark mode`(_ isDark: Bool) async throws {
     let notes = try await Browser.run(
-      in: doubleVote, dark: isDark,
+      in: doubleVoteTrace, dark: isDark,
       """
       await frame();
       const pixels = context.getImageData(0, 0, canvas.width, canvas.height).data;

@@ -21,8 +21,8 @@ func trace(
   ).outcome { cluster in
     await cluster.wait(atMost: .seconds(1)) { $0.liveness.agreement != nil }
     if let leader = cluster.liveness.agreement?.leader {
-      _ = await cluster.propose("put color blue", at: leader)
-      _ = await cluster.propose("get color", at: leader)
+      _ = await cluster.propose("put color blue", to: leader)
+      _ = await cluster.propose("get color", to: leader)
     }
     await cluster.run(for: .seconds(seconds))
   }
@@ -31,7 +31,7 @@ func trace(
 }
 
 private func page(of trace: Trace) -> String {
-  String(decoding: TracePage(of: trace).html, as: UTF8.self)
+  String(decoding: TracePage(trace: trace).html, as: UTF8.self)
 }
 
 @Suite(.concurrent) struct TracePageTests {
@@ -63,7 +63,7 @@ private func page(of trace: Trace) -> String {
 
   @Test func `a command can't inject a script`() throws {
     var trace = try trace()
-    var event = Trace.Event(at: 0, .submitted, 1)
+    var event = Trace.Event(time: 0, .submitted, 1)
     event.command = "</script><script>alert(1)//<!--"
     trace.events.append(event)
     let page = page(of: trace)
@@ -76,7 +76,7 @@ private func page(of trace: Trace) -> String {
     var trace = try trace(servers: 5, seconds: 100)
     #expect(trace.events.count > 50_000)
     trace.events = Array(trace.events.prefix(50_000))
-    #expect(TracePage(of: trace).html.count < 10_000_000)
+    #expect(TracePage(trace: trace).html.count < 10_000_000)
   }
 
   private func embeddedTrace(in page: String) throws -> Trace {

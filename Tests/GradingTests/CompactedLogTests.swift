@@ -14,10 +14,10 @@ import Testing
 /// Tests that earlier chapters' scenarios accept a correct server whose log has been compacted.
 @Suite(.concurrent) struct CompactedLogTests {
   private func verify<Base: ClusterScenario>(
-    _ scenario: Base, on serverType: any RaftServer.Type, seeds: ClosedRange<UInt64>
+    _ scenario: Base, serverType: any RaftServer.Type, seeds: ClosedRange<UInt64>
   ) throws {
     for seed in seeds {
-      let count = min(scenario.sizes.lowerBound + 2, scenario.sizes.upperBound)
+      let count = min(scenario.clusterSizes.lowerBound + 2, scenario.clusterSizes.upperBound)
       let members = Array(repeating: serverType, count: count)
       let result = try ScenarioRun(CompactingScenario(base: scenario), members: members, seed: seed)
         .execute(tracing: false)
@@ -30,14 +30,15 @@ import Testing
   func `chapter 4's scenarios accept a model that compacts after every entry`(
     _ scenario: ReplicationScenario
   ) throws {
-    try verify(scenario, on: VariantNode<TakesSnapshots>.self, seeds: 0...1)
+    try verify(scenario, serverType: VariantNode<TakesSnapshots>.self, seeds: 0...1)
   }
 
   /// The model doesn't implement the optional step, 4.11.
   @Test func `chapter 4's RPC checks accept a model that compacts after every entry`() {
     typealias Checks = ReplicationChecks<VariantNode<TakesSnapshots>>
     let groups = [
-      [Checks.longLogs, Checks.fullMessage], Checks.entrySendingChecks, Checks.appendReplyChecks,
+      [Checks.longLogCheck, Checks.largeRequestCheck], Checks.entrySendingChecks,
+      Checks.appendReplyChecks,
       Checks.commitQuorumChecks, Checks.commitStreamChecks, Checks.clientResponseChecks,
     ]
     #expect(groups.allSatisfy { !$0.isEmpty })
@@ -51,12 +52,12 @@ import Testing
 
   @Test(arguments: DisksScenario.allCases)
   func `chapter 5's scenarios accept a compacted log`(_ scenario: DisksScenario) throws {
-    try verify(scenario, on: Solution10.State.self, seeds: 1...2)
+    try verify(scenario, serverType: Solution10.State.self, seeds: 1...2)
   }
 
   @Test(arguments: ReadsScenario.allCases)
   func `chapter 8's scenarios accept a compacted log`(_ scenario: ReadsScenario) throws {
-    try verify(scenario, on: Solution10.State.self, seeds: 1...2)
+    try verify(scenario, serverType: Solution10.State.self, seeds: 1...2)
   }
 }
 

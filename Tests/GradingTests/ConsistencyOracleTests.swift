@@ -10,7 +10,7 @@ import Testing
   @Test func `three linearizability checkers agree on small histories`() {
     var counts = [true: 0, false: 0]
     for history in HistoryEnumerator.overlapping(upTo: 3)
-      + sample(HistoryEnumerator.overlapping(upTo: 4), 9)
+      + sample(HistoryEnumerator.overlapping(upTo: 4), every: 9)
     {
       let expected = BruteForceSearch.hasValidOrder(of: history) {
         $0.answer != nil && $0.returned < $1.called
@@ -25,7 +25,7 @@ import Testing
 
   @Test func `the oracle and brute force agree on sequential consistency`() {
     var counts = [true: 0, false: 0]
-    for history in sample(HistoryEnumerator.serial(upTo: 4, isSingleWriter: false), 3) {
+    for history in sample(HistoryEnumerator.serial(upTo: 4, isSingleWriter: false), every: 3) {
       let expected = BruteForceSearch.hasValidOrder(of: history) {
         $0.client == $1.client && $0.called < $1.called
       }
@@ -39,7 +39,7 @@ import Testing
   /// valid order in which causes precede their effects (Ahamad et al., 1995).
   @Test func `the oracle and brute force agree on causal consistency`() {
     var counts = [true: 0, false: 0]
-    for history in sample(HistoryEnumerator.singleWriter, 5) {
+    for history in sample(HistoryEnumerator.singleWriterHistories, every: 5) {
       let causes = Self.causes(in: history)
       let expected = Set(history.map(\.client)).allSatisfy { client in
         BruteForceSearch.hasValidOrder(of: history.filter { $0.isPut || $0.client == client }) {
@@ -71,7 +71,7 @@ import Testing
     for guarantee in SessionGuarantee.allCases {
       let others = SessionGuarantee.allCases.filter { $0 != guarantee }
       #expect(
-        HistoryEnumerator.singleWriter.contains { history in
+        HistoryEnumerator.singleWriterHistories.contains { history in
           !ConsistencyOracle.satisfies(guarantee, history)
             && others.allSatisfy { ConsistencyOracle.satisfies($0, history) }
         }, "\(guarantee)")
@@ -103,7 +103,7 @@ import Testing
     #expect(history.map(\.returned) == [3, 5, 6])
   }
 
-  private func sample(_ histories: [History], _ step: Int) -> [History] {
+  private func sample(_ histories: [History], every step: Int) -> [History] {
     stride(from: 0, to: histories.count, by: step).map { histories[$0] }
   }
 }

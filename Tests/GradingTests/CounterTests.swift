@@ -68,8 +68,8 @@ import Testing
       await withDiscardingTaskGroup { group in
         for (task, first, second) in [(1, 1, 2), (2, 2, 1)] {
           group.addTask {
-            try? await ledger.account(first, for: task).acquire()
-            try? await ledger.account(second, for: task).acquire()
+            try? await ledger.account(first, task: task).acquire()
+            try? await ledger.account(second, task: task).acquire()
           }
         }
       }

@@ -17,7 +17,7 @@ import Testing
     "20000 put color dark blue",
   ])
   func `a valid fault list round-trips through its description`(_ text: String) {
-    #expect(ManualFaults(text, servers: 3)?.description == text)
+    #expect(ManualFaults(text, serverCount: 3)?.description == text)
   }
 
   @Test(arguments: [
@@ -27,13 +27,13 @@ import Testing
     "1 heal; soon heal", "1 put it 's", "99999999999999999999 heal",
   ])
   func `an invalid fault list is rejected`(_ text: String) {
-    #expect(ManualFaults(text, servers: 3) == nil)
+    #expect(ManualFaults(text, serverCount: 3) == nil)
   }
 
   private func events(_ text: String?) throws -> [Trace.Event] {
     try ScenarioRun(
       ReplicationScenario.none, members: Array(repeating: ModelNode.self, count: 3),
-      seed: 1, manualFaults: text.flatMap { ManualFaults($0, servers: 3) }
+      seed: 1, manualFaults: text.flatMap { ManualFaults($0, serverCount: 3) }
     ).execute(tracing: true).outcome.events
   }
 
@@ -110,7 +110,7 @@ import Testing
   @Test func `the replay command includes the manual faults`() throws {
     let run = ScenarioRun(
       ElectionScenario.none, members: Array(repeating: ModelNode.self, count: 3),
-      seed: 7, manualFaults: ManualFaults("300 kill 1", servers: 3)
+      seed: 7, manualFaults: ManualFaults("300 kill 1", serverCount: 3)
     )
     #expect(
       run.trace(of: try run.execute(tracing: true)).header.command

@@ -14,7 +14,7 @@ import Testing
 @Suite(.concurrent) struct ModelCheckerTests {
   private static let maxStates = 3_000
 
-  private func elections<Variant: ModelVariant>(
+  private func checkElections<Variant: ModelVariant>(
     _: Variant.Type, _ start: SearchSetup
   ) throws -> ModelChecker<VariantNode<Variant>>.Result {
     try ModelChecker<VariantNode<Variant>>(
@@ -22,7 +22,7 @@ import Testing
     ).search(maxStates: Self.maxStates)
   }
 
-  private func replication<Variant: ModelVariant>(
+  private func checkReplication<Variant: ModelVariant>(
     _: Variant.Type, _ start: SearchSetup
   ) throws -> ModelChecker<VariantNode<Variant>>.Result {
     try ModelChecker<VariantNode<Variant>>(
@@ -32,74 +32,78 @@ import Testing
 
   @Test(arguments: SearchSetup.elections)
   func `correct chapter 3 servers pass from every starting state`(_ start: SearchSetup) throws {
-    #expect(try elections(StandardModel.self, start).counterexample == nil)
-    #expect(try elections(RestartsTimerOnHigherTerm.self, start).counterexample == nil)
-    #expect(try elections(SticksWithLeader.self, start).counterexample == nil)
-    #expect(try elections(DropsStaleReplies.self, start).counterexample == nil)
+    #expect(try checkElections(StandardModel.self, start).counterexample == nil)
+    #expect(try checkElections(RestartsTimerOnHigherTerm.self, start).counterexample == nil)
+    #expect(try checkElections(UsesLeaderStickiness.self, start).counterexample == nil)
+    #expect(try checkElections(DropsStaleReplies.self, start).counterexample == nil)
   }
 
   @Test(arguments: SearchSetup.replication)
   func `correct chapter 4 servers pass from every starting state`(_ start: SearchSetup) throws {
-    #expect(try replication(StandardModel.self, start).counterexample == nil)
-    #expect(try replication(AppendsNoOpWhenElected.self, start).counterexample == nil)
-    #expect(try replication(SendsOneEntry.self, start).counterexample == nil)
-    #expect(try replication(BacksUpByHalf.self, start).counterexample == nil)
-    #expect(try replication(NeverReportsLeader.self, start).counterexample == nil)
-    #expect(try replication(SticksWithLeader.self, start).counterexample == nil)
+    #expect(try checkReplication(StandardModel.self, start).counterexample == nil)
+    #expect(try checkReplication(AppendsNoOpWhenElected.self, start).counterexample == nil)
+    #expect(try checkReplication(SendsOneEntry.self, start).counterexample == nil)
+    #expect(try checkReplication(BacksUpByHalf.self, start).counterexample == nil)
+    #expect(try checkReplication(NeverReportsLeader.self, start).counterexample == nil)
+    #expect(try checkReplication(UsesLeaderStickiness.self, start).counterexample == nil)
   }
 
   @Test func `a double vote is found`() throws {
     let counterexamples = SearchSetup.elections.compactMap {
-      try? elections(VotesTwice.self, $0).counterexample
+      try? checkElections(VotesTwice.self, $0).counterexample
     }
     #expect(counterexamples.first?.violation.name == "only valid votes are granted")
-    #expect(counterexamples.first?.steps == 3)
+    #expect(counterexamples.first?.stepCount == 3)
   }
 
   @Test func `counting votes from an earlier election violates Election Safety`() throws {
     let counterexamples = SearchSetup.elections.compactMap {
-      try? elections(CountsOldVotes.self, $0).counterexample
+      try? checkElections(CountsOldVotes.self, $0).counterexample
     }
     #expect(counterexamples.first?.violation.name == "Election Safety")
   }
 
   @Test func `the commit bug from Figure 8 is found`() throws {
-    let counterexample = try replication(CommitsOldTerms.self, SearchSetup.replication[1])
+    let counterexample = try checkReplication(CommitsOldTerms.self, SearchSetup.replication[1])
       .counterexample
     #expect(counterexample?.violation.name == "committed entries are on a quorum")
-    #expect(counterexample?.steps == 9)
+    #expect(counterexample?.stepCount == 9)
   }
 
   @Test func `a stale acknowledgment is found`() throws {
-    let counterexample = try replication(SetsMatchIndexToLogEnd.self, SearchSetup.replication[0])
-      .counterexample
+    let counterexample = try checkReplication(
+      SetsMatchIndexToLogEnd.self, SearchSetup.replication[0]
+    )
+    .counterexample
     #expect(counterexample?.violation.name == "matchIndex never overestimates")
-    #expect(counterexample?.steps == 7)
+    #expect(counterexample?.stepCount == 7)
   }
 
   private func isDetected<Variant: ModelVariant>(_: Variant.Type) -> Bool {
-    SearchSetup.replication.contains { (try? replication(Variant.self, $0).counterexample) != nil }
+    SearchSetup.replication.contains {
+      (try? checkReplication(Variant.self, $0).counterexample) != nil
+    }
   }
 
   @Test func `other replication bugs are found`() {
-    #expect(isDetected(CommitsWithHalf.self))
+    #expect(isDetected(CommitsOnHalfOfServers.self))
     #expect(isDetected(ComparesLengthOnly.self))
     #expect(isDetected(IgnoresPrevLogTerm.self))
-    #expect(isDetected(KeepsConflict.self))
+    #expect(isDetected(KeepsConflictingEntries.self))
     #expect(isDetected(AppendsBlindly.self))
   }
 
   @Test func `the search is deterministic`() throws {
     let start = SearchSetup.replication[1]
-    let first = try replication(CommitsOldTerms.self, start)
-    let second = try replication(CommitsOldTerms.self, start)
+    let first = try checkReplication(CommitsOldTerms.self, start)
+    let second = try checkReplication(CommitsOldTerms.self, start)
     #expect(first.stateCount == second.stateCount)
     #expect(first.counterexample?.events == second.counterexample?.events)
   }
 
   @Test func `the search is exhaustive for two servers and one election`() throws {
     let start = SearchSetup(name: "two servers", servers: 2, maxElections: 1)
-    let result = try elections(StandardModel.self, start)
+    let result = try checkElections(StandardModel.self, start)
     #expect(result.isComplete)
     #expect(result.counterexample == nil)
     // There's one initial state, and five more for each candidate: the election starts, the vote is
@@ -112,7 +116,7 @@ import Testing
     let checker = ModelChecker<VariantNode<CommitsOldTerms>>(
       chapter: 4, setup: start, handlers: .replication)
     let counterexample = try #require(try checker.search(maxStates: Self.maxStates).counterexample)
-    let violation = checker.violation(counterexample, of: ReplicationScenario.properties)
+    let violation = checker.violation(counterexample, properties: ReplicationScenario.properties)
     #expect(violation.rule.id == "4.10.safe")
     #expect(
       violation.facts.first?.value

@@ -25,7 +25,7 @@ import Testing
   func `a correct server passes every scenario at every cluster size`(
     _ scenario: ReplicationScenario
   ) throws {
-    for servers in scenario.sizes {
+    for servers in scenario.clusterSizes {
       for seed in 1...2 as ClosedRange<UInt64> {
         try run(scenario, servers: servers, seed: seed).grade()
       }
@@ -38,8 +38,8 @@ import Testing
       let (traced, untraced) = (
         try randomRun.execute(tracing: true), try randomRun.execute(tracing: false)
       )
-      #expect(traced.outcome.steps == untraced.outcome.steps)
-      #expect(traced.outcome.logs == untraced.outcome.logs)
+      #expect(traced.outcome.stepCount == untraced.outcome.stepCount)
+      #expect(traced.outcome.finalLogs == untraced.outcome.finalLogs)
       #expect(traced.remarks == untraced.remarks)
     }
   }
@@ -56,17 +56,17 @@ import Testing
 
   @Test func `the replay command identifies the run`() {
     #expect(
-      run(.random, servers: 4, seed: 7).command
+      run(.random, servers: 4, seed: 7).replayCommand
         == "swift run workbook simulate 4 --servers 4 --seed 7 --faults random")
     #expect(
-      run(.none, servers: 1, seed: 2).command
+      run(.none, servers: 1, seed: 2).replayCommand
         == "swift run workbook simulate 4 --servers 1 --seed 2")
   }
 
   @Test func `a cluster without a quorum fails because no leader is elected`() throws {
     let violation = try #require(
       try runWithoutQuorum().violation, "two of three servers were down")
-    #expect(violation.rule == .elects)
+    #expect(violation.rule == .electsLeader)
     #expect(violation.summary.hasPrefix("The servers still hadn't agreed on a leader "))
     #expect(violation.facts.map(\.label) == ["S1", "S2", "S3"])
   }
@@ -85,8 +85,8 @@ import Testing
 
   @Test func `extra runs cycle through the cluster sizes and use distinct seeds`() throws {
     let runs = Mutex<[String]>([])
-    let checks = LostTermScenario.extraRuns(5, of: [(.none, servers: 3...4)])
-    #expect(LostTermScenario.extraRuns(0, of: [(.none, servers: 3...4)]).isEmpty)
+    let checks = LostTermScenario.extraRuns(5, matrix: [(.none, servers: 3...4)])
+    #expect(LostTermScenario.extraRuns(0, matrix: [(.none, servers: 3...4)]).isEmpty)
     #expect(checks.count == 1)
     let record: @Sendable (String) -> Void = { text in runs.withLock { $0.append(text) } }
     try LostTermScenario.$onConfigure.withValue(record) {
@@ -116,7 +116,8 @@ import Testing
 
   @Test func `each chapter lists its scenarios`() {
     #expect(
-      Curriculum.chapters(with: .ownServer).listDescription == "chapters 3, 4, 5, 8, 9 and 10")
+      Curriculum.chapters(with: .learnerImplementsServer).listDescription
+        == "chapters 3, 4, 5, 8, 9 and 10")
     #expect(
       Curriculum.chapters(with: .cluster).listDescription == "chapters 3, 4, 5, 7, 8, 9 and 10")
     #expect(Curriculum.chapters[1].scenarios.isEmpty)
@@ -144,7 +145,7 @@ private enum LostTermScenario: String, ClusterScenario, ClusterGrader {
 
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     let leader = try await harness.waitForLeader("after the cluster started")
-    let follower = harness.others(than: leader)[0]
+    let follower = harness.otherServers(excluding: leader)[0]
     harness.cluster.apply(.isolate(follower))
     await harness.cluster.run(for: .seconds(1))
     harness.cluster.apply(.crash(follower))

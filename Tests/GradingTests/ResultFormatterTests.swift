@@ -55,7 +55,8 @@ import Testing
       TaskEvent(time: .seconds(1), lane: "b", text: "requested"),
     ]
     let result = StepResult(
-      step: step, status: .failed, violation: violation, position: position, printed: ["reading a"])
+      step: step, status: .failed, violation: violation, position: position,
+      printedLines: ["reading a"])
     #expect(
       formatted(result) == """
           ✗ 1.2  Concurrent reads
@@ -85,7 +86,8 @@ import Testing
   }
 
   @Test func `a crash names the rule being checked but doesn't claim that it was violated`() {
-    let violation = RuleViolation(interrupting: rule, "readAtOnce() crashed: Index out of range.")
+    let violation = RuleViolation(
+      interruptedRule: rule, "readAtOnce() crashed: Index out of range.")
     #expect(
       formatted(StepResult(step: step, status: .crashed, violation: violation, position: position))
         == """

@@ -28,7 +28,7 @@ import Testing
 /// Tests that every rule a grader can report has a mutant, which proves that the rule can fail.
 @Suite(.concurrent) struct RuleCoverageTests {
   /// The rules that no submission can violate, each mapped to the reason.
-  private static let unreachable = [
+  private static let exemptRules = [
     "grader.crashed": "It reports a crash in the grader itself.",
     "7.6.safe": "The workbook provides chapter 7's servers, so a submission can't touch a log.",
     "7.6.manners": "Only a server can violate it, and the workbook provides chapter 7's servers.",
@@ -44,12 +44,12 @@ import Testing
   private let mutants: [(location: String, rule: String)]
 
   init() throws {
-    rules = try Self.rulesOfChecks().union(Self.rulesInSources())
-    mutants = try Curriculum.chapters.flatMap(Self.mutants(of:))
+    rules = try Self.rulesInChecks().union(Self.rulesInSources())
+    mutants = try Curriculum.chapters.flatMap(Self.mutants(in:))
   }
 
   @Test func `every rule has a mutant`() {
-    let expected = rules.subtracting(Self.unreachable.keys)
+    let expected = rules.subtracting(Self.exemptRules.keys)
     for rule in expected.subtracting(mutants.map(\.rule)).sorted() {
       Issue.record("Rule \(rule) has no mutant. Add one to its chapter's catalog in Tests/Mutants.")
     }
@@ -62,14 +62,14 @@ import Testing
   }
 
   @Test func `every exempt rule exists and has no mutant`() {
-    for (rule, reason) in Self.unreachable
+    for (rule, reason) in Self.exemptRules
     where !rules.contains(rule) || mutants.contains(where: { $0.rule == rule }) {
       Issue.record("Remove the outdated exemption for \(rule): \(reason)")
     }
   }
 
   /// Returns the ID of each check in each step, without running the checks.
-  private static func rulesOfChecks() throws -> Set<String> {
+  private static func rulesInChecks() throws -> Set<String> {
     let graders = [
       Solution01.State.grader, Solution02.State.grader, Solution03.State.grader,
       Solution04.State.grader, Solution05.State.grader, Solution06.State.grader,
@@ -104,7 +104,7 @@ import Testing
   }
 
   /// Reads the headings of a chapter's mutants: `### name: RULE` or `### name: STEP RULE`.
-  private static func mutants(of chapter: Chapter) throws -> [(location: String, rule: String)] {
+  private static func mutants(in chapter: Chapter) throws -> [(location: String, rule: String)] {
     let path = "Tests/Mutants/\(chapter.folder).md"
     let catalog = try String(contentsOf: StepRunner.root().appending(path: path), encoding: .utf8)
     var section = ""

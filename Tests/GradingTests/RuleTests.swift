@@ -15,14 +15,14 @@ import Testing
     #expect(!checks.isEmpty)
     for check in checks {
       do { try check.run() } catch {
-        return error as? RuleViolation ?? RuleViolation(interrupting: check.rule, "\(error)")
+        return error as? RuleViolation ?? RuleViolation(interruptedRule: check.rule, "\(error)")
       }
     }
     return nil
   }
 
   private func firstViolation<Variant: ModelVariant>(
-    _: Variant.Type, on steps: ClosedRange<Int> = 1...5
+    _: Variant.Type, steps: ClosedRange<Int> = 1...5
   )
     -> RuleViolation?
   {
@@ -47,14 +47,14 @@ import Testing
   }
 
   @Test func `correct variants are accepted`() {
-    #expect(firstViolation(RestartsTimerOnHigherTerm.self, on: 1...1) == nil)
-    #expect(firstViolation(LetsTimersRun.self, on: 1...1) == nil)
-    #expect(firstViolation(SticksWithLeader.self, on: 2...2) == nil)
-    #expect(firstViolation(DropsStaleReplies.self, on: 5...5) == nil)
+    #expect(firstViolation(RestartsTimerOnHigherTerm.self, steps: 1...1) == nil)
+    #expect(firstViolation(KeepsElectionTimerRunning.self, steps: 1...1) == nil)
+    #expect(firstViolation(UsesLeaderStickiness.self, steps: 2...2) == nil)
+    #expect(firstViolation(DropsStaleReplies.self, steps: 5...5) == nil)
   }
 
   @Test func `a violation shows the state, the request, and the reply`() {
-    let violation = firstViolation(VotesTwice.self, on: 2...2)
+    let violation = firstViolation(VotesTwice.self, steps: 2...2)
     #expect(violation?.rule.id == "3.2.one-vote-per-term")
     #expect(violation?.summary == "S1 voted twice in term 2: first for itself, then for S2.")
     #expect(
@@ -67,17 +67,17 @@ import Testing
   }
 
   @Test func `a bug in hidden state is found with a short history`() {
-    let violation = firstViolation(CountsOldVotes.self, on: 5...5)
+    let violation = firstViolation(CountsOldVotes.self, steps: 5...5)
     #expect(violation?.rule.id == "3.5.majority")
     let calls = violation?.facts.filter { $0.label == "then" } ?? []
     #expect((1...5).contains(calls.count))
   }
 
   @Test func `a bug is attributed to the step that owns the rule`() {
-    #expect(firstViolation(KeepsItsTerm.self, on: 1...1) == nil)
-    #expect(firstViolation(KeepsItsTerm.self, on: 4...5)?.rule.id == "3.4.next-term")
+    #expect(firstViolation(SkipsTermIncrement.self, steps: 1...1) == nil)
+    #expect(firstViolation(SkipsTermIncrement.self, steps: 4...5)?.rule.id == "3.4.next-term")
     // This bug appears only in a leader, and electing a leader requires later steps.
-    #expect(firstViolation(KeepsLeading.self)?.rule.id == "3.1.steps-down")
+    #expect(firstViolation(NeverStepsDown.self)?.rule.id == "3.1.steps-down")
   }
 
   @Test func `a server that's correct only as S1 is caught under another ID`() {
@@ -158,7 +158,7 @@ import Testing
       await runner.execute(path).transitions[0].call.narration
         == "S2 asked for its vote in term 1")
     #expect(
-      await runner.execute(path.relocated(to: 3)).transitions.map { $0.call.narration }
+      await runner.execute(path.withServerID(3)).transitions.map { $0.call.narration }
         == ["S1 asked for its vote in term 1", "S2 asked for S3's vote in term 2"])
   }
 
@@ -171,7 +171,7 @@ import Testing
       ])
     for follower in followers {
       var cluster = follower.cluster
-      let wins = cluster.elect(2, in: 8, asking: [3, 4, 5])
+      let wins = cluster.elect(2, term: 8, voters: [3, 4, 5])
       #expect(wins)
       #expect(cluster[2].log.shortDescription == "[1 1 1 4 4 5 5 6 6 6]")
     }

@@ -10,13 +10,13 @@ import Testing
 
   @Test(arguments: ["4.10", "4.10 The cluster", "4.10.safe"])
   func `a step ID is parsed from the start of a heading or rule ID`(_ text: String) {
-    #expect(StepID(startOf: text)?.description == "4.10")
+    #expect(StepID(prefixOf: text)?.description == "4.10")
     #expect((StepID(text) != nil) == (text == "4.10"))
   }
 
   @Test(arguments: ["", "4", "4.", "4.x", "stub", "handed-in.time"])
   func `text without a step ID is rejected`(_ text: String) {
-    #expect(StepID(startOf: text) == nil)
+    #expect(StepID(prefixOf: text) == nil)
   }
 
   @Test func `a request round-trips through command-line arguments`() throws {

@@ -18,8 +18,8 @@ import Testing
   }
 
   private func smallest() -> ScenarioRun<FragileScenario> {
-    var shrinker = Shrinker(of: run, violating: .returns)
-    return shrinker.smallest()
+    var shrinker = Shrinker(run: run, rule: .converges)
+    return shrinker.smallestRun()
   }
 
   @Test func `irrelevant faults are removed`() throws {
@@ -27,10 +27,10 @@ import Testing
     #expect(smallest.selection?.numbers == [4])
     // This is a liveness rule, so dropping messages could cause an unrelated failure.
     #expect(smallest.dropped.numbers.isEmpty)
-    #expect(try run.execute(tracing: false).violation?.rule == .returns)
-    #expect(try smallest.execute(tracing: false).violation?.rule == .returns)
+    #expect(try run.execute(tracing: false).violation?.rule == .converges)
+    #expect(try smallest.execute(tracing: false).violation?.rule == .converges)
     #expect(smallest.setupDescription == "3 servers, faults: random (1 kept)")
-    #expect(smallest.command.hasSuffix(" --keep \(smallest.selection?.seed ?? 0):4"))
+    #expect(smallest.replayCommand.hasSuffix(" --keep \(smallest.selection?.seed ?? 0):4"))
   }
 
   @Test func `shrinking is deterministic`() {
@@ -45,14 +45,15 @@ import Testing
   }
 
   @Test func `messages are dropped if that shortens the run`() throws {
-    var shrinker = Shrinker(of: unsafeRun, violating: .waits)
-    let smallest = shrinker.smallest()
+    var shrinker = Shrinker(run: unsafeRun, rule: .requiresQuorum)
+    let smallest = shrinker.smallestRun()
     var withoutDrops = smallest
     withoutDrops.dropped = DroppedMessages()
     let (shrunk, original) = (
       try smallest.execute(tracing: true), try withoutDrops.execute(tracing: true)
     )
-    #expect(shrunk.violation?.rule == .waits && original.violation?.rule == .waits)
+    #expect(
+      shrunk.violation?.rule == .requiresQuorum && original.violation?.rule == .requiresQuorum)
     let dropCount = smallest.dropped.numbers.count
     #expect(dropCount > 0)
     #expect(
@@ -62,13 +63,13 @@ import Testing
     #expect(
       smallest.setupDescription.hasSuffix(
         dropCount == 1 ? ", 1 message dropped" : ", \(dropCount) messages dropped"))
-    #expect(smallest.command.hasSuffix(" --faults many-elections --lose \(smallest.dropped)"))
+    #expect(smallest.replayCommand.hasSuffix(" --faults many-elections --lose \(smallest.dropped)"))
   }
 
   @Test func `the same messages are dropped every time`() {
     let runs = (1...2).map { _ in
-      var shrinker = Shrinker(of: unsafeRun, violating: .waits)
-      return shrinker.smallest()
+      var shrinker = Shrinker(run: unsafeRun, rule: .requiresQuorum)
+      return shrinker.smallestRun()
     }
     #expect(runs[0].seed == runs[1].seed && runs[0].dropped == runs[1].dropped)
   }
@@ -83,8 +84,8 @@ import Testing
   }
 
   @Test func `a run that doesn't violate the rule is left unchanged`() {
-    var shrinker = Shrinker(of: run, violating: .waits)
-    let smallest = shrinker.smallest()
+    var shrinker = Shrinker(run: run, rule: .requiresQuorum)
+    let smallest = shrinker.smallestRun()
     #expect(smallest.seed == 9 && smallest.selection == nil)
   }
 
@@ -101,7 +102,7 @@ import Testing
     let plan = FragileScenario.random.faultPlan(servers: 3, seed: 1)
     let reducedPlan = FaultSelection(seed: 1, []).applied(to: plan)
     #expect(reducedPlan.faults == [FaultPlan.ScheduledFault(.seconds(2), .heal)])
-    #expect(reducedPlan.end == plan.end)
+    #expect(reducedPlan.endTime == plan.endTime)
   }
 }
 
@@ -124,7 +125,7 @@ private enum FragileScenario: String, ClusterScenario {
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     harness.cluster.schedule(plan)
     let isDown = await harness.cluster.wait(atMost: .seconds(1)) { $0.state(of: 2) == nil }
-    if isDown { throw Rule.returns.violation("S2 crashed.", expected: "running", actual: "down") }
+    if isDown { throw Rule.converges.violation("S2 crashed.", expected: "running", actual: "down") }
     return []
   }
 }

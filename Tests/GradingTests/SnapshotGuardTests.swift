@@ -25,7 +25,7 @@ import Testing
 
   @Test func `the scenario fails if no server takes a snapshot`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
-    let run = ScenarioRun(SnapshotsScenario.followerAway, members: members, seed: 1)
+    let run = ScenarioRun(SnapshotsScenario.followerOffline, members: members, seed: 1)
     let violation = try run.execute(tracing: false).violation
     #expect(violation?.summary == "The hosts requested snapshots, but no server took one.")
   }

@@ -64,7 +64,7 @@ import Testing
   }
 
   @Test func `comments and strings are ignored, but interpolations aren't`() {
-    let calls = SourceFile(source).violations(in: step("first"))
+    let calls = SourceFile(source).forbiddenCalls(in: step("first"))
     #expect(calls.map(\.line) == [10])
     #expect(calls.map(\.spelling) == ["Date"])
     #expect(calls.map(\.rule.id) == ["handed-in.time"])
@@ -72,14 +72,16 @@ import Testing
 
   @Test func `a step is responsible only for the functions it calls`() {
     let file = SourceFile(source)
-    #expect(file.violations(in: step("increment(pausing:)")).isEmpty)
+    #expect(file.forbiddenCalls(in: step("increment(pausing:)")).isEmpty)
     #expect(
-      file.violations(in: step("increment(upTo:asking:)")).map(\.rule.id) == ["isolation.ending"])
+      file.forbiddenCalls(in: step("increment(upTo:asking:)")).map(\.rule.id) == [
+        "isolation.ending"
+      ])
   }
 
   @Test func `code outside any function belongs to every step`() {
     let file = SourceFile("actor State {\n let started = Date()\n func first() {}\n}")
-    #expect(file.violations(in: step("first")).map(\.line) == [2])
+    #expect(file.forbiddenCalls(in: step("first")).map(\.line) == [2])
   }
 
   @Test(arguments: [
@@ -98,7 +100,7 @@ import Testing
   ])
   func `each forbidden call maps to its rule`(_ call: String, _ rule: String) {
     let file = SourceFile("actor State {\n func first() {\n \(call)\n }\n}")
-    let violations = file.violations(in: step("first"))
+    let violations = file.forbiddenCalls(in: step("first"))
     #expect(violations.map(\.rule.id) == [rule])
     #expect(violations.map(\.line) == [3])
     #expect(
@@ -115,7 +117,7 @@ import Testing
   ])
   func `code that only resembles a forbidden call is allowed`(_ line: String) {
     let file = SourceFile("actor State {\n func first() {\n \(line)\n }\n}")
-    #expect(file.violations(in: step("first")).isEmpty)
+    #expect(file.forbiddenCalls(in: step("first")).isEmpty)
   }
 
   @Test func `a malformed file is parsed on a best-effort basis`() {
@@ -125,6 +127,6 @@ import Testing
   }
 
   @Test func `a step's suspension points are found`() {
-    #expect(SourceFile(source).suspensions(from: ["first"]) == [6])
+    #expect(SourceFile(source).awaitLines(reachableFrom: ["first"]) == [6])
   }
 }

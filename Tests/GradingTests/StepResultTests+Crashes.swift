@@ -19,19 +19,20 @@ extension StepResultTests {
         0                  0x00007f closure #1 in _assertionFailure(_:) + 623 in libswiftCore.so
         3 [ra]             0x000055 State.first() + 152 in runner at /a b/Chapters/01-Tasks/State.swift:32:44
       """
-    let result = makeResult([checking], text: text, end: .signaled(4))
+    let result = makeResult([checkingLine], output: text, exitStatus: .signaled(4))
     #expect(result.status == .crashed)
     #expect(result.position == SourcePosition(file: file, line: 32))
     #expect(result.violation?.summary == "first() crashed: Index out of range.")
     #expect(result.violation?.rule == rule)
-    #expect(result.printed == ["before"])
+    #expect(result.printedLines == ["before"])
   }
 
   @Test func `a crash in the grader's code is attributed to the grader`() {
     func crash(in frames: String...) -> StepResult {
       let lines = frames.map { "  0   0x0000 x() + 1 in runner at /a/b/\($0):12:3" }
       let text = "Swift/x.swift:1: Fatal error: Range requires lowerBound <= upperBound\n"
-      return makeResult([checking], text: text + lines.joined(separator: "\n"), end: .signaled(4))
+      return makeResult(
+        [checkingLine], output: text + lines.joined(separator: "\n"), exitStatus: .signaled(4))
     }
     let graderCrash = crash(in: "Sources/Grading/Checks/X.swift", "Chapters/01-Tasks/State.swift")
     #expect(graderCrash.status == .crashed)
@@ -56,7 +57,7 @@ extension StepResultTests {
       *** Signal 11: Backtracing from 0x561e2173246a... done ***
         0   0x0000561e State.first() + 10 in runner at /x/Chapters/01-Tasks/State.swift:28
       """
-    let result = makeResult([checking], text: text, end: .signaled(SIGSEGV))
+    let result = makeResult([checkingLine], output: text, exitStatus: .signaled(SIGSEGV))
     #expect(
       result.violation?.summary
         == "first() crashed: the stack overflowed (infinite recursion?).")
@@ -68,7 +69,7 @@ extension StepResultTests {
       watchdog: this job computes on and on and never suspends
         0   0x0000 State.first() + 125 in runner at /x/Chapters/01-Tasks/State.swift:33:27
       """
-    let result = makeResult([checking], text: text, end: .signaled(5))
+    let result = makeResult([checkingLine], output: text, exitStatus: .signaled(5))
     #expect(result.status == .timeout)
     #expect(
       result.violation?.summary
@@ -78,13 +79,13 @@ extension StepResultTests {
   }
 
   @Test func `exiting the process is reported with the exit code`() {
-    let result = makeResult([checking], end: .exited(0))
+    let result = makeResult([checkingLine], exitStatus: .exited(0))
     #expect(result.status == .crashed)
     #expect(result.violation?.summary == "first() terminated the process with exit code 0.")
   }
 
   @Test func `a process that's killed at the time limit is reported as a timeout`() {
-    let result = makeResult([checking], end: .timedOut)
+    let result = makeResult([checkingLine], exitStatus: .timedOut)
     #expect(result.status == .timeout)
     #expect(
       result.violation?.summary
@@ -94,7 +95,7 @@ extension StepResultTests {
 
   @Test func `unbounded output is reported as a timeout`() {
     let result = FinishedProcess(
-      report: [checking], output: "hello\nhello\nhel", exitStatus: .signaled(4),
+      report: [checkingLine], output: "hello\nhello\nhel", exitStatus: .signaled(4),
       isOutputTruncated: true
     ).result(for: step, file: file, source: source)
     #expect(result.status == .timeout)
@@ -117,14 +118,14 @@ extension StepResultTests {
 
   @Test func `a failed precondition is shown once`() {
     let text = "mine\nChapter01/State.swift:9: Precondition failed: a vote\n"
-    let result = makeResult([checking], text: text, end: .signaled(4))
+    let result = makeResult([checkingLine], output: text, exitStatus: .signaled(4))
     #expect(result.violation?.summary == "first() crashed: a vote.")
-    #expect(result.printed == ["mine"])
+    #expect(result.printedLines == ["mine"])
   }
 
   @Test func `a truncated report is read up to its last complete line`() throws {
     let complete = try JSONEncoder().encode(ReportLine.passed(peakMemory: 7))
-    let truncated = try JSONEncoder().encode(checking).dropLast(5)
+    let truncated = try JSONEncoder().encode(checkingLine).dropLast(5)
     #expect(ReportLine.read(complete + Data("\n".utf8) + truncated) == [.passed(peakMemory: 7)])
   }
 }

@@ -14,66 +14,67 @@ import Testing
   let file = "Chapters/01-Tasks/State.swift"
 
   func makeResult(
-    _ lines: [ReportLine], text: String = "", end: ProcessExit = .exited(0),
+    _ lines: [ReportLine], output: String = "", exitStatus: ProcessExit = .exited(0),
     source: SourceFile? = nil
   ) -> StepResult {
-    FinishedProcess(report: lines, output: text, exitStatus: end)
+    FinishedProcess(report: lines, output: output, exitStatus: exitStatus)
       .result(for: step, file: file, source: source ?? self.source)
   }
 
-  var checking: ReportLine { .checking(rule, call: "first()") }
+  var checkingLine: ReportLine { .checking(rule, call: "first()") }
 
   private func makeViolation() -> RuleViolation {
     RuleViolation(rule, "It failed.", expected: "1", actual: "2")
   }
 
   @Test func `a passing step reports its coverage and its output`() {
-    let passed = makeResult([checking, .coverage("with 3 faults"), .passed(peakMemory: 7)])
+    let passed = makeResult([checkingLine, .coverage("with 3 faults"), .passed(peakMemory: 7)])
     #expect(
       passed == StepResult(step: step, status: .passed, coverage: ["with 3 faults"], peakMemory: 7))
     #expect(ResultFormatter.lines(for: passed) == ["  ✓ 9.1  A step, with 3 faults"])
-    let resultWithOutput = makeResult([.passed(peakMemory: 7)], text: "hello\n")
+    let resultWithOutput = makeResult([.passed(peakMemory: 7)], output: "hello\n")
     #expect(ResultFormatter.lines(for: resultWithOutput).last == "           hello")
   }
 
   @Test func `a step doesn't fail because a later step is missing or broken`() {
     let laterStep = ReportLine.unimplemented(
       heading: "9.4 Later", path: "/anywhere/Chapters/01-Tasks/State.swift", line: 7)
-    let partialResult = makeResult([checking, .preparing, laterStep])
+    let partialResult = makeResult([checkingLine, .preparing, laterStep])
     #expect(partialResult.status == .passed)
     #expect(
       ResultFormatter.lines(for: partialResult) == [
         "  ✓ 9.1  A step, so far (the remaining checks need 9.4)"
       ]
     )
-    #expect(makeResult([checking, .preparing], end: .signaled(4)).status == .passed)
-    #expect(makeResult([.preparing, checking], end: .signaled(4)).status == .crashed)
+    #expect(makeResult([checkingLine, .preparing], exitStatus: .signaled(4)).status == .passed)
+    #expect(makeResult([.preparing, checkingLine], exitStatus: .signaled(4)).status == .crashed)
   }
 
   @Test func `an unimplemented step points to its todo`() {
     let unimplemented = ReportLine.unimplemented(
       heading: "9.1 A step", path: "/anywhere/Chapters/01-Tasks/State.swift", line: 7)
-    let result = makeResult([checking, unimplemented])
+    let result = makeResult([checkingLine, unimplemented])
     #expect(result.status == .todo && !result.isBlockedByAnotherStep)
     #expect(result.position == SourcePosition(file: file, line: 7))
   }
 
   @Test func `an unimplemented step without a line number points to its function`() {
     let unimplemented = ReportLine.unimplemented(heading: "9.1 A step", path: file, line: 0)
-    #expect(makeResult([checking, unimplemented]).position == SourcePosition(file: file, line: 2))
+    #expect(
+      makeResult([checkingLine, unimplemented]).position == SourcePosition(file: file, line: 2))
   }
 
   @Test func `a violation points to the step's function`() {
     let violation = makeViolation()
-    let result = makeResult([checking, .failed(violation)], text: "hello\n")
+    let result = makeResult([checkingLine, .failed(violation)], output: "hello\n")
     #expect(result.status == .failed)
     #expect(result.violation == violation)
     #expect(result.position == SourcePosition(file: file, line: 2))
-    #expect(result.printed == ["hello"])
+    #expect(result.printedLines == ["hello"])
   }
 
   @Test func `a deadlock points to the function's only suspension point`() {
-    let result = makeResult([checking, .deadlocked(makeViolation())])
+    let result = makeResult([checkingLine, .deadlocked(makeViolation())])
     #expect(result.status == .timeout)
     #expect(result.position == SourcePosition(file: file, line: 3))
   }
@@ -121,28 +122,28 @@ import Testing
       try String(contentsOf: root.appendingPathComponent(chapter.solutionPath), encoding: .utf8))
     let line = try #require(source.line(of: function))
     let owningStep = try #require(chapter.steps.first { $0.number == step })
-    #expect(source.line(of: owningStep, calling: [function]) == line)
+    #expect(source.line(of: owningStep, calls: [function]) == line)
     #expect(source.line(of: owningStep) != line)
   }
 
   @Test func `a forbidden call is reported instead of its consequences`() {
     let sourceWithExit = SourceFile("actor State {\n  func first() {\n    exit(0)\n  }\n}")
-    let result = makeResult([checking], end: .exited(0), source: sourceWithExit)
+    let result = makeResult([checkingLine], exitStatus: .exited(0), source: sourceWithExit)
     #expect(result.status == .failed)
     #expect(result.position == SourcePosition(file: file, line: 3))
     #expect(result.violation?.rule.id == "isolation.ending")
     #expect(result.violation?.summary == "Line 3 uses exit, which isn't allowed in this workbook.")
     // The call is reported even if every check passed, but not if the step is unimplemented.
     #expect(
-      makeResult([checking, .passed(peakMemory: 7)], source: sourceWithExit).status == .failed)
+      makeResult([checkingLine, .passed(peakMemory: 7)], source: sourceWithExit).status == .failed)
     let unimplemented = ReportLine.unimplemented(heading: "9.1 A step", path: "x", line: 1)
-    #expect(makeResult([checking, unimplemented], source: sourceWithExit).status == .todo)
+    #expect(makeResult([checkingLine, unimplemented], source: sourceWithExit).status == .todo)
   }
 
   @Test func `a forbidden call in another file is reported with that file's path`() {
     let otherFile = SourceFile("extension State {\n  func second() { usleep(1) }\n}")
     let process = FinishedProcess(
-      report: [checking, .passed(peakMemory: 7)], output: "", exitStatus: .exited(0))
+      report: [checkingLine, .passed(peakMemory: 7)], output: "", exitStatus: .exited(0))
     let result = process.result(
       for: Step("9.1", "A step", ["first"]), file: file, source: SourceFile(""),
       otherFiles: [("Chapters/09/Other.swift", otherFile)])
@@ -153,7 +154,7 @@ import Testing
   @Test func `a step that hasn't been started isn't reported as failing`() {
     let violation = makeViolation()
     let process = FinishedProcess(
-      report: [checking, .failed(violation)], output: "", exitStatus: .exited(0))
+      report: [checkingLine, .failed(violation)], output: "", exitStatus: .exited(0))
     func result(_ source: String, _ step: Step) -> StepResult {
       let earlierSteps = [Step("9.1", "A step", ["first", "second"])]
       return process.result(
@@ -180,8 +181,8 @@ import Testing
   @Test func `an optional step counts as started if the code uses its message field`() {
     let violation = makeViolation()
     let process = FinishedProcess(
-      report: [checking, .failed(violation)], output: "", exitStatus: .exited(0))
-    let step = Step("9.1", "A step", ["hint", "goBack"], isOptional: true, field: "hint")
+      report: [checkingLine, .failed(violation)], output: "", exitStatus: .exited(0))
+    let step = Step("9.1", "A step", ["hint", "goBack"], isOptional: true, fallbackField: "hint")
     func result(_ source: String) -> StepResult {
       process.result(for: step, file: file, source: SourceFile(source))
     }

@@ -9,15 +9,15 @@ import Simulator
 
 /// Commits any entry that a quorum has, even if it's from an earlier term (Figure 8).
 struct CommitsOldTerms: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     guard server.report.role == .leader else { return }
     server.commit(server.highestIndex(replicatedOn: server.quorum.size))
   }
 }
 
 /// Commits an entry that's stored on only half of the servers.
-struct CommitsWithHalf: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+struct CommitsOnHalfOfServers: ModelVariant {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     let index = server.highestIndex(replicatedOn: (server.quorum.servers + 1) / 2)
     if server.report.role == .leader, server.log.term(at: index) == server.term {
       server.commit(index)
@@ -36,7 +36,7 @@ struct CommitsWithoutQuorum: ModelVariant {
 
 /// Tells followers that its entire log is committed.
 struct OverstatesLeaderCommit: ModelVariant {
-  func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
+  func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries {
     server.entries(for: peer).with(leaderCommit: server.log.lastIndex)
   }
 }
@@ -44,7 +44,7 @@ struct OverstatesLeaderCommit: ModelVariant {
 // MARK: - Followers
 
 /// Commits its entire log after every successful AppendEntries.
-struct CommitsItsWholeLog: ModelVariant {
+struct CommitsEntireLog: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let reply = server.receive(request)
     if reply.success { server.commit(server.log.lastIndex) }
@@ -62,7 +62,7 @@ struct LowersCommitIndex: ModelVariant {
 }
 
 /// Commits one entry past `leaderCommit`, whether or not it has that entry.
-struct CommitsPastTheEnd: ModelVariant {
+struct CommitsPastEndOfLog: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let reply = server.receive(request)
     if reply.success { server.commit(request.leaderCommit.next) }
@@ -74,45 +74,46 @@ struct CommitsPastTheEnd: ModelVariant {
 
 /// Moves `lastApplied` back to 2 after it reaches 3.
 struct LowersLastApplied: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     if before.lastApplied == 3 { server.report.lastApplied = 2 }
   }
 }
 
 struct AppliesPastCommitIndex: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     server.report.lastApplied = min(server.report.commitIndex.next, server.log.lastIndex)
   }
 }
 
 /// Publishes entries when they're appended instead of when they're committed.
 struct AppliesTooEarly: ModelVariant {
-  func publish(_: [Commit], of server: ModelServer, since before: ServerReport) -> [Commit] {
+  func publish(_: [Commit], on server: ModelServer, stateBefore before: ServerReport) -> [Commit] {
     server.commits(after: before.log.lastIndex, upTo: server.log.lastIndex)
   }
 }
 
 /// Publishes entries with the current term instead of their own.
 struct PublishesCurrentTerm: ModelVariant {
-  func publish(_ commits: [Commit], of server: ModelServer, since _: ServerReport) -> [Commit] {
+  func publish(_ commits: [Commit], on server: ModelServer, stateBefore _: ServerReport) -> [Commit]
+  {
     commits.map { Commit(index: $0.index, term: server.term, command: $0.command) }
   }
 }
 
 struct AppliesWrongCommand: ModelVariant {
-  func publish(_ commits: [Commit], of _: ModelServer, since _: ServerReport) -> [Commit] {
+  func publish(_ commits: [Commit], on _: ModelServer, stateBefore _: ServerReport) -> [Commit] {
     commits.map { Commit(index: $0.index, term: $0.term, command: "?") }
   }
 }
 
 struct SkipsACommit: ModelVariant {
-  func publish(_ commits: [Commit], of _: ModelServer, since _: ServerReport) -> [Commit] {
+  func publish(_ commits: [Commit], on _: ModelServer, stateBefore _: ServerReport) -> [Commit] {
     commits.filter { $0.index != 3 }
   }
 }
 
 struct RepeatsACommit: ModelVariant {
-  func publish(_ commits: [Commit], of _: ModelServer, since _: ServerReport) -> [Commit] {
+  func publish(_ commits: [Commit], on _: ModelServer, stateBefore _: ServerReport) -> [Commit] {
     commits.flatMap { $0.index == 3 ? [$0, $0] : [$0] }
   }
 }

@@ -8,7 +8,7 @@ import Simulator
 // MARK: - Elections
 
 struct RestartsTimerOnHigherTerm: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     if server.term > before.currentTerm, server.electionTimer == nil {
       server.electionTimer = .restarted
     }
@@ -16,18 +16,18 @@ struct RestartsTimerOnHigherTerm: ModelVariant {
 }
 
 /// Keeps its election timer running as leader, so the timer needs no restart after stepping down.
-struct LetsTimersRun: ModelVariant {
+struct KeepsElectionTimerRunning: ModelVariant {
   func observe(_ term: Term, on server: inout ModelServer) {
     server.observe(term)
     server.electionTimer = nil
   }
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     if server.electionTimer == .stopped { server.electionTimer = .restarted }
   }
 }
 
 /// Rejects other candidates and ignores their terms while it's following a leader (§6).
-struct SticksWithLeader: ModelVariant {
+struct UsesLeaderStickiness: ModelVariant {
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     if server.report.role == .follower, let leader = server.report.leader,
       leader != request.candidateID
@@ -50,7 +50,7 @@ struct DropsStaleReplies: ModelVariant {
 }
 
 struct NeverReportsLeader: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     server.report.leader = nil
   }
 }
@@ -59,14 +59,14 @@ struct NeverReportsLeader: ModelVariant {
 
 /// Starts its term by appending a no-op (§8).
 struct AppendsNoOpWhenElected: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     if server.hasWon(since: before) { _ = server.propose("no-op") }
   }
 }
 
 /// Assumes that its followers' logs are empty, and sends its entire log.
 struct SendsFromTheFirstEntry: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     guard server.hasWon(since: before) else { return }
     for peer in server.peers { server.report.nextIndex[peer] = 1 }
   }
@@ -74,7 +74,7 @@ struct SendsFromTheFirstEntry: ModelVariant {
 
 /// Keeps a `matchIndex` for itself.
 struct CountsItselfInMatchIndex: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     if server.report.role == .leader { server.report.matchIndex[server.id] = server.log.lastIndex }
   }
 }
@@ -90,7 +90,7 @@ struct SendsImmediately: ModelVariant {
 
 /// Sends one entry at a time.
 struct SendsOneEntry: ModelVariant {
-  func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
+  func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries {
     let request = server.entries(for: peer)
     return request.with(entries: Array(request.entries.prefix(1)))
   }
@@ -98,7 +98,7 @@ struct SendsOneEntry: ModelVariant {
 
 /// Tells a follower about a commit only if the follower is known to have the entry.
 struct CapsLeaderCommitAtMatchIndex: ModelVariant {
-  func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
+  func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries {
     let match = server.report.matchIndex[peer] ?? 0
     return server.entries(for: peer).with(leaderCommit: min(server.report.commitIndex, match))
   }
@@ -133,7 +133,7 @@ struct TruncatesOnMismatch: ModelVariant {
 
 /// Delays applying entries until the next message arrives, except in a single-server cluster.
 struct AppliesLater: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     if !server.peers.isEmpty { server.report.lastApplied = before.commitIndex }
   }
 }
@@ -142,12 +142,12 @@ struct AppliesLater: ModelVariant {
 
 /// Takes a snapshot after every applied entry.
 struct TakesSnapshots: ModelVariant {
-  func takesSnapshot(_ server: ModelServer) -> Bool { true }
+  func shouldTakeSnapshot(_ server: ModelServer) -> Bool { true }
 }
 
 /// Takes a snapshot at every seventh index, so that followers get both entries and snapshots.
 struct TakesOccasionalSnapshots: ModelVariant {
-  func takesSnapshot(_ server: ModelServer) -> Bool {
+  func shouldTakeSnapshot(_ server: ModelServer) -> Bool {
     server.report.lastApplied.number.isMultiple(of: 7)
   }
 }

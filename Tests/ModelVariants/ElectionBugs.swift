@@ -8,7 +8,7 @@ import Simulator
 // MARK: - Terms and disks
 
 /// Discards its persistent state at every restart.
-struct IgnoresTheDisk: ModelVariant {
+struct IgnoresPersistentState: ModelVariant {
   func start(_ setup: ServerSetup) -> ModelServer { ModelServer(setup.id, peers: setup.peers) }
 }
 
@@ -21,7 +21,7 @@ struct AdoptsLowerTerm: ModelVariant {
 }
 
 /// Remains leader after seeing a higher term.
-struct KeepsLeading: ModelVariant {
+struct NeverStepsDown: ModelVariant {
   func observe(_ term: Term, on server: inout ModelServer) {
     let role = server.report.role
     server.observe(term)
@@ -56,7 +56,7 @@ struct GrantsStaleRequests: ModelVariant {
 }
 
 /// Increments its term after every RequestVote.
-struct RaisesItsTermWhenAsked: ModelVariant {
+struct IncrementsTermOnRequestVote: ModelVariant {
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     let reply = server.receive(request)
     server.report.persistent.currentTerm = server.term.next
@@ -67,7 +67,7 @@ struct RaisesItsTermWhenAsked: ModelVariant {
 // MARK: - Starting elections
 
 /// Starts an election without incrementing its term.
-struct KeepsItsTerm: ModelVariant {
+struct SkipsTermIncrement: ModelVariant {
   func becomeCandidate(on server: inout ModelServer) -> RequestVote {
     server.report.persistent.currentTerm = Term(server.term.number - 1)
     return server.becomeCandidate()
@@ -108,7 +108,7 @@ struct SendsHeartbeatsAsCandidate: ModelVariant {
 // MARK: - Winning
 
 /// Treats half of the votes as a majority.
-struct WinsWithHalf: ModelVariant {
+struct WinsWithHalfOfVotes: ModelVariant {
   func receive(
     _ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote,
     on server: inout ModelServer
@@ -139,7 +139,7 @@ struct CountsOldVotes: ModelVariant {
 }
 
 struct SendsWrongLeaderID: ModelVariant {
-  func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
+  func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries {
     server.entries(for: peer).with(leaderID: server.peers[0])
   }
 }

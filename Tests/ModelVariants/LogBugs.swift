@@ -8,7 +8,7 @@ import Simulator
 // MARK: - Voting
 
 /// Treats every candidate's log as up to date.
-struct VotesForAnybody: ModelVariant {
+struct SkipsUpToDateCheck: ModelVariant {
   func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
     let log = server.log
     return server.receive(request.with(lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm))
@@ -23,7 +23,7 @@ struct ComparesLengthOnly: ModelVariant {
 }
 
 /// Drops its last entry when it receives a vote.
-struct LosesItsTail: ModelVariant {
+struct DropsLastEntry: ModelVariant {
   func receive(
     _ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote,
     on server: inout ModelServer
@@ -53,7 +53,7 @@ struct IgnoresPrevLogTerm: ModelVariant {
 }
 
 /// Keeps its own entries when they conflict with the leader's.
-struct KeepsConflict: ModelVariant {
+struct KeepsConflictingEntries: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let existing = server.log.suffix(from: request.prevLogIndex.next).prefix(request.entries.count)
     let missing = request.entries.suffix(request.entries.count - existing.count)
@@ -62,7 +62,7 @@ struct KeepsConflict: ModelVariant {
 }
 
 /// Replaces conflicting entries, but keeps the entries that follow them.
-struct KeepsTail: ModelVariant {
+struct KeepsEntriesAfterConflict: ModelVariant {
   func receive(_ request: AppendEntries, on server: inout ModelServer) -> AppendEntries.Reply {
     let before = server.log
     let reply = server.receive(request)
@@ -114,7 +114,7 @@ struct AppendsWithHigherTerm: ModelVariant {
 
 /// Omits the entry that follows `prevLogIndex`.
 struct SkipsEntries: ModelVariant {
-  func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
+  func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries {
     let request = server.entries(for: peer)
     return request.with(entries: Array(request.entries.dropFirst()))
   }
@@ -122,7 +122,7 @@ struct SkipsEntries: ModelVariant {
 
 /// Sends its current term as `prevLogTerm`.
 struct SendsWrongPrevLogTerm: ModelVariant {
-  func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
+  func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries {
     let request = server.entries(for: peer)
     return request.prevLogIndex == 0 ? request : request.with(prevLogTerm: server.term)
   }
@@ -132,7 +132,7 @@ struct SendsWrongPrevLogTerm: ModelVariant {
 
 /// Initializes `matchIndex` to the end of its own log.
 struct AssumesFollowersMatch: ModelVariant {
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     guard server.hasWon(since: before) else { return }
     for peer in server.peers { server.report.matchIndex[peer] = server.log.lastIndex }
   }

@@ -22,7 +22,7 @@ struct ChangesMembership: ModelVariant {
     return server.proposeConfiguration(servers)
   }
 
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     if let servers = server.log.servers { server.useConfiguration(servers) }
   }
 }
@@ -33,8 +33,8 @@ struct ChangesMembershipTooSoon: ModelVariant {
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
     command.servers.map { server.proposeConfiguration($0) } ?? server.propose(command)
   }
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
-    ChangesMembership().afterHandler(on: &server, since: before)
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
+    ChangesMembership().afterHandler(on: &server, stateBefore: before)
   }
 }
 

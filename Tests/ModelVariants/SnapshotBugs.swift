@@ -7,8 +7,8 @@ import Simulator
 
 /// Compacts its entire log, including uncommitted entries.
 struct CompactsUncommittedEntries: ModelVariant {
-  func takesSnapshot(_ server: ModelServer) -> Bool { true }
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func shouldTakeSnapshot(_ server: ModelServer) -> Bool { true }
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     guard server.log.baseIndex > 3 else { return }
     server.log = Log([], after: server.log.lastIndex, of: server.log.lastTerm)
   }
@@ -16,7 +16,7 @@ struct CompactsUncommittedEntries: ModelVariant {
 
 /// Keeps the entries after a snapshot it installs, even if its log conflicted with the snapshot.
 struct KeepsConflictingSuffix: ModelVariant {
-  func takesSnapshot(_ server: ModelServer) -> Bool { true }
+  func shouldTakeSnapshot(_ server: ModelServer) -> Bool { true }
   func receive(_ request: InstallSnapshot, on server: inout ModelServer) -> InstallSnapshot.Reply {
     let before = server.log
     let reply = server.receive(request)
@@ -29,7 +29,7 @@ struct KeepsConflictingSuffix: ModelVariant {
 
 /// Acknowledges a snapshot without installing it.
 struct IgnoresSnapshots: ModelVariant {
-  func takesSnapshot(_ server: ModelServer) -> Bool { true }
+  func shouldTakeSnapshot(_ server: ModelServer) -> Bool { true }
   func receive(_ request: InstallSnapshot, on server: inout ModelServer) -> InstallSnapshot.Reply {
     server.observe(request.term)
     return InstallSnapshot.Reply(term: server.term)

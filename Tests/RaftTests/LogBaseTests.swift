@@ -14,13 +14,13 @@ import Testing
   }
 
   /// Returns the full log, compacted through `base`.
-  private func log(after base: Int) -> Log {
+  private func log(compactedThrough base: Int) -> Log {
     Log(
       entries(from: base + 1), after: LogIndex(base), of: fullLog.term(at: LogIndex(base)) ?? 0)
   }
 
   @Test(arguments: 0...6) func `entries after the base keep their indexes`(base: Int) {
-    let log = log(after: base)
+    let log = log(compactedThrough: base)
     #expect(log.lastIndex == fullLog.lastIndex && log.lastTerm == fullLog.lastTerm)
     #expect(log.term(at: LogIndex(base)) == fullLog.term(at: LogIndex(base)))
     for index in (base + 1...8).map({ LogIndex($0) }) {
@@ -34,7 +34,7 @@ import Testing
   @Test(arguments: 1...6) func `lookups distinguish compacted entries from missing entries`(
     base: Int
   ) {
-    let log = log(after: base)
+    let log = log(compactedThrough: base)
     for index in (1...base).map({ LogIndex($0) }) {
       #expect(log.place(at: index) == .compacted && log[index] == nil)
       // Returning later entries instead would make the caller assign them the wrong indexes.
@@ -46,7 +46,7 @@ import Testing
 
   @Test(arguments: 0...4) func `a compacted log truncates and appends like the full log`(base: Int)
   {
-    var (compacted, reference) = (log(after: base), fullLog)
+    var (compacted, reference) = (log(compactedThrough: base), fullLog)
     let before = compacted
     for index in [LogIndex(5), 4] {
       compacted.truncate(after: index)
@@ -58,25 +58,25 @@ import Testing
           && compacted.lastIndex == reference.lastIndex)
       #expect(compacted.changes(since: before) == reference.changes(since: fullLog))
     }
-    #expect(before == log(after: base))
+    #expect(before == log(compactedThrough: base))
   }
 
   @Test(arguments: 0...6, 0...6) func `compaction alone produces an empty change`(
     newBase: Int, oldBase: Int
   ) {
-    let change = log(after: newBase).changes(since: log(after: oldBase))
+    let change = log(compactedThrough: newBase).changes(since: log(compactedThrough: oldBase))
     #expect(change == Log.Change(kept: 6, appended: []))
   }
 
   @Test func `entries compacted past the end of the old log count as kept`() {
     var shortLog = fullLog
     shortLog.truncate(after: 2)
-    let change = log(after: 4).changes(since: shortLog)
+    let change = log(compactedThrough: 4).changes(since: shortLog)
     #expect(change == Log.Change(kept: 4, appended: entries(from: 5)))
   }
 
   @Test func `the base affects equality and survives encoding`() throws {
-    let log = log(after: 3)
+    let log = log(compactedThrough: 3)
     #expect(log != Log(entries(from: 4)))
     #expect(Log([], after: 3, of: 2) != Log([], after: 3, of: 1))
     #expect(try JSONDecoder().decode(Log.self, from: JSONEncoder().encode(log)) == log)

@@ -15,10 +15,10 @@ import Testing
       .matches(of: /(?m)^- run: (.+)$/)
       .map { "swift run workbook \($0.1)" }
     #expect(ciCommands.count > 10)
-    let testedCommands = Set((ciCommands + mutantCommands).map(shape))
+    let testedCommands = Set((ciCommands + mutantCommands).map(normalized))
     for document in try documents() {
       for command in commands(in: document.text) {
-        #expect(testedCommands.contains(shape(command)), "\(document.path): \(command)")
+        #expect(testedCommands.contains(normalized(command)), "\(document.path): \(command)")
       }
     }
   }
@@ -126,7 +126,7 @@ import Testing
   }
 
   /// Returns the command with placeholders for its numbers and for the name of a mutant.
-  private func shape(_ command: String) -> String {
+  private func normalized(_ command: String) -> String {
     command.replacing(/--only \S+/, with: "--only NAME")
       .replacing(/\d+\.\d+/, with: "N.k")
       .replacing(/\d+|\b(?:PORT|SEED)\b/, with: "N")

@@ -32,18 +32,18 @@ import Testing
     // A chapter's graders may import only its predecessor's graders, not any other chapter's.
     for chapter in Curriculum.chapters {
       let predecessor = chapter.predecessor.flatMap(Curriculum.chapter)
-      modules["Curriculum\(chapter.digits)"] =
-        ["Curriculum", "RaftTesting"] + (predecessor.map { ["Curriculum\($0.digits)"] } ?? [])
+      modules["Curriculum\(chapter.paddedNumber)"] =
+        ["Curriculum", "RaftTesting"] + (predecessor.map { ["Curriculum\($0.paddedNumber)"] } ?? [])
     }
     return modules
   }
 
   /// The modules that ship with the toolchain.
-  private static let toolchain: Set<String> = [
+  private static let toolchainModules: Set<String> = [
     "Foundation", "Dispatch", "RegexBuilder", "Synchronization", "_Concurrency",
   ]
 
-  private static let system: Set<String> = ["Glibc", "Musl", "Darwin"]
+  private static let systemModules: Set<String> = ["Glibc", "Musl", "Darwin"]
 
   /// The modules that may use real clocks, randomness and threads.
   private static let impureModules: Set<String> = [
@@ -59,11 +59,12 @@ import Testing
     let allowedImports = modules.mapValues { Set($0 + $0.flatMap(allDependencies)) }
     for file in Repository.swiftFiles(in: "Sources", "Solutions") {
       let allowed = try #require(allowedImports[file.module], "Add it to Sources/README.md.")
-      for name in imports(of: file) where !Self.toolchain.contains(name) {
+      for name in imports(of: file) where !Self.toolchainModules.contains(name) {
         let isChapter = name.wholeMatch(of: /(Chapter|Solution|Curriculum)\d\d/) != nil
         let isAllowed =
           allowed.contains(name) || (isChapter && file.module == "Runner")
-          || (Self.system.contains(name) && ["Platform", "Networking"].contains(file.module))
+          || (Self.systemModules.contains(name)
+            && ["Platform", "Networking"].contains(file.module))
         #expect(isAllowed, "\(file.path) imports \(name)")
       }
     }
@@ -156,7 +157,7 @@ import Testing
     let declared = Set(sources.flatMap { $0.functions.map(\.name) })
     var callCount = 0
     for (file, source) in zip(files, sources) {
-      for call in ForbiddenCalls.calls(in: source.tokens, declared: declared) {
+      for call in ForbiddenAPI.calls(in: source.tokens, declared: declared) {
         callCount += 1
         // In these modules, unchecked state is confined to the simulation's thread or to an event
         // loop.
@@ -204,7 +205,7 @@ import Testing
       let graders = Repository.swiftFiles(in: "Sources/Curriculum/\(chapter.folder)/Graders").map(
         \.text)
       for other in chapters
-      where graders.contains(where: { $0.contains("import Curriculum\(other.digits)\n") }) {
+      where graders.contains(where: { $0.contains("import Curriculum\(other.paddedNumber)\n") }) {
         #expect(manifest.contains("\"\(chapter.folder)\": \"\(other.folder)\""))
       }
     }
@@ -227,5 +228,5 @@ import Testing
 
 extension Chapter {
   /// The two-digit number used in module names, such as "03".
-  fileprivate var digits: String { String(folder.prefix(2)) }
+  fileprivate var paddedNumber: String { String(folder.prefix(2)) }
 }

@@ -14,7 +14,7 @@ import Testing
     let history = Mutex(ClientHistory())
     let run = ClusterRun(modelNodes(count), seed: seed, plan: plan, duration: .zero)
     let outcome = try run.outcome { cluster in
-      let clients = ClientPool(of: cluster, load, seed: seed)
+      let clients = ClientPool(cluster: cluster, workload: load, seed: seed)
       await cluster.run(for: .seconds(seconds))
       await clients.stop()
       await clients.readAllKeys()

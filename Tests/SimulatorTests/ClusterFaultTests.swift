@@ -23,7 +23,7 @@ import Tracing
   }
 
   /// Waits until the servers agree on a leader.
-  @Sendable private static func leader(_ cluster: Cluster) async throws -> ServerID {
+  @Sendable private static func waitForLeader(_ cluster: Cluster) async throws -> ServerID {
     let hasAgreed = await cluster.wait(atMost: electionTimeLimit) { $0.liveness.agreement != nil }
     #expect(hasAgreed)
     return try #require(cluster.liveness.agreement?.leader)
@@ -32,12 +32,12 @@ import Tracing
   @Test(arguments: 3...5)
   func `a crashed leader is replaced and restarts as a follower`(_ count: Int) throws {
     _ = try run(count) { cluster in
-      let oldLeader = try await Self.leader(cluster)
+      let oldLeader = try await Self.waitForLeader(cluster)
       cluster.apply(.crash(oldLeader))
       #expect(cluster.state(of: oldLeader) == nil)
-      let newLeader = try await Self.leader(cluster)
+      let newLeader = try await Self.waitForLeader(cluster)
       #expect(newLeader != oldLeader)
-      let persisted = cluster.disk(of: oldLeader)
+      let persisted = cluster.durableState(of: oldLeader)
       cluster.apply(.restart(oldLeader))
       #expect(cluster.state(of: oldLeader)?.persistent == persisted)
       #expect(cluster.state(of: oldLeader)?.role == .follower)
@@ -48,10 +48,10 @@ import Tracing
 
   @Test func `a paused leader is replaced and steps down when it resumes`() throws {
     _ = try run(3) { cluster in
-      let oldLeader = try await Self.leader(cluster)
+      let oldLeader = try await Self.waitForLeader(cluster)
       cluster.apply(.pause(oldLeader))
       let before = cluster.state(of: oldLeader)
-      let newLeader = try await Self.leader(cluster)
+      let newLeader = try await Self.waitForLeader(cluster)
       #expect(newLeader != oldLeader)
       #expect(cluster.state(of: oldLeader) == before)
       cluster.apply(.resume(oldLeader))
@@ -62,27 +62,27 @@ import Tracing
 
   @Test func `an isolated leader is replaced and steps down when the network heals`() throws {
     _ = try run(5) { cluster in
-      let oldLeader = try await Self.leader(cluster)
+      let oldLeader = try await Self.waitForLeader(cluster)
       cluster.apply(.isolate(oldLeader))
-      let newLeader = try await Self.leader(cluster)
+      let newLeader = try await Self.waitForLeader(cluster)
       #expect(newLeader != oldLeader)
       #expect(cluster.state(of: oldLeader)?.role == .leader)
       cluster.apply(.heal)
       #expect(cluster.liveness.agreement == nil)
-      #expect(try await Self.leader(cluster) == newLeader)
+      #expect(try await Self.waitForLeader(cluster) == newLeader)
       #expect(cluster.state(of: oldLeader)?.role == .follower)
     }
   }
 
   @Test func `no leader is elected while a partition leaves no group with a quorum`() throws {
     _ = try run(5) { cluster in
-      let oldLeader = try await Self.leader(cluster)
+      let oldLeader = try await Self.waitForLeader(cluster)
       cluster.apply(.partition([[1, 2], [3, 4], [5]]))
       cluster.apply(.crash(oldLeader))
       await cluster.run(for: .seconds(3))
       #expect(cluster.liveness.agreement == nil)
       cluster.apply(.heal)
-      _ = try await Self.leader(cluster)
+      _ = try await Self.waitForLeader(cluster)
     }
   }
 
@@ -117,12 +117,12 @@ import Tracing
 
   @Test func `terms survive a crash of the whole cluster`() throws {
     _ = try run(4) { cluster in
-      _ = try await Self.leader(cluster)
+      _ = try await Self.waitForLeader(cluster)
       let term = cluster.liveness.highestTerm
       for id in cluster.servers { cluster.apply(.crash(id)) }
       await cluster.run(for: .seconds(1))
       for id in cluster.servers { cluster.apply(.restart(id)) }
-      _ = try await Self.leader(cluster)
+      _ = try await Self.waitForLeader(cluster)
       #expect(cluster.liveness.highestTerm > term)
     }
   }
@@ -134,18 +134,18 @@ import Tracing
     for seed in 0..<40 as Range<UInt64> {
       let end = Duration.seconds(5)
       let plan = FaultPlan.seeded(
-        seed, servers: count, until: end, leavingDown: (count - 1) / 2)
+        seed, servers: count, until: end, downCount: (count - 1) / 2)
       var options = ClusterOptions()
       options.conditions = .unreliable
       let outcome = try ClusterRun(
         modelNodes(count), seed: seed, plan: plan, duration: .zero, options: options
       ).outcome { cluster in
         await cluster.run(for: end)
-        _ = try await Self.leader(cluster)
+        _ = try await Self.waitForLeader(cluster)
         await cluster.run(for: .seconds(1))
         let stableSince = cluster.now
         await cluster.run(for: .seconds(3))
-        #expect(cluster.liveness.termChanges(since: stableSince) == 0)
+        #expect(cluster.liveness.termChangeCount(since: stableSince) == 0)
       }
       #expect(!outcome.liveness.messagesPerSecond.contains { $0 > 100 * count })
     }
@@ -155,7 +155,7 @@ import Tracing
     let plan = FaultPlan.seeded(4, servers: 5, until: .seconds(20))
     #expect(plan == .seeded(4, servers: 5, until: .seconds(20)))
     #expect(plan != .seeded(5, servers: 5, until: .seconds(20)))
-    #expect(plan.end == .seconds(20))
+    #expect(plan.endTime == .seconds(20))
     #expect(plan.faults.last?.fault == .restart(5))
     #expect(plan.faults.map(\.time) == plan.faults.map(\.time).sorted())
   }

@@ -166,11 +166,11 @@ import Tracing
     _ = try run.outcome { cluster in
       await cluster.wait(atMost: .seconds(3)) { $0.liveness.agreement != nil }
       let leader = try #require(cluster.liveness.agreement?.leader)
-      let response = await cluster.propose("x = 4", at: leader)
+      let response = await cluster.propose("x = 4", to: leader)
       #expect(response == .accepted(index: 1, term: cluster.liveness.highestTerm))
-      #expect(cluster.disk(of: leader)?.log.lastIndex == 1)
+      #expect(cluster.durableState(of: leader)?.log.lastIndex == 1)
       cluster.apply(.crash(leader))
-      #expect(await cluster.propose("x = 5", at: leader) == nil)
+      #expect(await cluster.propose("x = 5", to: leader) == nil)
     }
   }
 }

@@ -13,12 +13,12 @@ extension InvariantViolation {
 
 /// Runs one type of server under injected faults, once per seed, and returns the violations.
 private func violations(
-  by serverType: (some RaftServer).Type, _ count: Int, saving: Bool = true,
+  serverType: (some RaftServer).Type, count: Int, persists: Bool = true,
   seeds: Range<UInt64> = 0..<40
 ) throws -> [InvariantViolation] {
   var options = ClusterOptions()
   options.conditions = .unreliable
-  options.persistsBeforeSending = saving
+  options.persistsBeforeSending = persists
   options.stopsAtFirstFailure = false
   return try seeds.flatMap { seed in
     try ClusterRun(
@@ -33,11 +33,11 @@ private func violations(
 @Suite(.concurrent) struct ClusterInvariantTests {
   @Test(arguments: 1...5)
   func `correct servers violate no invariant`(_ count: Int) throws {
-    #expect(try violations(by: ModelNode.self, count, seeds: 0..<60) == [])
+    #expect(try violations(serverType: ModelNode.self, count: count, seeds: 0..<60) == [])
   }
 
   @Test func `detects a server that votes twice`() throws {
-    let detected = try violations(by: VariantNode<VotesTwice>.self, 5)
+    let detected = try violations(serverType: VariantNode<VotesTwice>.self, count: 5)
     #expect(Set(detected.map(\.number)).isSuperset(of: [1, 7, 11]))
     #expect(detected.contains { $0.summary.contains(" both became leader in term ") })
     #expect(detected.contains { $0.summary.contains(" voted twice in term ") })
@@ -45,13 +45,13 @@ private func violations(
   }
 
   @Test func `detects a vote that isn't recorded`() throws {
-    let detected = try violations(by: VariantNode<ForgetsItsVote>.self, 5)
+    let detected = try violations(serverType: VariantNode<ForgetsItsVote>.self, count: 5)
     #expect(Set(detected.map(\.number)).isSuperset(of: [7, 10]))
     #expect(detected.contains { $0.summary.contains("without persisting the vote") })
   }
 
   @Test func `detects a leader elected with half of the votes`() throws {
-    let detected = try violations(by: VariantNode<WinsWithHalf>.self, 4)
+    let detected = try violations(serverType: VariantNode<WinsWithHalfOfVotes>.self, count: 4)
     #expect(
       detected.contains {
         $0.number == 1 && $0.expected == "votes from at least 3 of 4 servers"
@@ -60,52 +60,56 @@ private func violations(
   }
 
   @Test func `accepting half of the votes goes undetected in an odd-sized cluster`() throws {
-    #expect(try violations(by: VariantNode<WinsWithHalf>.self, 5) == [])
+    #expect(try violations(serverType: VariantNode<WinsWithHalfOfVotes>.self, count: 5) == [])
   }
 
   @Test func `detects a term that decreases`() throws {
-    let detected = try violations(by: VariantNode<AdoptsLowerTerm>.self, 3)
+    let detected = try violations(serverType: VariantNode<AdoptsLowerTerm>.self, count: 3)
     #expect(detected.contains { $0.number == 6 && $0.summary.contains(" back to term ") })
   }
 
   @Test func `detects a term that's lost in a restart`() throws {
-    let detected = try violations(by: VariantNode<IgnoresTheDisk>.self, 3)
+    let detected = try violations(serverType: VariantNode<IgnoresPersistentState>.self, count: 3)
     #expect(Set(detected.map(\.number)).isSuperset(of: [6, 7]))
   }
 
   @Test func `detects a candidate that sends heartbeats`() throws {
-    let detected = try violations(by: VariantNode<SendsHeartbeatsAsCandidate>.self, 3)
+    let detected = try violations(
+      serverType: VariantNode<SendsHeartbeatsAsCandidate>.self, count: 3)
     #expect(
       detected.contains { $0.number == 12 && $0.summary.contains("wasn't that term's leader") })
   }
 
   @Test func `detects a message with a higher term than its sender's`() throws {
-    let detected = try violations(by: VariantNode<RequestsVotesInHigherTerm>.self, 3)
+    let detected = try violations(serverType: VariantNode<RequestsVotesInHigherTerm>.self, count: 3)
     #expect(detected.contains { $0.number == 12 && $0.summary.contains("while it was in term") })
   }
 
   @Test func `detects a request with another server's ID`() throws {
-    let candidateViolations = try violations(by: VariantNode<SendsWrongCandidateID>.self, 3)
+    let candidateViolations = try violations(
+      serverType: VariantNode<SendsWrongCandidateID>.self, count: 3)
     #expect(
       candidateViolations.contains { $0.number == 12 && $0.summary.contains("another server's ID") }
     )
-    let leaderViolations = try violations(by: VariantNode<SendsWrongLeaderID>.self, 3)
+    let leaderViolations = try violations(
+      serverType: VariantNode<SendsWrongLeaderID>.self, count: 3)
     #expect(
       leaderViolations.contains { $0.number == 12 && $0.summary.contains("another server's ID") })
   }
 
   @Test func `detects a duplicate message that changes state`() throws {
-    let detected = try violations(by: VariantNode<RaisesItsTermWhenAsked>.self, 3)
+    let detected = try violations(
+      serverType: VariantNode<IncrementsTermOnRequestVote>.self, count: 3)
     #expect(detected.contains { $0.number == 13 })
   }
 
   @Test func `detects a vote granted in a stale term`() throws {
-    let detected = try violations(by: VariantNode<GrantsStaleRequests>.self, 3)
+    let detected = try violations(serverType: VariantNode<GrantsStaleRequests>.self, count: 3)
     #expect(detected.contains { $0.number == 11 && $0.summary.contains("was already in term") })
   }
 
   @Test func `detects a host that doesn't persist votes`() throws {
-    let detected = try violations(by: ModelNode.self, 3, saving: false)
+    let detected = try violations(serverType: ModelNode.self, count: 3, persists: false)
     #expect(Set(detected.map(\.number)).isSuperset(of: [6, 7, 10]))
     #expect(detected.contains { $0.number == 7 && $0.summary.contains(" voted twice in term ") })
     #expect(detected.contains { $0.number == 10 && $0.actual == "currentTerm 0 on disk" })

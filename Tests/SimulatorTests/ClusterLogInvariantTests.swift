@@ -8,7 +8,7 @@ import Testing
 
 /// Sends a command every few milliseconds to each server that believes it's the leader, alternating
 /// between `propose` and `submit`.
-@Sendable func load(_ cluster: Cluster, until end: Duration) async {
+@Sendable func generateLoad(_ cluster: Cluster, until end: Duration) async {
   await withDiscardingTaskGroup { group in
     var number = 0
     while cluster.now < end, !cluster.hasFailures || !cluster.options.stopsAtFirstFailure {
@@ -17,10 +17,10 @@ import Testing
         number += 1
         let command = Command("\(number)")
         if number.isMultiple(of: 2) {
-          await cluster.propose(command, at: id)
+          await cluster.propose(command, to: id)
         } else {
           group.addTask {
-            _ = await cluster.submit(command, at: id, timeout: .milliseconds(300))
+            _ = await cluster.submit(command, to: id, timeout: .milliseconds(300))
           }
         }
       }
@@ -30,9 +30,9 @@ import Testing
 
 /// Runs one type of server under load and faults, once per seed. Each run ends by calling `finish`.
 private func outcomes(
-  of serverType: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64>,
-  _ options: ClusterOptions,
-  end finish: @escaping @Sendable (Cluster) async throws -> Void = { _ in }
+  serverType: (some RaftServer).Type, count: Int, seeds: Range<UInt64>,
+  options: ClusterOptions,
+  finish: @escaping @Sendable (Cluster) async throws -> Void = { _ in }
 ) throws -> [ClusterOutcome] {
   try seeds.map { seed in
     let faultsEnd = Duration.seconds(4)
@@ -43,7 +43,7 @@ private func outcomes(
       Array(repeating: serverType, count: count), seed: seed, plan: plan, duration: .zero,
       options: options
     ).outcome { cluster in
-      await load(cluster, until: faultsEnd + .seconds(1))
+      await generateLoad(cluster, until: faultsEnd + .seconds(1))
       try await finish(cluster)
     }
   }
@@ -60,12 +60,14 @@ private var unreliableOptions: ClusterOptions {
   private func expectNoViolations(
     _ serverType: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64> = 0..<6
   ) throws {
-    let outcomes = try outcomes(of: serverType, count, seeds: seeds, unreliableOptions) { cluster in
+    let outcomes = try outcomes(
+      serverType: serverType, count: count, seeds: seeds, options: unreliableOptions
+    ) { cluster in
       #expect(await cluster.wait(atMost: .seconds(3)) { $0.liveness.agreement != nil })
       guard let leader = cluster.liveness.agreement?.leader else { return }
-      await cluster.propose("the last", at: leader)
+      await cluster.propose("the last", to: leader)
       let lastIndex = cluster.state(of: leader)?.log.lastIndex ?? 0
-      let isApplied = await cluster.wait(atMost: .seconds(60), until: isEverywhere(lastIndex))
+      let isApplied = await cluster.wait(atMost: .seconds(60), until: allServersApplied(lastIndex))
       #expect(isApplied && cluster.commitIndex >= lastIndex)
     }
     for outcome in outcomes {
@@ -101,21 +103,22 @@ private var unreliableOptions: ClusterOptions {
 /// Tests that the log invariants catch buggy servers.
 @Suite(.concurrent) struct ClusterLogInvariantTests {
   private func violations(
-    by serverType: (some RaftServer).Type, persists: Bool = true, seeds: Range<UInt64> = 0..<6
+    serverType: (some RaftServer).Type, persists: Bool = true, seeds: Range<UInt64> = 0..<6
   ) throws -> [InvariantViolation] {
     var options = unreliableOptions
     options.persistsBeforeSending = persists
     options.stopsAtFirstFailure = false
-    return try outcomes(of: serverType, 3, seeds: seeds, options).flatMap(\.violations)
+    return try outcomes(serverType: serverType, count: 3, seeds: seeds, options: options).flatMap(
+      \.violations)
   }
 
   /// Expects a violation of invariant `number` with a message that contains `fragment`.
   private func expectViolation(
-    _ number: Int, _ serverType: (some RaftServer).Type, saying fragment: String,
+    _ number: Int, _ serverType: (some RaftServer).Type, containing fragment: String,
     persists: Bool = true,
     location: SourceLocation = #_sourceLocation
   ) throws {
-    let detected = try violations(by: serverType, persists: persists)
+    let detected = try violations(serverType: serverType, persists: persists)
     #expect(
       detected.contains { $0.number == number && $0.message.contains(fragment) },
       "\(detected.map { "\($0.number) \($0.message)" })", sourceLocation: location)
@@ -124,85 +127,93 @@ private var unreliableOptions: ClusterOptions {
 
   @Test func `detects a leader that changes its own log`() throws {
     try expectViolation(
-      2, VariantNode<ChangesItsOwnLog>.self, saying: "changed its own log after index")
+      2, VariantNode<ChangesItsOwnLog>.self, containing: "changed its own log after index")
   }
 
   @Test func `detects violations of Log Matching`() throws {
-    try expectViolation(3, VariantNode<AppendsBlindly>.self, saying: "term ")
-    try expectViolation(3, VariantNode<GarblesCommands>.self, saying: " has “?” at index ")
+    try expectViolation(3, VariantNode<AppendsBlindly>.self, containing: "term ")
+    try expectViolation(3, VariantNode<GarblesCommands>.self, containing: " has “?” at index ")
     try expectViolation(
       3, VariantNode<AppendsWithHigherTerm>.self,
-      saying: "has an entry from term 2, but it's only in term 1.")
-    try expectViolation(3, VariantNode<KeepsTail>.self, saying: "entries before it.")
+      containing: "has an entry from term 2, but it's only in term 1.")
+    try expectViolation(
+      3, VariantNode<KeepsEntriesAfterConflict>.self, containing: "entries before it.")
   }
 
   @Test func `detects a leader that's missing committed entries`() throws {
-    try expectViolation(4, VariantNode<VotesForAnybody>.self, saying: " was committed in term ")
     try expectViolation(
-      4, VariantNode<LosesItsTail>.self, saying: "actual: a log that ends at index ")
+      4, VariantNode<SkipsUpToDateCheck>.self, containing: " was committed in term ")
+    try expectViolation(
+      4, VariantNode<DropsLastEntry>.self, containing: "actual: a log that ends at index ")
   }
 
   @Test func `detects applied entries that are uncommitted or wrong`() throws {
     try expectViolation(
-      5, VariantNode<AppliesTooEarly>.self, saying: " applied index 1 before it was committed.")
-    try expectViolation(5, VariantNode<PublishesCurrentTerm>.self, saying: " with the wrong term.")
+      5, VariantNode<AppliesTooEarly>.self, containing: " applied index 1 before it was committed.")
+    try expectViolation(
+      5, VariantNode<PublishesCurrentTerm>.self, containing: " with the wrong term.")
     try expectViolation(
       5, VariantNode<AppliesWrongCommand>.self,
-      saying: #" applied the wrong command at index 1. expected: ""#)
+      containing: #" applied the wrong command at index 1. expected: ""#)
   }
 
   @Test func `detects indexes that decrease or exceed their bounds`() throws {
     try expectViolation(
-      6, VariantNode<LowersCommitIndex>.self, saying: " decreased its commitIndex.")
-    try expectViolation(6, VariantNode<CommitsPastTheEnd>.self, saying: ", but its log is empty.")
+      6, VariantNode<LowersCommitIndex>.self, containing: " decreased its commitIndex.")
+    try expectViolation(
+      6, VariantNode<CommitsPastEndOfLog>.self, containing: ", but its log is empty.")
     try expectViolation(
       6, VariantNode<LowersLastApplied>.self,
-      saying: "lastApplied at least 3; actual: lastApplied 2")
+      containing: "lastApplied at least 3; actual: lastApplied 2")
     try expectViolation(
-      6, VariantNode<AppliesPastCommitIndex>.self, saying: ", but its commitIndex is only ")
+      6, VariantNode<AppliesPastCommitIndex>.self, containing: ", but its commitIndex is only ")
   }
 
   @Test func `detects commits without a quorum`() throws {
     try expectViolation(
-      8, VariantNode<CommitsWithoutQuorum>.self, saying: "actual: stored on 1 of 3 servers")
-    try expectViolation(8, VariantNode<CommitsItsWholeLog>.self, saying: " committed index ")
+      8, VariantNode<CommitsWithoutQuorum>.self, containing: "actual: stored on 1 of 3 servers")
+    try expectViolation(8, VariantNode<CommitsEntireLog>.self, containing: " committed index ")
     try expectViolation(
-      8, VariantNode<OverstatesLeaderCommit>.self, saying: " sent a leaderCommit that covers ")
+      8, VariantNode<OverstatesLeaderCommit>.self, containing: " sent a leaderCommit that covers ")
   }
 
   @Test func `detects a matchIndex that's too high`() throws {
-    try expectViolation(9, VariantNode<AssumesFollowersMatch>.self, saying: " has matchIndex ")
+    try expectViolation(9, VariantNode<AssumesFollowersMatch>.self, containing: " has matchIndex ")
     try expectViolation(
-      9, VariantNode<TreatsRejectionAsSuccess>.self, saying: ", whose log ends at index ")
+      9, VariantNode<TreatsRejectionAsSuccess>.self, containing: ", whose log ends at index ")
   }
 
   @Test func `detects entries that are sent or acknowledged without being persisted`() throws {
-    try expectViolation(10, VariantNode<AcknowledgesBlindly>.self, saying: " acknowledged index ")
-    try expectViolation(10, ModelNode.self, saying: " sent entries up to index ", persists: false)
     try expectViolation(
-      10, ModelNode.self, saying: "actual: a log on disk that is empty", persists: false)
+      10, VariantNode<AcknowledgesBlindly>.self, containing: " acknowledged index ")
+    try expectViolation(
+      10, ModelNode.self, containing: " sent entries up to index ", persists: false)
+    try expectViolation(
+      10, ModelNode.self, containing: "actual: a log on disk that is empty", persists: false)
   }
 
   @Test func `detects a vote for a candidate whose log is behind`() throws {
     try expectViolation(
-      11, VariantNode<VotesForAnybody>.self, saying: "log was less up to date than its own.")
+      11, VariantNode<SkipsUpToDateCheck>.self, containing: "log was less up to date than its own.")
   }
 
   @Test func `detects a request that doesn't match the leader's log`() throws {
-    try expectViolation(12, VariantNode<SkipsEntries>.self, saying: " for index ")
+    try expectViolation(12, VariantNode<SkipsEntries>.self, containing: " for index ")
     try expectViolation(
-      12, VariantNode<SendsWrongPrevLogTerm>.self, saying: "prevLogTerm that don't match its log.")
+      12, VariantNode<SendsWrongPrevLogTerm>.self,
+      containing: "prevLogTerm that don't match its log.")
   }
 
   @Test func `detects a duplicate request that appends its entries twice`() throws {
-    try expectViolation(13, VariantNode<AppendsBlindly>.self, saying: " the same message from ")
+    try expectViolation(13, VariantNode<AppendsBlindly>.self, containing: " the same message from ")
   }
 
   @Test func `detects snapshots that are uncommitted, conflicting or ignored`() throws {
     try expectViolation(
-      8, VariantNode<CompactsUncommittedEntries>.self, saying: "which isn't committed.")
-    try expectViolation(3, VariantNode<KeepsConflictingSuffix>.self, saying: "entries before it.")
-    try expectViolation(10, VariantNode<IgnoresSnapshots>.self, saying: " acknowledged index ")
+      8, VariantNode<CompactsUncommittedEntries>.self, containing: "which isn't committed.")
+    try expectViolation(
+      3, VariantNode<KeepsConflictingSuffix>.self, containing: "entries before it.")
+    try expectViolation(10, VariantNode<IgnoresSnapshots>.self, containing: " acknowledged index ")
   }
 
   @Test func `configurations are restored when a server loses its first snapshot in a crash`() {
@@ -218,10 +229,10 @@ private var unreliableOptions: ClusterOptions {
 
   @Test func `detects skipped and repeated commits`() throws {
     try expectViolation(
-      14, VariantNode<SkipsACommit>.self, saying: " applied index 4 after index 2.")
+      14, VariantNode<SkipsACommit>.self, containing: " applied index 4 after index 2.")
     try expectViolation(
-      14, VariantNode<RepeatsACommit>.self, saying: " applied index 3 after index 3.")
-    try expectViolation(14, VariantNode<AppliesTooEarly>.self, saying: " first.")
+      14, VariantNode<RepeatsACommit>.self, containing: " applied index 3 after index 3.")
+    try expectViolation(14, VariantNode<AppliesTooEarly>.self, containing: " first.")
   }
 
   /// Starts at Figure 8(c), where a quorum has the term 2 entry but no entry from term 4.

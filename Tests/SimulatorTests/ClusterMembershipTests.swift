@@ -9,14 +9,14 @@ import Testing
 /// Tests the invariants across configuration changes.
 @Suite(.concurrent) struct ClusterMembershipTests {
   /// Proposes a configuration until a leader commits it.
-  private func change(_ cluster: Cluster, to servers: [ServerID]) async {
+  private func reconfigure(_ cluster: Cluster, to servers: [ServerID]) async {
     for number in 0..<200 where !cluster.hasFailures {
       let leaders = cluster.servers.filter { cluster.state(of: $0)?.role == .leader }
       for leader in leaders {
         // A leader must commit an entry from its own term before it can start a change.
-        await cluster.propose(Command("\(number)"), at: leader)
+        await cluster.propose(Command("\(number)"), to: leader)
         await cluster.run(for: .milliseconds(200))
-        let proposal = await cluster.propose(Command(servers: servers), at: leader)
+        let proposal = await cluster.propose(Command(servers: servers), to: leader)
         guard case .accepted(let index, let term)? = proposal else { continue }
         let isCommitted = await cluster.wait(atMost: .seconds(2)) {
           $0.commitIndex >= index && $0.state(of: leader)?.currentTerm == term
@@ -38,15 +38,15 @@ import Testing
       cluster in
       for (old, new) in [(ServerID(1), ServerID(4)), (2, 5), (3, 6)] {
         let oldServers = (old.number..<new.number).map { ServerID($0) }
-        await change(cluster, to: oldServers + [new])
-        await change(cluster, to: oldServers.dropFirst() + [new])
+        await reconfigure(cluster, to: oldServers + [new])
+        await reconfigure(cluster, to: oldServers.dropFirst() + [new])
         cluster.apply(.crash(old))
       }
       // A new leader commits earlier entries along with the first entry from its own term.
       cluster.apply(.conditions(.reliable))
       #expect(await cluster.wait(atMost: .seconds(5)) { $0.liveness.agreement != nil })
       let leader = try #require(cluster.liveness.agreement?.leader)
-      await cluster.propose("the last", at: leader)
+      await cluster.propose("the last", to: leader)
       let lastIndex = try #require(cluster.state(of: leader)?.log.lastIndex)
       let isAppliedEverywhere = await cluster.wait(atMost: .seconds(5)) { cluster in
         [4, 5, 6].allSatisfy { cluster.lastApplied(by: $0) ?? 0 >= lastIndex }
@@ -59,7 +59,7 @@ import Testing
 
   /// Reproduces the 2015 membership bug. S1 adds S5, but only S5 receives the entry. S2 then
   /// commits the removal of S1. Finally, S1 is reelected under its five-server configuration.
-  private func runMembershipBugOf2015(_ serverType: (some RaftServer).Type) throws
+  private func reproduceMembershipBug(_ serverType: (some RaftServer).Type) throws
     -> [InvariantViolation]
   {
     var options = ClusterOptions()
@@ -75,11 +75,11 @@ import Testing
       }
       await elect(1, among: [[1, 2, 3, 4]])
       cluster.apply(.partition([[1, 5], [2, 3, 4]]))
-      await cluster.propose(Command(servers: [1, 2, 3, 4, 5]), at: 1)
+      await cluster.propose(Command(servers: [1, 2, 3, 4, 5]), to: 1)
       await cluster.run(for: .milliseconds(60))
       await elect(2, among: [[1, 5], [2, 3, 4]])
       cluster.apply(.partition([[1, 5], [2, 3], [4]]))
-      await cluster.propose(Command(servers: [2, 3, 4]), at: 2)
+      await cluster.propose(Command(servers: [2, 3, 4]), to: 2)
       await cluster.run(for: .milliseconds(120))
       await elect(1, among: [[1, 4, 5], [2, 3]])
       await cluster.run(for: .seconds(1))
@@ -87,8 +87,8 @@ import Testing
   }
 
   @Test func `the 2015 membership bug is detected only in the buggy variant`() throws {
-    #expect(try runMembershipBugOf2015(VariantNode<ChangesMembership>.self) == [])
-    let violations = try runMembershipBugOf2015(VariantNode<ChangesMembershipTooSoon>.self)
+    #expect(try reproduceMembershipBug(VariantNode<ChangesMembership>.self) == [])
+    let violations = try reproduceMembershipBug(VariantNode<ChangesMembershipTooSoon>.self)
     #expect(violations.contains { $0.name == "Leader Completeness" }, "\(violations)")
   }
 }

@@ -36,7 +36,7 @@ import Tracing
       return try ClusterRun(
         modelNodes(5), seed: 6, plan: .seeded(6, servers: 5, until: end), duration: end,
         options: options
-      ).outcome { await load($0, until: end) }
+      ).outcome { await generateLoad($0, until: end) }
     }
     let first = try runUnderLoad()
     let appliedCount = first.events.count { if case .applied = $0.kind { true } else { false } }
@@ -57,8 +57,8 @@ import Tracing
     for number in [1, 6, 20] {
       let withDrop = try events(dropping: [number])
       #expect(withDrop.filter { $0.isLost(number) }.count == 1)
-      #expect(!withDrop.contains { $0.arrival == number })
-      let arrival = try #require(baseline.first { $0.arrival == number }).time
+      #expect(!withDrop.contains { $0.deliveredNumber == number })
+      let arrival = try #require(baseline.first { $0.deliveredNumber == number }).time
       let before = withDrop.filter { $0.time < arrival && !$0.isLost(number) }
       #expect(before == baseline.filter { $0.time < arrival })
     }
@@ -75,7 +75,7 @@ import Tracing
       let untraced = try run(seed: seed, isTraced: false)
       #expect(untraced.events.isEmpty)
       #expect(untraced.liveness == traced.liveness)
-      #expect(untraced.steps == traced.steps)
+      #expect(untraced.stepCount == traced.stepCount)
     }
   }
 
@@ -90,7 +90,7 @@ import Tracing
   @Test func `scheduled wake-ups don't accumulate`() throws {
     let simulation = Simulation(schedule: .seeded(1), limits: SimulationLimits(maxSteps: .max))
     try simulation.run { simulation in
-      let cluster = Cluster(modelNodes(5), in: simulation, seed: 1)
+      let cluster = Cluster(modelNodes(5), simulation: simulation, seed: 1)
       defer { cluster.shutDown() }
       await cluster.run(for: .seconds(10))
       let initialCount = simulation.sleepers.count
@@ -102,11 +102,11 @@ import Tracing
   @Test func `a cluster is deallocated after it shuts down`() throws {
     let simulation = Simulation(schedule: .seeded(1), limits: SimulationLimits(maxSteps: .max))
     let reference = try simulation.run { simulation in
-      let cluster = Cluster(modelNodes(3), in: simulation, seed: 1)
+      let cluster = Cluster(modelNodes(3), simulation: simulation, seed: 1)
       cluster.schedule(.seeded(1, servers: 3, until: .seconds(3)))
       for _ in 0..<20 {
         await cluster.run(for: .milliseconds(100))
-        for id in cluster.servers { await cluster.propose("x", at: id) }
+        for id in cluster.servers { await cluster.propose("x", to: id) }
       }
       cluster.shutDown()
       return WeakCluster(cluster)
@@ -123,7 +123,7 @@ private final class WeakCluster: @unchecked Sendable {
 
 extension Trace.Event {
   /// The message's number, if this event is a delivery.
-  fileprivate var arrival: Int? {
+  fileprivate var deliveredNumber: Int? {
     kind == .delivered ? number : nil
   }
 

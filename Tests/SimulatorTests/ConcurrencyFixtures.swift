@@ -24,7 +24,7 @@ actor Counter {
 /// Runs concurrent read-then-write increments, and returns the final value.
 ///
 /// It makes two actor calls instead of yielding, which would add two jobs and enlarge the search.
-@Sendable func race(_ tasks: Int) async -> Int {
+@Sendable func runRacyIncrements(_ tasks: Int) async -> Int {
   let counter = RacyCounter()
   await withDiscardingTaskGroup { group in
     for _ in 0..<tasks {
@@ -38,7 +38,7 @@ actor Counter {
 }
 
 /// Runs concurrent atomic increments, and returns the final value.
-@Sendable func count(_ tasks: Int) async -> Int {
+@Sendable func runAtomicIncrements(_ tasks: Int) async -> Int {
   let counter = Counter()
   await withDiscardingTaskGroup { group in
     for _ in 0..<tasks { group.addTask { await counter.increment() } }

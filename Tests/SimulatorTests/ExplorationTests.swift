@@ -22,14 +22,14 @@ import Testing
   func `a racy counter can end at any value from 1 through the task count`(_ tasks: Int)
     throws
   {
-    let (values, coverage) = try outcomes { _ in await race(tasks) }
+    let (values, coverage) = try outcomes { _ in await runRacyIncrements(tasks) }
     #expect(values == Set(1...tasks))
     #expect(coverage.isComplete)
   }
 
   @Test(arguments: [1, 2, 3])
   func `a counter without a suspension point is correct under every schedule`(_ tasks: Int) throws {
-    let (values, coverage) = try outcomes { _ in await count(tasks) }
+    let (values, coverage) = try outcomes { _ in await runAtomicIncrements(tasks) }
     #expect(values == [tasks])
     #expect(coverage.isComplete)
   }
@@ -37,7 +37,7 @@ import Testing
   @Test func `the explored fraction grows with each schedule and ends at one`() throws {
     var fractions: [Double] = []
     _ = try Simulation.explore(
-      { _ in await race(3) },
+      { _ in await runRacyIncrements(3) },
       shouldContinue: { simulation, _ in
         fractions.append(simulation.decisions.exploredFraction)
         return true
@@ -49,14 +49,14 @@ import Testing
   @Test func `no schedule is run twice`() throws {
     var seen: Set<[Int]> = []
     let coverage = try Simulation.explore(
-      { _ in await race(2) },
+      { _ in await runRacyIncrements(2) },
       shouldContinue: { simulation, _ in seen.insert(simulation.decisions.map(\.pick)).inserted })
     #expect(coverage.isComplete)
     #expect(seen.count == coverage.schedules)
   }
 
   @Test func `a truncated search reports that it's incomplete`() throws {
-    let (_, coverage) = try outcomes(maxSchedules: 5) { _ in await race(2) }
+    let (_, coverage) = try outcomes(maxSchedules: 5) { _ in await runRacyIncrements(2) }
     #expect(coverage == Coverage(schedules: 5, isComplete: false))
     #expect(coverage.description == "5 schedules (not exhaustive)")
   }
@@ -64,7 +64,7 @@ import Testing
   @Test func `a delay bound is respected and makes the search incomplete`() throws {
     var maxDelayCount = 0
     let coverage = try Simulation.explore(
-      maxDelays: 2, { _ in await race(2) },
+      maxDelays: 2, { _ in await runRacyIncrements(2) },
       shouldContinue: { simulation, _ in
         maxDelayCount = max(maxDelayCount, simulation.decisions.reduce(0) { $0 + $1.pick })
         return true
@@ -76,14 +76,14 @@ import Testing
   @Test func `a failing schedule can be replayed`() throws {
     var failingSchedule: [Int]?
     _ = try Simulation.explore(
-      { _ in await race(2) },
+      { _ in await runRacyIncrements(2) },
       shouldContinue: { simulation, result in
         guard try result.get() == 1 else { return true }
         failingSchedule = simulation.decisions.map(\.pick)
         return false
       })
     let replayed = Simulation(schedule: .replay(try #require(failingSchedule)))
-    #expect(try replayed.run { _ in await race(2) } == 1)
+    #expect(try replayed.run { _ in await runRacyIncrements(2) } == 1)
   }
 
   @Test func `code with its own source of randomness is detected`() throws {

@@ -66,7 +66,7 @@ import Testing
       // Keep the body runnable, so that the simulation is still running when the gate opens.
       let gate = Gate()
       Thread { gate.open() }.start()
-      await gate.wait(yieldingOn: simulation)
+      await gate.wait(simulation: simulation)
     }
     #expect(leaks == [.realThread])
   }
@@ -88,7 +88,7 @@ private final class Gate: @unchecked Sendable {
   private let lock = NSLock()
   private var waiter: CheckedContinuation<Void, Never>?
   private var isOpen = false
-  private var isThrough = false
+  private var hasResumed = false
 
   func open() {
     let waiter = lock.withLock {
@@ -98,7 +98,7 @@ private final class Gate: @unchecked Sendable {
     waiter?.resume()
   }
 
-  func wait(yieldingOn simulation: Simulation) async {
+  func wait(simulation: Simulation) async {
     async let waiting: Void = {
       await withCheckedContinuation { continuation in
         let isOpen = lock.withLock {
@@ -108,9 +108,9 @@ private final class Gate: @unchecked Sendable {
         // The thread ran before the waiter was set, so resume from a new thread.
         if isOpen { Thread { continuation.resume() }.start() }
       }
-      lock.withLock { isThrough = true }
+      lock.withLock { hasResumed = true }
     }()
-    while !lock.withLock({ isThrough }) { await Task.yield() }
+    while !lock.withLock({ hasResumed }) { await Task.yield() }
     await waiting
   }
 }

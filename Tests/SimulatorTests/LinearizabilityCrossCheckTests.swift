@@ -32,7 +32,7 @@ import Testing
         .filter { $0.ending == .unknown || $0.returned >= start }.map(\.unanswered)
       let completed = reported.filter { $0.called >= start }
       return values.allSatisfy {
-        !BruteForceChecker.isLinearizable(completed + remaining, from: $0)
+        !BruteForceChecker.isLinearizable(completed + remaining, initialValue: $0)
       }
     }
     return hasNoOrder(from: .min, [nil])
@@ -86,7 +86,9 @@ extension ClientOperation {
 
 /// A brute-force checker that tries every ordering.
 private enum BruteForceChecker {
-  static func isLinearizable(_ operations: [ClientOperation], from value: String? = nil) -> Bool {
+  static func isLinearizable(_ operations: [ClientOperation], initialValue value: String? = nil)
+    -> Bool
+  {
     var store = KeyValue.Store()
     if let value { _ = store.apply(.put(key: "x", value: value)) }
     return canOrder(operations.filter { $0.ending != .failed }, store)

@@ -24,7 +24,7 @@ func operation(
     ending: outcome)
 }
 
-func done(_ client: Int, _ words: String, _ time: ClosedRange<Int64>) -> ClientOperation {
+func succeeded(_ client: Int, _ words: String, _ time: ClosedRange<Int64>) -> ClientOperation {
   let response: KeyValue.Answer =
     words.hasPrefix("swap") ? .swapped(true) : words == "delete" ? .deleted(true) : .done
   return operation(client, words, time, .ok(response))
@@ -52,29 +52,32 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     #expect(isLinearizable())
     #expect(
       isLinearizable(
-        read(1, nil, 0...1), done(1, "put 1", 2...3), read(2, "1", 4...5),
-        done(2, "swap 1 2", 6...7), operation(1, "swap 1 3", 8...9, .ok(.swapped(false))),
-        read(1, "2", 10...11), done(1, "delete", 12...13), read(2, nil, 14...15)))
+        read(1, nil, 0...1), succeeded(1, "put 1", 2...3), read(2, "1", 4...5),
+        succeeded(2, "swap 1 2", 6...7), operation(1, "swap 1 3", 8...9, .ok(.swapped(false))),
+        read(1, "2", 10...11), succeeded(1, "delete", 12...13), read(2, nil, 14...15)))
   }
 
   @Test func `overlapping operations may take effect in either order`() {
-    #expect(isLinearizable(done(1, "put 1", 0...9), read(2, nil, 1...2), read(2, "1", 3...4)))
-    #expect(isLinearizable(done(1, "put 1", 0...9), read(2, "1", 1...2)))
+    #expect(isLinearizable(succeeded(1, "put 1", 0...9), read(2, nil, 1...2), read(2, "1", 3...4)))
+    #expect(isLinearizable(succeeded(1, "put 1", 0...9), read(2, "1", 1...2)))
     #expect(
-      isLinearizable(done(1, "put 1", 0...9), done(2, "put 2", 0...9), read(3, "1", 10...11)))
+      isLinearizable(
+        succeeded(1, "put 1", 0...9), succeeded(2, "put 2", 0...9), read(3, "1", 10...11)))
     #expect(
-      isLinearizable(done(1, "put 1", 0...9), done(2, "put 2", 0...9), read(3, "2", 10...11)))
+      isLinearizable(
+        succeeded(1, "put 1", 0...9), succeeded(2, "put 2", 0...9), read(3, "2", 10...11)))
   }
 
   @Test func `operations that share a timestamp are concurrent`() {
-    #expect(isLinearizable(done(1, "put 1", 0...5), read(2, nil, 5...6)))
-    #expect(!isLinearizable(done(1, "put 1", 0...5), read(2, nil, 6...6)))
+    #expect(isLinearizable(succeeded(1, "put 1", 0...5), read(2, nil, 5...6)))
+    #expect(!isLinearizable(succeeded(1, "put 1", 0...5), read(2, nil, 6...6)))
   }
 
   @Test func `detects a stale read`() {
     let (summary, count) = violation(
-      done(4, "put 0", 0...1), done(1, "put 1", 2...3), read(3, "1", 4...5),
-      done(2, "put 2", 6...7), read(4, "2", 8...9), read(3, "1", 10...11), read(1, "2", 12...13))
+      succeeded(4, "put 0", 0...1), succeeded(1, "put 1", 2...3), read(3, "1", 4...5),
+      succeeded(2, "put 2", 6...7), read(4, "2", 8...9), read(3, "1", 10...11),
+      read(1, "2", 12...13))
     #expect(
       summary == #"Client 3 read "1" at key "x", even though client 1 had put "1", and then "#
         + #"client 2 had put "2"."#)
@@ -84,7 +87,8 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   @Test func `the timeline marks the impossible response`() throws {
     let result = LinearizabilityChecker.result(
       for: ClientHistory([
-        done(1, "put 1", 0...4), read(2, "1", 2...6), read(3, nil, 8...9), read(1, "1", 10...11),
+        succeeded(1, "put 1", 0...4), read(2, "1", 2...6), read(3, nil, 8...9),
+        read(1, "1", 10...11),
       ]))
     guard case .violated(let violation) = result else {
       Issue.record("The lost write wasn't detected.")
@@ -104,7 +108,8 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
         "Tests/SimulatorTests/LinearizabilityTests.swift",
         with: "Chapters/04-Replication/README.md"),
       encoding: .utf8)
-    let lines = Timeline([done(1, "put 1", 0...2), read(2, "1", 1...3), read(3, nil, 4...5)]).lines
+    let lines = Timeline([succeeded(1, "put 1", 0...2), read(2, "1", 1...3), read(3, nil, 4...5)])
+      .lines
     #expect(text.contains(lines.joined(separator: "\n") + "   ← no order explains this\n"))
   }
 
@@ -120,25 +125,26 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
 
   @Test func `detects a lost write`() {
     let (summary, count) = violation(
-      done(1, "put 1", 0...1), read(2, "1", 2...3), read(2, nil, 4...5))
+      succeeded(1, "put 1", 0...1), read(2, "1", 2...3), read(2, nil, 4...5))
     #expect(count == 2)
     #expect(summary == #"Client 2 found nothing at key "x", even though client 1 had put "1"."#)
     #expect(
-      violation(done(1, "put 1", 0...1), read(2, nil, 2...3))
+      violation(succeeded(1, "put 1", 0...1), read(2, nil, 2...3))
         == (#"Client 2 found nothing at key "x", even though client 1 had put "1"."#, 2))
   }
 
   @Test func `detects a read of a value that no client wrote`() {
     #expect(
-      violation(done(1, "put 1", 0...1), read(2, "7", 2...3))
+      violation(succeeded(1, "put 1", 0...1), read(2, "7", 2...3))
         == (#"Client 2 read "7" at key "x", but no client had written that value."#, 1))
-    #expect(!isLinearizable(read(2, "7", 0...1), done(1, "put 7", 2...3)))
+    #expect(!isLinearizable(read(2, "7", 0...1), succeeded(1, "put 7", 2...3)))
   }
 
   @Test func `detects reads that go back in time`() {
     #expect(
       violation(
-        done(1, "put 1", 0...1), done(2, "put 2", 2...20), read(3, "2", 4...5), read(4, "1", 6...7)
+        succeeded(1, "put 1", 0...1), succeeded(2, "put 2", 2...20), read(3, "2", 4...5),
+        read(4, "1", 6...7)
       )
         == (
           #"Client 4 read "1" at key "x", even though client 1 had put "1", and then client 3 "#
@@ -149,7 +155,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   @Test func `detects a command that's applied twice`() {
     // The swap was applied, another client restored the old value, and the swap was applied again.
     let (summary, count) = violation(
-      done(1, "put 1", 0...1), done(2, "swap 1 2", 2...3), done(1, "put 1", 4...5),
+      succeeded(1, "put 1", 0...1), succeeded(2, "swap 1 2", 2...3), succeeded(1, "put 1", 4...5),
       read(3, "2", 6...7))
     #expect(count == 3)
     #expect(
@@ -165,20 +171,21 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   @Test func `only one of two swaps from the same value can succeed`() {
     #expect(
       violation(
-        done(1, "put 1", 0...1), done(2, "swap 1 2", 2...9), done(3, "swap 1 3", 2...10)
+        succeeded(1, "put 1", 0...1), succeeded(2, "swap 1 2", 2...9),
+        succeeded(3, "swap 1 3", 2...10)
       ).1 == 3)
     #expect(
       isLinearizable(
-        done(1, "put 1", 0...1), done(2, "swap 1 2", 2...9),
+        succeeded(1, "put 1", 0...1), succeeded(2, "swap 1 2", 2...9),
         operation(3, "swap 1 3", 2...10, .ok(.swapped(false)))))
-    #expect(isLinearizable(done(1, "swap nothing 1", 0...1), done(1, "swap 1 2", 2...3)))
+    #expect(isLinearizable(succeeded(1, "swap nothing 1", 0...1), succeeded(1, "swap 1 2", 2...3)))
   }
 
   @Test func `a delete that finds nothing counts as a read`() {
     let noOpDelete = operation(2, "delete", 4...5, .ok(.deleted(false)))
-    #expect(isLinearizable(done(1, "put 1", 0...1), done(1, "delete", 2...3), noOpDelete))
+    #expect(isLinearizable(succeeded(1, "put 1", 0...1), succeeded(1, "delete", 2...3), noOpDelete))
     #expect(
-      violation(done(1, "put 1", 0...1), noOpDelete)
+      violation(succeeded(1, "put 1", 0...1), noOpDelete)
         == (#"Client 2 found nothing to delete at key "x", even though client 1 had put "1"."#, 2))
   }
 }
@@ -193,7 +200,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     let put = operation(1, "put 1", 0...1, .unknown)
     #expect(isLinearizable(put, read(2, nil, 2...3), read(2, "1", 50...51)))
     #expect(isLinearizable(put, read(2, nil, 2...3), read(2, nil, 50...51)))
-    #expect(isLinearizable(put, done(2, "put 2", 2...3), read(2, "1", 4...5)))
+    #expect(isLinearizable(put, succeeded(2, "put 2", 2...3), read(2, "1", 4...5)))
   }
 
   @Test func `a put with an unknown outcome takes effect at most once`() {
@@ -201,12 +208,14 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     #expect(!isLinearizable(put, read(2, "1", 2...3), read(2, nil, 4...5)))
     #expect(
       !isLinearizable(
-        put, read(2, "1", 2...3), done(2, "put 2", 4...5), read(2, "2", 6...7), read(2, "1", 8...9))
+        put, read(2, "1", 2...3), succeeded(2, "put 2", 4...5), read(2, "2", 6...7),
+        read(2, "1", 8...9))
     )
     // With two such puts, the value can reappear.
     #expect(
       isLinearizable(
-        put, operation(3, "put 1", 0...1, .unknown), read(2, "1", 2...3), done(2, "put 2", 4...5),
+        put, operation(3, "put 1", 0...1, .unknown), read(2, "1", 2...3),
+        succeeded(2, "put 2", 4...5),
         read(2, "2", 6...7), read(2, "1", 8...9)))
   }
 
@@ -217,19 +226,22 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   @Test func `swaps and deletes with unknown outcomes may take effect`() {
     #expect(
       isLinearizable(
-        done(1, "put 1", 0...1), operation(2, "swap 1 2", 2...3, .unknown), read(1, "2", 9...10)))
+        succeeded(1, "put 1", 0...1), operation(2, "swap 1 2", 2...3, .unknown),
+        read(1, "2", 9...10)))
     #expect(
       !isLinearizable(
-        done(1, "put 0", 0...1), operation(2, "swap 1 2", 2...3, .unknown), read(1, "2", 9...10)))
+        succeeded(1, "put 0", 0...1), operation(2, "swap 1 2", 2...3, .unknown),
+        read(1, "2", 9...10)))
     #expect(
       isLinearizable(
-        done(1, "put 1", 0...1), operation(2, "delete", 2...3, .unknown), read(1, nil, 9...10)))
+        succeeded(1, "put 1", 0...1), operation(2, "delete", 2...3, .unknown), read(1, nil, 9...10))
+    )
   }
 
   @Test func `an unanswered delete can clear the key between a put and an overlapping swap`() {
     #expect(
       isLinearizable(
-        done(1, "swap nothing 0", 1...6), done(2, "put 2", 2...8),
+        succeeded(1, "swap nothing 0", 1...6), succeeded(2, "put 2", 2...8),
         operation(3, "delete", 1...9, .unknown), read(4, "0", 13...19)))
   }
 
@@ -242,7 +254,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   @Test func `keys are independent`() {
     #expect(
       isLinearizable(
-        done(1, "put 1", 0...1), operation(1, "put 2", 2...3, .ok(.done), key: "y"),
+        succeeded(1, "put 1", 0...1), operation(1, "put 2", 2...3, .ok(.done), key: "y"),
         read(2, "1", 4...5)))
   }
 
@@ -259,7 +271,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   }
 
   @Test func `the result is undecided when the budget runs out`() {
-    let operations = [done(1, "put 1", 0...1), read(2, "1", 2...3)]
+    let operations = [succeeded(1, "put 1", 0...1), read(2, "1", 2...3)]
     #expect(
       LinearizabilityChecker.result(for: ClientHistory(operations), budget: 1)
         == .undecided(key: "x"))

@@ -20,17 +20,17 @@ import Testing
   @Test func `narrates how commands are replicated to every log`() throws {
     let outcome = try outcome(3, seed: 7) { cluster in
       await cluster.run(for: .milliseconds(205))
-      await cluster.propose("put x 1", at: 3)
-      await cluster.propose("put x 2", at: 1)
+      await cluster.propose("put x 1", to: 3)
+      await cluster.propose("put x 2", to: 1)
       await cluster.run(for: .milliseconds(120))
-      _ = await cluster.submit("put x 3", at: 1)
-      for number in 3...5 { await cluster.propose(Command("put x \(number)"), at: 3) }
+      _ = await cluster.submit("put x 3", to: 1)
+      for number in 3...5 { await cluster.propose(Command("put x \(number)"), to: 3) }
       await cluster.run(for: .milliseconds(1))
       cluster.apply(.crash(3))
       await cluster.run(for: .milliseconds(400))
       cluster.apply(.restart(3))
       for id in [ServerID(1), 2] where cluster.state(of: id)?.role == .leader {
-        _ = await cluster.submit("put x 6", at: id)
+        _ = await cluster.submit("put x 6", to: id)
       }
       await cluster.run(for: .milliseconds(300))
     }
@@ -62,7 +62,7 @@ import Testing
         " 0.812 s  S2 commits index 2",
       ])
     #expect(
-      outcome.logs.lines() == [
+      outcome.finalLogs.lines() == [
         "index               1  2",
         "S1 leads term 2     1  2│",
         "S2 term 2           1  2│",
@@ -79,7 +79,7 @@ import Testing
     ).outcome { cluster in
       await cluster.run(for: .milliseconds(205))
       cluster.apply(.crash(1))
-      for number in 1...3 { await cluster.propose(Command("put x \(number)"), at: 3) }
+      for number in 1...3 { await cluster.propose(Command("put x \(number)"), to: 3) }
       await cluster.run(for: .milliseconds(300))
       cluster.apply(.restart(1))
       await cluster.run(for: .milliseconds(200))

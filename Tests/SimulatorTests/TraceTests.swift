@@ -19,7 +19,7 @@ private func run(
   let outcome = try ClusterRun(
     Array(repeating: serverType, count: count), seed: seed,
     plan: .seeded(seed, servers: count, until: end), duration: .zero, options: options
-  ).outcome { await load($0, until: end) }
+  ).outcome { await generateLoad($0, until: end) }
   let header = Trace.Header(chapter: 4, servers: count, seed: seed, scenario: "test")
   return (Trace(header: header, events: outcome.events), outcome.violations.first)
 }
@@ -129,7 +129,7 @@ private struct NotFound: Error {
   {
     var (trace, event, _) = try violatingRun(
       VariantNode<VotesTwice>.self, 5, "only valid votes are granted")
-    trace.fail("3.8.safe", "Something broke.", at: .zero)
+    trace.recordFailure("3.8.safe", "Something broke.", at: .zero)
     let last = try #require(trace.events.last)
     #expect(last.kind == .failed && last.detail == "3.8.safe")
     #expect(last.server == event.server && last.number == event.number)
@@ -151,7 +151,7 @@ private struct NotFound: Error {
   @Test func `a double vote points to the RequestVote`() throws {
     let (trace, event, violation) = try violatingRun(
       VariantNode<VotesTwice>.self, 5, "only valid votes are granted")
-    let request = try message(event, in: trace)
+    let request = try sendEvent(for: event, in: trace)
     #expect(event.server == violation.servers[0])
     #expect(request.message?.base is RequestVote)
     #expect(request.peer == event.server)
@@ -161,7 +161,7 @@ private struct NotFound: Error {
   @Test func `an unpersisted vote points to the reply`() throws {
     let (trace, event, violation) = try violatingRun(
       VariantNode<ForgetsItsVote>.self, 3, "terms and votes are persisted before sending")
-    let reply = try message(event, in: trace)
+    let reply = try sendEvent(for: event, in: trace)
     #expect([event.server] == violation.servers)
     #expect(reply.message?.base is RequestVote.Reply)
     #expect((reply.message?.base as? RequestVote.Reply)?.voteGranted == true)
@@ -169,8 +169,9 @@ private struct NotFound: Error {
   }
 
   @Test func `a win without a quorum points to the last vote`() throws {
-    let (trace, event, _) = try violatingRun(VariantNode<WinsWithHalf>.self, 4, "Election Safety")
-    let vote = try message(event, in: trace)
+    let (trace, event, _) = try violatingRun(
+      VariantNode<WinsWithHalfOfVotes>.self, 4, "Election Safety")
+    let vote = try sendEvent(for: event, in: trace)
     #expect(vote.message?.base is RequestVote.Reply)
     #expect(vote.peer == event.server)
     #expect(event.sentence?.contains("\(event.server ?? 0) became leader in term") == true)
@@ -179,7 +180,7 @@ private struct NotFound: Error {
   @Test func `a Log Matching violation points to the AppendEntries`() throws {
     let (trace, event, violation) = try violatingRun(
       VariantNode<AppendsBlindly>.self, 3, "Log Matching")
-    let request = try message(event, in: trace)
+    let request = try sendEvent(for: event, in: trace)
     #expect(event.server == violation.servers[0])
     #expect(request.message?.base is AppendEntries)
     #expect(request.message?.count ?? 0 > 0)
@@ -198,7 +199,7 @@ private struct NotFound: Error {
     let (trace, event, violation) = try violatingRun(
       VariantNode<AcknowledgesBlindly>.self, 3,
       "entries are persisted before they're sent or acknowledged")
-    let reply = try message(event, in: trace)
+    let reply = try sendEvent(for: event, in: trace)
     #expect([event.server] == violation.servers)
     #expect(reply.message?.base is AppendEntries.Reply)
     #expect((reply.message?.base as? AppendEntries.Reply)?.success == true)
@@ -206,7 +207,7 @@ private struct NotFound: Error {
   }
 
   /// Returns the `sent` event of the message that a violation refers to.
-  private func message(_ event: Trace.Event, in trace: Trace) throws -> Trace.Event {
+  private func sendEvent(for event: Trace.Event, in trace: Trace) throws -> Trace.Event {
     let number = try #require(event.number)
     return try #require(trace.events.first { $0.kind == .sent && $0.number == number })
   }

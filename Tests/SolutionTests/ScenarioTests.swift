@@ -5,7 +5,7 @@ import Testing
 import Tracing
 
 /// The expected behavior of `simulate N --faults NAME` with the reference solution.
-struct ScenarioPromise: Sendable {
+struct ScenarioExpectation: Sendable {
   /// The options for one run. The defaults match the `simulate` command's defaults.
   struct Options: Sendable {
     var servers: Int? = nil
@@ -13,7 +13,7 @@ struct ScenarioPromise: Sendable {
   }
 
   let scenario: String
-  let sentence: String
+  let summary: String
   /// The runs to check: the runs that the chapter suggests, or else the default run.
   let runs: [Options]
   let holds: @Sendable (RecordedRun) -> Bool
@@ -23,18 +23,18 @@ struct ScenarioPromise: Sendable {
     holds: @escaping @Sendable (RecordedRun) -> Bool
   ) {
     self.scenario = scenario
-    self.sentence = sentence
+    self.summary = sentence
     self.runs = runs
     self.holds = holds
   }
 
-  static let byChapter: [Int: [ScenarioPromise]] = [
+  static let byChapter: [Int: [ScenarioExpectation]] = [
     3: elections, 4: replicationCommands + replicationPartitions + replicationCrashes, 5: disks,
     7: clients, 8: reads, 9: snapshots, 10: membership,
   ]
 }
 
-private final class Anchor {}
+private final class BundleAnchor {}
 
 /// Each scenario behaves as its name, doc comment, and chapter describe.
 @Suite(.concurrent) struct ScenarioTests {
@@ -42,14 +42,14 @@ private final class Anchor {}
   func `every scenario has exactly one expectation`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
     let scenarios: [String] = chapter.scenarios.map(\.name).sorted()
-    let covered: [String] = promises(of: chapter).map(\.scenario).sorted()
+    let covered: [String] = expectations(for: chapter).map(\.scenario).sorted()
     #expect(covered == scenarios)
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))
   func `every scenario meets its expectation`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    for expectation in promises(of: chapter) {
+    for expectation in expectations(for: chapter) {
       for options in expectation.runs {
         let run = try await simulate(chapter, expectation.scenario, options)
         check(expectation, against: run)
@@ -62,14 +62,14 @@ private final class Anchor {}
   func `a fault-free run meets no other scenario's expectation`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
     var controls: [[Int]: RecordedRun] = [:]
-    for expectation in promises(of: chapter) where expectation.scenario != "none" {
+    for expectation in expectations(for: chapter) where expectation.scenario != "none" {
       for options in expectation.runs {
         let preferredCount =
-          try options.servers ?? defaultServers(for: expectation.scenario, of: chapter)
-        let servers = try min(preferredCount, sizes(of: "none", in: chapter).upperBound)
+          try options.servers ?? defaultServerCount(for: expectation.scenario, in: chapter)
+        let servers = try min(preferredCount, clusterSizes(for: "none", in: chapter).upperBound)
         let key = [servers, options.seed]
         if controls[key] == nil {
-          let controlOptions = ScenarioPromise.Options(servers: servers, seed: options.seed)
+          let controlOptions = ScenarioExpectation.Options(servers: servers, seed: options.seed)
           let run = try await simulate(chapter, "none", controlOptions)
           controls[key] = run
         }
@@ -85,41 +85,41 @@ private final class Anchor {}
   @Test(arguments: [3, 4, 5, 7, 8, 9])
   func `the random scenario injects every kind of fault it lists`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let listed: Set<ObservedFault>? = ScenarioPromise.randomFaults[number]
+    let listed: Set<ObservedFault>? = ScenarioExpectation.randomFaults[number]
     var missing: Set<ObservedFault> = try #require(listed)
     for seed in 1...8 where !missing.isEmpty {
-      let run = try await simulate(chapter, "random", ScenarioPromise.Options(seed: seed))
+      let run = try await simulate(chapter, "random", ScenarioExpectation.Options(seed: seed))
       missing.subtract(run.faults)
     }
     #expect(missing.isEmpty)
   }
 
-  private func check(_ expectation: ScenarioPromise, against run: RecordedRun) {
+  private func check(_ expectation: ScenarioExpectation, against run: RecordedRun) {
     let isMet = expectation.holds(run)
-    let message = "\(run.command) should show this: \(expectation.sentence)"
+    let message = "\(run.command) should show this: \(expectation.summary)"
     #expect(isMet, Comment(rawValue: message))
-    let failures: [String] = run.moments.all(.failed).map { $0.event.sentence ?? "" }
+    let failures: [String] = run.events.all(.failed).map { $0.traceEvent.sentence ?? "" }
     #expect(failures.isEmpty, "The reference solution fails \(run.command).")
   }
 
-  private func promises(of chapter: Chapter) -> [ScenarioPromise] {
-    ScenarioPromise.byChapter[chapter.number] ?? []
+  private func expectations(for chapter: Chapter) -> [ScenarioExpectation] {
+    ScenarioExpectation.byChapter[chapter.number] ?? []
   }
 
-  private func sizes(of scenario: String, in chapter: Chapter) throws -> ClosedRange<Int> {
+  private func clusterSizes(for scenario: String, in chapter: Chapter) throws -> ClosedRange<Int> {
     let match: FaultScenario? = chapter.scenarios.first(where: { $0.name == scenario })
     let faultScenario = try #require(match)
     return faultScenario.servers
   }
 
-  private func defaultServers(for scenario: String, of chapter: Chapter) throws -> Int {
-    try max(3, sizes(of: scenario, in: chapter).lowerBound)
+  private func defaultServerCount(for scenario: String, in chapter: Chapter) throws -> Int {
+    try max(3, clusterSizes(for: scenario, in: chapter).lowerBound)
   }
 
   private func simulate(
-    _ chapter: Chapter, _ scenario: String, _ options: ScenarioPromise.Options
+    _ chapter: Chapter, _ scenario: String, _ options: ScenarioExpectation.Options
   ) async throws -> RecordedRun {
-    let servers = try options.servers ?? defaultServers(for: scenario, of: chapter)
+    let servers = try options.servers ?? defaultServerCount(for: scenario, in: chapter)
     let file = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString).jsonl")
     defer { try? FileManager.default.removeItem(at: file) }
@@ -127,7 +127,7 @@ private final class Anchor {}
       "simulate", "\(chapter.number)", "--faults", scenario, "--servers", "\(servers)",
       "--seed", "\(options.seed)",
     ]
-    let runner = StepRunner.forTests(of: chapter, anchor: Anchor.self)
+    let runner = StepRunner.forTests(chapter: chapter, anchor: BundleAnchor.self)
     let narration = try await runner.output(
       for: arguments + ["--subject", "solution", "--trace", file.path])
     let trace = try Trace(jsonLines: Data(contentsOf: file))

@@ -12,15 +12,15 @@ import Testing
 @Suite(.concurrent) struct SessionTests {
   private let register = ClientRequest.register.command
 
-  private func store(
-    of chapter: Int, contents: [UInt8]? = nil
+  private func makeStore(
+    chapter: Int, contents: [UInt8]? = nil
   ) throws -> any SnapshotMachine {
     let type: any SnapshotMachine.Type =
       chapter == 9 ? Solution09.SessionStore.self : Solution10.SessionStore.self
     return try contents.map { try type.init(contents: $0) } ?? type.init()
   }
 
-  private func put(_ client: Int, _ number: Int, awaiting first: Int = 1, _ value: String)
+  private func put(_ client: Int, _ number: Int, firstAwaited first: Int = 1, _ value: String)
     -> Command
   {
     let put = KeyValue.Operation.put(key: "x", value: value)
@@ -32,7 +32,7 @@ import Testing
   func `an unregistered client doesn't affect a later client with the same ID`(_ chapter: Int)
     throws
   {
-    var store = try store(of: chapter)
+    var store = try makeStore(chapter: chapter)
     #expect(store.apply(register) == .registered(1))
     #expect(store.apply(put(2, 1, "stranger")) == .expired)
     #expect(store.apply(register) == .registered(2))
@@ -42,9 +42,9 @@ import Testing
 
   @Test(arguments: [9, 10])
   func `a command that arrives out of order is applied exactly once`(_ chapter: Int) throws {
-    var store = try store(of: chapter)
+    var store = try makeStore(chapter: chapter)
     for command in [register, put(1, 2, "second")] { _ = store.apply(command) }
-    store = try self.store(of: chapter, contents: store.contents)
+    store = try self.makeStore(chapter: chapter, contents: store.contents)
     #expect(store.apply(put(1, 1, "first")) == .done)
     #expect(store.apply(put(1, 2, "second")) == .done)
     #expect(store.apply(.get(key: "x")) == .value("first"))
@@ -52,7 +52,7 @@ import Testing
 
   @Test(arguments: [9, 10])
   func `the session table stops growing`(_ chapter: Int) throws {
-    var store = try store(of: chapter)
+    var store = try makeStore(chapter: chapter)
     let sizes = (1...2).map { _ in
       for _ in 1...1_100 { _ = store.apply(register) }
       return store.contents.count
@@ -68,7 +68,7 @@ import Testing
   {
     var rng = SeededGenerator(seed: seed)
     func random(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &rng) }
-    var (store, model) = (try store(of: chapter), Solution07.State.Machine())
+    var (store, model) = (try makeStore(chapter: chapter), Solution07.State.Machine())
     for time in 1...400 {
       let firstAwaited = time / 20 + random(1...3)
       let swap = KeyValue.Operation.compareAndSet(
@@ -79,7 +79,9 @@ import Testing
         swap)
       let command = random(1...50) == 1 ? register : ClientRequest.command(numbered).command
       try #require(store.apply(command) == model.apply(command))
-      if random(1...10) == 1 { store = try self.store(of: chapter, contents: store.contents) }
+      if random(1...10) == 1 {
+        store = try self.makeStore(chapter: chapter, contents: store.contents)
+      }
     }
   }
 
@@ -88,9 +90,9 @@ import Testing
   func `a snapshot in the original format is restored with its sessions`(_ chapter: Int) throws {
     let file = StepRunner.root().appendingPathComponent(
       "Tests/Stored/chapter-\(chapter)/S2/snapshot")
-    let restored = try store(
-      of: chapter, contents: Snapshot([UInt8](Data(contentsOf: file))[4...]).contents)
-    for var store in [restored, try store(of: chapter, contents: restored.contents)] {
+    let restored = try makeStore(
+      chapter: chapter, contents: Snapshot([UInt8](Data(contentsOf: file))[4...]).contents)
+    for var store in [restored, try makeStore(chapter: chapter, contents: restored.contents)] {
       #expect(store.apply(.get(key: "colour")) == .value("dark blue"))
       #expect(store.apply(put(1, 2, "retried")) == .swapped(true))
       #expect(store.apply(put(1, 1, "late")) == .expired)

@@ -4,10 +4,12 @@ import Grading
 import SwiftSource
 import Testing
 
-private final class Anchor {}
+private final class BundleAnchor {}
 
 extension Chapter {
-  fileprivate var stepRunner: StepRunner { StepRunner.forTests(of: self, anchor: Anchor.self) }
+  fileprivate var stepRunner: StepRunner {
+    StepRunner.forTests(chapter: self, anchor: BundleAnchor.self)
+  }
 }
 
 /// The reference solution, graded exactly like a learner's file.

@@ -7,11 +7,11 @@ import Synchronization
 public final class Scheduler: Sendable {
   public enum Access: Sendable { case shared, exclusive }
 
-  private typealias Start = @Sendable () -> Void
+  private typealias StartHandler = @Sendable () -> Void
 
   private struct State {
     var freeSlots: Int
-    var waiting: [Access: [Start]] = [:]
+    var waiting: [Access: [StartHandler]] = [:]
   }
 
   private let slots: Int
@@ -38,7 +38,7 @@ public final class Scheduler: Sendable {
   private func update(_ change: (inout State) -> Void) {
     let admitted = state.withLock { state in
       change(&state)
-      var admitted: [Start] = []
+      var admitted: [StartHandler] = []
       for access in [Access.shared, .exclusive] {
         while state.freeSlots >= cost(of: access), state.waiting[access]?.isEmpty == false {
           state.freeSlots -= cost(of: access)

@@ -39,13 +39,13 @@ public struct SchedulingTrait: SuiteTrait, TestTrait, TestScoping {
     }
     let start = ContinuousClock.now
     defer {
-      if Self.showsTimes { Self.report(test, access, took: .now - start) }
+      if Self.showsTimes { Self.report(test, access, duration: .now - start) }
       Self.scheduler.release(access)
     }
     try await Self.$isScheduled.withValue(true) { try await function() }
   }
 
-  private static func report(_ test: Test, _ access: Scheduler.Access, took duration: Duration) {
+  private static func report(_ test: Test, _ access: Scheduler.Access, duration: Duration) {
     let milliseconds = Int(duration / .milliseconds(1))
     let name = "\(test.sourceLocation.fileID): \(test.displayName ?? test.name)"
     FileHandle.standardError.write(Data("time: \(milliseconds) ms \(access) \(name)\n".utf8))

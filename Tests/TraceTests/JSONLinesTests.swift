@@ -8,22 +8,24 @@ import Tracing
 @Suite(.concurrent) struct JSONLinesTests {
   private let header = Trace.Header(chapter: 4, servers: 2, seed: nil, scenario: "none")
 
-  private func state(_ term: Int, last: Int) -> Trace.State {
+  private func state(_ term: Int, lastIndex: Int) -> Trace.State {
     Trace.State(
       term: Term(term), votedFor: nil, role: .follower, commitIndex: 0, lastApplied: 0,
-      lastIndex: LogIndex(last), lastTerm: Term(term))
+      lastIndex: LogIndex(lastIndex), lastTerm: Term(term))
   }
 
-  private func change(_ server: ServerID, at time: Int64, last: Int) -> Trace.Event {
-    var event = Trace.Event(at: time, .changed, server)
-    (event.before, event.after) = (state(1, last: last - 1), state(1, last: last))
-    let entry = LogEntry(term: 1, command: Command("\(last)"))
-    event.log = Log.Change(kept: LogIndex(last - 1), appended: [entry])
+  private func change(_ server: ServerID, at time: Int64, lastIndex: Int) -> Trace.Event {
+    var event = Trace.Event(time: time, .changed, server)
+    (event.before, event.after) = (
+      state(1, lastIndex: lastIndex - 1), state(1, lastIndex: lastIndex)
+    )
+    let entry = LogEntry(term: 1, command: Command("\(lastIndex)"))
+    event.log = Log.Change(kept: LogIndex(lastIndex - 1), appended: [entry])
     return event
   }
 
   private var trace: Trace {
-    Trace(header: header, events: (1...9).map { change(1, at: Int64($0), last: $0) })
+    Trace(header: header, events: (1...9).map { change(1, at: Int64($0), lastIndex: $0) })
   }
 
   @Test func `a trace survives a round trip`() throws {
@@ -51,7 +53,7 @@ import Tracing
     #expect(tail.events.suffix(2) == trace.events.suffix(2))
     try #require(tail.events.count == 3)
     let first = tail.events[0]
-    #expect(first.kind == .changed && first.time == 8 && first.after == state(1, last: 7))
+    #expect(first.kind == .changed && first.time == 8 && first.after == state(1, lastIndex: 7))
     #expect(first.log?.kept == 0)
     #expect(first.log?.appended.map(\.command.text) == (1...7).map(String.init))
   }
@@ -68,10 +70,10 @@ import Tracing
 
   @Test func `a truncated trace records which servers were down or paused`() {
     var fullTrace = trace
-    fullTrace.events.append(change(2, at: 10, last: 1))
-    fullTrace.events.append(Trace.Event(at: 11, .crashed, 1))
-    fullTrace.events.append(Trace.Event(at: 12, .paused, 2))
-    fullTrace.events.append(Trace.Event(at: 13, .healed))
+    fullTrace.events.append(change(2, at: 10, lastIndex: 1))
+    fullTrace.events.append(Trace.Event(time: 11, .crashed, 1))
+    fullTrace.events.append(Trace.Event(time: 12, .paused, 2))
+    fullTrace.events.append(Trace.Event(time: 13, .healed))
     let tail = fullTrace.tail(1)
     #expect(tail.events.map(\.kind) == [.changed, .paused, .healed])
     #expect(tail.events.map(\.server) == [2, 2, nil])

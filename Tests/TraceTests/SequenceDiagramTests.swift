@@ -3,10 +3,10 @@ import Testing
 import Tracing
 
 @Suite(.concurrent) struct SequenceDiagramTests {
-  private func state(_ term: Term, _ role: Role, last: LogIndex = 0) -> Trace.State {
+  private func state(_ term: Term, _ role: Role, lastIndex: LogIndex = 0) -> Trace.State {
     Trace.State(
-      term: term, votedFor: nil, role: role, commitIndex: 0, lastApplied: 0, lastIndex: last,
-      lastTerm: last == 0 ? 0 : term)
+      term: term, votedFor: nil, role: role, commitIndex: 0, lastApplied: 0, lastIndex: lastIndex,
+      lastTerm: lastIndex == 0 ? 0 : term)
   }
 
   private func milliseconds(_ time: Int64) -> Int64 { time * 1_000_000 }
@@ -14,7 +14,7 @@ import Tracing
   /// S1 wins with S2's vote, and its request to S3 is lost. S1 then sends heartbeats and crashes.
   private var election: Trace {
     var events: [Trace.Event] = (1...3).map { number in
-      var event = Trace.Event(at: 0, .started, ServerID(number))
+      var event = Trace.Event(time: 0, .started, ServerID(number))
       event.after = state(0, .follower)
       return event
     }
@@ -22,7 +22,7 @@ import Tracing
       _ time: Int64, _ kind: Trace.Kind, _ server: ServerID, peer: ServerID? = nil,
       number: Int? = nil, _ change: (inout Trace.Event) -> Void = { _ in }
     ) {
-      var event = Trace.Event(at: milliseconds(time), kind, server, peer: peer, number: number)
+      var event = Trace.Event(time: milliseconds(time), kind, server, peer: peer, number: number)
       change(&event)
       events.append(event)
     }
@@ -90,14 +90,14 @@ import Tracing
 
   @Test func `a violation is marked on its server's lane`() {
     var trace = election
-    var violation = Trace.Event(at: milliseconds(610), .broken, 2)
+    var violation = Trace.Event(time: milliseconds(610), .broken, 2)
     violation.detail = "Election Safety"
     trace.events.append(violation)
     #expect(
       SequenceDiagram(trace).lines(width: 64).last
         == "  0.610 s                    ✗ Election Safety")
     let throughViolation = SequenceDiagram(trace).lines(width: 64)
-    trace.events.append(Trace.Event(at: milliseconds(700), .crashed, 3))
+    trace.events.append(Trace.Event(time: milliseconds(700), .crashed, 3))
     #expect(SequenceDiagram(trace).lines(width: 64).count == throughViolation.count + 1)
     #expect(SequenceDiagram(trace).tail(20).lines(width: 64) == throughViolation)
   }
@@ -110,19 +110,21 @@ import Tracing
         lastIncludedIndex: 4, lastIncludedTerm: 1, servers: [1, 2, 3], contents: []))
     for number in 50..<53 {
       let time = milliseconds(Int64(number) * 10)
-      var sent = Trace.Event(at: time, .sent, 1, peer: 3, number: number)
+      var sent = Trace.Event(time: time, .sent, 1, peer: 3, number: number)
       sent.message = .init(request)
       let outcome: Trace.Kind = number < 52 ? .lost : .delivered
-      trace.events += [sent, Trace.Event(at: time, outcome, 3, peer: 1, number: number)]
+      trace.events += [sent, Trace.Event(time: time, outcome, 3, peer: 1, number: number)]
     }
-    var called = Trace.Event(at: milliseconds(520), .called, 3, peer: 1, number: 52)
-    (called.before, called.after) = (state(1, .follower), state(1, .follower, last: 4))
+    var called = Trace.Event(time: milliseconds(520), .called, 3, peer: 1, number: 52)
+    (called.before, called.after) = (state(1, .follower), state(1, .follower, lastIndex: 4))
     called.after?.baseIndex = 4
     called.after?.commitIndex = 4
     called.installedSnapshotIndex = 4
     trace.events.append(called)
-    var changed = Trace.Event(at: milliseconds(530), .changed, 2)
-    (changed.before, changed.after) = (state(1, .follower, last: 4), state(1, .follower, last: 4))
+    var changed = Trace.Event(time: milliseconds(530), .changed, 2)
+    (changed.before, changed.after) = (
+      state(1, .follower, lastIndex: 4), state(1, .follower, lastIndex: 4)
+    )
     changed.after?.baseIndex = 3
     trace.events.append(changed)
     let lines = SequenceDiagram(trace).lines(width: 120).filter { $0.contains("snapshot") }

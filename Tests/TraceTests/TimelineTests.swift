@@ -3,7 +3,7 @@ import Tracing
 
 @Suite(.concurrent) struct TimelineTests {
   private func lines(_ operations: (String, String, Int64, Int64?)...) -> [String] {
-    Timeline(operations.map { .init(client: $0, $1, called: $2, returned: $3) }).lines
+    Timeline(operations.map { .init(client: $0, $1, callTime: $2, returnTime: $3) }).lines
   }
 
   @Test func `bars show overlap and order`() {

@@ -63,21 +63,21 @@ import Testing
     let builds = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "debug",
       parts: [.init(title: "builds", figures: [Metric("edit", .milliseconds(3_060))])])
-    let mergedTable = builds.markdown(keeping: oldTable)
+    let mergedTable = builds.markdown(mergingInto: oldTable)
     #expect(mergedTable == oldTable + ["| **builds** |  |  |", "| edit | 3060.0 ms |  |"])
-    #expect(report.markdown(keeping: mergedTable) == report.markdown() + mergedTable.suffix(2))
+    #expect(report.markdown(mergingInto: mergedTable) == report.markdown() + mergedTable.suffix(2))
   }
 
   @Test func `recording drops the results of a different build`() {
     let release = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "release",
       parts: [.init(title: "builds", figures: [Metric("edit", .milliseconds(3_060))])])
-    #expect(release.markdown(keeping: report.markdown()) == release.markdown())
+    #expect(release.markdown(mergingInto: report.markdown()) == release.markdown())
   }
 
   @Test func `recording drops a table with different columns`() {
     let oldTable = [report.markdown()[0], "| metric | measured | wanted |", "| **builds** |  |  |"]
-    #expect(report.markdown(keeping: oldTable) == report.markdown())
+    #expect(report.markdown(mergingInto: oldTable) == report.markdown())
   }
 
   @Test func `strict mode names only the rows that missed their targets`() throws {
@@ -94,7 +94,7 @@ import Testing
     let solution = try String(
       contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
     let edited = try FeedbackLoop.editing(step: step, in: solution)
-    let original = try MarkedSource(solution).stripped
+    let original = try MarkedSource(solution).withoutMarkers
     let changes = edited.split(separator: "\n").difference(from: original.split(separator: "\n"))
     #expect(changes.insertions.count == 1 && changes.removals.isEmpty)
     #expect(try FeedbackLoop.editing(step: step, in: solution) != edited)
@@ -120,7 +120,7 @@ import Testing
       for line in lines { continuation.yield(line) }
       continuation.finish()
     }.makeAsyncIterator()
-    let passed = (try? await FeedbackLoop.waitUntilPassed("1.1", in: &output)) != nil
+    let passed = (try? await FeedbackLoop.waitUntilPassed("1.1", output: &output)) != nil
     #expect(passed == isTimed)
   }
 
@@ -159,7 +159,8 @@ import Testing
       "WARNING: no", header, #""SET","19900.50","9.1","1.5","2.75""#,
     ])
     #expect(
-      writes?.perSecond == 19_900.5 && writes?.medianLatency == 1.5 && writes?.p99Latency == 2.75)
+      writes?.requestsPerSecond == 19_900.5 && writes?.medianLatency == 1.5
+        && writes?.p99Latency == 2.75)
     #expect(
       RedisBenchmarkResult(["Could not connect"]) == nil && RedisBenchmarkResult([header]) == nil)
   }

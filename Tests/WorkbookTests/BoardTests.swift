@@ -10,7 +10,8 @@ import Testing
 /// The mentor's table of learners. `.ci/release board` covers grading real learners.
 @Suite(.concurrent) struct BoardTests {
   private func graded(
-    _ chapter: Chapter, passing count: Int, then stepResult: (Step) -> StepResult? = { _ in nil }
+    _ chapter: Chapter, passedCount count: Int,
+    nextResult stepResult: (Step) -> StepResult? = { _ in nil }
   ) -> (chapter: Chapter, result: ChapterResult) {
     let stepResults = chapter.steps.enumerated().map { index, step -> StepResult in
       if index < count { return StepResult(step: step, status: .passed) }
@@ -29,23 +30,24 @@ import Testing
       actual: "task 3")
     let position = SourcePosition(file: chapters[1].statePath, line: 7)
     return [
-      LearnerProgress(name: "ada", results: chapters.map { graded($0, passing: 0) }),
+      LearnerProgress(name: "ada", results: chapters.map { graded($0, passedCount: 0) }),
       LearnerProgress(
         name: "../room/ben",
         results: [
-          graded(chapters[0], passing: 10),
-          graded(chapters[1], passing: 3) {
+          graded(chapters[0], passedCount: 10),
+          graded(chapters[1], passedCount: 3) {
             StepResult(step: $0, status: .failed, violation: violation, position: position)
           },
-          (chapters[2], .problem(.missing(chapters[2].statePath))), graded(chapters[3], passing: 0),
+          (chapters[2], .problem(.missing(chapters[2].statePath))),
+          graded(chapters[3], passedCount: 0),
         ]),
       LearnerProgress(
-        name: "cem", results: chapters.map { graded($0, passing: $0.requiredSteps.count) }),
+        name: "cem", results: chapters.map { graded($0, passedCount: $0.requiredSteps.count) }),
     ]
   }
 
   @Test func `each learner gets a row that shows their progress and first problem`() {
-    let board = WorkshopBoard(learners: learners, style: .plain)
+    let board = WorkshopScoreboard(learners: learners, style: .plain)
     #expect(
       board.table == [
         "             Tasks        Counter      Elections    Replication",
@@ -66,7 +68,8 @@ import Testing
 
   @Test func `a long path is truncated at the start`() {
     let name = String(repeating: "x", count: 80) + "/ada"
-    let board = WorkshopBoard(learners: [LearnerProgress(name: name, results: [])], style: .plain)
+    let board = WorkshopScoreboard(
+      learners: [LearnerProgress(name: name, results: [])], style: .plain)
     #expect(board.table[1].hasPrefix("…xxx"))
     #expect(board.table[1].hasSuffix("xx/ada  "))
   }
@@ -104,7 +107,7 @@ import Testing
     defer { other.remove() }
     let tasks = Curriculum.chapters[0]
     try other.write(
-      try MarkedSource(try TestWorkbook.solution(of: tasks)).stripped, to: tasks.statePath)
+      try MarkedSource(try TestWorkbook.solution(of: tasks)).withoutMarkers, to: tasks.statePath)
     #expect(await workbook.run("diff 1.1 --of \(other.url.path)") == 0)
     #expect(workbook.output.text.hasPrefix("1.1 Sequential awaits: same\n"))
     // A long folder name makes the line wrap.
@@ -132,7 +135,7 @@ import Testing
         ]),
       LearnerProgress(name: "../room/ben/raft-workbook", results: []),
     ]
-    let board = WorkshopBoard(learners: learners, style: .plain)
+    let board = WorkshopScoreboard(learners: learners, style: .plain)
     #expect(
       board.projectorView(of: chapters) == [
         "     Tasks      Counter  Elections",
@@ -150,18 +153,20 @@ import Testing
           name: name,
           results: chapters.map { ($0, stepResults($0, String(repeating: "✓", count: 20))) })
       }
-      let lines = WorkshopBoard(learners: learners, style: TextStyle(width: 53, usesColor: false))
-        .projectorView(of: Array(chapters))
+      let lines = WorkshopScoreboard(
+        learners: learners, style: TextStyle(width: 53, usesColor: false)
+      )
+      .projectorView(of: Array(chapters))
       #expect(lines.count == 14)
       #expect(lines.allSatisfy { $0.count <= 53 })
     }
   }
 
   @Test func `short names keep only the path components that differ`() {
-    #expect(WorkshopBoard.shortNames(["/a/ada/wb", "/a/ben/wb"]) == ["ada", "ben"])
-    #expect(WorkshopBoard.shortNames(["/a/ada", "/b/ada"]) == ["a", "b"])
-    #expect(WorkshopBoard.shortNames(["/a/ada/one", "/a/ben"]) == ["ada/one", "ben"])
-    #expect(WorkshopBoard.shortNames(["/a/ada"]) == ["ada"])
+    #expect(WorkshopScoreboard.shortNames(["/a/ada/wb", "/a/ben/wb"]) == ["ada", "ben"])
+    #expect(WorkshopScoreboard.shortNames(["/a/ada", "/b/ada"]) == ["a", "b"])
+    #expect(WorkshopScoreboard.shortNames(["/a/ada/one", "/a/ben"]) == ["ada/one", "ben"])
+    #expect(WorkshopScoreboard.shortNames(["/a/ada"]) == ["ada"])
   }
 }
 
@@ -179,18 +184,19 @@ import Testing
     let before = other.list("")
     let learnerContext = try workbook.context.forLearner(in: other.url.path)
     try other.write("// changed", to: path)
-    let submission = Submission(of: Curriculum.chapters[0], in: learnerContext)
+    let submission = Submission(chapter: Curriculum.chapters[0], context: learnerContext)
     #expect(
       submission.sources == [
         path: "// changed", "Chapters/01-Tasks/Helper.swift": "// a second file",
       ])
     try learnerContext.write("a log", to: ".workbook/finale/log")
     // The fallback links the same files into a copy of the mentor's workbook.
-    let copy = try ScratchCopy.shared(of: workbook.url)
-    try copy.install(Submission(of: submission.chapter, in: workbook.context))
+    let copy = try ScratchCopy.shared(root: workbook.url)
+    try copy.install(Submission(chapter: submission.chapter, context: workbook.context))
     try copy.install(submission)
     #expect(
-      Submission(of: submission.chapter, in: learnerContext.withRoot(copy.folder)) == submission)
+      Submission(chapter: submission.chapter, context: learnerContext.withRoot(copy.folder))
+        == submission)
     #expect(other.list("") == before)
     #expect(try workbook.read(".workbook/finale/log") == "a log")
     #expect(try workbook.read("Chapters/01-Tasks/Mine.swift") == "// the mentor's own")
@@ -199,9 +205,9 @@ import Testing
   @Test func `up to six commands can each claim a scratch copy`() throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    let copies = try (1...6).map { _ in try ScratchCopy(claimingIn: workbook.url).folder }
+    let copies = try (1...6).map { _ in try ScratchCopy(root: workbook.url).folder }
     #expect(Set(copies).count == 6)
-    #expect(throws: WorkbookError.self) { try ScratchCopy(claimingIn: workbook.url) }
+    #expect(throws: WorkbookError.self) { try ScratchCopy(root: workbook.url) }
   }
 
   @Test(arguments: ["0", "3-2", "99", "1-2-3", "one", "-2", ""])

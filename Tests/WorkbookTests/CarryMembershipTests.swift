@@ -9,12 +9,12 @@ import Testing
   private let target = "Chapters/10-Membership"
 
   /// Returns a workbook in which chapters 3 through 9 are solved, with `edits` applied.
-  private func solved(_ edits: [(chapter: Int, old: String, new: String)] = []) throws
+  private func solvedWorkbook(_ edits: [(chapter: Int, old: String, new: String)] = []) throws
     -> TestWorkbook
   {
     let workbook = try TestWorkbook()
     for chapter in Curriculum.chapters[2...8] {
-      var text = try MarkedSource(try TestWorkbook.solution(of: chapter)).stripped
+      var text = try MarkedSource(try TestWorkbook.solution(of: chapter)).withoutMarkers
       for edit in edits where edit.chapter == chapter.number {
         #expect(text.components(separatedBy: edit.old).count == 2, "\(edit.old)")
         text = text.replacing(edit.old, with: edit.new)
@@ -26,7 +26,7 @@ import Testing
 
   @Test(arguments: [4, 5, 8, 9, 10])
   func `the inherited files are current copies of the solutions`(_ chapter: Int) async throws {
-    let workbook = try solved()
+    let workbook = try solvedWorkbook()
     defer { workbook.remove() }
     #expect(await workbook.run("carry \(chapter)") == 0)
     #expect(workbook.output.text.contains("Nothing was changed."))
@@ -58,7 +58,7 @@ import Testing
   func `state machines, sessions, reads, and renamed functions are carried`(
     _ chapter: Int, _ line: String, _ file: String
   ) async throws {
-    let workbook = try solved([(chapter, line, "    // mine\n" + line)])
+    let workbook = try solvedWorkbook([(chapter, line, "    // mine\n" + line)])
     defer { workbook.remove() }
     #expect(await workbook.run("carry 10") == 0)
     #expect(try workbook.read("\(target)/\(file).swift").contains("// mine\n" + line))
@@ -81,7 +81,7 @@ import Testing
   func `code that wouldn't work in chapter 10 is skipped`(
     _ chapter: Int, _ old: String, _ new: String, _ reason: String
   ) async throws {
-    let workbook = try solved([(chapter, old, new)])
+    let workbook = try solvedWorkbook([(chapter, old, new)])
     defer { workbook.remove() }
     #expect(await workbook.run("carry 10") == 0)
     #expect(workbook.output.text.collapsingWhitespace.contains(reason))
@@ -91,7 +91,8 @@ import Testing
   @Test func `a changed function is copied on request, and keeps the learner's edit`() async throws
   {
     let quorumCheck = "if votes.count > (peers.count + 1) / 2 {"
-    let workbook = try solved([(3, "    votes.insert(peer)", "    votes.formUnion([peer])")])
+    let workbook = try solvedWorkbook([(3, "    votes.insert(peer)", "    votes.formUnion([peer])")]
+    )
     defer { workbook.remove() }
     let path = "\(target)/Changed.swift"
     #expect(await workbook.run("carry 10") == 0)
@@ -112,7 +113,7 @@ import Testing
   }
 
   @Test func `a step that doesn't change can't be adapted`() async throws {
-    let workbook = try solved()
+    let workbook = try solvedWorkbook()
     defer { workbook.remove() }
     #expect(await workbook.run("carry 10 --adapt 4.4") == 2)
     #expect(workbook.errors.text.collapsingWhitespace.contains("You can adapt 3.4, 3.5, 4.2"))
@@ -122,7 +123,7 @@ import Testing
     async throws
   {
     let helper = "  func trace() { _ = UUID.self }\n\n  // MARK: - "
-    let workbook = try solved([
+    let workbook = try solvedWorkbook([
       (3, "    votedFor = nil\n", "    votedFor = nil\n    trace()\n"),
       (3, "  // MARK: - Outgoing RPCs", helper + "Outgoing RPCs"),
       (3, "import Raft", "import Foundation\nimport Raft"),

@@ -13,7 +13,7 @@ import Testing
   // MARK: - Skipped functions
 
   @Test func `an unimplemented step is skipped, and the rest are carried`() async throws {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
     defer { workbook.remove() }
@@ -39,7 +39,7 @@ import Testing
   }
 
   @Test func `carry skips code that bypasses a helper that chapter 4 extends`() async throws {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       ("isFree && isUpToDate(request)", "isFree"),
       ("let request = entries(for: peer)", "let request = heartbeat"),
       (
@@ -55,7 +55,7 @@ import Testing
   }
 
   @Test func `a renamed function or a changed signature is reported`() async throws {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       ("public func observe(_ term: Term) {", "public func notice(_ term: Term) {"),
       ("  func becomeLeader() {", "  func becomeLeader(now: Bool) {"),
     ])
@@ -145,7 +145,7 @@ import Testing
   // MARK: - Other commands
 
   @Test func `resetting the chapter undoes the carry`() async throws {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
     defer { workbook.remove() }
@@ -171,7 +171,7 @@ import Testing
   }
 
   @Test func `diff distinguishes carried steps from later edits`() async throws {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
     defer { workbook.remove() }

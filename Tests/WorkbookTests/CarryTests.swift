@@ -14,19 +14,19 @@ import Testing
     try #require(SourceFile(text).body(of: name))
   }
 
-  private let vote = "receive(_: RequestVote)"
+  private let voteHandler = "receive(_: RequestVote)"
 
   // MARK: - Functions
 
   @Test func `the learner's function replaces the solution's`() async throws {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
     defer { workbook.remove() }
     let before = try workbook.read(path)
     #expect(await workbook.run("carry 4") == 0)
     let text = try workbook.read(path)
-    #expect(try body(vote, in: text)[1] == "    // mine")
+    #expect(try body(voteHandler, in: text)[1] == "    // mine")
     #expect(text.replacingOccurrences(of: "    // mine\n", with: "") == before)
     #expect(try workbook.read(backup) == before)
     #expect(
@@ -42,7 +42,7 @@ import Testing
   }
 
   @Test func `carrying is idempotent`() async throws {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       ("let isFree = votedFor", "// mine\n    let isFree = votedFor")
     ])
     defer { workbook.remove() }
@@ -55,7 +55,7 @@ import Testing
   }
 
   @Test func `braces in comments and strings don't end a body`() async throws {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       (
         "    votedFor = nil\n    role = .follower",
         #"""
@@ -98,7 +98,7 @@ import Testing
   }
 
   @Test func `a function keeps its parameter names`() async throws {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       (
         "receive(_ request: RequestVote) -> RequestVote.Reply {\n    observe(request.term)",
         "receive(_ letter: RequestVote) -> RequestVote.Reply {\n    let request = letter\n    "
@@ -107,14 +107,14 @@ import Testing
     ])
     defer { workbook.remove() }
     #expect(await workbook.run("carry 4") == 0)
-    #expect(try body(vote, in: try workbook.read(path))[0] == "    let request = letter")
+    #expect(try body(voteHandler, in: try workbook.read(path))[0] == "    let request = letter")
     #expect(try workbook.read(path).contains("receive(_ letter: RequestVote)"))
   }
 
   // MARK: - Helpers
 
   @Test func `helpers are copied, along with the helpers that they call`() async throws {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       ("votes.count > (peers.count + 1) / 2", "hasWon()"),
       (
         "  // MARK: - Outgoing RPCs",
@@ -160,7 +160,7 @@ import Testing
   @Test func `a function is skipped until the stored property that it needs is declared`()
     async throws
   {
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       ("    votes = [id]\n", "    votes = [id]\n    asked += 1\n"),
       (
         "  var votes: Set<ServerID> = []",
@@ -172,7 +172,7 @@ import Testing
     #expect(await workbook.run("carry 4") == 0)
     #expect(try workbook.read(path) == before)
     let line = try #require(
-      try CarryFixture.learner().split(separator: "\n", omittingEmptySubsequences: false)
+      try CarryFixture.learnerSource().split(separator: "\n", omittingEmptySubsequences: false)
         .firstIndex { $0.contains("var votes") })
     #expect(
       workbook.output.text.collapsingWhitespace.contains(
@@ -197,7 +197,7 @@ import Testing
     _ name: String, _ message: String
   ) async throws {
     let conflicts = name == "applyCommitted"
-    let workbook = try CarryFixture.folder([
+    let workbook = try CarryFixture.makeWorkbook([
       ("    votes.insert(peer)\n", "    votes.insert(peer)\n    \(name)()\n"),
       ("  // MARK: - Outgoing RPCs", "  func \(name)() { votes = votes }\n"),
     ])
@@ -215,8 +215,8 @@ enum CarryFixture {
   static let backup =
     ".workbook/backups/04-Replication/Elections.2026-11-20T21-15-07.swift"
 
-  static func learner(_ changes: [(String, String)] = []) throws -> String {
-    var text = try MarkedSource(try TestWorkbook.solution(of: elections)).stripped
+  static func learnerSource(_ changes: [(String, String)] = []) throws -> String {
+    var text = try MarkedSource(try TestWorkbook.solution(of: elections)).withoutMarkers
     for (old, new) in changes {
       #expect(text.components(separatedBy: old).count == 2, "\(old)")
       text = text.replacingOccurrences(of: old, with: new)
@@ -224,9 +224,9 @@ enum CarryFixture {
     return text
   }
 
-  static func folder(_ changes: [(String, String)] = []) throws -> TestWorkbook {
+  static func makeWorkbook(_ changes: [(String, String)] = []) throws -> TestWorkbook {
     let workbook = try TestWorkbook()
-    try workbook.write(try learner(changes), to: elections.statePath)
+    try workbook.write(try learnerSource(changes), to: elections.statePath)
     return workbook
   }
 }

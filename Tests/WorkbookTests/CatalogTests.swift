@@ -52,7 +52,7 @@ import Testing
     ```
     """
 
-  private let tasks = Curriculum.chapters[0]
+  private let tasksChapter = Curriculum.chapters[0]
 
   @Test func `an entry has a step, a rule and patches`() {
     let catalog = Catalog(Self.text, file: "M.md")
@@ -73,7 +73,8 @@ import Testing
   }
 
   @Test func `an entry is applied to the solution without its markers`() throws {
-    let solution = SourceFile(try MarkedSource(TestWorkbook.solution(of: tasks)).stripped)
+    let solution = SourceFile(
+      try MarkedSource(TestWorkbook.solution(of: tasksChapter)).withoutMarkers)
     let mutants = Catalog(Self.text, file: "M.md").mutants
     let texts = try mutants.map { try $0.applied(to: solution) }
     #expect(!texts.contains { $0.contains("// BEGIN") || $0.contains("todo(") })

@@ -18,11 +18,11 @@ import Testing
     let sources = GraderSources(
       context: CommandContext(root: TestWorkbook.repositoryRoot, console: .silent))
     let (tasks, replication) = (Curriculum.chapters[0], Curriculum.chapters[3])
-    let roots = try sources.roots(of: replication)
+    let roots = try sources.roots(for: replication)
     #expect(roots.contains("Sources/RaftTesting"))
     #expect(roots.contains("Sources/Curriculum/03-Elections"))
     #expect(!roots.contains("Sources/Curriculum/05-Disks"))
-    #expect(try !sources.roots(of: tasks).contains("Sources/RaftTesting"))
+    #expect(try !sources.roots(for: tasks).contains("Sources/RaftTesting"))
     for root in roots {
       let path = TestWorkbook.repositoryRoot.appendingPathComponent(root).path
       #expect(FileManager.default.fileExists(atPath: path), "\(root)")
@@ -33,13 +33,13 @@ import Testing
     let folder = try TestWorkbook()
     defer { folder.remove() }
     let location = folder.url.appendingPathComponent("cache")
-    try ResultCache<Int>(in: location, version: "a").store(1, for: "one")
+    try ResultCache<Int>(folder: location, version: "a").store(1, for: "one")
     try folder.write(folder.read("cache/a.jsonl") + "\n{\"key\":\"tw", to: "cache/a.jsonl")
-    try ResultCache<Int>(in: location, version: "a").store(3, for: "three")
-    let cache = try ResultCache<Int>(in: location, version: "a")
+    try ResultCache<Int>(folder: location, version: "a").store(3, for: "three")
+    let cache = try ResultCache<Int>(folder: location, version: "a")
     #expect(cache["one"] == 1 && cache["two"] == nil && cache["three"] == 3)
-    #expect(try ResultCache<Int>(in: location, version: "b")["one"] == nil)
-    for version in 1...20 { _ = try ResultCache<Int>(in: location, version: "\(version)") }
+    #expect(try ResultCache<Int>(folder: location, version: "b")["one"] == nil)
+    for version in 1...20 { _ = try ResultCache<Int>(folder: location, version: "\(version)") }
     #expect(folder.list("cache").count == 8)
   }
 
@@ -55,28 +55,32 @@ import Testing
     #expect(stub("func a() { Int.random(in: 1...2) }") == nil)
   }
 
-  private func changed(_ path: String, _ old: String, _ new: String) -> [[String]] {
+  private func changedSteps(_ path: String, _ old: String, _ new: String) -> [[String]] {
     let tasks = Curriculum.chapters[0]
     let steps = ChangedSteps(
       [.init(path: path, old: old, new: new)], graderRoots: [tasks: ["Sources/Raft"]])
-    return [steps.direct, steps.indirect].map { tasks.steps.filter($0.contains).map(\.number) }
+    return [steps.directSteps, steps.indirectSteps].map {
+      tasks.steps.filter($0.contains).map(\.number)
+    }
   }
 
   @Test func `a change is attributed to a specific step when possible`() throws {
     let tasks = Curriculum.chapters[0]
     let (allSteps, solution) = (tasks.steps.map(\.number), try TestWorkbook.solution(of: tasks))
     let grader = "Sources/Curriculum/01-Tasks/Graders/A.swift"
-    #expect(changed(grader, "Check(\"1.10.a\") {}", "Check(\"1.10.a\") { b }") == [["1.10"], []])
-    #expect(changed(grader, "Check(\"1.3.a\")", "// Why.\nCheck(\"1.3.a\")") == [[], []])
-    #expect(changed(grader, "", "func helper() {}") == [[], allSteps])
-    #expect(changed("Sources/Raft/A.swift", "a", "b") == [[], allSteps])
-    #expect(changed("Sources/RaftTesting/A.swift", "a", "b") == [[], []])
+    #expect(
+      changedSteps(grader, "Check(\"1.10.a\") {}", "Check(\"1.10.a\") { b }") == [["1.10"], []])
+    #expect(changedSteps(grader, "Check(\"1.3.a\")", "// Why.\nCheck(\"1.3.a\")") == [[], []])
+    #expect(changedSteps(grader, "", "func helper() {}") == [[], allSteps])
+    #expect(changedSteps("Sources/Raft/A.swift", "a", "b") == [[], allSteps])
+    #expect(changedSteps("Sources/RaftTesting/A.swift", "a", "b") == [[], []])
     let edited = solution.replacing("// END 1.3", with: "_ = 1\n// END 1.3")
-    #expect(changed(tasks.solutionPath, solution, edited) == [["1.3"], []])
-    #expect(changed(tasks.solutionPath, solution, solution + "let a = 1") == [[], allSteps])
-    let (catalog, entry) = (Catalog.path(of: tasks), "### a: 1.2.r\n```diff f\n+ x\n```\n")
-    #expect(changed(catalog, "## Mutants\n", "## Mutants\n" + entry) == [["1.2"], []])
-    #expect(changed(catalog, "## Mutants\n" + entry, "Text.\n## Mutants\n" + entry) == [[], []])
+    #expect(changedSteps(tasks.solutionPath, solution, edited) == [["1.3"], []])
+    #expect(changedSteps(tasks.solutionPath, solution, solution + "let a = 1") == [[], allSteps])
+    let (catalog, entry) = (Catalog.path(for: tasks), "### a: 1.2.r\n```diff f\n+ x\n```\n")
+    #expect(changedSteps(catalog, "## Mutants\n", "## Mutants\n" + entry) == [["1.2"], []])
+    #expect(
+      changedSteps(catalog, "## Mutants\n" + entry, "Text.\n## Mutants\n" + entry) == [[], []])
   }
 
   @Test(arguments: [

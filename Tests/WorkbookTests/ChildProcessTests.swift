@@ -5,12 +5,13 @@ import Testing
 
 @Suite(.concurrent) struct ChildProcessTests {
   private func run(
-    _ script: String, limit: Duration? = nil
+    _ script: String, timeout: Duration? = nil
   ) async throws -> (end: ProcessExit, lines: [String]) {
     let lines = Mutex<[String]>([])
     let child = ChildProcess(
       executable: URL(fileURLWithPath: "/bin/sh"), arguments: ["-c", script])
-    let status = try await child.run(timeout: limit) { line in lines.withLock { $0.append(line) } }
+    let status = try await child.run(timeout: timeout) { line in lines.withLock { $0.append(line) }
+    }
     return (status, lines.withLock { $0 })
   }
 
@@ -26,8 +27,8 @@ import Testing
   }
 
   @Test func `only a child that exceeds its timeout is reported as timed out`() async throws {
-    #expect(try await run("sleep 600", limit: .milliseconds(10)).end == .timedOut)
-    #expect(try await run("exit 3", limit: .seconds(600)).end == .exited(3))
+    #expect(try await run("sleep 600", timeout: .milliseconds(10)).end == .timedOut)
+    #expect(try await run("exit 3", timeout: .seconds(600)).end == .exited(3))
   }
 
   @Test func `canceling the task kills the child and waits for it`() async throws {

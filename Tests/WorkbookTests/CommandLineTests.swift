@@ -132,8 +132,8 @@ import Testing
 
   @Test func `an option's value can follow a space or an equals sign`() throws {
     let command = try #require(Subcommand.all.first { $0.name == "hint" })
-    let spaced = try Arguments(["1.1", "--level", "2"], for: command)
-    let joined = try Arguments(["--level=2", "1.1"], for: command)
+    let spaced = try Arguments(["1.1", "--level", "2"], command: command)
+    let joined = try Arguments(["--level=2", "1.1"], command: command)
     #expect(spaced == joined)
     #expect(try spaced.integer("--level", in: 1...3) == 2)
     #expect(try spaced.selection().step?.number == "1.1")

@@ -11,7 +11,7 @@ import Testing
   private func solution(_ path: String) throws -> String {
     try MarkedSource(
       String(contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(path), encoding: .utf8)
-    ).stripped
+    ).withoutMarkers
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))
@@ -20,15 +20,15 @@ import Testing
     var removed = 0
     for path in chapter.solutionPaths {
       let text = try solution(path)
-      #expect(BraceMismatch(in: text, comparedTo: text) == nil)
+      #expect(BraceMismatch(source: text, reference: text) == nil)
       let source = SourceFile(text)
       for (index, line) in source.lines.enumerated()
       where line.trimmingCharacters(in: .whitespaces) == "}" {
-        guard let function = source.function(around: index) else { continue }
+        guard let function = source.function(containingLine: index) else { continue }
         var lines = source.lines
         lines.remove(at: index)
         let mismatch = try #require(
-          BraceMismatch(in: lines.joined(separator: "\n"), comparedTo: text))
+          BraceMismatch(source: lines.joined(separator: "\n"), reference: text))
         // A nested function counts as part of its enclosing function.
         let name = function.hasPrefix("search(") ? "order" : function.prefix { $0 != "(" }
         #expect(

@@ -9,7 +9,7 @@ import Testing
   private let tasks = Curriculum.chapters[0]
 
   /// Returns a workbook with the given replacements made in its files.
-  private func folder(_ changes: [(path: String, old: String, new: String)]) throws
+  private func makeWorkbook(_ changes: [(path: String, old: String, new: String)]) throws
     -> TestWorkbook
   {
     let workbook = try TestWorkbook()
@@ -68,7 +68,7 @@ import Testing
   func `a conformance error is reworded in either diagnostic style`(
     _ old: String, _ new: String, _ expected: String
   ) async throws {
-    let workbook = try folder([(tasks.statePath, old, new)])
+    let workbook = try makeWorkbook([(tasks.statePath, old, new)])
     defer { workbook.remove() }
     for style in ["swift", "llvm"] {
       let lines = try await errorLines(tasks, workbook, style: style)
@@ -77,7 +77,7 @@ import Testing
   }
 
   @Test func `other errors come before missing requirements`() async throws {
-    let workbook = try folder([
+    let workbook = try makeWorkbook([
       (tasks.statePath, "func readAtOnce", "func readTogether"),
       (tasks.statePath, "todo(\"1.3 Task groups\")", "return nil"),
     ])
@@ -95,7 +95,9 @@ import Testing
   @Test func `an async handler in an inherited file is reported in that file`() async throws {
     let chapter = Curriculum.chapters[3]
     let path = "Chapters/04-Replication/Elections.swift"
-    let workbook = try folder([(path, "observe(_ term: Term) {", "observe(_ term: Term) async {")]
+    let workbook = try makeWorkbook([
+      (path, "observe(_ term: Term) {", "observe(_ term: Term) async {")
+    ]
     )
     defer { workbook.remove() }
     let lines = try await errorLines(chapter, workbook)
@@ -108,7 +110,7 @@ import Testing
     "'State' is inaccessible due to 'internal' protection level",
   ])
   func `an unusable State is reported with the required declaration`(_ message: String) throws {
-    let workbook = try folder([])
+    let workbook = try makeWorkbook([])
     defer { workbook.remove() }
     let runner = "Sources/Curriculum/01-Tasks/Runner.swift"
     let lines = try workbook.read(runner).split(separator: "\n", omittingEmptySubsequences: false)
@@ -124,7 +126,7 @@ import Testing
   }
 
   @Test func `other chapters' errors are dropped, and each line gets one error`() throws {
-    let workbook = try folder([])
+    let workbook = try makeWorkbook([])
     defer { workbook.remove() }
     let log = """
       /home/me/workbook/Chapters/02-Counter/State.swift:9:1: error: something of another chapter
@@ -143,7 +145,7 @@ import Testing
 
   @Test(arguments: ["State copy.swift", "Tasks.swift"])
   func `a stray copy in the folder is reported`(_ name: String) async throws {
-    let workbook = try folder([])
+    let workbook = try makeWorkbook([])
     defer { workbook.remove() }
     try workbook.write(try workbook.read(tasks.statePath), to: "Chapters/01-Tasks/\(name)")
     let lines = try await errorLines(tasks, workbook)
@@ -156,7 +158,7 @@ import Testing
   }
 
   @Test func `an error in a file that the learner added is reported in that file`() async throws {
-    let workbook = try folder([])
+    let workbook = try makeWorkbook([])
     defer { workbook.remove() }
     try workbook.write("func help() -> Int { nil }\n", to: "Chapters/01-Tasks/Helpers.swift")
     let lines = try await errorLines(tasks, workbook)
@@ -165,22 +167,23 @@ import Testing
   }
 
   @Test func `a renamed State file is detected`() throws {
-    let workbook = try folder([])
+    let workbook = try makeWorkbook([])
     defer { workbook.remove() }
     let text = try workbook.read(tasks.statePath)
     try FileManager.default.removeItem(at: workbook.url.appendingPathComponent(tasks.statePath))
     #expect(
-      try ChapterProblem.find(in: tasks, of: workbook.context) == .missing(tasks.statePath))
+      try ChapterProblem.find(in: tasks, context: workbook.context) == .missing(tasks.statePath))
     try workbook.write(text, to: "Chapters/01-Tasks/Tasks.swift")
-    let problem = try ChapterProblem.find(in: tasks, of: workbook.context)
+    let problem = try ChapterProblem.find(in: tasks, context: workbook.context)
     #expect(problem == .renamed("Chapters/01-Tasks/Tasks.swift"))
-    let board = ChapterBoard(chapter: tasks, result: .problem(try #require(problem)), style: .plain)
+    let board = ChapterScoreboard(
+      chapter: tasks, result: .problem(try #require(problem)), style: .plain)
     #expect(board.nextSteps == ["Next: rename Tasks.swift to State.swift."])
   }
 
   @Test(arguments: [String.Encoding.utf16, .utf16LittleEndian, .isoLatin1])
   func `a file that isn't UTF-8 is reported`(_ encoding: String.Encoding) throws {
-    let workbook = try folder([])
+    let workbook = try makeWorkbook([])
     defer { workbook.remove() }
     let data = try #require("// one\n// größer\n".data(using: encoding))
     for name in ["State.swift", "Helpers.swift"] {
@@ -188,7 +191,7 @@ import Testing
       try data.write(to: file)
       defer { try? FileManager.default.removeItem(at: file) }
       #expect {
-        _ = try ChapterProblem.find(in: tasks, of: workbook.context)
+        _ = try ChapterProblem.find(in: tasks, context: workbook.context)
       } throws: {
         "\($0)".hasPrefix(
           "Chapters/01-Tasks/\(name) isn't valid UTF-8 (see line "

@@ -8,7 +8,7 @@ import Testing
 /// The explanations that the workbook adds to compiler errors.
 @Suite(.concurrent) struct CompilerMessageTests {
   /// A function body that doesn't compile, and its expected explanation.
-  struct Mistake {
+  struct InvalidSnippet {
     /// The function's name, followed by an ordinal if it's overloaded.
     let function: [Substring]
     let code: String
@@ -16,7 +16,7 @@ import Testing
   }
 
   /// Returns a chapter's entries from Tests/Mutants/not-compiling.md.
-  private func mistakes(in chapter: Chapter) throws -> [Mistake] {
+  private func snippets(in chapter: Chapter) throws -> [InvalidSnippet] {
     let text = try String(
       contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(
         "Tests/Mutants/not-compiling.md"),
@@ -25,7 +25,7 @@ import Testing
       text.components(separatedBy: "\n## Chapter ").first { $0.hasPrefix("\(chapter.number)\n") })
     return part.components(separatedBy: "\n### ").dropFirst().map { entry in
       let lines = entry.split(separator: "\n")
-      return Mistake(
+      return InvalidSnippet(
         function: lines[0].split(separator: " "),
         code: lines.filter { $0.hasPrefix("    ") }.joined(separator: "\n"),
         explanation: lines.filter { $0.hasPrefix("> ") }.map { $0.dropFirst(2) }
@@ -34,7 +34,7 @@ import Testing
   }
 
   /// Returns a file that declares a renamed copy of the chapter's function, with the entry's body.
-  private func source(_ snippet: Mistake, number: Int, in state: String) throws -> String {
+  private func source(_ snippet: InvalidSnippet, number: Int, in state: String) throws -> String {
     let name = snippet.function[0]
     let ordinal = snippet.function.count > 1 ? Int(snippet.function[1]) ?? 1 : 1
     let lines = state.split(separator: "\n").map(String.init)
@@ -64,9 +64,9 @@ import Testing
     try FileManager.default.createSymbolicLink(
       at: workbook.url.appendingPathComponent("Sources"),
       withDestinationURL: TestWorkbook.repositoryRoot.appendingPathComponent("Sources"))
-    let entries = try mistakes(in: chapter)
+    let entries = try snippets(in: chapter)
     #expect(entries.count > 2)
-    var pending: [String: Mistake] = [:]
+    var pending: [String: InvalidSnippet] = [:]
     let state = try workbook.read(chapter.statePath)
     for (number, snippet) in entries.enumerated() {
       let path = "Chapters/\(chapter.folder)/Mistake\(number).swift"

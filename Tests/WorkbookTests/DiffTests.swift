@@ -9,8 +9,8 @@ import Testing
 @Suite(.concurrent) struct DiffTests {
   private let tasks = Curriculum.chapters[0]
 
-  private func changed(_ changes: [(String, String)]) throws -> String {
-    var text = try MarkedSource(try TestWorkbook.solution(of: tasks)).stripped
+  private func editedSolution(_ changes: [(String, String)]) throws -> String {
+    var text = try MarkedSource(try TestWorkbook.solution(of: tasks)).withoutMarkers
     for (old, new) in changes {
       #expect(text.contains(old))
       text = text.replacingOccurrences(of: old, with: new)
@@ -23,12 +23,13 @@ import Testing
     defer { workbook.remove() }
     for chapter in Curriculum.chapters {
       try workbook.write(
-        try MarkedSource(try TestWorkbook.solution(of: chapter)).stripped, to: chapter.statePath)
+        try MarkedSource(try TestWorkbook.solution(of: chapter)).withoutMarkers,
+        to: chapter.statePath)
       #expect(await workbook.run("diff \(chapter.number)") == 0)
     }
     let lines = Curriculum.chapters.flatMap { chapter in
       chapter.steps.map { "\($0.heading): same" }
-        + chapter.inheritedFiles.map { "\($0.file): same" } + [
+        + chapter.inheritedFiles.map { "\($0.name): same" } + [
           "Elsewhere: same", "",
           "Different doesn't mean wrong. To find out whether your code is correct:",
           "  swift run workbook check \(chapter.number)   grade it",
@@ -51,7 +52,7 @@ import Testing
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     try workbook.write(
-      try changed([("contents.append(try await files.read(name))", "contents += []")]),
+      try editedSolution([("contents.append(try await files.read(name))", "contents += []")]),
       to: tasks.statePath)
     #expect(await workbook.run("diff 1.1") == 0)
     #expect(
@@ -75,7 +76,7 @@ import Testing
   }
 
   @Test func `a change outside the steps is listed under Elsewhere`() throws {
-    let text = try changed([
+    let text = try editedSolution([
       ("  let clock: any Clock<Duration>\n", "  let clock: any Clock<Duration>\n  var mine = 0\n")
     ])
     let diff = ChapterDiff(
@@ -83,7 +84,7 @@ import Testing
       solution: try MarkedSource(try TestWorkbook.solution(of: tasks)))
     #expect(diff.steps.allSatisfy { $0.state == .same })
     #expect(
-      diff.lines(of: nil, style: .plain).suffix(9) == [
+      diff.lines(for: nil, style: .plain).suffix(9) == [
         "1.10 Amdahl's law: same", "Elsewhere: differs", "      …",
         "      public actor State: TasksChapter {", "        let clock: any Clock<Duration>",
         "    -   var mine = 0", "        let files: any Files", "        let disk: any Disk",
@@ -93,18 +94,18 @@ import Testing
 
   @Test func `files that don't compile can be compared`() throws {
     let solution = try MarkedSource(try TestWorkbook.solution(of: tasks))
-    let text = try changed([("public func readAll(_ names", "public func readAl(_ names")])
+    let text = try editedSolution([("public func readAll(_ names", "public func readAl(_ names")])
     let renamed = ChapterDiff(chapter: tasks, learner: text, solution: solution)
-    #expect(renamed.report(of: nil).steps.filter(\.differs).map(\.step) == ["1.3"])
-    #expect(renamed.report(of: nil).elsewhere)
+    #expect(renamed.report(for: nil).steps.filter(\.differs).map(\.step) == ["1.3"])
+    #expect(renamed.report(for: nil).elsewhere)
     for broken in ["", "}}}}", "func readInTurn(", "public actor State { func sum() { if"] {
       let diff = ChapterDiff(chapter: tasks, learner: broken, solution: solution)
-      #expect(!diff.report(of: nil).steps.contains { !$0.differs })
+      #expect(!diff.report(for: nil).steps.contains { !$0.differs })
     }
   }
 
   @Test func `indentation and one-line bodies don't count as differences`() throws {
-    let text = try changed([
+    let text = try editedSolution([
       (
         "    let disk = disk\n    return try",
         "          let disk = disk\n          return try"
@@ -125,7 +126,7 @@ import Testing
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     try workbook.write(
-      try changed([("try Task.checkCancellation()", "// on and on")]), to: tasks.statePath)
+      try editedSolution([("try Task.checkCancellation()", "// on and on")]), to: tasks.statePath)
     #expect(await workbook.run("diff 1 --json") == 0)
     let steps = tasks.steps.map { "{\"differs\":\($0.number == "1.5"),\"step\":\"\($0.number)\"}" }
     #expect(

@@ -42,8 +42,11 @@ import Testing
 
   @Test func `a missing requirement is an error`() {
     let changes: [(String, (inout SystemInfo) -> Void)] = [
-      ("6.2.3 is too old. The workbook requires 6.3.", { $0.swift = "Swift version 6.2.3 (x)" }),
-      ("`swift --version` failed.", { $0.swift = nil }),
+      (
+        "6.2.3 is too old. The workbook requires 6.3.",
+        { $0.swiftVersionOutput = "Swift version 6.2.3 (x)" }
+      ),
+      ("`swift --version` failed.", { $0.swiftVersionOutput = nil }),
       ("Run `xcode-select --install`.", { $0.developerFolder = nil }),
       ("~/raft, which isn't writable", { $0.isWritable = false }),
       ("700 MB free.", { $0.freeDiskBytes = 700_000_000 }),
@@ -56,13 +59,13 @@ import Testing
       #expect(report.text.contains(message), "\(report.text)")
     }
     // Versions compare numerically, so 6.10 is newer than 6.3.
-    #expect(report(info { $0.swift = "Swift version 6.10" }).isReady)
+    #expect(report(info { $0.swiftVersionOutput = "Swift version 6.10" }).isReady)
   }
 
   @Test func `a machine with warnings is still ready`() {
     let changes: [(String, (inout SystemInfo) -> Void)] = [
       ("may be synced with iCloud", { $0.root = $0.home.appendingPathComponent("Desktop/raft") }),
-      ("Not installed", { $0.git = nil }),
+      ("Not installed", { $0.gitVersionOutput = nil }),
       (
         "run out of memory",
         { $0.machine = MachineInfo(processor: "", cores: 1, memory: 1, system: "") }
@@ -99,7 +102,8 @@ import Testing
       let found = line.map { SourcePosition(file: position.file, line: $0) }
       let stepResult = StepResult(
         step: Step("1.1", "Sequential awaits", []), status: status, position: found)
-      return SelfTest.diagnose("crash", stepResult, expecting: .crashed, at: position).status
+      return SelfTest.diagnose("crash", stepResult, expectedStatus: .crashed, position: position)
+        .status
     }
     #expect(state(.crashed, 32) == .ok)
     #expect(state(.crashed, 30) == .warning)

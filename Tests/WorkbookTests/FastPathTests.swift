@@ -25,7 +25,8 @@ import Testing
   }
 
   /// Implements step 1.1 with `code`, and returns its position.
-  @discardableResult private func answer(_ code: String, in workbook: TestWorkbook) throws
+  @discardableResult private func implementFirstStep(_ code: String, in workbook: TestWorkbook)
+    throws
     -> SourcePosition
   {
     let skeleton = try workbook.context.solution(of: tasks).skeleton
@@ -40,7 +41,7 @@ import Testing
   }
 
   private func build(_ context: CommandContext) async throws -> ChapterProgram {
-    try await ChapterBuilder(context).build(Submission(of: tasks, in: context)).get()
+    try await ChapterBuilder(context).build(Submission(chapter: tasks, context: context)).get()
   }
 
   @Test func `the full build keeps the caller's environment, so SwiftPM doesn't replan`()
@@ -93,11 +94,11 @@ import Testing
   @Test(.fastPath) func `each edit is graded without a full build, and compiled once`() async throws
   {
     try await withBuiltWorkbook { workbook, context in
-      try answer("return []", in: workbook)
+      try implementFirstStep("return []", in: workbook)
       let firstLibrary = try #require(try await build(context).plugin)
-      let stamp = FileStamp.of(firstLibrary.path)
+      let stamp = FileStamp.stamp(forFile: firstLibrary.path)
       #expect(try await grade(context).stepResults.map(\.status) == [.failed])
-      try answer("try await inTurn(names)", in: workbook)
+      try implementFirstStep("try await inTurn(names)", in: workbook)
       try workbook.write(
         """
         extension State {
@@ -110,7 +111,7 @@ import Testing
         """, to: "Chapters/01-Tasks/My helpers/In order.swift")
       try workbook.write("not Swift", to: "Chapters/01-Tasks/._State.swift")
       #expect(try await grade(context).stepResults.map(\.status) == [.passed])
-      #expect(stamp != nil && FileStamp.of(firstLibrary.path) == stamp)
+      #expect(stamp != nil && FileStamp.stamp(forFile: firstLibrary.path) == stamp)
       #expect(workbook.builds.count == 1)
     }
   }
@@ -126,7 +127,7 @@ import Testing
     _ code: String, _ status: StepResult.Status
   ) async throws {
     try await withBuiltWorkbook { workbook, context in
-      let position = try answer(code, in: workbook)
+      let position = try implementFirstStep(code, in: workbook)
       let stepResult = try #require(try await grade(context).stepResults.first)
       // A loop can be interrupted at an instruction with no line number. The result then points to
       // its function.
@@ -144,7 +145,7 @@ import Testing
     try await withBuiltWorkbook { workbook, context in
       let other = try TestWorkbook()
       defer { other.remove() }
-      let position = try answer("return nonsense(3)", in: other)
+      let position = try implementFirstStep("return nonsense(3)", in: other)
       let before = other.list("")
       #expect(await workbook.run("check 1.1 --of \(other.url.path)", in: context) == 1)
       #expect(workbook.output.text.contains("\(position): error: cannot find 'nonsense' in scope"))

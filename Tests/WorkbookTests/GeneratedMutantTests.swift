@@ -8,12 +8,12 @@ import Testing
 @testable import MutationTesting
 
 @Suite(.concurrent) struct GeneratedMutantTests {
-  private let tasks = Curriculum.chapters[0]
+  private let tasksChapter = Curriculum.chapters[0]
 
   /// Returns the operator name and replacement lines for each mutant generated from `code`.
   private func mutations(of code: String) throws -> [(name: String, code: String)] {
     let solution = "func f() {\n// BEGIN 1.1 Sequential awaits\n\(code)\n// END 1.1\n}\n"
-    return try GeneratedMutant.all(of: tasks, solution: solution).map { mutant in
+    return try GeneratedMutant.all(for: tasksChapter, solution: solution).map { mutant in
       (
         name: String(mutant.id.dropFirst("1.1-".count).dropLast("-0000".count)),
         code: mutant.diff.lines(context: 0).filter { $0.sign == "+" }.map(\.text)
@@ -103,7 +103,7 @@ import Testing
   @Test func `only marked bodies are changed, and all mutants are distinct`() throws {
     for chapter in Curriculum.chapters {
       let solution = try TestWorkbook.solution(of: chapter)
-      let mutants = try GeneratedMutant.all(of: chapter, solution: solution)
+      let mutants = try GeneratedMutant.all(for: chapter, solution: solution)
       #expect(mutants.count > 5 * chapter.steps.count)
       #expect(Set(mutants.map(\.id)).count == mutants.count)
       #expect(Set(mutants.map(\.source)).count == mutants.count)
@@ -123,21 +123,22 @@ import Testing
   }
 
   @Test func `an ID depends on the code, not on its position`() throws {
-    let solution = try TestWorkbook.solution(of: tasks)
-    let ids = try GeneratedMutant.all(of: tasks, solution: solution).map(\.id)
-    #expect(ids == (try GeneratedMutant.all(of: tasks, solution: solution).map(\.id)))
+    let solution = try TestWorkbook.solution(of: tasksChapter)
+    let ids = try GeneratedMutant.all(for: tasksChapter, solution: solution).map(\.id)
+    #expect(ids == (try GeneratedMutant.all(for: tasksChapter, solution: solution).map(\.id)))
     let moved =
       "// An extra line.\n" + solution.replacing("    total += chunk", with: "      total += chunk")
-    #expect(ids == (try GeneratedMutant.all(of: tasks, solution: moved).map(\.id)))
+    #expect(ids == (try GeneratedMutant.all(for: tasksChapter, solution: moved).map(\.id)))
     #expect(ids.contains("1.6-boolean-f832"))
     let changed = solution.replacing("fulfilled == nil", with: "nil == fulfilled")
-    let changedIDs = try GeneratedMutant.all(of: tasks, solution: changed).map(\.id)
+    let changedIDs = try GeneratedMutant.all(for: tasksChapter, solution: changed).map(\.id)
     #expect(Set(ids).subtracting(changedIDs).allSatisfy { $0.hasPrefix("1.6-") })
     #expect(Set(ids) != Set(changedIDs))
   }
 
   @Test func `a sample depends on its seed and preserves the original order`() throws {
-    let mutants = try GeneratedMutant.all(of: tasks, solution: TestWorkbook.solution(of: tasks))
+    let mutants = try GeneratedMutant.all(
+      for: tasksChapter, solution: TestWorkbook.solution(of: tasksChapter))
     let sampledIDs = EntrySample(count: 10, seed: 7).draw(from: mutants).map(\.id)
     #expect(sampledIDs.count == 10)
     #expect(sampledIDs == EntrySample(count: 10, seed: 7).draw(from: mutants).map(\.id))
@@ -153,9 +154,9 @@ import Testing
     let equivalents = EquivalentMutants(text)
     #expect(equivalents.errors == [])
     let mutants = try Curriculum.chapters.flatMap { chapter in
-      try GeneratedMutant.all(of: chapter, solution: TestWorkbook.solution(of: chapter))
+      try GeneratedMutant.all(for: chapter, solution: TestWorkbook.solution(of: chapter))
     }
-    #expect(equivalents.staleIDs(given: mutants, of: Curriculum.chapters) == [])
+    #expect(equivalents.staleIDs(mutants: mutants, chapters: Curriculum.chapters) == [])
   }
 
   @Test func `an invalid list of equivalent mutants is rejected before anything is built`()

@@ -5,19 +5,19 @@ import Testing
 @testable import MutationTesting
 
 @Suite(.concurrent) struct GeneratedOutcomeTests {
-  private let tasks = Curriculum.chapters[0]
+  private let tasksChapter = Curriculum.chapters[0]
 
   private func grade(_ statuses: [StepResult.Status]) -> Certifier.Grade {
     let violation = RuleViolation(
       Rule("1.1.a", "The rule.", section: "§1"), "It failed.", expected: "1", actual: "2")
     return .results(
-      zip(tasks.steps, statuses).map { step, status in
+      zip(tasksChapter.steps, statuses).map { step, status in
         StepResult(step: step, status: status, violation: status == .failed ? violation : nil)
       })
   }
 
   @Test func `any step can kill a mutant, but an equivalent mutant must survive`() {
-    let (first, second) = (tasks.steps[0], tasks.steps[1])
+    let (first, second) = (tasksChapter.steps[0], tasksChapter.steps[1])
     #expect(GeneratedOutcome(grade([.failed]), reason: nil) == .killed(first))
     #expect(GeneratedOutcome(grade([.passed, .timeout]), reason: nil) == .killed(second))
     #expect(GeneratedOutcome(grade([.passed, .passed]), reason: nil) == .survived)
@@ -30,20 +30,23 @@ import Testing
   }
 
   @Test func `a failure without expected and actual values is a problem`() {
-    let failure = StepResult(step: tasks.steps[0], status: .failed)
+    let failure = StepResult(step: tasksChapter.steps[0], status: .failed)
     #expect(
       GeneratedOutcome(.results([failure]), reason: nil).problem
         == "was killed, but the message for 1.1 has no expected and actual values.")
   }
 
   @Test func `the table counts each step's outcomes`() throws {
-    let mutants = try GeneratedMutant.all(of: tasks, solution: TestWorkbook.solution(of: tasks))
+    let mutants = try GeneratedMutant.all(
+      for: tasksChapter, solution: TestWorkbook.solution(of: tasksChapter))
     let stepMutants = mutants.filter { $0.step.number == "1.5" }
     let outcomes: [GeneratedOutcome] = [
-      .killed(tasks.steps[4]), .killed(tasks.steps[3]), .stillborn, .equivalent("why"), .survived,
+      .killed(tasksChapter.steps[4]), .killed(tasksChapter.steps[3]), .stillborn,
+      .equivalent("why"), .survived,
     ]
     let table = GeneratedOutcome.table(
-      of: Array(zip(stepMutants, outcomes).map { (mutant: $0, outcome: $1) }), in: [tasks],
+      results: Array(zip(stepMutants, outcomes).map { (mutant: $0, outcome: $1) }),
+      chapters: [tasksChapter],
       style: .plain)
     #expect(
       table == [
@@ -54,7 +57,8 @@ import Testing
   }
 
   @Test func `a survivor is shown with its diff and a suggested fix`() throws {
-    let mutants = try GeneratedMutant.all(of: tasks, solution: TestWorkbook.solution(of: tasks))
+    let mutants = try GeneratedMutant.all(
+      for: tasksChapter, solution: TestWorkbook.solution(of: tasksChapter))
     let mutant = try #require(mutants.first { $0.id == "1.6-boolean-f832" })
     let problem = try #require(GeneratedOutcome.survived.problem)
     #expect(
@@ -65,10 +69,10 @@ import Testing
         "    + guard fulfilled == nil else { return true }",
       ])
     #expect(
-      GeneratedOutcome.notEquivalent(tasks.steps[2]).problem
+      GeneratedOutcome.notEquivalent(tasksChapter.steps[2]).problem
         == "is listed as equivalent, but step 1.3 rejected it. Remove it from "
         + "Tests/Mutants/equivalent.md.")
-    #expect(GeneratedOutcome.killed(tasks.steps[2]).problem == nil)
+    #expect(GeneratedOutcome.killed(tasksChapter.steps[2]).problem == nil)
   }
 
   @Test func `the list option shows mutants without grading them`() async throws {

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 @Suite(.concurrent) struct HintTests {
-  private static let book = """
+  private static let hintsFile = """
     # Hints
 
     ## 1.1 Sequential awaits
@@ -34,13 +34,13 @@ import Testing
 
     """
 
-  private func folder() throws -> TestWorkbook {
+  private func makeWorkbook() throws -> TestWorkbook {
     let workbook = try TestWorkbook()
-    try workbook.write(Self.book, to: "Chapters/01-Tasks/Hints.md")
+    try workbook.write(Self.hintsFile, to: "Chapters/01-Tasks/Hints.md")
     return workbook
   }
 
-  private static let first = """
+  private static let firstHint = """
     1.1 Sequential awaits: hint 1 of 3, where to look
       The first section, on `await`.
       - one
@@ -48,20 +48,20 @@ import Testing
 
 
     """
-  private static let second = "1.1 Sequential awaits: hint 2 of 3, the idea\n  A loop.\n\n"
-  private static let third = """
+  private static let secondHint = "1.1 Sequential awaits: hint 2 of 3, the idea\n  A loop.\n\n"
+  private static let thirdHint = """
     1.1 Sequential awaits: hint 3 of 3, almost the code
         // ## not a heading
         for name in names {
 
 
     """
-  private static let more = """
+  private static let nextHintFooter = """
     Still stuck?
       swift run workbook hint 1.1   show the next hint
 
     """
-  private static let end = """
+  private static let lastHintFooter = """
     That was the last hint.
       swift run workbook hint 1.1   show all three again
       swift run workbook diff 1.1   see the solution
@@ -69,22 +69,23 @@ import Testing
     """
 
   @Test func `hints are shown one at a time, and then all together`() async throws {
-    let workbook = try folder()
+    let workbook = try makeWorkbook()
     defer { workbook.remove() }
     for _ in 1...5 { #expect(await workbook.run("hint 1.1") == 0) }
-    let all = Self.first + Self.second + Self.third + Self.end
+    let all = Self.firstHint + Self.secondHint + Self.thirdHint + Self.lastHintFooter
     #expect(
       workbook.output.text
-        == Self.first + Self.more + Self.second + Self.more + Self.third + Self.end + all + all)
+        == Self.firstHint + Self.nextHintFooter + Self.secondHint + Self.nextHintFooter
+        + Self.thirdHint + Self.lastHintFooter + all + all)
     #expect(try workbook.read(".workbook/hints.json") == "{\"1.1\":3}\n")
   }
 
   @Test func `a specific level can be requested`() async throws {
-    let workbook = try folder()
+    let workbook = try makeWorkbook()
     defer { workbook.remove() }
     #expect(await workbook.run("hint 1.1 --level 2") == 0)
     #expect(
-      workbook.output.text == Self.second + """
+      workbook.output.text == Self.secondHint + """
         Still stuck?
           swift run workbook hint 1.1 --level 3   show the next hint
 
@@ -92,14 +93,14 @@ import Testing
   }
 
   @Test func `a chapter number selects its first unimplemented step`() async throws {
-    let workbook = try folder()
+    let workbook = try makeWorkbook()
     defer { workbook.remove() }
     #expect(await workbook.run("hint 1") == 0)
-    #expect(workbook.output.text == Self.first + Self.more)
+    #expect(workbook.output.text == Self.firstHint + Self.nextHintFooter)
   }
 
   @Test func `a chapter with no todo left asks for a step number`() async throws {
-    let workbook = try folder()
+    let workbook = try makeWorkbook()
     defer { workbook.remove() }
     try workbook.write("public actor State {}", to: "Chapters/01-Tasks/State.swift")
     #expect(await workbook.run("hint 1") == 0)
@@ -112,13 +113,13 @@ import Testing
   }
 
   @Test func `a hint is shown even if progress can't be saved`() async throws {
-    let workbook = try folder()
+    let workbook = try makeWorkbook()
     defer { workbook.remove() }
     // Putting a file at this path prevents even the root user from creating the folder.
     try workbook.write("", to: ".workbook")
     #expect(await workbook.run("hint 1.1") == 0)
     #expect(
-      workbook.output.text == Self.first + """
+      workbook.output.text == Self.firstHint + """
         Can't write .workbook/hints.json, so the workbook won't remember which hints you've seen.
           swift run workbook hint 1.1 --level 2   show the next hint
 
@@ -126,7 +127,7 @@ import Testing
   }
 
   @Test func `a step with fewer than three hints is an error`() async throws {
-    let workbook = try folder()
+    let workbook = try makeWorkbook()
     defer { workbook.remove() }
     #expect(await workbook.run("hint 1.2") == 1)
     #expect(
@@ -135,7 +136,7 @@ import Testing
   }
 
   @Test func `a missing file is reported with a way to restore it`() async throws {
-    let workbook = try folder()
+    let workbook = try makeWorkbook()
     defer { workbook.remove() }
     try FileManager.default.removeItem(
       at: workbook.url.appendingPathComponent("Chapters/01-Tasks/State.swift"))

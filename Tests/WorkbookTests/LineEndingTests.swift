@@ -11,7 +11,7 @@ import Tracing
 /// Every file that the workbook reads may have CRLF line endings and a byte order mark.
 @Suite(.concurrent) struct LineEndingTests {
   /// Returns a workbook that also has the Markdown files and the mutant catalogs.
-  private func folder() throws -> TestWorkbook {
+  private func makeWorkbook() throws -> TestWorkbook {
     let workbook = try TestWorkbook()
     for directory in ["Chapters", "Solutions", "Tests/Mutants"] {
       let source = TestWorkbook.repositoryRoot.appendingPathComponent(directory)
@@ -32,8 +32,8 @@ import Tracing
   }
 
   /// Returns two copies of a workbook. The second has CRLF line endings and byte order marks.
-  private func both() throws -> (TestWorkbook, TestWorkbook) {
-    let (unix, windows) = (try folder(), try folder())
+  private func makeUnixAndWindowsCopies() throws -> (TestWorkbook, TestWorkbook) {
+    let (unix, windows) = (try makeWorkbook(), try makeWorkbook())
     for path in windows.list("") {
       let file = windows.url.appendingPathComponent(path)
       guard !file.hasDirectoryPath, let text = try? windows.read(path) else { continue }
@@ -43,7 +43,7 @@ import Tracing
   }
 
   @Test func `every command produces the same output and the same files`() async throws {
-    let (unix, windows) = try both()
+    let (unix, windows) = try makeUnixAndWindowsCopies()
     defer { unix.remove() }
     defer { windows.remove() }
     let steps = Curriculum.chapters.flatMap(\.steps).map(\.number)
@@ -67,7 +67,7 @@ import Tracing
   }
 
   @Test func `catalogs, figures, and scripts are parsed identically`() throws {
-    let (unix, windows) = try both()
+    let (unix, windows) = try makeUnixAndWindowsCopies()
     defer { unix.remove() }
     defer { windows.remove() }
     let chapters = [Curriculum.chapters[1]]
@@ -76,8 +76,8 @@ import Tracing
     #expect(equivalents.errors.isEmpty)
     #expect(equivalents.reasons == EquivalentMutants(try unix.read(EquivalentMutants.path)).reasons)
     #expect(
-      try RecordedTable.certificates.lines(in: windows.context)
-        == RecordedTable.certificates.lines(in: unix.context))
+      try RecordedTable.mutationResults.lines(in: windows.context)
+        == RecordedTable.mutationResults.lines(in: unix.context))
     for chapter in Curriculum.chapters {
       let path = "Tests/Mutants/\(chapter.folder).md"
       let mutants = Catalog(try unix.read(path), file: path).mutants

@@ -8,13 +8,13 @@ extension MutationReport {
   /// Describes each recorded count that doesn't match the current catalogs, solutions and
   /// operators, with the command that updates it. Steps that have never been run are skipped.
   func discrepancies(in context: CommandContext) throws -> [String] {
-    let currentUndetected = Self.undetected(in: context)
+    let currentUndetected = Self.countUndetectedBugs(in: context)
     let equivalents = EquivalentMutants(try context.read(EquivalentMutants.path)).reasons.keys
     var discrepancies: [String] = []
     for chapter in Curriculum.chapters {
-      let mutants = try Catalog(of: chapter, in: context).mutants
+      let mutants = try Catalog(chapter: chapter, context: context).mutants
       let generatedMutants = try GeneratedMutant.all(
-        of: chapter, solution: context.read(chapter.solutionPath))
+        for: chapter, solution: context.read(chapter.solutionPath))
       for step in chapter.steps {
         func compare(_ recorded: String, with current: String, option: String = "") {
           guard recorded != current else { return }
@@ -23,18 +23,18 @@ extension MutationReport {
               + "\(recorded). Run: "
               + Subcommand.invocation("certify \(chapter.number)\(option) --record"))
         }
-        if !catalog.isEmpty {
+        if !catalogCounts.isEmpty {
           let (old, new) = (self.undetected[step.number] ?? 0, currentUndetected[step.number] ?? 0)
           compare("\(old) undetected", with: "\(new) undetected")
         }
-        if let recorded = catalog[step.number] {
+        if let recorded = catalogCounts[step.number] {
           let bugs = mutants.count { $0.step == step && $0.brokenRule != nil }
           let variants = mutants.count { $0.step == step && $0.isVariant }
           let current = CatalogCounts(
             killed: bugs, mutants: bugs, accepted: variants, variants: variants)
           compare(recorded.summary, with: current.summary)
         }
-        if let generated = generated[step.number] {
+        if let generated = generatedCounts[step.number] {
           let current = GeneratedCounts(
             total: generatedMutants.count { $0.step == step },
             killed: generated.total - generated.stillborn - generated.equivalent,

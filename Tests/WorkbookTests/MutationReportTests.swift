@@ -9,13 +9,13 @@ import Testing
 
 /// The mutation testing results in Solutions/FIGURES.md.
 @Suite(.concurrent) struct MutationReportTests {
-  private let counter = Curriculum.chapters[1]
+  private let counterChapter = Curriculum.chapters[1]
 
   private var sampleReport: MutationReport {
     var report = MutationReport()
-    report.catalog["2.1"] = .init(killed: 7, mutants: 8, accepted: 1, variants: 1)
-    report.generated["2.1"] = .init(total: 17, killed: 12, stillborn: 3, equivalent: 2)
-    report.catalog["2.2"] = .init(killed: 9, mutants: 9, accepted: 0, variants: 0)
+    report.catalogCounts["2.1"] = .init(killed: 7, mutants: 8, accepted: 1, variants: 1)
+    report.generatedCounts["2.1"] = .init(total: 17, killed: 12, stillborn: 3, equivalent: 2)
+    report.catalogCounts["2.2"] = .init(killed: 9, mutants: 9, accepted: 0, variants: 0)
     report.undetected["2.1"] = 3
     report.lastFullRun = .init(commit: "0123abc", hasUncommittedChanges: true)
     return report
@@ -40,8 +40,8 @@ import Testing
 
   @Test func `a chapter whose steps have all been run shows totals`() {
     var report = MutationReport()
-    for (index, step) in counter.steps.enumerated() {
-      report.catalog[step.number] = .init(
+    for (index, step) in counterChapter.steps.enumerated() {
+      report.catalogCounts[step.number] = .init(
         killed: index, mutants: index + 1, accepted: 2, variants: 2)
     }
     #expect(
@@ -57,20 +57,25 @@ import Testing
 
   @Test func `a run replaces only the rows of the chapters that it covers`() throws {
     var report = sampleReport
-    report.catalog["1.1"] = .init(killed: 1, mutants: 1, accepted: 1, variants: 1)
-    let mutants = try GeneratedMutant.all(of: counter, solution: TestWorkbook.solution(of: counter))
+    report.catalogCounts["1.1"] = .init(killed: 1, mutants: 1, accepted: 1, variants: 1)
+    let mutants = try GeneratedMutant.all(
+      for: counterChapter, solution: TestWorkbook.solution(of: counterChapter))
     let stepMutants = mutants.filter { $0.step.number == "2.1" }
     let outcomes: [GeneratedOutcome] = [
-      .killed(counter.steps[0]), .killed(counter.steps[1]), .stillborn, .equivalent("why"),
+      .killed(counterChapter.steps[0]), .killed(counterChapter.steps[1]), .stillborn,
+      .equivalent("why"),
       .survived,
     ]
     report.record(
-      Array(zip(stepMutants, outcomes).map { (mutant: $0, outcome: $1) }), of: [counter])
-    #expect(report.generated["2.1"] == .init(total: 5, killed: 2, stillborn: 1, equivalent: 1))
-    #expect(report.generated["2.2"] == .init(total: 0, killed: 0, stillborn: 0, equivalent: 0))
-    report.record([Certificate](), of: [counter])
-    #expect(report.catalog["2.1"] == .init(killed: 0, mutants: 0, accepted: 0, variants: 0))
-    #expect(report.catalog["1.1"] == .init(killed: 1, mutants: 1, accepted: 1, variants: 1))
+      Array(zip(stepMutants, outcomes).map { (mutant: $0, outcome: $1) }),
+      chapters: [counterChapter])
+    #expect(
+      report.generatedCounts["2.1"] == .init(total: 5, killed: 2, stillborn: 1, equivalent: 1))
+    #expect(
+      report.generatedCounts["2.2"] == .init(total: 0, killed: 0, stillborn: 0, equivalent: 0))
+    report.record([MutationResult](), chapters: [counterChapter])
+    #expect(report.catalogCounts["2.1"] == .init(killed: 0, mutants: 0, accepted: 0, variants: 0))
+    #expect(report.catalogCounts["1.1"] == .init(killed: 1, mutants: 1, accepted: 1, variants: 1))
     #expect(report.lastFullRun == sampleReport.lastFullRun)
   }
 
@@ -80,15 +85,15 @@ import Testing
     let prefix = "Before.\n<!-- certify --record -->\n"
     let suffix = "<!-- end of certify --record -->\nAfter.\n"
     try folder.write(prefix + "old\n" + suffix, to: "Solutions/FIGURES.md")
-    try RecordedTable.certificates.write(["new", "lines"], in: folder.context)
+    try RecordedTable.mutationResults.write(["new", "lines"], in: folder.context)
     #expect(try folder.read("Solutions/FIGURES.md") == prefix + "\nnew\nlines\n\n" + suffix)
-    #expect(try RecordedTable.certificates.lines(in: folder.context) == ["new", "lines"])
-    try RecordedTable.certificates.write(["new", "lines"], in: folder.context)
+    #expect(try RecordedTable.mutationResults.lines(in: folder.context) == ["new", "lines"])
+    try RecordedTable.mutationResults.write(["new", "lines"], in: folder.context)
     #expect(
       folder.errors.text
         == "Updated Solutions/FIGURES.md.\nSolutions/FIGURES.md is already up to date.\n")
     let error = #expect(throws: WorkbookError.self) {
-      try RecordedTable.figures.write([], in: folder.context)
+      try RecordedTable.benchmarkResults.write([], in: folder.context)
     }
     #expect(
       error?.description
@@ -107,8 +112,8 @@ import Testing
       "## Mutants\n### a: 2.1.range\n```diff losingSchedule\n+ []\n```\n",
       to: "Tests/Mutants/02-Counter.md")
     var report = MutationReport()
-    report.catalog["2.1"] = .init(killed: 2, mutants: 2, accepted: 0, variants: 0)
-    report.generated["2.1"] = .init(total: 17, killed: 17, stillborn: 0, equivalent: 0)
+    report.catalogCounts["2.1"] = .init(killed: 2, mutants: 2, accepted: 0, variants: 0)
+    report.generatedCounts["2.1"] = .init(total: 17, killed: 17, stillborn: 0, equivalent: 0)
     #expect(
       try report.discrepancies(in: folder.context) == [
         "Solutions/FIGURES.md, step 2.1: expected 1 of 1 mutants killed, 0 of 0 variants accepted, "
@@ -123,7 +128,7 @@ import Testing
 
   @Test func `the recorded results are up to date`() throws {
     let context = CommandContext(root: TestWorkbook.repositoryRoot, console: .silent)
-    let report = MutationReport(try RecordedTable.certificates.lines(in: context))
+    let report = MutationReport(try RecordedTable.mutationResults.lines(in: context))
     #expect(try report.discrepancies(in: context) == [])
   }
 

@@ -75,7 +75,7 @@ import Testing
   @Test func `resetting one step leaves the others alone`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    let solution = try MarkedSource(try TestWorkbook.solution(of: tasks)).stripped
+    let solution = try MarkedSource(try TestWorkbook.solution(of: tasks)).withoutMarkers
     try workbook.write(solution, to: tasks.statePath)
     #expect(await workbook.run("reset 1.6") == 0)
     let text = try workbook.read(tasks.statePath)
@@ -94,7 +94,8 @@ import Testing
       defer { workbook.remove() }
       let skeleton = try workbook.read(chapter.statePath)
       try workbook.write(
-        try MarkedSource(try TestWorkbook.solution(of: chapter)).stripped, to: chapter.statePath)
+        try MarkedSource(try TestWorkbook.solution(of: chapter)).withoutMarkers,
+        to: chapter.statePath)
       for step in chapter.steps { #expect(await workbook.run("reset \(step.number)") == 0) }
       #expect(try workbook.read(chapter.statePath) == skeleton)
     }
@@ -156,7 +157,7 @@ import Testing
 
   @Test func `stripping removes only the markers`() throws {
     #expect(
-      try MarkedSource(solution).stripped == """
+      try MarkedSource(solution).withoutMarkers == """
         func one() -> Int {
           let a = 1
           return a
@@ -190,7 +191,7 @@ import Testing
       for region in source.regions { #expect(region.function != nil) }
       // A step may only add requirements to a function from an earlier step.
       let codingSteps = chapter.steps.filter { step in
-        step.functions.first.map { chapter.step(of: $0) == step } ?? false
+        step.functions.first.map { chapter.step(implementing: $0) == step } ?? false
       }
       #expect(Set(source.regions.map(\.heading)) == Set(codingSteps.map(\.heading)))
       for step in codingSteps {
@@ -199,7 +200,7 @@ import Testing
         // After its first function, a step may list functions from earlier steps, and names that
         // only alternative designs use.
         for (index, name) in step.functions.enumerated() {
-          if index > 0, chapter.step(of: name) != step { continue }
+          if index > 0, chapter.step(implementing: name) != step { continue }
           let line = file.line(of: name)
           #expect(line == nil ? index > 0 : marked.contains { file.line(of: $0) == line })
         }

@@ -23,7 +23,7 @@ struct TestWorkbook {
       FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-test-\(UUID().uuidString)")
       .realPath
-    let files = try Self.chapters.get()
+    let files = try Self.initialFiles.get()
     for folder in Set(files.keys.map { url.appendingPathComponent($0).deletingLastPathComponent() })
     {
       try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
@@ -33,7 +33,7 @@ struct TestWorkbook {
   }
 
   /// The files of a new workbook, by path. They're cached because generating skeletons is slow.
-  private static let chapters = Result {
+  private static let initialFiles = Result {
     var files = ["Package.swift": "// the manifest"]
     for chapter in Curriculum.chapters {
       let solution = try solution(of: chapter)

@@ -7,13 +7,13 @@ import Testing
 
 /// The short track, and the empty skeletons for learners who design their own state.
 @Suite(.concurrent) struct TrackTests {
-  private func board(_ chapter: Chapter, passing numbers: Set<String>) -> ChapterBoard {
+  private func scoreboard(_ chapter: Chapter, passing numbers: Set<String>) -> ChapterScoreboard {
     let stepResults = chapter.steps.map { step in
       numbers.contains(step.number)
         ? StepResult(step: step, status: .passed)
         : StepResult(step: step, status: .todo, unimplementedStep: step.heading)
     }
-    return ChapterBoard(chapter: chapter, result: .graded(stepResults), style: .plain)
+    return ChapterScoreboard(chapter: chapter, result: .graded(stepResults), style: .plain)
   }
 
   @Test func `the track is remembered until the learner switches tracks`() throws {
@@ -29,18 +29,20 @@ import Testing
   @Test func `the short track suggests only its own steps, and then chapter 3`() {
     let chapters = Curriculum.shortTrack
     #expect(
-      board(chapters[0], passing: []).nextSteps[0].hasPrefix("Next: implement 1.6 Continuations."))
-    #expect(board(chapters[0], passing: ["1.6"]).nextSteps[0].hasPrefix("Next: implement 1.9 "))
-    let tasks = board(chapters[0], passing: ["1.6", "1.9"])
+      scoreboard(chapters[0], passing: []).nextSteps[0].hasPrefix(
+        "Next: implement 1.6 Continuations."))
+    #expect(
+      scoreboard(chapters[0], passing: ["1.6"]).nextSteps[0].hasPrefix("Next: implement 1.9 "))
+    let tasks = scoreboard(chapters[0], passing: ["1.6", "1.9"])
     #expect(tasks.nextSteps[0].hasPrefix("Chapter 1 is done."))
     #expect(!tasks.nextSteps.contains { $0.contains("optional") })
-    let counter = board(chapters[1], passing: ["2.2", "2.3", "2.7"])
-    let scoreboards = [tasks, counter, board(chapters[2], passing: [])]
+    let counter = scoreboard(chapters[1], passing: ["2.2", "2.3", "2.7"])
+    let scoreboards = [tasks, counter, scoreboard(chapters[2], passing: [])]
     #expect(
       scoreboards.lines(style: .plain).contains {
         $0.hasPrefix("Next: implement 3.1 Adopting a higher term.")
       })
-    let passed = ChapterBoard(
+    let passed = ChapterScoreboard(
       chapter: chapters[1],
       result: .graded([StepResult(step: chapters[1].steps[2], status: .passed)]),
       style: .plain, isSingleStep: true)

@@ -3,14 +3,14 @@ package import Grading
 
 /// The arguments that follow a subcommand, parsed into positionals, flags, and option values.
 package struct Arguments: Hashable {
-  private let command: String
+  private let commandName: String
   package private(set) var positionals: [String] = []
   private(set) var flags: Set<String> = []
   package private(set) var values: [String: String] = [:]
 
   /// - Throws: `UsageError` for an unknown option, a missing value, or an extra argument.
-  init(_ arguments: [String], for command: Subcommand) throws {
-    self.command = command.name
+  init(_ arguments: [String], command: Subcommand) throws {
+    self.commandName = command.name
     var remaining = arguments[...]
     while let argument = remaining.popFirst() {
       guard argument.hasPrefix("-"), argument != "-" else {
@@ -68,20 +68,20 @@ package struct Arguments: Hashable {
   package func selection(among chapters: [Chapter] = Curriculum.chapters) throws -> ChapterSelection
   {
     guard let argument = positionals.first else {
-      throw UsageError("'\(command)' needs a chapter, such as 1, or a step, such as 1.3.")
+      throw UsageError("'\(commandName)' needs a chapter, such as 1, or a step, such as 1.3.")
     }
-    return try ChapterSelection(argument, among: chapters)
+    return try ChapterSelection(argument, chapters: chapters)
   }
 
   /// Returns the chapter named by the first positional argument, rejecting a step number.
   package func chapter() throws -> Chapter {
     guard let argument = positionals.first else {
-      throw UsageError("'\(command)' needs a chapter, such as 1.")
+      throw UsageError("'\(commandName)' needs a chapter, such as 1.")
     }
     let selection = try ChapterSelection(argument)
     if selection.step == nil { return selection.chapter }
     let advice = "Use \(selection.chapter.number) instead of \(argument)."
-    throw UsageError("'\(command)' takes a chapter, not a step. \(advice)")
+    throw UsageError("'\(commandName)' takes a chapter, not a step. \(advice)")
   }
 
   /// Returns the chapter named by `--chapter`, which must be one of `chapters`.
@@ -101,7 +101,7 @@ package struct ChapterSelection: Hashable {
   var number: String { step?.number ?? "\(chapter.number)" }
 
   /// Parses a chapter number such as "1" or a step number such as "1.3".
-  init(_ argument: String, among chapters: [Chapter] = Curriculum.chapters) throws {
+  init(_ argument: String, chapters: [Chapter] = Curriculum.chapters) throws {
     let parts = argument.split(separator: ".", omittingEmptySubsequences: false)
     let numbers = parts.compactMap { Int($0) }
     guard numbers.count == parts.count, (1...2).contains(parts.count) else {

@@ -33,7 +33,7 @@ package struct CommandDispatcher {
 
   /// Runs the named subcommand, or the default if none is named, and returns the exit code.
   package func run(
-    _ words: [String], in makeContext: @Sendable () throws -> CommandContext
+    _ words: [String], makeContext: @Sendable () throws -> CommandContext
   ) async -> Int32 {
     // The subcommand whose help a usage error refers to.
     var topic = ""
@@ -42,7 +42,7 @@ package struct CommandDispatcher {
       let command = try command(named: words.first.map { $0.hasPrefix("-") ? "" : $0 } ?? "")
       topic = command.name
       let arguments = try Arguments(
-        Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), for: command)
+        Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), command: command)
       let context = try makeContext()
       do {
         let learnerFolder = arguments.values[Subcommand.HelpEntry.learnerFolder.name]

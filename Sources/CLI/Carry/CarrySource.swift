@@ -24,12 +24,12 @@ public struct CarrySource: Sendable {
   }
 
   /// Returns the step that implements a function, or nil if the skeleton provides the function.
-  func step(of key: String) -> StepID? {
+  func step(forKey key: String) -> StepID? {
     guard let function = skeleton.first(where: { $0.key == key }), function.isFunction else {
       return nil
     }
     let todo = skeletonLines[function.lines].joined().split(separator: "todo(\"").dropFirst().first
-    return todo.flatMap(StepID.init(startOf:))
+    return todo.flatMap(StepID.init(prefixOf:))
   }
 
   /// Returns the learner's version of a function.
@@ -87,7 +87,7 @@ extension SourceFile {
   /// - Returns: The carried steps in order, and the restored lines. Any remaining difference from
   ///   the solution is an edit that was made in this file.
   public func undoingCarry(
-    from sources: [CarrySource], to reference: SourceFile, _ inherited: InheritedFile
+    sources: [CarrySource], solution reference: SourceFile, _ inherited: InheritedFile
   ) -> (steps: [String], lines: [String]) {
     guard hasBalancedBraces else { return ([], lines) }
     let solutionDeclarations = reference.declarations
@@ -105,7 +105,7 @@ extension SourceFile {
           (lines[start - 1].isEmpty ? start - 1 : start)...function.lines.upperBound)
         continue
       }
-      if reference.body(original) != body(function), let step = source.step(of: key) {
+      if reference.body(original) != body(function), let step = source.step(forKey: key) {
         steps.append(step)
       }
       result.replaceSubrange(function.lines, with: reference.lines[original.lines])

@@ -8,9 +8,9 @@ struct CarrySummary {
   let chapter: Chapter
   let style: TextStyle
 
-  var hasCarriedFunctions: Bool { carrier.functions.contains { $0.reason == nil } }
+  var hasCarriedFunctions: Bool { carrier.functions.contains { $0.skipReason == nil } }
 
-  var nothingCarried: String {
+  var nothingCarriedMessage: String {
     (["Nothing could be carried, so nothing was changed."] + skippedLines).joined(separator: "\n")
   }
 
@@ -30,7 +30,7 @@ struct CarrySummary {
   }
 
   private var carriedLines: [String] {
-    let carried = carrier.functions.filter { $0.reason == nil }
+    let carried = carrier.functions.filter { $0.skipReason == nil }
     let rows = carried.map(\.file).unique.map { file in
       "\(file): \(titles(of: carried.filter { $0.file == file }))"
     }
@@ -42,7 +42,7 @@ struct CarrySummary {
   /// One paragraph for each skip reason, listing the affected functions.
   private var skippedLines: [String] {
     let skipped = carrier.functions.compactMap { function in
-      function.reason.map { (function: function, reason: describe($0, for: function)) }
+      function.skipReason.map { (function: function, reason: describe($0, for: function)) }
     }
     return skipped.map(\.reason).unique.flatMap { reason in
       let titles = titles(of: skipped.filter { $0.reason == reason }.map(\.function))
@@ -57,7 +57,7 @@ struct CarrySummary {
         let isWholeStep =
           functions.count { $0.step == function.step }
           == carrier.functions.count { $0.step == function.step }
-        return isWholeStep && function.reason != .changed
+        return isWholeStep && function.skipReason != .requiresAdapting
           ? "\(function.step)" : "\(function.step) \(function.name)"
       }.unique.joined(conjunction: "and")
   }
@@ -70,23 +70,24 @@ struct CarrySummary {
     switch reason {
     case .missing: return "\(sourcePath) has no function with the skeleton's signature."
     case .unimplemented: return "not implemented yet."
-    case .changed:
+    case .requiresAdapting:
       return "\(destination) changes this code. You can adapt your own version with --adapt."
-    case .bypasses(let name):
+    case .bypassesHook(let name):
       return "your version doesn't call `\(name)`, which \(destination) extends. Add the call and "
         + "carry again."
-    case .needs(let name, let line, let text):
+    case .needsDeclaration(let name, let line, let text):
       return "it needs `\(name)`, which \(chapter.statePath) doesn't declare. Copy this "
         + "declaration there and carry again: `\(text)` (\(sourcePath):\(line))."
     case .nameConflict(let name, let line):
       return "it needs your `\(name)` (\(sourcePath):\(line)), but \(destination) uses that name "
         + "for something else. Rename yours and carry again."
-    case .uses(let name):
+    case .usesRemovedMember(let name):
       return "your version uses `\(name)`, which is different in \(destination)."
-    case .redesigned(let type):
+    case .redesignedType(let type):
       return "your `\(type)` has different stored properties than the skeleton, and snapshots "
         + "depend on them."
-    case .incomplete(let type): return "the functions of `\(type)` can only be carried together."
+    case .incompleteType(let type):
+      return "the functions of `\(type)` can only be carried together."
     }
   }
 
@@ -95,14 +96,17 @@ struct CarrySummary {
     var commands = [("check \(number)", "grade chapter \(number) with your code")]
     guard step == nil else {
       return style.advice(
-        "Now make the change described in the comment above your function. Then:", then: commands)
+        "Now make the change described in the comment above your function. Then:",
+        commands: commands)
     }
-    if carrier.functions.contains(where: { $0.reason != nil && $0.reason != .changed }) {
+    if carrier.functions.contains(where: {
+      $0.skipReason != nil && $0.skipReason != .requiresAdapting
+    }) {
       commands.append(("carry \(number)", "run this again when you have more to carry"))
     }
-    if let step = carrier.functions.first(where: { $0.reason == .changed })?.step {
+    if let step = carrier.functions.first(where: { $0.skipReason == .requiresAdapting })?.step {
       commands.append(("carry \(number) --adapt \(step)", "optional: adapt your own \(step)"))
     }
-    return style.advice("Next:", then: commands)
+    return style.advice("Next:", commands: commands)
   }
 }

@@ -13,19 +13,19 @@ public struct FunctionCarrier: Sendable {
     case missing
     case unimplemented
     /// The function doesn't call a provided function that the later chapter reimplements.
-    case bypasses(String)
+    case bypassesHook(String)
     /// The function needs a declaration that can't be moved. The line number is one-based.
-    case needs(String, line: Int, text: String)
+    case needsDeclaration(String, line: Int, text: String)
     /// The function needs a helper whose name the later chapter uses for something else.
     case nameConflict(String, line: Int)
     /// The function uses a member of the earlier skeleton that the later chapter doesn't have.
-    case uses(String)
+    case usesRemovedMember(String)
     /// The enclosing type's stored properties differ from the skeleton's.
-    case redesigned(String)
+    case redesignedType(String)
     /// Another function in the same type can't be carried, and the functions only work together.
-    case incomplete(String)
+    case incompleteType(String)
     /// The later chapter changes the function, so it's only copied with `--adapt`.
-    case changed
+    case requiresAdapting
   }
 
   public struct Function: Sendable {
@@ -33,7 +33,7 @@ public struct FunctionCarrier: Sendable {
     public let step: StepID
     public let name: String
     /// Why the function was skipped, or nil if it was carried.
-    public fileprivate(set) var reason: SkipReason?
+    public fileprivate(set) var skipReason: SkipReason?
   }
 
   /// The later chapter's files by name, with the learner's functions in them.
@@ -43,7 +43,7 @@ public struct FunctionCarrier: Sendable {
   public private(set) var helpers: [String] = []
 
   private let sources: [Int: CarrySource]
-  private let solved: [String: SourceFile]
+  private let solutionSources: [String: SourceFile]
   private let adaptedStep: StepID?
   /// The keys of the declarations in the whole solution, and in its `State.swift` alone.
   private let solutionKeys, solutionStateKeys: Set<String>
@@ -58,23 +58,23 @@ public struct FunctionCarrier: Sendable {
   ///   - sources: The learner's earlier chapters by number.
   ///   - adaptedStep: If given, only the changed functions of this step are carried.
   public init(
-    into chapter: Chapter, current: [String: String], solved: [String: String],
-    from sources: [Int: CarrySource], adapting adaptedStep: StepID? = nil
+    chapter: Chapter, learnerFiles: [String: String], solutionFiles: [String: String],
+    sources: [Int: CarrySource], adaptedStep: StepID? = nil
   ) {
-    (files, self.sources, self.adaptedStep) = (current, sources, adaptedStep)
-    self.solved = solved.mapValues(SourceFile.init)
-    let keys = self.solved.mapValues { Set($0.declarations.map(\.key)) }
+    (files, self.sources, self.adaptedStep) = (learnerFiles, sources, adaptedStep)
+    self.solutionSources = solutionFiles.mapValues(SourceFile.init)
+    let keys = self.solutionSources.mapValues { Set($0.declarations.map(\.key)) }
     solutionKeys = Set(keys.values.joined())
     solutionStateKeys = keys["State.swift"] ?? []
-    learnerStateKeys = Set(SourceFile(current["State.swift"] ?? "").declarations.map(\.key))
+    learnerStateKeys = Set(SourceFile(learnerFiles["State.swift"] ?? "").declarations.map(\.key))
     // Changed.swift comes last, so that shared helpers end up in a file that's regenerated.
     let inherited = chapter.inheritedFiles
     for file in inherited.filter(\.origins.isEmpty) + inherited.filter({ !$0.origins.isEmpty }) {
-      if files[file.file] == nil { files[file.file] = solved[file.file] }
+      if files[file.name] == nil { files[file.name] = solutionFiles[file.name] }
       if adaptedStep == nil || !file.origins.isEmpty {
         carry(into: file)
       } else {
-        recordHelpers(SourceFile(files[file.file] ?? ""))
+        recordHelpers(SourceFile(files[file.name] ?? ""))
       }
     }
   }
@@ -88,8 +88,8 @@ public struct FunctionCarrier: Sendable {
   }
 
   private mutating func carry(into inherited: InheritedFile) {
-    let name = inherited.file
-    guard let reference = solved[name] else { return }
+    let name = inherited.name
+    guard let reference = solutionSources[name] else { return }
     // A file with changed functions is edited in place, to keep what the learner has adapted.
     let file = inherited.origins.isEmpty ? reference : SourceFile(files[name] ?? "")
     guard file.hasBalancedBraces else { return }
@@ -98,7 +98,7 @@ public struct FunctionCarrier: Sendable {
     for target in file.declarations {
       let (origin, key) = (inherited.origin(of: target), inherited.earlierKey(of: target))
       guard let source = (origin?.step.chapter ?? inherited.chapter).flatMap({ sources[$0] }),
-        let step = source.step(of: key), adaptedStep == nil || origin?.needsAdapting == true,
+        let step = source.step(forKey: key), adaptedStep == nil || origin?.needsAdapting == true,
         step == adaptedStep ?? step, let original = originals.first(where: { $0.key == target.key })
       else { continue }
       var outcome = Function(file: name, step: step, name: target.name)
@@ -110,20 +110,21 @@ public struct FunctionCarrier: Sendable {
           continue
         }
         let function = try source.function(key)
-        if needsAdapting { throw .changed }
-        let helpers = try helpers(of: function, like: original, in: source, inherited)
+        if needsAdapting { throw .requiresAdapting }
+        let helpers = try helpers(of: function, original: original, source: source, inherited)
         move = Move(target: target, source: source, function: function, helpers: helpers)
       } catch {
-        outcome.reason = error
+        outcome.skipReason = error
       }
       results.append((target, outcome, move))
     }
     // The functions of a state machine share a format or an invariant, so they move together.
-    let blockedTypes = Set(results.filter { $0.outcome.reason != nil }.compactMap(\.target.owner))
-    for index in results.indices where results[index].outcome.reason == nil {
+    let blockedTypes = Set(
+      results.filter { $0.outcome.skipReason != nil }.compactMap(\.target.owner))
+    for index in results.indices where results[index].outcome.skipReason == nil {
       guard let type = results[index].target.owner, type != "State", blockedTypes.contains(type)
       else { continue }
-      (results[index].outcome.reason, results[index].move) = (.incomplete(type), nil)
+      (results[index].outcome.skipReason, results[index].move) = (.incompleteType(type), nil)
     }
     functions += results.map(\.outcome)
     let moves = results.compactMap(\.move)
@@ -138,11 +139,11 @@ public struct FunctionCarrier: Sendable {
 
   /// Returns the learner's own declarations that have to be copied with a function.
   private func helpers(
-    of function: Declaration, like original: Declaration, in source: CarrySource,
+    of function: Declaration, original: Declaration, source: CarrySource,
     _ inherited: InheritedFile
   ) throws(SkipReason) -> [Declaration] {
     if let type = function.owner, type != "State", !source.keepsLayout(of: type) {
-      throw .redesigned(type)
+      throw .redesignedType(type)
     }
     let visible = source.additions.filter { [nil, function.owner, "State"].contains($0.owner) }
     let hooks = source.skeleton.filter {
@@ -151,7 +152,9 @@ public struct FunctionCarrier: Sendable {
     var uncalledHooks = adaptedStep == nil ? hooks.used(in: original.tokens) : []
     var (helpers, pending) = ([Declaration](), [function])
     while let next = pending.popLast() {
-      if let name = inherited.missingNames.first(where: next.code.contains) { throw .uses(name) }
+      if let name = inherited.missingNames.first(where: next.code.contains) {
+        throw .usesRemovedMember(name)
+      }
       let called = uncalledHooks.used(in: next.tokens).map(\.key)
       uncalledHooks.removeAll { called.contains($0.key) }
       for helper in visible.used(in: next.tokens)
@@ -163,7 +166,7 @@ public struct FunctionCarrier: Sendable {
         pending.append(helper)
       }
     }
-    if let hook = uncalledHooks.first { throw .bypasses(hook.title) }
+    if let hook = uncalledHooks.first { throw .bypassesHook(hook.title) }
     return helpers
   }
 
@@ -175,7 +178,9 @@ public struct FunctionCarrier: Sendable {
       throw .nameConflict(helper.title, line: helper.line)
     }
     if learnerStateKeys.contains(helper.key) { return false }
-    guard helper.isMovable else { throw .needs(helper.title, line: helper.line, text: text) }
+    guard helper.isMovable else {
+      throw .needsDeclaration(helper.title, line: helper.line, text: text)
+    }
     guard let existing = placedHelpers.first(where: { $0.helper.key == helper.key }),
       !existing.isPrivate || !text.contains("private ")
     else { return true }
@@ -215,8 +220,10 @@ public struct FunctionCarrier: Sendable {
       let newLines = move.source.lines(of: helper)
       if let old = declarations.first(where: { $0.key == helper.key }) {
         replace(old.lines, with: newLines)
-      } else if let last = declarations.last(where: { $0.block == move.target.block })
-        .flatMap({ $0.owner == helper.owner ? $0 : nil })
+      } else if let last = declarations.last(where: {
+        $0.ownerBraceIndex == move.target.ownerBraceIndex
+      })
+      .flatMap({ $0.owner == helper.owner ? $0 : nil })
         ?? declarations.last(where: { $0.owner == helper.owner })
       {
         lines[last.lines.upperBound] += [""] + newLines

@@ -30,7 +30,7 @@ extension Subcommand {
     ],
     maxPositionals: .max
   ) { arguments, context in
-    let selectedChapters = try chapters(in: arguments, of: context.chapters)
+    let selectedChapters = try parseChapters(from: arguments, choices: context.chapters)
     let isWatching = arguments.has("--watch")
     guard
       !arguments.positionals.isEmpty || isWatching || arguments.has("--json")
@@ -61,13 +61,14 @@ extension Subcommand {
     if arguments.has("--json") {
       console.write(try ["learners": workshop.learners.map(LearnerReport.init)].json)
     } else {
-      console.write(WorkshopBoard(learners: workshop.learners, style: console.style).table)
+      console.write(WorkshopScoreboard(learners: workshop.learners, style: console.style).table)
     }
     return folders.count == requested.count ? 0 : 1
   }
 
   /// Parses the value of `--chapters`, such as "2" or "1-4".
-  private static func chapters(in arguments: Arguments, of allChapters: [Chapter]) throws
+  private static func parseChapters(from arguments: Arguments, choices allChapters: [Chapter])
+    throws
     -> [Chapter]?
   {
     try arguments.value("--chapters", "a chapter or a range, such as 1-4") { text in

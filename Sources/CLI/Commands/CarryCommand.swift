@@ -57,14 +57,15 @@ extension Subcommand {
 
 extension CommandContext {
   /// Reads the learner's earlier chapters. Each unreadable chapter produces an error message.
-  func carrySources(of chapter: Chapter) throws -> (sources: [Int: CarrySource], problems: [String])
-  {
+  func carrySources(for chapter: Chapter) throws -> (
+    sources: [Int: CarrySource], problems: [String]
+  ) {
     var (sources, problems) = ([Int: CarrySource](), [String]())
     let numbers = Set(chapter.inheritedFiles.flatMap(\.sourceChapters))
     for earlier in Curriculum.chapters where numbers.contains(earlier.number) {
       do {
         sources[earlier.number] = CarrySource(
-          try readableState(of: earlier), skeleton: try solution(of: earlier).skeleton)
+          try readStateFile(of: earlier), skeleton: try solution(of: earlier).skeleton)
       } catch let problem as WorkbookError {
         problems.append(problem.description)
       }
@@ -73,32 +74,33 @@ extension CommandContext {
   }
 
   fileprivate func carry(into chapter: Chapter, adapting step: StepID?) throws {
-    var current = ["State.swift": try readableState(of: chapter)]
+    var current = ["State.swift": try readStateFile(of: chapter)]
     var solved = ["State.swift": try read(chapter.solutionPath)]
     for file in chapter.inheritedFiles {
-      solved[file.file] = try read(chapter.solutionPath(of: file))
+      solved[file.name] = try read(chapter.solutionPath(of: file))
       let text = try? read(chapter.path(of: file))
-      current[file.file] = text?.allSatisfy(\.isWhitespace) == false ? text : nil
+      current[file.name] = text?.allSatisfy(\.isWhitespace) == false ? text : nil
     }
-    let (sources, problems) = try carrySources(of: chapter)
+    let (sources, problems) = try carrySources(for: chapter)
     if sources.isEmpty, let problem = problems.last {
       throw WorkbookError(problem + " Nothing was changed.")
     }
     let carrier = FunctionCarrier(
-      into: chapter, current: current, solved: solved, from: sources, adapting: step)
+      chapter: chapter, learnerFiles: current, solutionFiles: solved, sources: sources,
+      adaptedStep: step)
     let summary = CarrySummary(carrier: carrier, chapter: chapter, style: console.style)
-    let changed = chapter.inheritedFiles.filter { carrier.files[$0.file] != current[$0.file] }
+    let changed = chapter.inheritedFiles.filter { carrier.files[$0.name] != current[$0.name] }
     for problem in problems { console.writeError(problem) }
     guard summary.hasCarriedFunctions || !changed.isEmpty else {
-      throw WorkbookError(summary.nothingCarried)
+      throw WorkbookError(summary.nothingCarriedMessage)
     }
     var backups: [String] = []
     for file in changed {
       let path = chapter.path(of: file)
-      if let backup = try backUp(path, of: chapter) { backups.append(backup) }
-      try write(carrier.files[file.file] ?? "", to: path)
+      if let backup = try backUp(path, chapter: chapter) { backups.append(backup) }
+      try write(carrier.files[file.name] ?? "", to: path)
     }
-    let restored = changed.map(\.file).filter { current[$0] == nil }
+    let restored = changed.map(\.name).filter { current[$0] == nil }
     console.write(summary.lines(adapting: step, restored: restored, backups: backups))
   }
 
@@ -106,23 +108,25 @@ extension CommandContext {
   fileprivate func regenerateInheritedFiles(of chapter: Chapter) throws {
     let files = try Dictionary(
       uniqueKeysWithValues: zip(
-        ["State.swift"] + chapter.inheritedFiles.map(\.file), chapter.solutionPaths.map(read)))
+        ["State.swift"] + chapter.inheritedFiles.map(\.name), chapter.solutionPaths.map(read)))
     var sources: [Int: CarrySource] = [:]
     for earlier in chapter.inheritedFiles.flatMap(\.sourceChapters).compactMap(Curriculum.chapter) {
       let solution = try solution(of: earlier)
-      sources[earlier.number] = CarrySource(solution.stripped, skeleton: solution.skeleton)
+      sources[earlier.number] = CarrySource(solution.withoutMarkers, skeleton: solution.skeleton)
     }
-    let generated = FunctionCarrier(into: chapter, current: files, solved: files, from: sources)
-      .files
-    let stale = chapter.inheritedFiles.filter { generated[$0.file] != files[$0.file] }
+    let generated = FunctionCarrier(
+      chapter: chapter, learnerFiles: files, solutionFiles: files, sources: sources
+    )
+    .files
+    let stale = chapter.inheritedFiles.filter { generated[$0.name] != files[$0.name] }
     for file in stale {
-      try write(generated[file.file] ?? "", to: chapter.solutionPath(of: file))
+      try write(generated[file.name] ?? "", to: chapter.solutionPath(of: file))
       console.write("Updated \(chapter.solutionPath(of: file)).")
     }
     if stale.isEmpty { console.write("The inherited files are up to date.") }
   }
 
-  private func readableState(of chapter: Chapter) throws -> String {
+  private func readStateFile(of chapter: Chapter) throws -> String {
     let path = chapter.statePath
     guard fileExists(path) else {
       throw WorkbookError(ChapterProblem.missing(path).message(for: chapter))

@@ -32,7 +32,7 @@ extension Subcommand {
     let result = try await Grader(context).grade(
       selection.chapter, step: selection.step, target: arguments.gradingTarget, extraRuns: runs)
     let console = context.console
-    let scoreboard = ChapterBoard(
+    let scoreboard = ChapterScoreboard(
       chapter: selection.chapter, result: result, style: console.style,
       isSingleStep: selection.step != nil)
     if arguments.has("--json") {

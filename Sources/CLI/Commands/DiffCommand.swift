@@ -23,41 +23,43 @@ extension Subcommand {
     let chapter = selection.chapter
     let console = context.console
     let style = console.style
-    if let problem = try ChapterProblem.find(in: chapter, of: context) {
+    if let problem = try ChapterProblem.find(in: chapter, context: context) {
       throw WorkbookError(problem.message(for: chapter))
     }
     let diff = ChapterDiff(
       chapter: chapter, learner: try context.read(chapter.statePath),
       solution: try context.solution(of: chapter),
-      inherited: try inheritedFiles(of: chapter, in: context))
+      inherited: try inheritedFileDiffs(for: chapter, context: context))
     guard !arguments.has("--json") else {
-      console.write(try diff.report(of: selection.step).json)
+      console.write(try diff.report(for: selection.step).json)
       return 0
     }
-    console.write(diff.lines(of: selection.step, style: style) + [""])
+    console.write(diff.lines(for: selection.step, style: style) + [""])
     if selection.step == nil, let pending = diff.steps.first(where: { $0.state == .unimplemented })
     {
       let advice = "To see the solution to a step that you haven't implemented, ask for that step."
-      console.write(style.advice(advice, then: [("diff \(pending.step.number)", "show one step")]))
+      console.write(
+        style.advice(advice, commands: [("diff \(pending.step.number)", "show one step")]))
     } else {
       let advice = "Different doesn't mean wrong. To find out whether your code is correct:"
-      console.write(style.advice(advice, then: [("check \(selection.number)", "grade it")]))
+      console.write(style.advice(advice, commands: [("check \(selection.number)", "grade it")]))
     }
     return 0
   }
 }
 
-private func inheritedFiles(
-  of chapter: Chapter, in context: CommandContext
+private func inheritedFileDiffs(
+  for chapter: Chapter, context: CommandContext
 ) throws -> [ChapterDiff.InheritedFileDiff] {
-  let sources = try context.carrySources(of: chapter).sources
+  let sources = try context.carrySources(for: chapter).sources
   let files = chapter.inheritedFiles.filter { context.fileExists(chapter.path(of: $0)) }
   return try files.map { file in
     let reference = SourceFile(try context.read(chapter.solutionPath(of: file)))
     let (steps, restoredLines) = SourceFile(try context.read(chapter.path(of: file)))
-      .undoingCarry(from: file.sourceChapters.compactMap { sources[$0] }, to: reference, file)
+      .undoingCarry(
+        sources: file.sourceChapters.compactMap { sources[$0] }, solution: reference, file)
     return ChapterDiff.InheritedFileDiff(
-      name: file.file, carriedSteps: steps,
+      name: file.name, carriedSteps: steps,
       edits: LineDiff(ignoringCommentsFrom: restoredLines, to: reference.lines))
   }
 }

@@ -23,7 +23,7 @@ extension Subcommand {
     let selection = try arguments.selection(among: context.chapters)
     let level = try arguments.integer("--level", in: 1...3)
     let hints = HintProvider(chapter: selection.chapter, context: context)
-    context.console.write(try hints.next(for: selection.step, level: level))
+    context.console.write(try hints.nextHint(for: selection.step, level: level))
     return 0
   }
 }
@@ -39,11 +39,11 @@ struct HintProvider {
   private var style: TextStyle { context.console.style }
 
   /// Returns the next hint for `step`, or for the first unimplemented step if `step` is nil.
-  func next(for step: Step?, level: Int?) throws -> [String] {
+  func nextHint(for step: Step?, level: Int?) throws -> [String] {
     guard let step = try step ?? firstUnimplementedStep() else {
       return style.advice(
         "You've started every step of chapter \(chapter.number), so name the step that you need a "
-          + "hint for.", then: [("check \(chapter.number)", "find out which step is failing")])
+          + "hint for.", commands: [("check \(chapter.number)", "find out which step is failing")])
     }
     let hints = try hints(for: step)
     guard hints.count == Self.titles.count else {
@@ -59,7 +59,7 @@ struct HintProvider {
     seenCounts[step.number] = max(seenCount, levels.last ?? 0)
     let isSaved = seenCounts == savedProgress || saveProgress(seenCounts)
     return lines
-      + footer(levels.last ?? 3, of: step, isSaved: isSaved, isLevelExplicit: level != nil)
+      + footer(levels.last ?? 3, step: step, isSaved: isSaved, isLevelExplicit: level != nil)
   }
 
   /// Returns the lines of each hint for `step` in the chapter's Hints.md.
@@ -72,7 +72,7 @@ struct HintProvider {
       if !isInFence, line.hasPrefix("### ") {
         if isInStep { hints.append([]) }
       } else if !isInFence, line.hasPrefix("## ") {
-        isInStep = StepID(startOf: line.dropFirst(3)) == step.id
+        isInStep = StepID(prefixOf: line.dropFirst(3)) == step.id
       } else if isInStep, !hints.isEmpty {
         hints[hints.count - 1].append(line)
       }
@@ -80,23 +80,22 @@ struct HintProvider {
     return hints
   }
 
-  private func footer(_ level: Int, of step: Step, isSaved: Bool, isLevelExplicit: Bool) -> [String]
-  {
+  private func footer(_ level: Int, step: Step, isSaved: Bool, isLevelExplicit: Bool) -> [String] {
     let nextCommand =
       "hint \(step.number)" + (isLevelExplicit || !isSaved ? " --level \(level + 1)" : "")
     guard isSaved else {
       let warning =
         "Can't write \(Self.progressPath), so the workbook won't remember which hints you've seen."
       guard level < 3 else { return style.wrapped(warning, indent: 0) }
-      return style.advice(warning, then: [(nextCommand, "show the next hint")])
+      return style.advice(warning, commands: [(nextCommand, "show the next hint")])
     }
     guard level >= 3 else {
-      return style.advice("Still stuck?", then: [(nextCommand, "show the next hint")])
+      return style.advice("Still stuck?", commands: [(nextCommand, "show the next hint")])
     }
     let commands = [
       ("hint \(step.number)", "show all three again"), ("diff \(step.number)", "see the solution"),
     ]
-    return style.advice("That was the last hint.", then: commands)
+    return style.advice("That was the last hint.", commands: commands)
   }
 
   /// Returns the first step that still has a `todo`, checking required steps first.
@@ -105,7 +104,7 @@ struct HintProvider {
     do {
       text = try context.read(chapter.statePath)
     } catch {
-      let problem = try ChapterProblem.find(in: chapter, of: context)
+      let problem = try ChapterProblem.find(in: chapter, context: context)
       throw problem.map { WorkbookError($0.message(for: chapter)) } ?? error
     }
     return (chapter.requiredSteps + chapter.steps).first { text.contains("todo(\"\($0.number) ") }

@@ -27,7 +27,8 @@ extension Subcommand {
     }
     let folder = URL(fileURLWithPath: path)
     guard let chapter = chapter(ofServerIn: folder) else {
-      let command = invocation("cluster --chapter \(Curriculum.chapters(with: .ownDisk)[0].number)")
+      let command = invocation(
+        "cluster --chapter \(Curriculum.chapters(with: .persistence)[0].number)")
       throw WorkbookError(
         "\(path) isn't the data folder of a server that persists its own state. Run `\(command)` "
           + "to create one for each server.")
@@ -40,6 +41,8 @@ extension Subcommand {
   private static func chapter(ofServerIn folder: URL) -> Chapter? {
     let ownerFile = folder.appendingPathComponent(".owner")
     guard let owner = try? String(contentsOf: ownerFile, encoding: .utf8) else { return nil }
-    return Curriculum.chapters(with: .ownDisk).first { owner.hasSuffix(" of chapter \($0.number)") }
+    return Curriculum.chapters(with: .persistence).first {
+      owner.hasSuffix(" of chapter \($0.number)")
+    }
   }
 }

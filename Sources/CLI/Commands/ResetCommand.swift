@@ -60,7 +60,8 @@ struct ChapterResetter {
   /// Strips the chapter's own and inherited files down to their public interface.
   func resetToEmpty() throws -> [String] {
     let predecessors = chapter.inheritedFiles.compactMap { $0.chapter.flatMap(Curriculum.chapter) }
-    let skeleton = EmptySkeleton(of: chapter, try ([chapter] + predecessors).map(context.solution))
+    let skeleton = EmptySkeleton(
+      chapter: chapter, try ([chapter] + predecessors).map(context.solution))
     return try install(
       zip(chapter.paths, chapter.solutionPaths).map { path, solution in
         let reference = try context.read(solution).components(separatedBy: "\n")
@@ -80,7 +81,7 @@ struct ChapterResetter {
         }
         continue
       }
-      let backupLines = try context.replace(file.path, of: chapter, with: file.text)
+      let backupLines = try context.replace(file.path, chapter: chapter, with: file.text)
       isChanged = true
       lines += style.wrapped("Reset \(file.path) to \(file.description).", indent: 0) + backupLines
     }
@@ -111,7 +112,7 @@ struct ChapterResetter {
     guard source.text != text else {
       return report("\(step.heading) isn't implemented yet. Nothing was changed.")
     }
-    let backupLines = try context.replace(chapter.statePath, of: chapter, with: source.text)
+    let backupLines = try context.replace(chapter.statePath, chapter: chapter, with: source.text)
     return report("Reset \(step.heading) in \(chapter.statePath).", backupLines: backupLines)
   }
 
@@ -122,6 +123,6 @@ struct ChapterResetter {
   private func nextSteps(hasBackup: Bool) -> [String] {
     style.advice(
       hasBackup ? "Otherwise, continue with:" : "Next:",
-      then: [("check \(chapter.number)", "check your work")])
+      commands: [("check \(chapter.number)", "check your work")])
   }
 }

@@ -26,9 +26,10 @@ extension Subcommand {
     ]
   ) { arguments, context in
     let chapter = try arguments.chapter()
-    guard chapter.features.contains(.ownServer) else {
+    guard chapter.features.contains(.learnerImplementsServer) else {
       throw UsageError(
-        "Only \(Curriculum.chapters(with: .ownServer).listDescription) have clusters to search.")
+        "Only \(Curriculum.chapters(with: .learnerImplementsServer).listDescription) have clusters to search."
+      )
     }
     let seconds = try arguments.integer("--seconds", in: 1...50) ?? 20
     let depth = try arguments.integer("--depth", in: 1...50)

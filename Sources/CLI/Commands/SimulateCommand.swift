@@ -79,9 +79,9 @@ extension Subcommand {
     let seed = try arguments.seed()
     let maxServers = chapter.scenarios.map(\.servers.upperBound).max() ?? 5
     let servers = try arguments.integer("--servers", in: 1...max(5, maxServers))
-    let faults = try faults(in: arguments, of: chapter)
-    let page = pageURL(in: arguments, of: chapter, context)
-    let output = try outputOptions(in: arguments, of: chapter, page)
+    let faults = try parseScenario(from: arguments, chapter: chapter)
+    let page = pageURL(from: arguments, chapter: chapter, context)
+    let output = try outputOptions(from: arguments, chapter: chapter, page)
     let client = RunnerClient(context)
     if chapter.simulation?.kind == .clients, servers != nil {
       throw UsageError("Chapter \(chapter.number) has no servers.")
@@ -92,7 +92,7 @@ extension Subcommand {
       }
       return try await client.showParts(of: chapter, target: target)
     }
-    let clusterSize = try serverCount(servers, for: faults, of: chapter)
+    let clusterSize = try serverCount(servers, scenario: faults, chapter: chapter)
     if arguments.has("--keep"), faults != "random" {
       throw UsageError("--keep requires --faults random.")
     }
@@ -102,12 +102,12 @@ extension Subcommand {
       chapter: chapter, target: target, seed: seed ?? 1, serverCount: clusterSize, faults: faults,
       keptFaults: try arguments.value("--keep", keepSyntax, parse: FaultSelection.init),
       droppedMessages: try arguments.value("--lose", loseSyntax, parse: DroppedMessages.init),
-      manualFaults: try manualFaults(in: arguments, servers: clusterSize))
-    if let port = try livePort(in: arguments) {
+      manualFaults: try parseManualFaults(from: arguments, serverCount: clusterSize))
+    if let port = try livePort(from: arguments) {
       try await live(options, port, arguments.has("--open"))
       return 1
     }
-    let checker = try linearizabilityChecker(in: arguments, of: chapter)
+    let checker = try linearizabilityChecker(from: arguments, chapter: chapter)
     let history = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString).json")
     defer { try? FileManager.default.removeItem(at: history) }
@@ -121,7 +121,7 @@ extension Subcommand {
       let request = RunnerRequest(.judge, checker.chapter, [.history: history.path])
       return try await client.show(request, target: checker.target)
     }
-    if let page { await context.show(page, opening: arguments.has("--open")) }
+    if let page { await context.show(page, openInBrowser: arguments.has("--open")) }
     return 0
   }
 
@@ -132,7 +132,7 @@ extension Subcommand {
     }
   }
 
-  private static func faults(in arguments: Arguments, of chapter: Chapter) throws -> String {
+  private static func parseScenario(from arguments: Arguments, chapter: Chapter) throws -> String {
     guard let name = arguments.values["--faults"] else { return "none" }
     let names = chapter.scenarios.map(\.name)
     guard !names.isEmpty else { throw UsageError("--faults works only with \(clusterChapters).") }
@@ -144,7 +144,7 @@ extension Subcommand {
 
   /// Returns the linearizability checker that `--judge` asks for, if any.
   private static func linearizabilityChecker(
-    in arguments: Arguments, of chapter: Chapter
+    from arguments: Arguments, chapter: Chapter
   ) throws -> (chapter: Chapter, target: GradingTarget)? {
     guard let name = arguments.values["--judge"] else { return nil }
     let targets: [String: GradingTarget] = ["mine": .learner, "solution": .solution]
@@ -156,15 +156,17 @@ extension Subcommand {
     return (checkerChapter, target)
   }
 
-  private static func manualFaults(in arguments: Arguments, servers: Int) throws -> ManualFaults? {
+  private static func parseManualFaults(from arguments: Arguments, serverCount: Int) throws
+    -> ManualFaults?
+  {
     guard let text = arguments.values["--by-hand"] else { return nil }
-    if let faults = ManualFaults(text, servers: servers) { return faults }
+    if let faults = ManualFaults(text, serverCount: serverCount) { return faults }
     throw UsageError("Can't parse '\(text)'. \(ManualFaults.usage)")
   }
 
   /// Returns where to write the HTML page, or nil if none was requested.
   private static func pageURL(
-    in arguments: Arguments, of chapter: Chapter, _ context: CommandContext
+    from arguments: Arguments, chapter: Chapter, _ context: CommandContext
   ) -> URL? {
     if let file = arguments.values["--html"] { return URL(fileURLWithPath: file) }
     guard arguments.has("--open") else { return nil }
@@ -172,7 +174,7 @@ extension Subcommand {
   }
 
   /// Returns the port for the live page, or nil without `--live`. Port 0 means any free port.
-  private static func livePort(in arguments: Arguments) throws -> Int? {
+  private static func livePort(from arguments: Arguments) throws -> Int? {
     let port = try arguments.integer("--page", in: 0...65_535)
     guard arguments.has("--live") else {
       guard port == nil else { throw UsageError("--page requires --live.") }
@@ -186,7 +188,7 @@ extension Subcommand {
 
   /// Returns the runner options that select the output formats.
   private static func outputOptions(
-    in arguments: Arguments, of chapter: Chapter, _ page: URL?
+    from arguments: Arguments, chapter: Chapter, _ page: URL?
   ) throws -> RunOptions {
     let start = try arguments.integer("--from", in: 0...3_600_000)
     let end = try arguments.integer("--to", in: (start ?? 0)...3_600_000)
@@ -209,7 +211,7 @@ extension Subcommand {
   }
 
   /// Validates the number of servers. The default is 3, unless the scenario needs more.
-  private static func serverCount(_ servers: Int?, for faults: String, of chapter: Chapter) throws
+  private static func serverCount(_ servers: Int?, scenario faults: String, chapter: Chapter) throws
     -> Int
   {
     guard let sizes = chapter.scenarios.first(where: { $0.name == faults })?.servers else {

@@ -12,7 +12,8 @@ extension Subcommand {
     options: [
       .init("--servers <n>", "The number of servers, from 1 to 9. (default: 5)"),
       .solution, .learnerFolder,
-      .chapter(of: Curriculum.chapters(with: .cluster), note: " Chapter 3 only holds elections."),
+      .chapter(
+        among: Curriculum.chapters(with: .cluster), note: " Chapter 3 only holds elections."),
       .init("--keep", "Keep the logs from the previous run instead of starting empty."),
       .init("--page <port>", "The port for the web dashboard. (default: any free port)"),
       .init("--no-page", "Don't serve the web dashboard."),
@@ -47,7 +48,7 @@ extension Subcommand {
     ],
     options: [
       .init("--servers <n>", "The number of servers, from 3 to 9. (default: 5)"),
-      .chapter(of: Curriculum.chapters(with: .keyValueStore)),
+      .chapter(among: Curriculum.chapters(with: .keyValueStore)),
       .solution, .learnerFolder,
     ] + .traceOptions,
     examples: [
@@ -80,7 +81,7 @@ extension Subcommand {
       .init("--seconds <n>", "How long to run, from 1 to 3600 seconds. (default: 30)"),
       .init("--seed <seed>", "The random seed for the schedule of faults."),
       .init("--servers <n>", "The number of servers, from 3 to 9. (default: 5)"),
-      .chapter(of: Curriculum.chapters(with: .keyValueStore)),
+      .chapter(among: Curriculum.chapters(with: .keyValueStore)),
       .solution,
       .init("--history <file>", "Write the clients' requests and responses as JSON Lines."),
     ] + .traceOptions,
@@ -111,7 +112,7 @@ extension Subcommand {
     arguments: [.init("<count>", "The number of servers, from 1 to 9.")],
     options: [
       .init("--output <folder>", "Where to write the files. (default: .workbook/compose)"),
-      .chapter(of: Curriculum.chapters(with: .cluster)),
+      .chapter(among: Curriculum.chapters(with: .cluster)),
       .solution,
     ],
     examples: [.init("compose 5", "Define node1 to node5 on one network.")],

@@ -34,11 +34,11 @@ extension Subcommand {
 
 extension Console {
   /// The scoreboard is never truncated to fewer rows than this.
-  private static let minBoardRows = 4
+  private static let minScoreboardRows = 4
 
   /// Returns the scoreboard, truncated so that the first failure stays visible in the terminal.
   func lines(watching selection: ChapterSelection, _ result: ChapterResult) -> [String] {
-    let scoreboard = ChapterBoard(
+    let scoreboard = ChapterScoreboard(
       chapter: selection.chapter, result: result, style: style, isSingleStep: selection.step != nil,
       isCompact: true)
     let (lines, trailer) = (
@@ -46,7 +46,7 @@ extension Console {
     )
     // The cursor takes up the row below the last line.
     guard let height = height(), lines.count + trailer.count + 1 > height,
-      height - trailer.count - 2 >= Self.minBoardRows
+      height - trailer.count - 2 >= Self.minScoreboardRows
     else { return lines + trailer }
     let truncationNotice =
       "  … `\(Subcommand.invocation("check \(selection.number)"))` shows the rest."

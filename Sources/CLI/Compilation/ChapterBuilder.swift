@@ -43,7 +43,7 @@ package struct ChapterBuilder: Sendable {
   ///
   /// The next call for the same chapter overwrites that runner.
   package func buildInCopy(_ submission: Submission) async throws -> Result<URL, BuildLog> {
-    let copy = try ScratchCopy.shared(of: context.root)
+    let copy = try ScratchCopy.shared(root: context.root)
     try copy.install(submission)
     return try await ChapterBuilder(context.withRoot(copy.folder))
       .buildRunner(for: submission.chapter)
@@ -59,9 +59,10 @@ package struct ChapterBuilder: Sendable {
   private func load(
     _ submission: Submission, into runner: URL
   ) async throws -> Result<ChapterProgram, BuildLog>? {
-    guard let compiler = SubmissionCompiler(runner: runner, in: context) else { return nil }
+    guard let compiler = SubmissionCompiler(runner: runner, context: context) else { return nil }
     let chapter = submission.chapter
-    let progress = ProgressIndicator("building chapter \(chapter.number) …", on: context.console)
+    let progress = ProgressIndicator(
+      "building chapter \(chapter.number) …", console: context.console)
     defer { progress.end() }
     switch try await compiler.compile(submission) {
     case .success(let program): return .success(program)
@@ -69,7 +70,7 @@ package struct ChapterBuilder: Sendable {
       // The errors are the submission's fault only if the same commands can build the solution.
       guard log.errors.contains(where: { submission.files[$0.file] != nil }),
         case .success = try await compiler.compile(
-          Submission(chapter.solvedSources(in: context), of: chapter))
+          Submission(chapter.solvedSources(in: context), chapter: chapter))
       else { return nil }
       return .failure(log)
     }
@@ -86,7 +87,7 @@ package struct ChapterBuilder: Sendable {
   /// Builds a product, and records which sources it was built from.
   private func build(_ product: String, activity: String) async throws -> Result<URL, BuildLog> {
     // Take the fingerprint first, so that an edit during the build makes the product stale.
-    let fingerprint = sourceStamp
+    let fingerprint = sourceFingerprint
     let result = try await builder.build(product, activity: activity)
     if case .success(let program) = result {
       try? fingerprint.write(to: program.appendingPathExtension("sources"), options: .atomic)
@@ -98,7 +99,7 @@ package struct ChapterBuilder: Sendable {
   private func upToDateProduct(_ product: String) -> URL? {
     guard !context.wantsFullBuild, let program = builder.products?.appendingPathComponent(product),
       FileManager.default.isExecutableFile(atPath: program.path),
-      (try? Data(contentsOf: program.appendingPathExtension("sources"))) == sourceStamp
+      (try? Data(contentsOf: program.appendingPathExtension("sources"))) == sourceFingerprint
     else { return nil }
     return program
   }
@@ -106,12 +107,13 @@ package struct ChapterBuilder: Sendable {
   /// A fingerprint of everything that goes into a product, except the learner's files.
   ///
   /// The `Raft` module represents the toolchain, because `swift run` rebuilds it after an upgrade.
-  private var sourceStamp: Data {
+  private var sourceFingerprint: Data {
     let root = context.root.path
     let raftStamps = (builder.products?.path).map { SubmissionCompiler.stamps(of: "Raft", in: $0) }
     let stamps =
-      FileStamp.ofFiles(in: "\(root)/Sources") + FileStamp.ofFiles(in: "\(root)/Solutions")
-      + [FileStamp.of("\(root)/Package.swift") ?? ""] + (raftStamps ?? [])
+      FileStamp.stamps(inDirectory: "\(root)/Sources")
+      + FileStamp.stamps(inDirectory: "\(root)/Solutions")
+      + [FileStamp.stamp(forFile: "\(root)/Package.swift") ?? ""] + (raftStamps ?? [])
     return Data(stamps.joined(separator: "\n").utf8)
   }
 }

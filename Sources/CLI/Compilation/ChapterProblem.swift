@@ -10,7 +10,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
   case doesNotCompile([CompileError])
 
   /// Returns any problem with the learner's files that can be found without building them.
-  static func find(in chapter: Chapter, of context: CommandContext) throws -> ChapterProblem? {
+  static func find(in chapter: Chapter, context: CommandContext) throws -> ChapterProblem? {
     let otherPaths = context.swiftFiles(in: "Chapters/\(chapter.folder)")
       .filter { !chapter.paths.contains($0) }
     if !context.fileExists(chapter.statePath) {
@@ -20,7 +20,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
     }
     // The compiler reads these files too, and its error for a bad encoding is unhelpful.
     for path in otherPaths { _ = try context.read(path) }
-    for path in chapter.paths where !isAbsentFromEdition(path, in: chapter, of: context) {
+    for path in chapter.paths where !isAbsentFromEdition(path, chapter: chapter, context: context) {
       guard context.fileExists(path) else { return .missing(path) }
       if try context.read(path).allSatisfy(\.isWhitespace) { return .empty(path) }
     }
@@ -31,7 +31,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
   ///
   /// Given.swift reveals the edition, because only its newer versions refer to the added files.
   private static func isAbsentFromEdition(
-    _ path: String, in chapter: Chapter, of context: CommandContext
+    _ path: String, chapter: Chapter, context: CommandContext
   ) -> Bool {
     guard !context.fileExists(path), let given = chapter.inheritedFiles.first,
       chapter.inheritedFiles.contains(where: {

@@ -23,9 +23,9 @@ extension CommandContext {
   }
 
   /// Prints a page's location, and optionally tries to open it in a browser first.
-  package func show(_ page: URL, opening: Bool) async {
+  package func show(_ page: URL, openInBrowser: Bool) async {
     let path = page.path.trimmingPrefix(root.path + "/")
-    let isOpen = opening && environment["CI"] == nil ? await open(page) : false
+    let isOpen = openInBrowser && environment["CI"] == nil ? await open(page) : false
     console.write(["", isOpen ? "\(path) is open in your browser." : "Open \(path) in a browser."])
   }
 

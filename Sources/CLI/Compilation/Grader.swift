@@ -45,7 +45,7 @@ package struct Grader: Sendable {
   func grade(
     _ chapter: Chapter, step: Step? = nil, target: GradingTarget = .learner, extraRuns: Int = 0
   ) async throws -> ChapterResult {
-    let submission = Submission(of: chapter, in: context)
+    let submission = Submission(chapter: chapter, context: context)
     switch try await build(submission, target: target) {
     case .success(let program):
       let files = target == .solution ? try solutionSources(of: chapter) : submission.sources
@@ -86,7 +86,7 @@ package struct Grader: Sendable {
   package func runner(
     for chapter: Chapter, target: GradingTarget
   ) async throws -> Result<ChapterProgram, WorkbookError> {
-    try await build(Submission(of: chapter, in: context), target: target)
+    try await build(Submission(chapter: chapter, context: context), target: target)
       .mapError { WorkbookError($0.message(for: chapter)) }
   }
 
@@ -99,7 +99,9 @@ package struct Grader: Sendable {
     _ submission: Submission, target: GradingTarget
   ) async throws -> Result<ChapterProgram, ChapterProblem> {
     let chapter = submission.chapter
-    if let problem = try ChapterProblem.find(in: chapter, of: context) { return .failure(problem) }
+    if let problem = try ChapterProblem.find(in: chapter, context: context) {
+      return .failure(problem)
+    }
     // Every runner has the reference solution linked in.
     if target == .solution, let runner = builder.upToDateRunner(for: chapter) {
       return .success(ChapterProgram(executable: runner))
@@ -121,7 +123,7 @@ package struct Grader: Sendable {
     from runner: StepRunner, for chapter: Chapter, step: Step?, target: GradingTarget
   ) async throws -> [StepResult] {
     let activity = "grading chapter \(chapter.number) …"
-    let progress = ProgressIndicator(activity, on: context.console)
+    let progress = ProgressIndicator(activity, console: context.console)
     defer { progress.end() }
     if let step { return [try await runner.grade(step, of: chapter, target: target)] }
     let finished = Atomic(0)

@@ -52,7 +52,7 @@ package struct PackageBuilder: Sendable {
     -> Result<URL, BuildLog>
   {
     try checkThatFolderIsWritable()
-    let progress = ProgressIndicator("\(activity) …", on: console)
+    let progress = ProgressIndicator("\(activity) …", console: console)
     defer { progress.end() }
     var log: BuildLog?
     // In Swift 6.3.1, Swift Build sometimes reports that the compiler failed but loses its errors.

@@ -25,7 +25,7 @@ package struct RunnerClient: Sendable {
 
   /// Simulates a cluster, and returns the run's narration and the contents of its trace file.
   package func record(
-    _ request: RunnerRequest, of chapter: Chapter, target: GradingTarget
+    _ request: RunnerRequest, chapter: Chapter, target: GradingTarget
   ) async throws -> (narration: [String], trace: Data) {
     let runner = try await Grader(context).runner(for: chapter, target: target).get()
     let file = FileManager.default.temporaryDirectory
@@ -69,7 +69,7 @@ package struct RunnerClient: Sendable {
     var environment = context.environment
     environment["SWIFT_DETERMINISTIC_HASHING"] = "1"
     environment["SWIFT_BACKTRACE"] = "enable=no"
-    let progress = ProgressIndicator("running …", on: console)
+    let progress = ProgressIndicator("running …", console: console)
     defer { progress.end() }
     var request = request
     request.options.merge([.subject: target.rawValue, .width: console.style.width])
@@ -90,20 +90,20 @@ package struct RunnerClient: Sendable {
     case .exited(0), .exited(1), .exited(74): return lines
     case .exited(3):
       // `todo` prints its source position on the last line before it exits.
-      let position = (lines.last ?? "").shorteningPaths(below: context.root)
+      let position = (lines.last ?? "").shorteningPaths(relativeTo: context.root)
       return lines.dropLast() + style.wrapped(position, indent: 0)
     case .exited, .signaled, .timedOut:
       let reason = status == .timedOut ? "timed out" : "crashed"
       let command = ("check \(selection)", "find out why and where")
       return lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") }
-        + style.advice("Your code \(reason) in this run.", then: [command])
+        + style.advice("Your code \(reason) in this run.", commands: [command])
     }
   }
 }
 
 extension String {
   /// Returns the string with paths made relative to the workbook, or to a scratch copy of it.
-  package func shorteningPaths(below root: URL) -> String {
+  package func shorteningPaths(relativeTo root: URL) -> String {
     replacing(root.path + "/", with: "").replacing(/\.build\/copy(?:-\d+)?\//, with: "")
   }
 }

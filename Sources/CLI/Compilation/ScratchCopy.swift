@@ -15,9 +15,9 @@ struct ScratchCopy: Sendable {
   private static let claimed = Mutex<[URL: ScratchCopy]>([:])
 
   /// Returns this process's copy of the workbook at `root`, brought up to date.
-  static func shared(of root: URL) throws -> ScratchCopy {
+  static func shared(root: URL) throws -> ScratchCopy {
     try claimed.withLock { claimed in
-      let copy = try claimed[root] ?? ScratchCopy(claimingIn: root)
+      let copy = try claimed[root] ?? ScratchCopy(root: root)
       claimed[root] = copy
       try copy.synchronize(with: root)
       return copy
@@ -25,7 +25,7 @@ struct ScratchCopy: Sendable {
   }
 
   /// Claims a copy until this process exits, or throws if all copies are in use.
-  init(claimingIn root: URL) throws {
+  init(root: URL) throws {
     let folders = (1...Self.maxCount).map { number in
       root.appendingPathComponent(".build/copy" + (number == 1 ? "" : "-\(number)"))
     }
@@ -43,17 +43,17 @@ struct ScratchCopy: Sendable {
 
   /// Replaces the Swift files of the submission's chapter.
   func install(_ submission: Submission) throws {
-    for path in Self.files(in: "Chapters/\(submission.chapter.folder)", below: folder)
+    for path in Self.files(in: "Chapters/\(submission.chapter.folder)", root: folder)
     where Self.isLearnerFile(path) && submission.files[path] == nil {
       try FileManager.default.removeItem(at: folder.appendingPathComponent(path))
     }
-    try submission.write(below: folder)
+    try submission.write(to: folder)
   }
 
   /// Copies everything but the learner's files.
   private func synchronize(with root: URL) throws {
     func files(below root: URL) -> [String] {
-      ["Sources", "Solutions", "Chapters", "Tests"].flatMap { Self.files(in: $0, below: root) }
+      ["Sources", "Solutions", "Chapters", "Tests"].flatMap { Self.files(in: $0, root: root) }
         .filter { !Self.isLearnerFile($0) }
     }
     let sourcePaths = Set(files(below: root) + ["Package.swift"])
@@ -66,16 +66,16 @@ struct ScratchCopy: Sendable {
     }
     // SwiftPM rejects a package in which any target has no source file.
     for chapter in Curriculum.chapters {
-      let paths = Self.files(in: "Chapters/\(chapter.folder)", below: folder)
+      let paths = Self.files(in: "Chapters/\(chapter.folder)", root: folder)
       guard !paths.contains(where: Self.isLearnerFile) else { continue }
       try Data().writeIfChanged(to: folder.appendingPathComponent(chapter.statePath))
     }
   }
 
-  private static func files(in name: String, below root: URL) -> [String] {
+  private static func files(in name: String, root: URL) -> [String] {
     let paths = try? FileManager.default.subpathsOfDirectory(atPath: "\(root.path)/\(name)")
     return (paths ?? []).map { "\(name)/\($0)" }
-      .filter { FileStamp.of("\(root.path)/\($0)") != nil }
+      .filter { FileStamp.stamp(forFile: "\(root.path)/\($0)") != nil }
   }
 
   private static func isLearnerFile(_ path: String) -> Bool {

@@ -9,14 +9,14 @@ package struct Submission: Hashable, Sendable {
   /// The Swift files, keyed by their paths relative to the workbook's root.
   let files: [String: Data]
 
-  package init(_ sources: [String: String], of chapter: Chapter) {
+  package init(_ sources: [String: String], chapter: Chapter) {
     self.chapter = chapter
     files = sources.mapValues { Data($0.utf8) }
   }
 
   /// Reads every Swift file in the chapter's folder and its subfolders. Like the compiler, it skips
   /// hidden files, such as the `._State.swift` that macOS leaves on USB drives.
-  init(of chapter: Chapter, in context: CommandContext) {
+  init(chapter: Chapter, context: CommandContext) {
     self.chapter = chapter
     let folder = "Chapters/\(chapter.folder)"
     let names = try? FileManager.default.subpathsOfDirectory(atPath: context.url(folder).path)
@@ -40,7 +40,7 @@ package struct Submission: Hashable, Sendable {
     return hash.digest
   }
 
-  func write(below root: URL) throws {
+  func write(to root: URL) throws {
     for (path, data) in files { try data.writeIfChanged(to: root.appendingPathComponent(path)) }
   }
 }
@@ -58,7 +58,7 @@ extension Data {
 extension Chapter {
   /// Returns the learner's files as they look when the chapter is solved, by path.
   package func solvedSources(in context: CommandContext) throws -> [String: String] {
-    var files = [statePath: try context.solution(of: self).stripped]
+    var files = [statePath: try context.solution(of: self).withoutMarkers]
     for inherited in inheritedFiles {
       files[path(of: inherited)] = try context.read(solutionPath(of: inherited))
     }
@@ -69,14 +69,14 @@ extension Chapter {
 extension CommandContext {
   /// Runs `body` as if `submissions` were the learner's files. Whatever it writes to `.workbook` is
   /// discarded afterward.
-  package func substituting<Result>(
-    _ submissions: [Submission], on console: Console? = nil,
+  package func withSubmissions<Result>(
+    _ submissions: [Submission], console: Console? = nil,
     _ body: (CommandContext) async throws -> Result
   ) async throws -> Result {
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: folder) }
-    for submission in submissions { try submission.write(below: folder) }
+    for submission in submissions { try submission.write(to: folder) }
     var substituted = self
     substituted.console = console ?? self.console
     substituted.learnerRoot = folder

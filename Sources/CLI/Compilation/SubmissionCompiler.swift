@@ -22,7 +22,7 @@ package struct SubmissionCompiler: Sendable {
   ///   - cache: The cache's name, and how many libraries it keeps per chapter.
   package init?(
     runner: URL, copy: URL? = nil, cache: (name: String, capacity: Int) = ("learner", 50),
-    in context: CommandContext
+    context: CommandContext
   ) {
     products = runner.deletingLastPathComponent()
     // In a release build, the learner's code should be optimized along with everything else.
@@ -41,7 +41,7 @@ package struct SubmissionCompiler: Sendable {
   ///
   /// A failure of the compiler, the linker or the loader may not be the submission's fault.
   package func compile(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
-    let folder = cache.appendingPathComponent(submission.digest(context: moduleStamps))
+    let folder = cache.appendingPathComponent(submission.digest(context: moduleFingerprint))
     let library = folder.appendingPathComponent("chapter.so")
     let program = ChapterProgram(executable: runner, plugin: library)
     let manager = FileManager.default
@@ -53,8 +53,8 @@ package struct SubmissionCompiler: Sendable {
     // Other processes may be compiling the same submission, so each works in its own folder.
     let workFolder = folder.appendingPathComponent(UUID().uuidString)
     defer { try? manager.removeItem(at: workFolder) }
-    try submission.write(below: workFolder)
-    try Data(Self.holder(for: submission.chapter).utf8)
+    try submission.write(to: workFolder)
+    try Data(Self.holderSource(for: submission.chapter).utf8)
       .write(to: workFolder.appendingPathComponent(Self.holderFile))
     let builtLibrary = workFolder.appendingPathComponent(library.lastPathComponent)
     let commands = toolchain.commands(compiling: arguments(for: submission), into: builtLibrary)
@@ -92,14 +92,14 @@ package struct SubmissionCompiler: Sendable {
   }
 
   /// A fingerprint of the modules that a submission depends on. The graders aren't among them.
-  private var moduleStamps: String {
+  private var moduleFingerprint: String {
     ["Raft", "Contracts"].flatMap { Self.stamps(of: $0, in: products.path) }.joined()
   }
 
   /// Returns the stamps of a built module, which is one file or a folder of files.
   static func stamps(of module: String, in products: String) -> [String] {
     moduleFolders(in: products).map { "\($0)/\(module).swiftmodule" }
-      .flatMap { FileStamp.of($0).map { [$0] } ?? FileStamp.ofFiles(in: $0) }
+      .flatMap { FileStamp.stamp(forFile: $0).map { [$0] } ?? FileStamp.stamps(inDirectory: $0) }
   }
 
   /// Returns where the native build system and Swift Build put their modules.
@@ -111,7 +111,7 @@ package struct SubmissionCompiler: Sendable {
 
   /// Returns the code that exposes `State`. Like the linked runner, it compiles only if `State` is
   /// public and conforms to the chapter's contract.
-  private static func holder(for chapter: Chapter) -> String {
+  private static func holderSource(for chapter: Chapter) -> String {
     """
     import Contracts
 

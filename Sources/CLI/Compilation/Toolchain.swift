@@ -7,7 +7,7 @@ struct Toolchain: Sendable {
     private let compiler: String
     private let linker: String
     /// The object file that registers a library's types with the runtime.
-    private let registration: String
+    private let runtimeObjectFile: String
 
     /// Finds the toolchain that built this program, from its runtime in `usr/lib/swift/linux`.
     init?() {
@@ -21,8 +21,9 @@ struct Toolchain: Sendable {
       #endif
       compiler = "\(tools)/swiftc"
       linker = "\(tools)/ld.lld"
-      registration = "\(libraries.path)/\(architecture)/swiftrt.o"
-      guard [compiler, linker, registration].allSatisfy(FileManager.default.fileExists(atPath:))
+      runtimeObjectFile = "\(libraries.path)/\(architecture)/swiftrt.o"
+      guard
+        [compiler, linker, runtimeObjectFile].allSatisfy(FileManager.default.fileExists(atPath:))
       else { return nil }
     }
 
@@ -35,7 +36,7 @@ struct Toolchain: Sendable {
       return [
         [compiler, "-c", "-o", object] + arguments,
         [linker, "-shared", "--eh-frame-hdr", "--build-id", "-o", library.path]
-          + [registration, object],
+          + [runtimeObjectFile, object],
       ]
     }
   #else

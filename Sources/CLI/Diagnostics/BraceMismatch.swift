@@ -15,7 +15,7 @@ struct BraceMismatch {
   /// Returns nil if the braces are balanced.
   ///
   /// - Parameter reference: The solution, which declares the same functions.
-  init?(in text: String, comparedTo reference: String) {
+  init?(source text: String, reference: String) {
     let tokens = SourceFile(text).tokens
     let headers = DeclarationHeader.all(in: tokens)
     let expectedDepths = Dictionary(
@@ -37,10 +37,10 @@ struct BraceMismatch {
     if depth > 0 {
       line = misplaced?.line ?? last.line
       message = Self.describeMissing(
-        depth, in: precedingFunction, of: type, tokens: tokens, end: end)
+        depth, function: precedingFunction, type: type, tokens: tokens, end: end)
     } else {
       (line, message) = Self.describeExtra(
-        -depth, in: precedingFunction, of: type?.name ?? "State", tokens: tokens, end: end)
+        -depth, function: precedingFunction, type: type?.name ?? "State", tokens: tokens, end: end)
     }
   }
 
@@ -49,7 +49,7 @@ struct BraceMismatch {
   }
 
   private static func describeMissing(
-    _ count: Int, in function: DeclarationHeader?, of type: DeclarationHeader?, tokens: [Token],
+    _ count: Int, function: DeclarationHeader?, type: DeclarationHeader?, tokens: [Token],
     end: Int
   ) -> String {
     guard let function, let type, let outer = tokens[type.start...].first(where: { $0.text == "{" })
@@ -104,7 +104,7 @@ struct BraceMismatch {
   }
 
   private static func describeExtra(
-    _ count: Int, in function: DeclarationHeader?, of type: String, tokens: [Token], end: Int
+    _ count: Int, function: DeclarationHeader?, type: String, tokens: [Token], end: Int
   ) -> (line: Int, message: String) {
     let problem = count == 1 ? "There's an extra `}`" : "There are \(count) extra closing braces"
     // Find the braces that close the function and then its enclosing type.

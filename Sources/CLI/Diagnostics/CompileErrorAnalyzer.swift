@@ -49,7 +49,7 @@ struct CompileErrorAnalyzer {
   // MARK: - Explanations
 
   private func explained(_ error: Diagnostic, among all: [Diagnostic]) -> CompileError {
-    let explainer = DiagnosticExplainer(error, among: all, chapter: chapter.number, context)
+    let explainer = DiagnosticExplainer(error, allErrors: all, chapter: chapter.number, context)
     return CompileError(
       position: error.position, message: "error: \(error.message)",
       excerpt: explainer.map { SourceExcerpt($0.line, column: error.column) },
@@ -77,7 +77,7 @@ struct CompileErrorAnalyzer {
     for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
       guard log.errors.contains(where: { $0.file == path }), let text = try? context.read(path),
         let reference = try? context.read(solution),
-        let mismatch = BraceMismatch(in: text, comparedTo: reference)
+        let mismatch = BraceMismatch(source: text, reference: reference)
       else { continue }
       let diagnostics = errors.filter { $0.file == path }
       // A syntax error in the same function may be the real cause. Ignore the errors above it: the

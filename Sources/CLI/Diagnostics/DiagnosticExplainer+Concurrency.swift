@@ -62,7 +62,7 @@ extension DiagnosticExplainer {
         + "before the `->`."
     }
     if mentions("invalid conversion from throwing function of type") {
-      if let from = quoted.first, let to = quoted.last, from.contains("async"),
+      if let from = quotedNames.first, let to = quotedNames.last, from.contains("async"),
         !to.contains("async")
       {
         return "This closure can't suspend or throw. Start a task inside it: `Task { … }`."
@@ -104,7 +104,7 @@ extension DiagnosticExplainer {
       return isLazy
         ? "An `async` call can't appear to the right of `&&`, `||`, or `??`. Move it to its own "
           + "line first: `let result = await …`."
-        : "Move `\(quoted.first ?? "try")` to the start of the expression. It covers everything to "
+        : "Move `\(quotedNames.first ?? "try")` to the start of the expression. It covers everything to "
           + "its right."
     }
     if mentions("'await' operation cannot occur in a defer body") {
@@ -130,7 +130,8 @@ extension DiagnosticExplainer {
         + "`self.` before the name."
     }
     if mentions("reference to captured var") {
-      return "`\(quoted.first ?? "It")` is a `var`, so a concurrent task can't capture it. Copy it "
+      return
+        "`\(quotedNames.first ?? "It")` is a `var`, so a concurrent task can't capture it. Copy it "
         + "to a `let` first."
     }
     if mentions("passing closure as a 'sending' parameter") {

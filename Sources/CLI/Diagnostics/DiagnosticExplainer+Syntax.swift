@@ -47,7 +47,7 @@ extension DiagnosticExplainer {
       || message.hasPrefix("found an unexpected second identifier")
     guard isUnknownName || isSyntax else { return nil }
     // In a syntax error, the nearby names aren't necessarily the cause.
-    let names = isUnknownName ? quoted.prefix(1) : adjacentTokens.filter { $0 != "this" }[...]
+    let names = isUnknownName ? quotedNames.prefix(1) : adjacentTokens.filter { $0 != "this" }[...]
     let isLoop = isSyntax && line.trimmed.hasPrefix("for")
     if !isLoop, let advice = names.lazy.compactMap({ Self.foreignKeywords[$0] }).first {
       return advice
@@ -164,7 +164,7 @@ extension DiagnosticExplainer {
   ]
 
   var memberAdvice: String? {
-    if mentions("has no member"), let type = quoted.first, let name = quoted.last {
+    if mentions("has no member"), let type = quotedNames.first, let name = quotedNames.last {
       let isSet = type.hasPrefix("Set<")
       if type.hasPrefix("["), type.contains(" : ") { return dictionaryAdvice(name) }
       let isCollection = isSet || type.hasPrefix("[")
@@ -184,10 +184,10 @@ extension DiagnosticExplainer {
       if lineContains("remove") {
         return "To remove a key from a dictionary, write `values[key] = nil`."
       }
-      let labels = (quoted.first ?? "").split(separator: ":").map { "\($0): …" }
+      let labels = (quotedNames.first ?? "").split(separator: ":").map { "\($0): …" }
       return "Add the argument labels: `\(labels.joined(separator: ", "))`."
     }
-    if mentions("extraneous argument label"), let label = quoted.first {
+    if mentions("extraneous argument label"), let label = quotedNames.first {
       return "Remove the label `\(label)`."
     }
     if mentions("no exact matches in call to instance method 'remove'") {
@@ -228,8 +228,10 @@ extension DiagnosticExplainer {
   /// A pointer to the definition of the workbook type that the error mentions.
   var declarationAdvice: String? {
     let type =
-      mentions("has no member") ? quoted.first : mentions("cannot convert") ? quoted.last : nil
-    guard let type, !["T", "T?"].contains(quoted.first), let position = declaration(of: type) else {
+      mentions("has no member")
+      ? quotedNames.first : mentions("cannot convert") ? quotedNames.last : nil
+    guard let type, !["T", "T?"].contains(quotedNames.first), let position = declaration(of: type)
+    else {
       return nil
     }
     let name = type.split { !$0.isLetter && $0 != "." }.last ?? ""
@@ -258,7 +260,8 @@ extension DiagnosticExplainer {
       return "Give the variable an initial value: `var total = 0`."
     }
     if mentions("closure captures", "before it is declared") {
-      return "`\(quoted.first ?? "It")` is declared later in the function. Move this code below "
+      return
+        "`\(quotedNames.first ?? "It")` is declared later in the function. Move this code below "
         + "its declaration."
     }
     if mentions("missing return") {

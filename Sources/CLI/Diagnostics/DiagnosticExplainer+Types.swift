@@ -14,7 +14,7 @@ extension DiagnosticExplainer {
       return "This child task may return nil. Make the group's result type optional: `of: …?.self`."
     }
     // A missing count in a dictionary naturally defaults to 0.
-    let isCount = quoted.last == "Int" && nextToken == "["
+    let isCount = quotedNames.last == "Int" && nextToken == "["
     return "This value is optional, so it may be nil. Unwrap it with `if let` or `guard let`"
       + (isCount ? ", or provide a default: `… ?? 0`." : ".")
   }
@@ -25,7 +25,7 @@ extension DiagnosticExplainer {
 
   /// Advice for mixing terms, log indexes, and numeric types.
   var numericAdvice: String? {
-    let types = quoted.map { $0.hasSuffix("?") ? String($0.dropLast()) : $0 }
+    let types = quotedNames.map { $0.hasSuffix("?") ? String($0.dropLast()) : $0 }
     let raftType = types.first { ["LogIndex", "Term"].contains($0) }
     if raftType == "LogIndex", mentions("'Strideable'") {
       return "You can't iterate over a range of log indexes. Use a `while` loop with "
@@ -55,7 +55,8 @@ extension DiagnosticExplainer {
   }
 
   var conversionAdvice: String? {
-    if let type = quoted.first(where: { $0.hasSuffix(".Type") })?.split(separator: ".").dropLast()
+    if let type = quotedNames.first(where: { $0.hasSuffix(".Type") })?.split(separator: ".")
+      .dropLast()
       .last, !mentions("has no member")
     {
       return "`\(type)` is a type. Write `\(type)()` to create an instance."
@@ -63,7 +64,7 @@ extension DiagnosticExplainer {
     if mentions("expected member name or initializer call after type name") {
       return "To pass a type as an argument, add `.self`, as in `String.self`."
     }
-    guard let from = quoted.first, let to = quoted.dropFirst().first,
+    guard let from = quotedNames.first, let to = quotedNames.dropFirst().first,
       mentions("cannot convert") || mentions("cannot assign value")
     else { return comparisonAdvice }
     if mentions("closure result type"), from == "()" {
@@ -147,7 +148,7 @@ extension DiagnosticExplainer {
     "Each element of a dictionary is a tuple with a `key` and a `value`."
 
   /// Whether a dictionary element is being used as if it were just its key or its value.
-  private var involvesDictionaryElement: Bool { quoted.contains { $0.hasPrefix("(key: ") } }
+  private var involvesDictionaryElement: Bool { quotedNames.contains { $0.hasPrefix("(key: ") } }
 
   private var comparisonAdvice: String? {
     if involvesDictionaryElement { return Self.dictionaryElementAdvice }
@@ -174,10 +175,10 @@ extension DiagnosticExplainer {
   }
 
   var mutationAdvice: String? {
-    guard mentions("is a 'let' constant") || mentions("is immutable"), !quoted.isEmpty else {
+    guard mentions("is a 'let' constant") || mentions("is immutable"), !quotedNames.isEmpty else {
       return nil
     }
-    let name = quoted.first { !["let", "self"].contains($0) } ?? ""
+    let name = quotedNames.first { !["let", "self"].contains($0) } ?? ""
     if notes.contains(where: { $0.message.contains("explicit 'self.'") })
       || line.trimmed.hasPrefix("\(name) = \(name)")
     {

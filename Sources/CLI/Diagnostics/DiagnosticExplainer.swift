@@ -20,7 +20,7 @@ struct DiagnosticExplainer {
   private let context: CommandContext
 
   /// Returns nil if the error's source line can't be read.
-  init?(_ error: Diagnostic, among all: [Diagnostic], chapter: Int, _ context: CommandContext) {
+  init?(_ error: Diagnostic, allErrors all: [Diagnostic], chapter: Int, _ context: CommandContext) {
     guard let file = try? SourceFile(context.read(error.file)),
       file.lines.indices.contains(error.line - 1)
     else { return nil }
@@ -49,7 +49,7 @@ struct DiagnosticExplainer {
   func mentions(_ parts: String...) -> Bool { parts.allSatisfy(message.contains) }
 
   /// The types and names that the message puts in quotes.
-  var quoted: [String] {
+  var quotedNames: [String] {
     message.replacing("n't", with: "nt").matches(of: /'([^']*)'/).map { String($0.1) }
   }
 

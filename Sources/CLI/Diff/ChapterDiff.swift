@@ -54,7 +54,7 @@ struct ChapterDiff {
       guard let name = region.function else { continue }
       learnerOutline.replaceBody(of: name, with: [Self.placeholder(region)])
     }
-    let solutionOutline = solution.replacing { [Self.placeholder($0)] }
+    let solutionOutline = solution.replacingBodies { [Self.placeholder($0)] }
     elsewhere = LineDiff(
       ignoringCommentsFrom: learnerOutline.lines, to: solutionOutline.components(separatedBy: "\n"))
   }
@@ -66,7 +66,7 @@ struct ChapterDiff {
 
   // MARK: - Text output
 
-  func lines(of selectedStep: Step?, style: TextStyle) -> [String] {
+  func lines(for selectedStep: Step?, style: TextStyle) -> [String] {
     var lines: [String] = []
     let shown = steps.filter { selectedStep == nil || $0.step == selectedStep }
     if shown.contains(where: { $0.state == .differs }) || (selectedStep == nil && hasOtherEdits) {
@@ -74,9 +74,11 @@ struct ChapterDiff {
       let legend = "\(minus) \(chapter.statePath)   \(plus) \(chapter.solutionPath)"
       lines += style.wrapped(legend, indent: 0) + [""]
     }
-    for step in shown { lines += self.lines(of: step, isAlone: selectedStep != nil, style: style) }
+    for step in shown {
+      lines += self.lines(for: step, isSingleStep: selectedStep != nil, style: style)
+    }
     guard selectedStep == nil else { return lines }
-    lines += inherited.flatMap { self.lines(of: $0, style: style) }
+    lines += inherited.flatMap { self.lines(for: $0, style: style) }
     if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
     return lines + [style.bold("Elsewhere: differs")]
       + Self.render(elsewhere.lines(context: 2), style: style)
@@ -84,7 +86,7 @@ struct ChapterDiff {
 
   private var hasOtherEdits: Bool { !elsewhere.isEmpty || inherited.contains { !$0.edits.isEmpty } }
 
-  private func lines(of file: InheritedFileDiff, style: TextStyle) -> [String] {
+  private func lines(for file: InheritedFileDiff, style: TextStyle) -> [String] {
     let carried = "carried \(file.carriedSteps.joined(separator: ", "))"
     guard !file.edits.isEmpty else {
       return style.wrapped(
@@ -95,11 +97,11 @@ struct ChapterDiff {
       + Self.render(file.edits.lines(context: 2), style: style)
   }
 
-  private func lines(of diff: StepDiff, isAlone: Bool, style: TextStyle) -> [String] {
+  private func lines(for diff: StepDiff, isSingleStep: Bool, style: TextStyle) -> [String] {
     let heading = diff.step.heading
     switch diff.state {
     case .same: return ["\(heading): same"]
-    case .unimplemented where !isAlone: return ["\(heading): not implemented yet"]
+    case .unimplemented where !isSingleStep: return ["\(heading): not implemented yet"]
     case .unimplemented, .differs:
       let state = diff.state == .differs ? "differs" : "not implemented yet"
       return [style.bold("\(heading): \(state)")]
@@ -138,7 +140,7 @@ struct ChapterDiff {
     let edited: [String]?
   }
 
-  func report(of selectedStep: Step?) -> Report {
+  func report(for selectedStep: Step?) -> Report {
     let edited = inherited.filter { !$0.edits.isEmpty }.map(\.name)
     return Report(
       chapter: chapter.number,

@@ -51,7 +51,7 @@ struct DoctorReport {
       }
     let remedy = diagnosis.remedy.map { style.wrapped(redactingHome($0), indent: Self.column) }
     return style.wrapped(
-      redactingHome(diagnosis.message), after: "  \(mark) \(diagnosis.topic)", column: Self.column)
+      redactingHome(diagnosis.message), label: "  \(mark) \(diagnosis.topic)", column: Self.column)
       + (remedy ?? [])
   }
 

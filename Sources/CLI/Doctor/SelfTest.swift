@@ -42,7 +42,7 @@ struct SelfTest {
   private static func details(of result: StepResult) -> [String] {
     let position = result.position?.description ?? "unknown position"
     return ["\(result.step.heading): \(result.status.rawValue), \(position)"]
-      + [result.violation?.summary].compactMap { $0 } + result.printed
+      + [result.violation?.summary].compactMap { $0 } + result.printedLines
   }
 
   /// Grades the chapter's starter files, optionally with `state` as the contents of `State.swift`.
@@ -52,7 +52,7 @@ struct SelfTest {
     do {
       var sources = Dictionary(uniqueKeysWithValues: try context.starterFiles(of: chapter))
       if let state { sources[chapter.statePath] = state }
-      return try await context.substituting([Submission(sources, of: chapter)]) { context in
+      return try await context.withSubmissions([Submission(sources, chapter: chapter)]) { context in
         let grader = Grader(context, drawsDiagrams: false)
         return .success(try await grader.grade(chapter, step: step, target: target))
       }
@@ -94,7 +94,7 @@ struct SelfTest {
         file: chapter.statePath, line: Self.line(of: bug.code, in: text))
       switch try await grade(chapter, step: step, state: text) {
       case .success(.graded(let results)):
-        report(Self.diagnose(bug.topic, results[0], expecting: bug.status, at: position))
+        report(Self.diagnose(bug.topic, results[0], expectedStatus: bug.status, position: position))
       case .success(.problem(let problem)):
         report(Self.buildFailure(bug.topic, problem.message(for: chapter)))
       case .failure(let error): report(Self.buildFailure(bug.topic, error.description))
@@ -108,8 +108,8 @@ struct SelfTest {
   }
 
   static func diagnose(
-    _ topic: String, _ result: StepResult, expecting expectedStatus: StepResult.Status,
-    at position: SourcePosition
+    _ topic: String, _ result: StepResult, expectedStatus: StepResult.Status,
+    position: SourcePosition
   ) -> Diagnosis {
     guard result.status == expectedStatus else {
       return Diagnosis(
@@ -157,8 +157,8 @@ struct SelfTest {
   // MARK: - Checks for `--all`
 
   private func checkSwiftTest(of chapter: Chapter) async throws -> Diagnosis {
-    let copy = try ScratchCopy.shared(of: context.root)
-    try copy.install(Submission(chapter.solvedSources(in: context), of: chapter))
+    let copy = try ScratchCopy.shared(root: context.root)
+    try copy.install(Submission(chapter.solvedSources(in: context), chapter: chapter))
     var environment = context.environment
     environment["CHAPTER"] = "\(chapter.number)"
     environment["OWN_TESTS"] = nil
@@ -183,7 +183,7 @@ struct SelfTest {
     _ topic: String, _ program: URL, _ arguments: [String], _ environment: [String: String],
     in folder: URL, success: String, remedy: String
   ) async throws -> Diagnosis {
-    let progress = ProgressIndicator("checking \(topic) …", on: context.console)
+    let progress = ProgressIndicator("checking \(topic) …", console: context.console)
     defer { progress.end() }
     let child = ChildProcess(
       executable: program, arguments: arguments, environment: environment, directory: folder)

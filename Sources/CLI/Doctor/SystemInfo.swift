@@ -7,12 +7,12 @@ struct SystemInfo: Sendable {
   var machine: MachineInfo
   var isMac: Bool
   /// The output of `swift --version`, or nil if it failed.
-  var swift: String?
+  var swiftVersionOutput: String?
   /// The minimum Swift version, such as "6.3".
   var requiredSwiftVersion: String
   /// The active developer directory on macOS, or nil if there is none.
   var developerFolder: String?
-  var git: String?
+  var gitVersionOutput: String?
   var freeDiskBytes: Int?
   var root: URL
   var home: URL
@@ -34,10 +34,11 @@ struct SystemInfo: Sendable {
     let toolsVersion = manifest?.firstMatch(of: /swift-tools-version: ?([\d.]+)/)?.1
     let disk = try? manager.attributesOfFileSystem(forPath: root.path)
     return SystemInfo(
-      machine: .current, isMac: Self.isMac, swift: await output(of: "swift", "--version", context),
+      machine: .current, isMac: Self.isMac,
+      swiftVersionOutput: await output(of: "swift", "--version", context),
       requiredSwiftVersion: String(toolsVersion ?? ""),
       developerFolder: Self.isMac ? await output(of: "xcode-select", "-p", context) : nil,
-      git: await output(of: "git", "--version", context),
+      gitVersionOutput: await output(of: "git", "--version", context),
       freeDiskBytes: (disk?[.systemFreeSize] as? NSNumber)?.intValue, root: root,
       home: manager.homeDirectoryForCurrentUser.realPath,
       isWritable: manager.isWritableFile(atPath: root.path)
@@ -58,10 +59,10 @@ struct SystemInfo: Sendable {
   private static var networkProblem: String? {
     guard let address = SocketAddress("127.0.0.1:0") else { return nil }
     do {
-      let listener = try Listener(at: address, on: EventLoop())
+      let listener = try Listener(address: address, loop: EventLoop())
       defer { listener.close() }
       _ = try LoopbackConnection(
-        port: listener.address.port, until: MonotonicClock.nanoseconds + 5_000_000_000)
+        port: listener.address.port, deadline: MonotonicClock.nanoseconds + 5_000_000_000)
       return nil
     } catch let error as SystemError {
       return "\(error)"
@@ -74,9 +75,14 @@ struct SystemInfo: Sendable {
 // MARK: - Diagnoses
 
 extension SystemInfo {
-  var diagnoses: [Diagnosis] { [system, compiler, versionControl, disk, folder, network] }
+  var diagnoses: [Diagnosis] {
+    [
+      machineDiagnosis, compilerDiagnosis, gitDiagnosis, diskDiagnosis, folderDiagnosis,
+      networkDiagnosis,
+    ]
+  }
 
-  private var system: Diagnosis {
+  private var machineDiagnosis: Diagnosis {
     guard machine.memory < 3 << 30 else { return Diagnosis("machine", .ok, "\(machine)") }
     return Diagnosis(
       "machine", .warning, "\(machine)",
@@ -85,16 +91,16 @@ extension SystemInfo {
         + "again.")
   }
 
-  private var compiler: Diagnosis {
+  private var compilerDiagnosis: Diagnosis {
     let installAdvice =
       isMac
       ? "Install Xcode 26.4 or later, which requires macOS 26.2. On an earlier macOS, run "
         + "`xcode-select --install`, then install Swift from swift.org/install."
       : "Install Swift from swift.org/install."
-    guard let match = swift?.firstMatch(of: /Swift version (\d+(?:\.\d+)*)/) else {
+    guard let match = swiftVersionOutput?.firstMatch(of: /Swift version (\d+(?:\.\d+)*)/) else {
       return Diagnosis(
         "Swift", .error, "`swift --version` failed.", remedy: installAdvice,
-        details: swift.map { [$0] } ?? [])
+        details: swiftVersionOutput.map { [$0] } ?? [])
     }
     let version = String(match.1)
     guard version.compare(requiredSwiftVersion, options: .numeric) != .orderedAscending else {
@@ -109,8 +115,8 @@ extension SystemInfo {
       remedy: "Run `xcode-select --install`.")
   }
 
-  private var versionControl: Diagnosis {
-    guard let version = git?.firstMatch(of: /\d+(?:\.\d+)+/) else {
+  private var gitDiagnosis: Diagnosis {
+    guard let version = gitVersionOutput?.firstMatch(of: /\d+(?:\.\d+)+/) else {
       return Diagnosis(
         "git", .warning, "Not installed.",
         remedy: "The workbook works without it, but you need it to get updates with `git pull`.")
@@ -118,7 +124,7 @@ extension SystemInfo {
     return Diagnosis("git", .ok, String(version.0))
   }
 
-  private var disk: Diagnosis {
+  private var diskDiagnosis: Diagnosis {
     guard let freeDiskBytes else {
       return Diagnosis("disk", .warning, "Can't determine the free space.")
     }
@@ -130,7 +136,7 @@ extension SystemInfo {
     return Diagnosis("disk", .ok, "\(freeDiskBytes / 1_000_000_000) GB free.")
   }
 
-  private var folder: Diagnosis {
+  private var folderDiagnosis: Diagnosis {
     guard isWritable else {
       return Diagnosis(
         "folder", .error, "Grading needs to build in \(root.path), which isn't writable.",
@@ -147,7 +153,7 @@ extension SystemInfo {
         + "allowed”, move the folder out of Desktop and Documents.")
   }
 
-  private var network: Diagnosis {
+  private var networkDiagnosis: Diagnosis {
     guard let networkProblem else {
       return Diagnosis("network", .ok, "Connections to 127.0.0.1 work.")
     }

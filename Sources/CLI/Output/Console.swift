@@ -169,7 +169,7 @@ package struct ProgressIndicator: Sendable {
   private let console: Console
   private let delayedMessage: Task<Void, any Error>
 
-  package init(_ text: String, on console: Console) {
+  package init(_ text: String, console: Console) {
     self.console = console
     if console.hasStatusLine { console.showProgress(text, isMilestone: true) }
     delayedMessage = Task {

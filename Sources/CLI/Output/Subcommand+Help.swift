@@ -60,7 +60,7 @@ private struct HelpPage {
       let term = "  \(entry.term)"
       lines +=
         term.count < column
-        ? style.wrapped(entry.description, after: term, column: column)
+        ? style.wrapped(entry.description, label: term, column: column)
         : style.wrapped(entry.term, indent: 2, hanging: 4)
           + style.wrapped(entry.description, indent: column)
     }

@@ -11,7 +11,7 @@ extension TextStyle {
   }
 
   /// Wraps `text` so that every line starts at `column`, and puts `label` before the first line.
-  package func wrapped(_ text: String, after label: String, column: Int) -> [String] {
+  package func wrapped(_ text: String, label: String, column: Int) -> [String] {
     var lines = wrapped(text, indent: column)
     lines[0] = label.padded(to: column) + lines[0].dropFirst(column)
     return lines
@@ -23,7 +23,7 @@ extension TextStyle {
     return entries.flatMap { entry in
       column + 24 > width
         ? wrapped(entry.term, indent: 2, hanging: 4) + wrapped(entry.description, indent: 6)
-        : wrapped(entry.description, after: "  \(entry.term)", column: column)
+        : wrapped(entry.description, label: "  \(entry.term)", column: column)
     }
   }
 
@@ -36,7 +36,7 @@ extension TextStyle {
   }
 
   /// Returns a sentence followed by suggested commands and their purposes.
-  package func advice(_ sentence: String, then commands: [(String, String)]) -> [String] {
+  package func advice(_ sentence: String, commands: [(String, String)]) -> [String] {
     let lines = commands.map { (Subcommand.invocation($0.0 + learnerOption(for: $0.0)), $0.1) }
     let width = lines.map(\.0.count).max() ?? 0
     return wrapped(sentence, indent: 0)

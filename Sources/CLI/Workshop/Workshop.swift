@@ -41,25 +41,25 @@ final class Workshop: Sendable {
   func refresh(_ onUpdate: @escaping @Sendable () -> Void = {}) async throws {
     for folder in folders {
       guard let learnerContext = try? context.forLearner(in: folder) else { continue }
-      let submissions = chapters.map { Submission(of: $0, in: learnerContext) }
+      let submissions = chapters.map { Submission(chapter: $0, context: learnerContext) }
       let previousResults = graded.withLock { $0[folder] }
       if submissions.contains(where: { previousResults?[$0.chapter.number]?.submission != $0 }) {
-        try await grade(submissions, of: folder, onUpdate)
+        try await grade(submissions, folder: folder, onUpdate)
       }
     }
   }
 
   private func grade(
-    _ submissions: [Submission], of folder: String, _ onUpdate: @escaping @Sendable () -> Void
+    _ submissions: [Submission], folder: String, _ onUpdate: @escaping @Sendable () -> Void
   ) async throws {
-    let progress = ProgressIndicator("grading \(folder) …", on: context.console)
+    let progress = ProgressIndicator("grading \(folder) …", console: context.console)
     defer { progress.end() }
     let submissionsByChapter = Dictionary(
       uniqueKeysWithValues: submissions.map { ($0.chapter, $0) })
     // The learner may save during grading, so grade a snapshot of their folder.
-    try await context.substituting(submissions) { snapshot in
+    try await context.withSubmissions(submissions) { snapshot in
       let grader = Grader(snapshot, drawsDiagrams: false) { chapter, stepResult in
-        self.record(stepResult, in: chapter, of: folder)
+        self.record(stepResult, chapter: chapter, folder: folder)
         onUpdate()
       }
       try await grader.gradeAll(chapters) { chapter in
@@ -73,7 +73,7 @@ final class Workshop: Sendable {
   }
 
   /// Updates one step's result while the rest of its chapter is still being graded.
-  private func record(_ stepResult: StepResult, in chapter: Chapter, of folder: String) {
+  private func record(_ stepResult: StepResult, chapter: Chapter, folder: String) {
     graded.withLock { graded in
       var stepResults = graded[folder]?[chapter.number]?.result.stepResults ?? []
       stepResults.removeAll { $0.step == stepResult.step }
@@ -83,7 +83,7 @@ final class Workshop: Sendable {
   }
 
   /// Returns the result of an identical submission from any learner.
-  private func cachedResult(of submission: Submission) -> ChapterResult? {
+  private func cachedResult(for submission: Submission) -> ChapterResult? {
     graded.withLock { graded in
       graded.values.lazy.compactMap { $0[submission.chapter.number] }
         .first { $0.submission == submission }?.result
@@ -96,7 +96,7 @@ final class Workshop: Sendable {
     let shownLines = Mutex<[String]>([])
     let show: @Sendable () -> Void = {
       shownLines.withLock { shownLines in
-        let board = WorkshopBoard(learners: self.learners, style: console.style)
+        let board = WorkshopScoreboard(learners: self.learners, style: console.style)
         let lines = board.projectorView(of: self.chapters)
         guard lines != shownLines else { return }
         shownLines = lines

@@ -56,7 +56,7 @@ final class ConnectionPool {
   ) throws(LoopbackConnection.Failure) -> LoopbackConnection {
     if let connection = connections[port], connection.isIdle { return connection }
     connections[port] = nil
-    let connection = try LoopbackConnection(port: port, until: deadline)
+    let connection = try LoopbackConnection(port: port, deadline: deadline)
     connections[port] = connection
     return connection
   }

@@ -33,11 +33,11 @@ package final class StoreClient {
   private let ports: [Int]
   private let connections = ConnectionPool()
   /// The index of the server that responded last. The client tries this server first.
-  private var index: Int
+  private var currentServerIndex: Int
 
-  package init(ports: [Int], startingAt index: Int = 0) {
+  package init(ports: [Int], firstServerIndex index: Int = 0) {
     self.ports = ports
-    self.index = index % ports.count
+    self.currentServerIndex = index % ports.count
   }
 
   /// Tries each server in turn until the operation is accepted or the timeout expires.
@@ -53,18 +53,18 @@ package final class StoreClient {
     return response
   }
 
-  package func moveToNextServer() { index = (index + 1) % ports.count }
+  package func moveToNextServer() { currentServerIndex = (currentServerIndex + 1) % ports.count }
 
   /// The maximum number of servers that one attempt visits by following redirects.
   private static let maxHops = 4
 
   /// Sends a request to the current server, and follows its redirects.
   package func attempt(_ request: some StoreRequest, timeout: Duration) -> Response {
-    var port = ports[index]
+    var port = ports[currentServerIndex]
     for _ in 0..<Self.maxHops {
       let (response, leaderPort) = exchange(request, port: port, timeout: timeout)
       guard let leaderPort else {
-        if let serverIndex = ports.firstIndex(of: port) { index = serverIndex }
+        if let serverIndex = ports.firstIndex(of: port) { currentServerIndex = serverIndex }
         return response
       }
       port = leaderPort
@@ -113,7 +113,7 @@ package protocol StoreRequest {
   var redisArguments: [String] { get }
 
   /// Decodes the store's answer. Returns nil if `value` isn't a valid response to this request.
-  func answer(in value: RedisValue) -> KeyValue.Answer?
+  func decodeAnswer(from value: RedisValue) -> KeyValue.Answer?
 }
 
 extension KeyValue.Operation: StoreRequest {
@@ -127,7 +127,7 @@ extension KeyValue.Operation: StoreRequest {
     }
   }
 
-  package func answer(in value: RedisValue) -> KeyValue.Answer? {
+  package func decodeAnswer(from value: RedisValue) -> KeyValue.Answer? {
     switch (self, value) {
     case (.get, .bytes(let bytes)): .value(String(decoding: bytes, as: UTF8.self))
     case (.get, .null): .value(nil)
@@ -150,18 +150,18 @@ extension ClientRequest: StoreRequest {
     }
   }
 
-  package func answer(in value: RedisValue) -> KeyValue.Answer? {
+  package func decodeAnswer(from value: RedisValue) -> KeyValue.Answer? {
     switch (self, value) {
     case (.register, .integer(let client)): .registered(client)
     case (.register, _): nil
-    case (.command(let command), _): command.operation.answer(in: value)
+    case (.command(let command), _): command.operation.decodeAnswer(from: value)
     }
   }
 }
 
 extension StoreRequest {
   func interpret(_ value: RedisValue, from server: String) -> StoreClient.Response {
-    if let answer = answer(in: value) { return .answered(answer) }
+    if let answer = decodeAnswer(from: value) { return .answered(answer) }
     guard case .error(let text) = value else {
       return .unknown("\(server) sent an unexpected response.")
     }

@@ -55,7 +55,7 @@ enum ClusterCommand: Hashable {
     .init("quit", "stop all servers and exit"),
   ]
 
-  private static let names = helpLines.map { String($0.term.prefix { $0 != " " }) }
+  private static let commandNames = helpLines.map { String($0.term.prefix { $0 != " " }) }
 
   /// Parses a line, or returns nil if it's blank or a comment.
   ///
@@ -65,15 +65,15 @@ enum ClusterCommand: Hashable {
     guard let name = parts.first, !name.hasPrefix("#") else { return nil }
     let arguments = Array(parts.dropFirst())
     switch name {
-    case "kill": self = .kill(try Self.parseTarget(arguments, after: name, servers))
-    case "restart": self = .restart(try Self.parseServers(arguments, after: name, servers))
-    case "pause": self = .pause(try Self.parseTarget(arguments, after: name, servers))
-    case "resume": self = .resume(try Self.parseServers(arguments, after: name, servers))
-    case "log": self = .log(try Self.parseTarget(arguments, after: name, servers))
+    case "kill": self = .kill(try Self.parseTarget(arguments, command: name, servers))
+    case "restart": self = .restart(try Self.parseServers(arguments, command: name, servers))
+    case "pause": self = .pause(try Self.parseTarget(arguments, command: name, servers))
+    case "resume": self = .resume(try Self.parseServers(arguments, command: name, servers))
+    case "log": self = .log(try Self.parseTarget(arguments, command: name, servers))
     case "cut": self = .partition(try Self.parseGroups(arguments, servers))
     case "slow": self = try Self.parseSlow(arguments, servers)
-    case "elect": self = .elect(try Self.parseServers(arguments, after: name, servers))
-    case "remove": self = .remove(try Self.parseTarget(arguments, after: name, servers))
+    case "elect": self = .elect(try Self.parseServers(arguments, command: name, servers))
+    case "remove": self = .remove(try Self.parseTarget(arguments, command: name, servers))
     case "put", "get", "delete": self = .store(try Self.parseOperation(name, line))
     case "wait":
       guard arguments == ["leader"] else {
@@ -85,21 +85,21 @@ enum ClusterCommand: Hashable {
       let commands: [String: Self] = ["heal": .heal, "status": .status, "help": .help, "add": .add]
       self = commands[name] ?? .quit
     default:
-      let match = name.closestMatch(among: Self.names)
+      let match = name.closestMatch(among: Self.commandNames)
       let hint = match.map { " Did you mean `\($0)`?" } ?? " Type `help` for a list of commands."
       throw WorkbookError("Unknown command `\(name)`.\(hint)")
     }
   }
 
   private static func parseTarget(
-    _ words: [String], after command: String, _ servers: ClosedRange<Int>
+    _ words: [String], command: String, _ servers: ClosedRange<Int>
   ) throws -> Target {
-    words == ["leader"] ? .leader : try parseServers(words, after: command, servers)
+    words == ["leader"] ? .leader : try parseServers(words, command: command, servers)
   }
 
   /// Parses a list such as "3", "3,4" or "3 4".
   private static func parseServers(
-    _ words: [String], after command: String, _ servers: ClosedRange<Int>
+    _ words: [String], command: String, _ servers: ClosedRange<Int>
   ) throws -> Target {
     let names = words.flatMap { $0.split(separator: ",") }
     guard !names.isEmpty else {
@@ -126,7 +126,7 @@ enum ClusterCommand: Hashable {
     guard let milliseconds = Int(last), (0...10_000).contains(milliseconds) else {
       throw WorkbookError("The delay must be from 0 to 10000 ms, as in \(example), not '\(last)'.")
     }
-    let target = try parseTarget(words.dropLast(), after: "slow", servers)
+    let target = try parseTarget(words.dropLast(), command: "slow", servers)
     return .slow(target, milliseconds: milliseconds)
   }
 
@@ -134,7 +134,7 @@ enum ClusterCommand: Hashable {
   {
     let groups = try words.joined(separator: " ")
       .split(separator: "|", omittingEmptySubsequences: false)
-      .map { try parseTarget($0.split(separator: " ").map(String.init), after: "cut", servers) }
+      .map { try parseTarget($0.split(separator: " ").map(String.init), command: "cut", servers) }
     let listedServers = groups.flatMap {
       if case .servers(let numbers) = $0 { numbers } else { [] as [Int] }
     }
@@ -146,7 +146,7 @@ enum ClusterCommand: Hashable {
 
   private static func parseOperation(_ name: String, _ line: String) throws -> KeyValue.Operation {
     let parts = line.split(maxSplits: name == "put" ? 2 : 1, whereSeparator: \.isWhitespace)
-    func text(_ index: Int) -> String { parts[index].trimmedEnd }
+    func text(_ index: Int) -> String { parts[index].trimmingTrailingWhitespace }
     switch (name, parts.count) {
     case ("put", 3): return .put(key: text(1), value: text(2))
     case ("get", 2): return .get(key: text(1))

@@ -28,12 +28,12 @@ struct ClusterScript {
       do {
         _ = try ClusterCommand(line, servers: servers)
       } catch {
-        throw failure(error, at: index)
+        throw failure(error, lineIndex: index)
       }
     }
   }
 
-  func failure(_ error: any Error, at index: Int) -> WorkbookError {
+  func failure(_ error: any Error, lineIndex index: Int) -> WorkbookError {
     WorkbookError("\(name), line \(index + 1), `\(lines[index].trimmed)`: \(error)")
   }
 }
@@ -50,7 +50,7 @@ struct ClusterConsole: Sendable {
   ///
   /// - Parameter port: The page's port, or nil for no page.
   func withLiveView(
-    port: Int?, inPanel wantsPanel: Bool, _ body: () async throws -> Int32
+    port: Int?, showsPanel wantsPanel: Bool, _ body: () async throws -> Int32
   ) async throws -> Int32 {
     let page = try port.map(session.servePage)
     let hasPanel = wantsPanel && console.isInteractive && !isJSON
@@ -74,7 +74,7 @@ struct ClusterConsole: Sendable {
       do {
         guard try await execute(line, echo: true) else { return 0 }
       } catch let error as WorkbookError {
-        throw script.failure(error, at: index)
+        throw script.failure(error, lineIndex: index)
       }
     }
     return 0
@@ -84,7 +84,7 @@ struct ClusterConsole: Sendable {
   ///
   /// - Returns: 1 if a command failed and the console isn't interactive, and otherwise 0.
   func runInteractively() async throws -> Int32 {
-    if !isJSON { console.writeWrapped(welcome, indent: 0) }
+    if !isJSON { console.writeWrapped(welcomeMessage, indent: 0) }
     var exitCode: Int32 = 0
     console.prompt()
     for await line in Self.inputLines() {
@@ -113,7 +113,7 @@ struct ClusterConsole: Sendable {
     }
   }
 
-  private var welcome: String {
+  private var welcomeMessage: String {
     let clientPorts = cluster.members.map { cluster.clientPorts[$0 - 1] }
     let ports = clientPorts.map(String.init).joined(separator: ", ")
     let example = "redis-cli -c -p \(clientPorts[0]) set color blue"
@@ -144,21 +144,24 @@ struct ClusterConsole: Sendable {
 extension ClusterCommands {
   static func cluster(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
     let plan = try LocalCluster.Plan(
-      for: "cluster", arguments, chapters: Curriculum.chapters(with: .cluster), in: context)
+      command: "cluster", arguments, chapters: Curriculum.chapters(with: .cluster), context: context
+    )
     let console = context.console
     let script = try arguments.values["--script"].map { try ClusterScript(file: $0) }
-    try script?.validate(servers: 1...plan.servers + plan.spares)
+    try script?.validate(servers: 1...plan.serverCount + plan.spareCount)
     let isJSON = arguments.has("--json")
-    let recorder = try LocalClusterRecorder(arguments, in: context)
+    let recorder = try LocalClusterRecorder(arguments, context: context)
     let wantsPage = script == nil && !isJSON && !arguments.has("--no-page")
     let port = try arguments.integer("--page", in: 0...65_535) ?? (wantsPage ? 0 : nil)
-    let cluster = try await LocalCluster(plan, in: context, keepingData: arguments.has("--keep")) {
+    let cluster = try await LocalCluster(
+      plan, context: context, keepingData: arguments.has("--keep")
+    ) {
       if !isJSON { console.writeError($0.message) }
     }
     let session = ClusterSession(cluster: cluster, style: console.style)
     let clusterConsole = ClusterConsole(console: console, isJSON: isJSON, session: session)
     return try await recorder.run(cluster, isQuiet: isJSON) {
-      try await clusterConsole.withLiveView(port: port, inPanel: script == nil) {
+      try await clusterConsole.withLiveView(port: port, showsPanel: script == nil) {
         if let script { return try await clusterConsole.run(script) }
         return try await clusterConsole.runInteractively()
       }

@@ -40,17 +40,18 @@ package struct ClusterSession: Sendable {
       switch try ClusterCommand(line, servers: cluster.servers) {
       case nil: throw WorkbookError("Enter a command.")
       case .quit: throw WorkbookError("`quit` works only in the terminal that started the cluster.")
-      case let command?: return LivePage.CommandResult(succeeded: true, try await run(command))
+      case let command?:
+        return LivePage.CommandResult(succeeded: true, lines: try await run(command))
       }
     } catch {
-      return LivePage.CommandResult(succeeded: false, ["\(error)"])
+      return LivePage.CommandResult(succeeded: false, lines: ["\(error)"])
     }
   }
 
   private func execute(_ command: ClusterCommand) async throws -> [String] {
     switch command {
     case .kill(let target):
-      let servers = try await numbers(of: target)
+      let servers = try await serverNumbers(for: target)
       try await cluster.kill(servers)
       return ["Killed: \(names(servers))."]
     case .restart(let target):
@@ -60,24 +61,27 @@ package struct ClusterSession: Sendable {
     case .partition(let groups): return try await partition(groups)
     case .slow(let target, let delay):
       let confirmation = delay == 0 ? "No longer delayed" : "Delayed by \(delay) ms"
-      return try await forEachServer(target, confirmation) { try cluster.slow($0, by: delay) }
+      return try await forEachServer(target, confirmation) {
+        try cluster.slow($0, milliseconds: delay)
+      }
     case .elect(let target):
-      return try await forEachServer(target, "Election timer fired", cluster.elect)
+      return try await forEachServer(target, "Election timer fired", cluster.fireElectionTimer)
     case .heal:
       try cluster.heal()
       return ["The network has healed."]
-    case .add: return ["S\(try await cluster.add()) has caught up and is joining the cluster."]
+    case .add:
+      return ["S\(try await cluster.addServer()) has caught up and is joining the cluster."]
     case .remove(let target):
       return try await forEachServer(target, "Removed and shut down", cluster.remove)
     case .store(let operation): return [try await run(operation)]
-    case .log(let target): return try await numbers(of: target).flatMap { try log(of: $0) }
+    case .log(let target): return try await serverNumbers(for: target).flatMap { try log(of: $0) }
     case .status:
       let configuration = cluster.leader?.servers.map { ["  Configuration: \(names($0))."] }
       return cluster.views.table(style: style) + (configuration ?? [])
     case .waitForLeader:
       let leader = try await leader()
       return ["S\(leader.server) leads term \(leader.term)."]
-    case .help: return help
+    case .help: return helpText
     case .quit: return []
     }
   }
@@ -86,12 +90,12 @@ package struct ClusterSession: Sendable {
   private func forEachServer(
     _ target: ClusterCommand.Target, _ confirmation: String, _ change: (Int) async throws -> Void
   ) async throws -> [String] {
-    let servers = try await numbers(of: target)
+    let servers = try await serverNumbers(for: target)
     for server in servers { try await change(server) }
     return ["\(confirmation): \(names(servers))."]
   }
 
-  private var help: [String] {
+  private var helpText: [String] {
     let redisNote =
       "Other programs can use the servers as a Redis cluster, through a client library or "
       + "`redis-cli -c -p \(cluster.clientPorts[0])`. The supported commands are GET, SET (with NX "
@@ -103,7 +107,7 @@ package struct ClusterSession: Sendable {
     servers.map { "S\($0)" }.joined(separator: ", ")
   }
 
-  private func numbers(of target: ClusterCommand.Target) async throws -> [Int] {
+  private func serverNumbers(for target: ClusterCommand.Target) async throws -> [Int] {
     switch target {
     case .servers(let numbers): numbers
     case .leader: [try await leader().server]
@@ -113,7 +117,7 @@ package struct ClusterSession: Sendable {
   private func leader() async throws -> ServerStatus {
     if let leader = try await cluster.waitForLeader(timeout: Self.leaderTimeout) { return leader }
     let memberCount = cluster.members.count
-    let downCount = memberCount - cluster.running.count
+    let downCount = memberCount - cluster.runningServers.count
     let reason =
       if 2 * downCount >= memberCount {
         "\(downCount) of \(memberCount) servers are down, and a leader needs votes from a "
@@ -128,7 +132,7 @@ package struct ClusterSession: Sendable {
 
   private func partition(_ groups: [ClusterCommand.Target]) async throws -> [String] {
     var sides: [[Int]] = []
-    for group in groups { sides.append(try await numbers(of: group)) }
+    for group in groups { sides.append(try await serverNumbers(for: group)) }
     guard Set(sides.joined()).count == sides.joined().count else {
       throw WorkbookError("The leader can't be on more than one side of a partition.")
     }
@@ -138,8 +142,8 @@ package struct ClusterSession: Sendable {
   }
 
   private func run(_ operation: KeyValue.Operation) async throws -> String {
-    let index = (cluster.leader?.server ?? cluster.running.first ?? 1) - 1
-    switch await send(operation, startingAt: index) {
+    let index = (cluster.leader?.server ?? cluster.runningServers.first ?? 1) - 1
+    switch await send(operation, firstServerIndex: index) {
     case .answered(.value(let value)): return value?.escapingControlCharacters ?? "(no value)"
     case .answered(.deleted(false)): return "There was nothing to delete."
     case .answered(.done), .answered(.deleted(true)): return "Acknowledged."
@@ -154,11 +158,11 @@ package struct ClusterSession: Sendable {
 
   /// Sends an operation on a new thread, since many requests may block waiting for a leader.
   private func send(
-    _ operation: KeyValue.Operation, startingAt index: Int
+    _ operation: KeyValue.Operation, firstServerIndex index: Int
   ) async -> StoreClient.Response {
     await withCheckedContinuation { continuation in
       Thread { [ports = cluster.clientPorts] in
-        let client = StoreClient(ports: ports, startingAt: index)
+        let client = StoreClient(ports: ports, firstServerIndex: index)
         continuation.resume(returning: client.run(operation, timeout: Self.storeTimeout))
       }.start()
     }
@@ -187,16 +191,16 @@ package struct ClusterSession: Sendable {
 
 /// Runs asynchronous operations one at a time, in the order they were submitted.
 actor SerialTaskQueue {
-  private var last: Task<Void, Never>?
+  private var lastTask: Task<Void, Never>?
 
   func run<Result: Sendable>(
     _ body: @escaping @Sendable () async throws -> Result
   ) async throws -> Result {
-    let task = Task { [last] in
-      await last?.value
+    let task = Task { [lastTask] in
+      await lastTask?.value
       return try await body()
     }
-    last = Task { _ = await task.result }
+    lastTask = Task { _ = await task.result }
     return try await task.value
   }
 }

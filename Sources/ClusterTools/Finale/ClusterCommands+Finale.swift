@@ -5,24 +5,28 @@ internal import Synchronization
 
 extension ClusterCommands {
   static func finale(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
-    var plan = try LocalCluster.Plan(forTest: "finale", arguments, in: context)
-    plan.holdsBackLastServer = plan.chapter.features.contains(.snapshots) && plan.spares == 0
+    var plan = try LocalCluster.Plan(testCommand: "finale", arguments, context: context)
+    plan.startsLastServerLate = plan.chapter.features.contains(.snapshots) && plan.spareCount == 0
     let console = context.console
-    let recorder = try LocalClusterRecorder(arguments, in: context)
-    let cluster = try await LocalCluster(plan, in: context)
+    let recorder = try LocalClusterRecorder(arguments, context: context)
+    let cluster = try await LocalCluster(plan, context: context)
     do {
       try await recorder.run(cluster) {
-        var finale = Finale(cluster, on: console)
-        if cluster.plan.spares > 0 { try await finale.replaceAll() } else { try await finale.run() }
+        var finale = Finale(cluster, console: console)
+        if cluster.plan.spareCount > 0 {
+          try await finale.replaceAllServers()
+        } else {
+          try await finale.run()
+        }
       }
     } catch  where !(error is CancellationError) {
       console.write(cluster.failureReport(for: error, style: console.style))
       return 1
     }
-    let outcome = plan.spares > 0 ? "replaced" : "killed and restarted"
-    let summary = "Done: \(plan.servers) servers were \(outcome), and no data was lost."
+    let outcome = plan.spareCount > 0 ? "replaced" : "killed and restarted"
+    let summary = "Done: \(plan.serverCount) servers were \(outcome), and no data was lost."
     let clusterTip = (plan.clusterCommandLine, "run the same servers and inject your own faults")
-    console.write([""] + console.style.advice(summary, then: [clusterTip]))
+    console.write([""] + console.style.advice(summary, commands: [clusterTip]))
     return 0
   }
 }
@@ -38,20 +42,21 @@ extension LocalCluster {
     let clusterTip = (plan.clusterCommandLine, "explore the same servers interactively")
     if let exit {
       let message = "Chapter \(plan.chapter.number) isn't finished yet. \(exit.message)"
-      if exit.isUnimplemented { return [""] + style.advice(message, then: [checkTip]) }
-      return ["", "    \(style.failure("✗")) " + exit.message] + style.advice("", then: [checkTip])
+      if exit.isUnimplemented { return [""] + style.advice(message, commands: [checkTip]) }
+      return ["", "    \(style.failure("✗")) " + exit.message]
+        + style.advice("", commands: [checkTip])
     }
     guard let failure = error as? RuleViolation else {
-      return [""] + style.advice("\(error)", then: [checkTip, clusterTip])
+      return [""] + style.advice("\(error)", commands: [checkTip, clusterTip])
     }
     var facts = failure.facts
     if let mismatch = failure.mismatch {
       facts += [Fact("expected", mismatch.expected), Fact("actual", mismatch.actual)]
     }
     let width = facts.map(\.label.count).max() ?? 0
-    return style.wrapped(failure.summary, after: "    \(style.failure("✗"))", column: 6)
+    return style.wrapped(failure.summary, label: "    \(style.failure("✗"))", column: 6)
       + style.wrapped("\(failure.rule.statement.dropLast()) (\(failure.rule.section)).", indent: 6)
       + facts.map { "        \($0.label.padded(to: width))   \($0.value)" }
-      + [""] + style.advice("Next:", then: [checkTip, clusterTip])
+      + [""] + style.advice("Next:", commands: [checkTip, clusterTip])
   }
 }

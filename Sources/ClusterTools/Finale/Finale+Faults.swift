@@ -11,23 +11,23 @@ extension Finale {
 
   /// Isolates the leader, checks that it can't acknowledge a write, and then kills it.
   mutating func killIsolatedLeader() async throws {
-    try await restartAll()
-    reportPass("All \(cluster.plan.servers) servers are running again.")
+    try await restartStoppedServers()
+    reportPass("All \(cluster.plan.serverCount) servers are running again.")
     let oldLeader = try await leader()
     try cluster.partition([[oldLeader.server]])
     reportPass("S\(oldLeader.server), the leader in term \(oldLeader.term), is now isolated.")
     try writeToIsolatedLeader(oldLeader.server)
     try await cluster.kill(oldLeader.server)
     try cluster.heal()
-    let newLeader = try await successor(of: oldLeader)
+    let newLeader = try await waitForNewLeader(replacing: oldLeader)
     reportPass(
       "S\(oldLeader.server) is down, and S\(newLeader.server) leads term \(newLeader.term).")
   }
 
   private mutating func writeToIsolatedLeader(_ server: Int) throws {
-    let progress = ProgressIndicator("writing to S\(server) …", on: console)
+    let progress = ProgressIndicator("writing to S\(server) …", console: console)
     defer { progress.end() }
-    let (key, value) = nextPair()
+    let (key, value) = nextKeyValuePair()
     // Don't follow a redirect, because another leader could really commit the write.
     let response = client.send(
       .put(key: key, value: value), port: cluster.clientPorts[server - 1],
@@ -46,18 +46,18 @@ extension Finale {
   ///
   /// Some bugs take three failures to appear. The second failure loses records that were appended
   /// after a torn write. By the third failure, the server has rewritten its log.
-  mutating func failPower() async throws {
+  mutating func runPowerFailures() async throws {
     for _ in 1...3 {
       try write(5)
-      let (key, value) = nextPair()
+      let (key, value) = nextKeyValuePair()
       var isAcknowledged = false
-      try await cluster.failPower(cluster.running) { [client] in
+      try await cluster.simulatePowerFailure(cluster.runningServers) { [client] in
         let response = client.run(.put(key: key, value: value), timeout: .seconds(1))
         if case .answered = response { isAcknowledged = true }
       }
       // Only a buggy server acknowledges this unsynced write. The reads below expose the bug.
-      if isAcknowledged { acknowledged[key] = value }
-      try await restartAll()
+      if isAcknowledged { acknowledgedValues[key] = value }
+      try await restartStoppedServers()
       let leader = try await leader()
       reportPass("All servers are back, and S\(leader.server) leads term \(leader.term).")
       if let lostWrite = try findLostWrite() {
@@ -73,7 +73,7 @@ extension Finale {
 
   /// The data that each server reported losing in the last power failure.
   private var powerFailureLosses: [Fact] {
-    zip(1..., cluster.processes.withLock { $0.map(\.lines) }).flatMap { server, lines in
+    zip(1..., cluster.processes.withLock { $0.map(\.outputLines) }).flatMap { server, lines in
       lines.filter { $0.hasPrefix("A power failure lost ") }.map { Fact("S\(server)", $0) }
     }
   }

@@ -6,7 +6,7 @@ internal import RaftTesting
 
 /// Chapter 10's finale, which replaces every server while clients increment a counter.
 extension Finale {
-  mutating func replaceAll() async throws {
+  mutating func replaceAllServers() async throws {
     let originalIDs = Array(cluster.servers)
     beginSection("All \(originalIDs.count) servers agree and compact their logs")
     try await reportLeader(isFirst: true)
@@ -19,7 +19,7 @@ extension Finale {
     defer { counter.stop() }
     for _ in originalIDs {
       do {
-        reportPass(try await replaceOne(of: originalIDs, counter))
+        reportPass(try await replaceServer(from: originalIDs, counter))
       } catch let error as WorkbookError {
         throw cluster.membershipViolation(error)
       }
@@ -48,7 +48,7 @@ extension Finale {
   }
 
   private mutating func writeUntilCompacted() throws {
-    let progress = ProgressIndicator("writing …", on: console)
+    let progress = ProgressIndicator("writing …", console: console)
     defer { progress.end() }
     let initialCount = writeCount
     var count: Int { writeCount - initialCount }
@@ -65,15 +65,18 @@ extension Finale {
   }
 
   /// Replaces one of the original servers, preferring the leader, while another server is down.
-  private func replaceOne(of originalIDs: [Int], _ counter: SoakCounter) async throws -> String {
-    let progress = ProgressIndicator("replacing …", on: console)
+  private func replaceServer(from originalIDs: [Int], _ counter: SoakCounter) async throws -> String
+  {
+    let progress = ProgressIndicator("replacing …", console: console)
     defer { progress.end() }
     var summary = ""
-    let pause = try await counter.longestPause(within: Self.timeout) {
-      let newServer = try await cluster.add()
+    let pause = try await counter.longestPause(timeout: Self.timeout) {
+      let newServer = try await cluster.addServer()
       let leader = try await leader().server
       let oldServer = originalIDs.contains(leader) ? leader : cluster.members.first ?? leader
-      let crashedServer = cluster.running.last { ![oldServer, newServer, leader].contains($0) }
+      let crashedServer = cluster.runningServers.last {
+        ![oldServer, newServer, leader].contains($0)
+      }
       if let crashedServer { try await cluster.kill(crashedServer) }
       try await cluster.remove(oldServer)
       if let crashedServer { try await cluster.restart(crashedServer) }

@@ -9,7 +9,7 @@ extension Finale {
 
   /// Starts the last server once all the others have compacted their logs.
   mutating func startLastServer() async throws {
-    let lastServer = cluster.plan.servers
+    let lastServer = cluster.plan.serverCount
     beginSection("S\(lastServer) stays down while the others accept writes and crash in turn")
     try await compactLogsWithCrashes()
     let logs = cluster.statuses.map { ($0.snapshot?.lastIncludedIndex ?? 0, $0.lastIndex ?? 0) }
@@ -28,9 +28,9 @@ extension Finale {
 
   /// Writes until every log has been compacted enough times, killing each server in turn.
   private mutating func compactLogsWithCrashes() async throws {
-    let progress = ProgressIndicator("writing …", on: console)
+    let progress = ProgressIndicator("writing …", console: console)
     defer { progress.end() }
-    let (servers, initialCount) = (cluster.running, writeCount)
+    let (servers, initialCount) = (cluster.runningServers, writeCount)
     var writes: Int { writeCount - initialCount }
     // The snapshot indexes observed on each server.
     var snapshotIndexes: [Int: Set<Int>] = [:]
@@ -41,7 +41,7 @@ extension Finale {
       let server = servers[crashCount % servers.count]
       try await cluster.kill(server)
       crashCount += 1
-      if cluster.running.count >= quorum { try writeBatch() }
+      if cluster.runningServers.count >= quorumSize { try writeBatch() }
       try await cluster.restart(server)
       try writeBatch()
       for status in cluster.statuses {
@@ -67,7 +67,7 @@ extension Finale {
   }
 
   private func waitForSnapshot(on server: Int) async throws -> ServerStatus.Snapshot {
-    let progress = ProgressIndicator("waiting for S\(server) …", on: console)
+    let progress = ProgressIndicator("waiting for S\(server) …", console: console)
     defer { progress.end() }
     let deadline = ContinuousClock.now + Self.timeout
     while ContinuousClock.now < deadline {
@@ -83,7 +83,7 @@ extension Finale {
   }
 
   /// Checks each server's state machine by making that server the leader and reading every key.
-  func readFromEach() async throws {
+  func readFromEachServer() async throws {
     for server in cluster.servers {
       try await makeLeader(server)
       if let lostWrite = try findLostWrite() {
@@ -107,7 +107,7 @@ extension Finale {
           expected: "S\(server) is the leader", actual: "S\(currentLeader) is the leader")
       }
       // This fails if the server has just won, because a leader has no election timer.
-      try? cluster.elect(server)
+      try? cluster.fireElectionTimer(server)
       try await Task.sleep(for: .milliseconds(50))
     }
   }

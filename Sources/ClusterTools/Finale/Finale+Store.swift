@@ -25,13 +25,13 @@ extension Finale {
   }
 
   /// Returns a unique value and a key for it, cycling through `keyCount` keys.
-  mutating func nextPair(keyCount: Int = .max) -> (key: String, value: String) {
+  mutating func nextKeyValuePair(keyCount: Int = .max) -> (key: String, value: String) {
     writeCount += 1
     return ("key-\(writeCount % keyCount)", "value-\(writeCount)")
   }
 
   mutating func write(_ count: Int) throws {
-    let progress = ProgressIndicator("writing …", on: console)
+    let progress = ProgressIndicator("writing …", console: console)
     defer { progress.end() }
     for _ in 1...count { try writeOnce() }
     reportPass("\(count) consecutive writes were acknowledged.")
@@ -39,14 +39,14 @@ extension Finale {
 
   /// Writes one key, and records the value once the write is acknowledged.
   mutating func writeOnce(keyCount: Int = .max) throws {
-    let (key, value) = nextPair(keyCount: keyCount)
+    let (key, value) = nextKeyValuePair(keyCount: keyCount)
     if let reason = try send(.put(key: key, value: value)).reason {
       throw cluster.violation(
         "A write wasn't acknowledged, although a quorum is running. \(reason)",
         "A connected quorum is enough to commit an entry and respond to its client.", "§5.3",
         expected: "write acknowledged", actual: "no acknowledgment")
     }
-    acknowledged[key] = value
+    acknowledgedValues[key] = value
   }
 
   /// Checks that every acknowledged write can still be read.
@@ -60,9 +60,9 @@ extension Finale {
 
   /// Reads every key, and describes the first acknowledged write that was lost.
   func findLostWrite() throws -> (summary: String, expected: String, actual: String)? {
-    let progress = ProgressIndicator("reading …", on: console)
+    let progress = ProgressIndicator("reading …", console: console)
     defer { progress.end() }
-    for (key, value) in acknowledged.sorted(by: { $0.key < $1.key }) {
+    for (key, value) in acknowledgedValues.sorted(by: { $0.key < $1.key }) {
       let response = try send(.get(key: key))
       guard response != .answered(.value(value)) else { continue }
       let actual =
@@ -77,19 +77,19 @@ extension Finale {
   }
 
   var noLossMessage: String {
-    "All \(acknowledged.count) keys have their last acknowledged value."
+    "All \(acknowledgedValues.count) keys have their last acknowledged value."
   }
 
   /// Checks that a cluster without a quorum neither elects a leader nor commits anything.
   mutating func verifyNoProgress() async throws {
     let duration = ResultFormatter.describe(Self.observationTime)
-    let progress = ProgressIndicator("watching for \(duration) …", on: console)
+    let progress = ProgressIndicator("watching for \(duration) …", console: console)
     defer { progress.end() }
     let statusesBefore = cluster.statuses
     let end = ContinuousClock.now + Self.observationTime
     var attempts = 0
     while ContinuousClock.now < end {
-      let (key, value) = nextPair()
+      let (key, value) = nextKeyValuePair()
       attempts += 1
       let put = KeyValue.Operation.put(key: key, value: value)
       if case .answered = client.attempt(put, timeout: .milliseconds(500)) {
@@ -119,7 +119,7 @@ extension Finale {
   }
 
   private var runningDescription: String {
-    "\(cluster.running.count) of \(cluster.plan.servers) servers running"
+    "\(cluster.runningServers.count) of \(cluster.plan.serverCount) servers running"
   }
 
   private func check(_ status: ServerStatus, against earlierStatuses: [ServerStatus]) throws {
@@ -142,14 +142,14 @@ extension Finale {
   }
 
   func compareLogs() async throws {
-    let progress = ProgressIndicator("comparing the logs …", on: console)
+    let progress = ProgressIndicator("comparing the logs …", console: console)
     defer { progress.end() }
     let deadline = ContinuousClock.now + Self.timeout
     var logs: [[ServerStatus.Entry]] = []
     repeat {
       try cluster.checkForUnexpectedExit()
       logs = cluster.servers.compactMap { ServerStatus.fetchLog(port: cluster.clientPorts[$0 - 1]) }
-      if logs.count == cluster.plan.servers, Set(logs).count == 1 {
+      if logs.count == cluster.plan.serverCount, Set(logs).count == 1 {
         return reportPass(
           "All \(logs.count) servers have the same log of \(logs[0].count) entries.")
       }
@@ -158,7 +158,7 @@ extension Finale {
     throw cluster.violation(
       "The logs didn't converge within \(Self.timeoutDescription), with all servers running.",
       "The leader sends each follower its missing entries until their logs match.", "§5.3",
-      expected: "\(cluster.plan.servers) identical logs",
+      expected: "\(cluster.plan.serverCount) identical logs",
       actual: "\(logs.count) readable logs, \(Set(logs).count) distinct")
   }
 }

@@ -9,7 +9,7 @@ struct Finale {
   let console: Console
   var client: StoreClient
   /// The last acknowledged value of each key, which must survive every later fault.
-  var acknowledged: [String: String] = [:]
+  var acknowledgedValues: [String: String] = [:]
   var writeCount = 0
   private var sectionNumber = 0
 
@@ -23,27 +23,27 @@ struct Finale {
   /// The number of writes after which every log must have been compacted.
   static let maxWrites = 5_000
 
-  init(_ cluster: LocalCluster, on console: Console) {
+  init(_ cluster: LocalCluster, console: Console) {
     self.cluster = cluster
     self.console = console
     client = StoreClient(ports: cluster.clientPorts)
   }
 
-  private var servers: Int { cluster.plan.servers }
-  var quorum: Int { servers / 2 + 1 }
+  private var serverCount: Int { cluster.plan.serverCount }
+  var quorumSize: Int { serverCount / 2 + 1 }
 
   /// Runs every section, and throws a `RuleViolation` for the first guarantee that doesn't hold.
   mutating func run() async throws {
-    if cluster.plan.holdsBackLastServer { try await startLastServer() }
-    beginSection("All \(servers) servers agree")
+    if cluster.plan.startsLastServerLate { try await startLastServer() }
+    beginSection("All \(serverCount) servers agree")
     let firstLeader = try await reportLeader(isFirst: true)
     try write(20)
     try await verifyStableTerm(of: firstLeader)
     try verifyWrites()
 
     if cluster.plan.simulatesPowerFailure {
-      beginSection("All \(servers) servers lose power during an fsync")
-      try await failPower()
+      beginSection("All \(serverCount) servers lose power during an fsync")
+      try await runPowerFailures()
     }
 
     beginSection(
@@ -57,17 +57,17 @@ struct Finale {
     try await killIsolatedLeader()
     try verifyWrites()
 
-    beginSection("\(quorum) of \(servers) servers are down")
+    beginSection("\(quorumSize) of \(serverCount) servers are down")
     try await killMajority()
     try await verifyNoProgress()
 
     beginSection("All servers are back")
-    try await restartAll()
+    try await restartStoppedServers()
     try await reportLeader()
     try verifyWrites()
     try write(20)
-    if cluster.plan.holdsBackLastServer {
-      try await readFromEach()
+    if cluster.plan.startsLastServerLate {
+      try await readFromEachServer()
     } else {
       try await compareLogs()
     }
@@ -80,13 +80,13 @@ struct Finale {
 
   func reportPass(_ text: String) {
     console.write(
-      console.style.wrapped(text, after: "    \(console.style.success("✓"))", column: 6))
+      console.style.wrapped(text, label: "    \(console.style.success("✓"))", column: 6))
   }
 
   // MARK: - Leaders
 
   func leader(isFirst: Bool = false) async throws -> ServerStatus {
-    let progress = ProgressIndicator("waiting for a leader …", on: console)
+    let progress = ProgressIndicator("waiting for a leader …", console: console)
     defer { progress.end() }
     if let leader = try await cluster.expectLeader(timeout: Self.timeout) { return leader }
     throw cluster.violation(
@@ -111,7 +111,7 @@ struct Finale {
   private func verifyStableTerm(of leader: ServerStatus) async throws {
     let time = LocalCluster.electionTimeout.upperBound * 5
     let duration = ResultFormatter.describe(time)
-    let progress = ProgressIndicator("watching for \(duration) …", on: console)
+    let progress = ProgressIndicator("watching for \(duration) …", console: console)
     defer { progress.end() }
     var terms = [leader.term]
     for _ in 1...3 {
@@ -133,7 +133,7 @@ struct Finale {
     let oldLeader = try await leader()
     let start = ContinuousClock.now
     try await cluster.kill(oldLeader.server)
-    let newLeader = try await successor(of: oldLeader)
+    let newLeader = try await waitForNewLeader(replacing: oldLeader)
     let milliseconds = Int((ContinuousClock.now - start) / .milliseconds(1))
     reportPass(
       "S\(oldLeader.server) is down, and S\(newLeader.server) won term \(newLeader.term) "
@@ -141,7 +141,7 @@ struct Finale {
   }
 
   /// Waits for a new leader after `oldLeader` has been killed.
-  func successor(of oldLeader: ServerStatus) async throws -> ServerStatus {
+  func waitForNewLeader(replacing oldLeader: ServerStatus) async throws -> ServerStatus {
     let newLeader = try await leader()
     guard newLeader.term > oldLeader.term else {
       throw cluster.violation(
@@ -152,8 +152,8 @@ struct Finale {
     return newLeader
   }
 
-  func restartAll() async throws {
-    for server in cluster.servers where !cluster.running.contains(server) {
+  func restartStoppedServers() async throws {
+    for server in cluster.servers where !cluster.runningServers.contains(server) {
       try await cluster.restart(server)
     }
   }
@@ -162,12 +162,12 @@ struct Finale {
   ///
   /// The servers are killed together, so that the survivors can't elect a leader in between.
   private func killMajority() async throws {
-    let running = cluster.running
+    let running = cluster.runningServers
     let currentLeader = try await leader()
     let followers = running.filter { $0 != currentLeader.server }
-    let count = running.count - (servers - quorum)
+    let count = running.count - (serverCount - quorumSize)
     try await cluster.kill([currentLeader.server] + followers.prefix(max(0, count - 1)))
-    let names = cluster.servers.filter { !cluster.running.contains($0) }.map { "S\($0)" }
+    let names = cluster.servers.filter { !cluster.runningServers.contains($0) }.map { "S\($0)" }
     reportPass("\(names.joined(separator: ", ")) are down, including the leader.")
   }
 }

@@ -16,7 +16,7 @@ extension LivePage {
     let mostUpToDate = servers.max { $0.status?.commitIndex ?? 0 < $1.status?.commitIndex ?? 0 }
     let state = JSON.object([
       ("messages", .array(messages.map(Self.json))), ("servers", .array(servers.map(Self.json))),
-      ("store", .array(mostUpToDate?.status.map(Self.store) ?? [])),
+      ("store", .array(mostUpToDate?.status.map(Self.recentWrites) ?? [])),
     ])
     show(state.description)
   }
@@ -59,7 +59,7 @@ extension LivePage {
   /// Returns the values written by a server's recent committed entries, newest first.
   ///
   /// A key is omitted if its last write is a compare-and-set, which depends on older entries.
-  private static func store(of status: ServerStatus) -> [JSON] {
+  private static func recentWrites(in status: ServerStatus) -> [JSON] {
     var items: [JSON] = []
     var seenKeys: Set<String> = []
     for entry in (status.log ?? []).reversed() where entry.index <= status.commitIndex ?? 0 {

@@ -13,7 +13,7 @@ package actor LiveSimulation {
   private var page: LivePage?
   private var runCount = 0
 
-  package init(_ options: SimulationOptions, in context: CommandContext) {
+  package init(_ options: SimulationOptions, context: CommandContext) {
     self.options = options
     self.context = context
   }
@@ -21,7 +21,7 @@ package actor LiveSimulation {
   /// Serves the page until the process is stopped.
   ///
   /// - Parameter port: The port to listen on, or 0 for any free port.
-  package func serve(port: Int, opening opensBrowser: Bool) async throws {
+  package func serve(port: Int, opensBrowser: Bool) async throws {
     let page = try LivePage.serving(.simulation, port: port) { await self.execute($0) }
     self.page = page
     let files = options.chapter.paths
@@ -47,7 +47,7 @@ package actor LiveSimulation {
     let runner = RunnerClient(context)
     do {
       let (narration, trace) = try await queue.run {
-        try await runner.record(options.request, of: options.chapter, target: options.target)
+        try await runner.record(options.request, chapter: options.chapter, target: options.target)
       }
       runCount += 1
       page?.publish(trace: trace)
@@ -65,13 +65,15 @@ package actor LiveSimulation {
       ("run", .number(runCount)), ("said", .string(message)),
     ])
     page?.show(state.description)
-    return LivePage.CommandResult(succeeded: !isError, [message])
+    return LivePage.CommandResult(succeeded: !isError, lines: [message])
   }
 
   private func execute(_ line: String) async -> LivePage.CommandResult {
     let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
     let argument = parts.count == 2 ? parts[1] : ""
-    func reject(_ reason: String) -> LivePage.CommandResult { .init(succeeded: false, [reason]) }
+    func reject(_ reason: String) -> LivePage.CommandResult {
+      .init(succeeded: false, lines: [reason])
+    }
     switch parts.first {
     case "seed":
       guard let seed = UInt64(argument) else {
@@ -83,7 +85,7 @@ package actor LiveSimulation {
       options.manualFaults = nil
       return await rerun("Cleared the manual faults.")
     case "hand":
-      guard let faults = ManualFaults(argument, servers: options.serverCount) else {
+      guard let faults = ManualFaults(argument, serverCount: options.serverCount) else {
         return reject("Invalid faults '\(argument)'. \(ManualFaults.usage)")
       }
       options.manualFaults = faults

@@ -123,7 +123,7 @@ extension LocalCluster {
   }
 
   /// The statuses of all servers that are running and responding.
-  package var statuses: [ServerStatus] { running.compactMap { status(of: $0) } }
+  package var statuses: [ServerStatus] { runningServers.compactMap { status(of: $0) } }
 
   /// The leader that a quorum recognizes and can reach. The leader counts toward that quorum.
   var leader: ServerStatus? {
@@ -136,7 +136,7 @@ extension LocalCluster {
           && candidate.servers?.contains($0.server) != false
           && blockedPeers[candidate.server]?.contains($0.server) != true
       }
-      return 2 * supporters > candidate.servers?.count ?? plan.servers
+      return 2 * supporters > candidate.servers?.count ?? plan.serverCount
     }
   }
 
@@ -145,7 +145,7 @@ extension LocalCluster {
     let deadline = ContinuousClock.now + timeout
     repeat {
       if let leader { return leader }
-      if 2 * running.count <= members.count { return nil }
+      if 2 * runningServers.count <= members.count { return nil }
       try await Task.sleep(for: .milliseconds(20))
     } while ContinuousClock.now < deadline
     return nil

@@ -20,9 +20,10 @@ extension LocalCluster {
   }
 
   /// Simulates a power failure during an fsync, so that no data from `write` reaches a disk.
-  func failPower(_ servers: [Int], while write: () -> Void) async throws {
+  func simulatePowerFailure(_ servers: [Int], during write: () -> Void) async throws {
     for server in servers {
-      try requireSuccess(injectFault("sync", "", at: server), "Can't stall the disk of S\(server)")
+      try requireSuccess(
+        injectFault("sync", "", server: server), "Can't stall the disk of S\(server)")
     }
     write()
     try await kill(servers)
@@ -97,11 +98,11 @@ extension LocalCluster {
     for (server, peers) in blocked.sorted(by: { $0.key < $1.key }) {
       for peer in peers.sorted() { trace?.record(.cut, server, peer: peer) }
     }
-    for server in running { try applyNetworkFaults(to: server) }
+    for server in runningServers { try applyNetworkFaults(to: server) }
   }
 
   /// Delays a server's messages to its peers. A delay of 0 removes the fault.
-  package func slow(_ server: Int, by milliseconds: Int) throws {
+  package func slow(_ server: Int, milliseconds: Int) throws {
     try requireRunning(server)
     networkFaults.withLock { $0.delays[server] = milliseconds == 0 ? nil : milliseconds }
     trace?.record(.conditions, server, delay: Int64(milliseconds) * 1_000_000)
@@ -115,12 +116,12 @@ extension LocalCluster {
     }
     for server in delayedServers { trace?.record(.conditions, server, delay: 0) }
     trace?.record(.healed)
-    for server in running { try applyNetworkFaults(to: server) }
+    for server in runningServers { try applyNetworkFaults(to: server) }
   }
 
-  func elect(_ server: Int) throws {
+  func fireElectionTimer(_ server: Int) throws {
     try requireRunning(server)
-    let response = injectFault("elect", "", at: server)
+    let response = injectFault("elect", "", server: server)
     if response?.status == 409 {
       throw WorkbookError(
         "S\(server)'s election timer isn't running. A leader doesn't have one; only the other "
@@ -151,12 +152,12 @@ extension LocalCluster {
     let peerList = peers.sorted().map(String.init).joined(separator: ",")
     let message = "Can't change the network faults of S\(server)"
     try requireSuccess(
-      injectFault("cut", "{\"peers\":[\(peerList)]}", at: server, timeout: timeout), message)
-    try requireSuccess(injectFault("slow", "{\"milliseconds\":\(delay)}", at: server), message)
+      injectFault("cut", "{\"peers\":[\(peerList)]}", server: server, timeout: timeout), message)
+    try requireSuccess(injectFault("slow", "{\"milliseconds\":\(delay)}", server: server), message)
   }
 
   private func injectFault(
-    _ name: String, _ body: String, at server: Int, timeout: Duration = .seconds(5)
+    _ name: String, _ body: String, server: Int, timeout: Duration = .seconds(5)
   ) -> ServerResponse? {
     ConnectionPool().request(
       "POST", "/faults/\(name)", body: body, headers: ["X-Workbook: cut"],
@@ -178,6 +179,6 @@ extension LocalCluster {
     }
     for child in children { child?.kill() }
     for server in servers { await waitForExit(server) }
-    lock.withLock { $0 = nil }
+    folderLock.withLock { $0 = nil }
   }
 }

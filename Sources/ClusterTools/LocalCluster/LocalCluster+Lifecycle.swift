@@ -10,21 +10,21 @@ extension LocalCluster.Plan {
   ///
   /// - Parameter chapters: The chapters that the command supports.
   init(
-    for command: String, _ arguments: Arguments, chapters: [Chapter], minServers: Int = 1,
-    in context: CommandContext
+    command: String, _ arguments: Arguments, chapters: [Chapter], minServers: Int = 1,
+    context: CommandContext
   ) throws {
     self.init(
       chapter: try arguments.chapter(among: chapters), target: arguments.gradingTarget,
-      servers: try arguments.integer("--servers", in: minServers...9) ?? 5,
+      serverCount: try arguments.integer("--servers", in: minServers...9) ?? 5,
       folder: context.url(".workbook/\(command)"), root: context.root,
       isTraced: arguments.values["--trace"] != nil || arguments.values["--html"] != nil)
   }
 
   /// Creates a plan for `finale` or `soak`, which need a key-value store and at least 3 servers.
-  init(forTest command: String, _ arguments: Arguments, in context: CommandContext) throws {
+  init(testCommand command: String, _ arguments: Arguments, context: CommandContext) throws {
     let chapters = Curriculum.chapters(with: .keyValueStore)
-    try self.init(for: command, arguments, chapters: chapters, minServers: 3, in: context)
-    simulatesPowerFailure = chapter.features.contains(.ownDisk)
+    try self.init(command: command, arguments, chapters: chapters, minServers: 3, context: context)
+    simulatesPowerFailure = chapter.features.contains(.persistence)
   }
 
   /// The command that runs the same servers interactively.
@@ -37,7 +37,7 @@ extension LocalCluster.Plan {
 extension LocalCluster {
   /// Builds the runner, and prepares the servers.
   convenience init(
-    _ plan: Plan, in context: CommandContext, keepingData: Bool = false,
+    _ plan: Plan, context: CommandContext, keepingData: Bool = false,
     onExit: @escaping @Sendable (ServerExit) -> Void = { _ in }
   ) async throws {
     let program = try await Grader(context).runner(for: plan.chapter, target: plan.target).get()
@@ -66,7 +66,7 @@ extension LocalCluster {
   private func waitForCrashReport() async {
     let deadline = ContinuousClock.now + .seconds(10)
     while ContinuousClock.now < deadline, unexpectedExits.withLock({ $0.isEmpty }) {
-      guard running.contains(where: { status(of: $0) == nil }) else { return }
+      guard runningServers.contains(where: { status(of: $0) == nil }) else { return }
       try? await Task.sleep(for: .milliseconds(50))
     }
   }

@@ -19,7 +19,7 @@ extension LocalCluster {
   /// Starts a server with a new ID and an empty disk, and adds it to the configuration.
   ///
   /// IDs are never reused, because a server that lost its disk has forgotten its votes and entries.
-  func add() async throws -> Int {
+  func addServer() async throws -> Int {
     let server = try await startSpare()
     try await addToConfiguration(server)
     return server
@@ -27,8 +27,8 @@ extension LocalCluster {
 
   /// Starts a server that isn't in the configuration yet.
   package func startSpare() async throws -> Int {
-    guard plan.spares > 0 else { throw membershipUnsupported }
-    guard servers.count < plan.servers + plan.spares else {
+    guard plan.spareCount > 0 else { throw membershipUnsupportedError }
+    guard servers.count < plan.serverCount + plan.spareCount else {
       throw WorkbookError(
         "All \(servers.count) server IDs have been used. Type `quit`, then start a new cluster.")
     }
@@ -54,7 +54,7 @@ extension LocalCluster {
 
   /// Removes a server from the configuration, and kills it.
   func remove(_ server: Int) async throws {
-    guard plan.spares > 0 else { throw membershipUnsupported }
+    guard plan.spareCount > 0 else { throw membershipUnsupportedError }
     guard !isRemoved(server) else { throw WorkbookError("S\(server) was already removed.") }
     guard members.count > 1 else {
       throw WorkbookError("Can't remove S\(server), the last server.")
@@ -63,23 +63,23 @@ extension LocalCluster {
     try await removeFromConfiguration(server)
     if [.running, .paused].contains(state(of: server)) { try await kill(server) }
     guard let oldLeader, oldLeader.server == server else { return }
-    try await triggerElection(after: oldLeader.term)
+    try await triggerElection(afterTerm: oldLeader.term)
   }
 
   /// Starts an election right away, since the removed leader is never coming back.
   ///
   /// Timers fire one at a time to avoid a split vote. No candidate can win until a quorum has timed
   /// out and forgotten the old leader, so the servers with the longest logs go last.
-  private func triggerElection(after term: Int) async throws {
+  private func triggerElection(afterTerm term: Int) async throws {
     for server in statuses.sorted(by: { $0.lastIndex ?? 0 < $1.lastIndex ?? 0 }).map(\.server) {
       guard statuses.allSatisfy({ $0.term <= term }) else { return }
       // If this fails, the timer will fire on its own.
-      try? elect(server)
+      try? fireElectionTimer(server)
       try await Task.sleep(for: .milliseconds(20))
     }
   }
 
-  private var membershipUnsupported: WorkbookError {
+  private var membershipUnsupportedError: WorkbookError {
     WorkbookError(
       "Chapter \(plan.chapter.number) doesn't support membership changes. Use "
         + "`cluster --chapter 10`.")
@@ -119,7 +119,7 @@ extension LocalCluster.Plan {
     func exists(_ name: String) -> Bool {
       FileManager.default.fileExists(atPath: folder.appendingPathComponent(name).path)
     }
-    let count = (servers...servers + spares).last { exists("S\($0)") } ?? servers
+    let count = (serverCount...serverCount + spareCount).last { exists("S\($0)") } ?? serverCount
     return (1...count).map { LocalCluster.ServerProcess(isRemoved: exists("removed-\($0)")) }
   }
 }
@@ -129,5 +129,5 @@ private struct ConfigurationRequest: StoreRequest {
 
   init(_ servers: [Int]) { redisArguments = ["SERVERS"] + servers.map { "\($0)" } }
 
-  func answer(in value: RedisValue) -> KeyValue.Answer? { value == .ok ? .done : nil }
+  func decodeAnswer(from value: RedisValue) -> KeyValue.Answer? { value == .ok ? .done : nil }
 }

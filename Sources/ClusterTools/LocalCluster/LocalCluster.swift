@@ -13,7 +13,7 @@ package final class LocalCluster: Sendable {
   package struct Plan: Sendable {
     package let chapter: Chapter
     package let target: GradingTarget
-    package let servers: Int
+    package let serverCount: Int
     /// The parent of each server's data folder.
     package let folder: URL
     package let root: URL
@@ -21,25 +21,25 @@ package final class LocalCluster: Sendable {
     /// Whether a killed server loses its unsynced writes, as in a power failure.
     var simulatesPowerFailure = false
     /// Whether the last server stays down when the others start.
-    package var holdsBackLastServer = false
+    package var startsLastServerLate = false
     /// The time limit for a server to start, including reading its whole log.
     var startTimeout = Duration.seconds(30)
 
     package init(
-      chapter: Chapter, target: GradingTarget, servers: Int, folder: URL, root: URL,
-      isTraced: Bool = false, holdsBackLastServer: Bool = false
+      chapter: Chapter, target: GradingTarget, serverCount: Int, folder: URL, root: URL,
+      isTraced: Bool = false, startsLastServerLate: Bool = false
     ) {
       self.chapter = chapter
       self.target = target
-      self.servers = servers
+      self.serverCount = serverCount
       self.folder = folder
       self.root = root
       self.isTraced = isTraced
-      self.holdsBackLastServer = holdsBackLastServer
+      self.startsLastServerLate = startsLastServerLate
     }
 
     /// The number of servers that can join later, in chapters with membership changes.
-    var spares: Int { chapter.features.contains(.membership) ? 20 - servers : 0 }
+    var spareCount: Int { chapter.features.contains(.membership) ? 20 - serverCount : 0 }
   }
 
   enum ProcessState: Hashable, Sendable {
@@ -58,7 +58,7 @@ package final class LocalCluster: Sendable {
     var isRemoved = false
     var child: RunningChild?
     /// The last lines of the process's output.
-    var lines: [String] = []
+    var outputLines: [String] = []
     /// Finishes when the process exits.
     var task: Task<Void, Never>?
   }
@@ -77,7 +77,7 @@ package final class LocalCluster: Sendable {
   private let onExit: @Sendable (ServerExit) -> Void
   let trace: LocalClusterTrace?
   /// Reserves the folder until all the servers have exited.
-  let lock: Mutex<FileLock?>
+  let folderLock: Mutex<FileLock?>
 
   /// The ports of all servers, including spares.
   private let ports: [(peer: Int, client: Int)]
@@ -101,7 +101,7 @@ package final class LocalCluster: Sendable {
   ) throws {
     self.plan = plan
     self.onExit = onExit
-    lock = Mutex(try Self.prepareFolder(for: plan, keepingData: keepingData))
+    folderLock = Mutex(try Self.prepareFolder(for: plan, keepingData: keepingData))
     // Copy the library, because the cache may evict it before a server restarts hours from now.
     let copy = try plugin.map { plugin in
       let copy = plan.folder.appendingPathComponent(".chapter.so")
@@ -112,7 +112,7 @@ package final class LocalCluster: Sendable {
     trace =
       plan.isTraced ? try LocalClusterTrace(plan.folder.appendingPathComponent("traces")) : nil
     var rng = SystemRandomNumberGenerator()
-    let count = plan.servers + plan.spares
+    let count = plan.serverCount + plan.spareCount
     guard let ports = LoopbackPort.allocate(2 * count, using: &rng) else {
       throw WorkbookError("Can't find \(2 * count) free ports between 20000 and 32000.")
     }
@@ -124,7 +124,7 @@ package final class LocalCluster: Sendable {
   private static func prepareFolder(for plan: Plan, keepingData: Bool) throws -> FileLock {
     let manager = FileManager.default
     let marker = plan.folder.appendingPathComponent("servers")
-    let text = "chapter \(plan.chapter.number), \(plan.servers) servers\n"
+    let text = "chapter \(plan.chapter.number), \(plan.serverCount) servers\n"
     do {
       try manager.createDirectory(at: plan.folder, withIntermediateDirectories: true)
       guard let lock = try FileLock(plan.folder.appendingPathComponent("lock")) else {
@@ -152,7 +152,7 @@ package final class LocalCluster: Sendable {
   ///
   /// - Throws: `WorkbookError` with the server's own message if a server fails to start.
   func start() async throws {
-    let initialServers = members.dropLast(plan.holdsBackLastServer ? 1 : 0)
+    let initialServers = members.dropLast(plan.startsLastServerLate ? 1 : 0)
     for server in initialServers { launch(server) }
     for server in initialServers { try await waitUntilReady(server) }
   }
@@ -160,7 +160,7 @@ package final class LocalCluster: Sendable {
   func state(of server: Int) -> ProcessState { processes.withLock { $0[server - 1].state } }
 
   /// The servers that are up and not paused.
-  package var running: [Int] { servers.filter { state(of: $0) == .running } }
+  package var runningServers: [Int] { servers.filter { state(of: $0) == .running } }
 
   /// The servers that exited without being killed, earliest first.
   let unexpectedExits = Mutex<[ServerExit]>([])
@@ -171,7 +171,7 @@ package final class LocalCluster: Sendable {
     let child = program.process(arguments(for: server), environment: Self.environment)
     processes.withLock { processes in
       processes[server - 1].state = .starting
-      processes[server - 1].lines = []
+      processes[server - 1].outputLines = []
       processes[server - 1].task = Task { await self.supervise(server, child) }
     }
   }
@@ -190,7 +190,7 @@ package final class LocalCluster: Sendable {
     let peers = ports.enumerated().map {
       "\($0 + 1)=127.0.0.1:\($1.peer)/127.0.0.1:\($1.client)"
     }
-    let initialMembers = (1...plan.servers).map { "\($0)" }.joined(separator: ",")
+    let initialMembers = (1...plan.serverCount).map { "\($0)" }.joined(separator: ",")
     let milliseconds = { (time: Duration) in "\(Int(time / .milliseconds(1)))" }
     return [
       "node", "\(plan.chapter.number)", "--subject", plan.target.rawValue, "--id", "\(server)",
@@ -200,7 +200,7 @@ package final class LocalCluster: Sendable {
       milliseconds(Self.electionTimeout.lowerBound) + "-"
         + milliseconds(Self.electionTimeout.upperBound),
       "--heartbeat", milliseconds(Self.heartbeatInterval), "--faults",
-    ] + (plan.spares > 0 ? ["--founders", initialMembers] : [])
+    ] + (plan.spareCount > 0 ? ["--founders", initialMembers] : [])
       + (plan.simulatesPowerFailure ? ["--power-cuts"] : []) + (trace?.arguments(for: server) ?? [])
   }
 
@@ -226,7 +226,7 @@ package final class LocalCluster: Sendable {
       processes[server - 1].child = nil
       guard processes[server - 1].state != .killed else { return nil }
       let exit = ServerExit(
-        server, status: status, lines: processes[server - 1].lines, root: plan.root,
+        server, status: status, lines: processes[server - 1].outputLines, root: plan.root,
         chapter: plan.chapter)
       processes[server - 1].state = .exited(exit)
       return exit
@@ -243,7 +243,8 @@ package final class LocalCluster: Sendable {
     processes.withLock { processes in
       let process = processes[server - 1]
       if !line.hasPrefix(#"{"ready""#) {
-        processes[server - 1].lines = process.lines.suffix(Self.maxOutputLines - 1) + [line]
+        processes[server - 1].outputLines =
+          process.outputLines.suffix(Self.maxOutputLines - 1) + [line]
       } else if process.state == .starting {
         processes[server - 1].state = .running
       }

@@ -14,7 +14,7 @@ struct LocalClusterRecorder {
   private static let maxPageEvents = 50_000
 
   /// Checks up front that the files are writable, so that a long run isn't wasted.
-  init(_ arguments: Arguments, in context: CommandContext) throws {
+  init(_ arguments: Arguments, context: CommandContext) throws {
     func file(_ option: String) throws -> URL? {
       guard let path = arguments.values[option] else { return nil }
       let file = URL(fileURLWithPath: path)
@@ -53,7 +53,7 @@ struct LocalClusterRecorder {
 
   private func write(_ cluster: LocalCluster, _ seed: UInt64?, _ isQuiet: Bool) async throws {
     guard let clusterTrace = cluster.trace else { return }
-    let progress = ProgressIndicator("writing the trace …", on: context.console)
+    let progress = ProgressIndicator("writing the trace …", console: context.console)
     defer { progress.end() }
     let header = Trace.Header(
       chapter: cluster.plan.chapter.number, servers: cluster.servers.count, seed: seed,
@@ -61,13 +61,13 @@ struct LocalClusterRecorder {
     let mergedTrace = try clusterTrace.merged(header)
     if let traceFile { try mergedTrace.jsonLines.write(toPath: traceFile.path) }
     if let pageFile {
-      try TracePage(of: mergedTrace.tail(Self.maxPageEvents)).html.write(toPath: pageFile.path)
+      try TracePage(trace: mergedTrace.tail(Self.maxPageEvents)).html.write(toPath: pageFile.path)
     }
     guard !isQuiet else { return }
     if let name = traceFile?.lastPathComponent {
       context.console.writeWrapped("Wrote \(mergedTrace.events.count) events to \(name).")
     }
-    if let pageFile { await context.show(pageFile, opening: false) }
+    if let pageFile { await context.show(pageFile, openInBrowser: false) }
   }
 }
 

@@ -9,7 +9,7 @@ internal import Tracing
 /// All the processes share the machine's monotonic clock, so their events can be sorted by time.
 final class LocalClusterTrace: Sendable {
   /// The `MonotonicClock` reading that corresponds to time 0.
-  let start = MonotonicClock.nanoseconds
+  let startTime = MonotonicClock.nanoseconds
   private let folder: URL
   private let state = Mutex<(events: [Trace.Event], files: [URL], isOver: Bool)>(([], [], false))
 
@@ -25,7 +25,7 @@ final class LocalClusterTrace: Sendable {
   }
 
   /// Returns a new trace file for a server that's about to start.
-  func file(for server: Int) -> URL {
+  func makeFile(for server: Int) -> URL {
     state.withLock { state in
       let file = folder.appendingPathComponent("S\(server)-\(state.files.count + 1).jsonl")
       state.files.append(file)
@@ -35,7 +35,7 @@ final class LocalClusterTrace: Sendable {
 
   /// Returns the arguments that make a server write its trace to a new file.
   func arguments(for server: Int) -> [String] {
-    ["--trace", file(for: server).path, "--trace-start", "\(start)"]
+    ["--trace", makeFile(for: server).path, "--trace-start", "\(startTime)"]
   }
 
   /// Records a fault or a recovery.
@@ -45,10 +45,12 @@ final class LocalClusterTrace: Sendable {
     state.withLock { state in
       guard !state.isOver else { return }
       var event = Trace.Event(
-        at: MonotonicClock.nanoseconds - start, kind, server.map(ServerID.init(_:)),
+        time: MonotonicClock.nanoseconds - startTime, kind, server.map(ServerID.init(_:)),
         peer: peer.map(ServerID.init(_:)))
       event.delay = delay
-      if let id = event.server, let delay { event.sentence = Trace.describeDelay(id, by: delay) }
+      if let id = event.server, let delay {
+        event.sentence = Trace.describeDelay(id, nanoseconds: delay)
+      }
       state.events.append(event)
     }
   }
@@ -81,16 +83,16 @@ final class LocalClusterTrace: Sendable {
 /// still in flight at the end.
 private struct MergedMessages {
   private(set) var events: [Trace.Event] = []
-  private var sent: Set<Int> = []
+  private var sentMessages: Set<Int> = []
   /// Maps each message that never arrives to its link, until the message is marked as lost.
-  private var undelivered: [Int: Link] = [:]
+  private var undeliveredMessages: [Int: Link] = [:]
   private var blockedLinks: Set<Link> = []
   private var downServers: Set<ServerID> = []
 
   private struct Link: Hashable {
     let from, to: ServerID
 
-    init?(of event: Trace.Event) {
+    init?(event: Trace.Event) {
       guard let server = event.server, let peer = event.peer else { return nil }
       from = server
       to = peer
@@ -107,14 +109,14 @@ private struct MergedMessages {
   private mutating func add(_ event: Trace.Event, _ settledMessages: Set<Int>) {
     var event = event
     switch event.kind {
-    case .sent: if let number = event.number { sent.insert(number) }
+    case .sent: if let number = event.number { sentMessages.insert(number) }
     case .delivered:
       addMissingSend(for: event)
       (event.message, event.inReplyTo) = (nil, nil)
     case .lost:
       // Skip this event if the message has no send event.
-      guard let number = event.number, sent.contains(number) else { return }
-    case .cut: if let link = Link(of: event) { blockedLinks.insert(link) }
+      guard let number = event.number, sentMessages.contains(number) else { return }
+    case .cut: if let link = Link(event: event) { blockedLinks.insert(link) }
     case .healed: blockedLinks = []
     case .crashed: if let id = event.server { downServers.insert(id) }
     case .started: if let id = event.server { downServers.remove(id) }
@@ -122,7 +124,7 @@ private struct MergedMessages {
     }
     events.append(event)
     if event.kind == .sent, let number = event.number, !settledMessages.contains(number) {
-      undelivered[number] = Link(of: event)
+      undeliveredMessages[number] = Link(event: event)
     }
     if [.sent, .cut, .crashed].contains(event.kind) { addLosses(at: event.time) }
   }
@@ -130,20 +132,20 @@ private struct MergedMessages {
   /// Adds a send event if the sender was killed before it could write the event.
   private mutating func addMissingSend(for event: Trace.Event) {
     guard let number = event.number, let sender = event.peer, let message = event.message,
-      sent.insert(number).inserted
+      sentMessages.insert(number).inserted
     else { return }
-    var send = Trace.Event(at: event.time, .sent, sender, peer: event.server, number: number)
+    var send = Trace.Event(time: event.time, .sent, sender, peer: event.server, number: number)
     (send.message, send.inReplyTo) = (message, event.inReplyTo)
     events.append(send)
   }
 
   /// Marks messages as lost if a partition or crash now keeps them from arriving.
   private mutating func addLosses(at time: Int64) {
-    for (number, link) in undelivered.sorted(by: { $0.key < $1.key }) {
+    for (number, link) in undeliveredMessages.sorted(by: { $0.key < $1.key }) {
       let isPartitioned = blockedLinks.contains(link)
       guard isPartitioned || !downServers.isDisjoint(with: [link.from, link.to]) else { continue }
-      undelivered[number] = nil
-      var event = Trace.Event(at: time, .lost, link.to, peer: link.from, number: number)
+      undeliveredMessages[number] = nil
+      var event = Trace.Event(time: time, .lost, link.to, peer: link.from, number: number)
       event.detail = isPartitioned ? "cut" : "down"
       events.append(event)
     }

@@ -11,7 +11,7 @@ package struct ServerExit: Hashable, Sendable {
 
   /// Determines why a server exited, based on its exit status and last lines of output.
   init(_ server: Int, status: ProcessExit, lines: [String], root: URL, chapter: Chapter? = nil) {
-    let lastLine = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(below: root)
+    let lastLine = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(relativeTo: root)
     isUnimplemented = status == .exited(3)
     switch status {
     case .exited(3): message = "S\(server) exited: \(lastLine)."

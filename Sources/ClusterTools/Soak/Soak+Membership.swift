@@ -5,10 +5,10 @@ extension Soak {
   /// Starts the round's membership change, if any. The task returns a description of the change.
   ///
   /// Additions and removals alternate, and are spread out so that the spare IDs don't run out.
-  func startChange(inRound number: Int) async throws -> Task<String, any Error>? {
-    let spares = cluster.plan.spares
+  func startMembershipChange(inRound number: Int) async throws -> Task<String, any Error>? {
+    let spares = cluster.plan.spareCount
     guard spares > 0, number.isMultiple(of: rounds.count / (2 * spares) + 1) else { return nil }
-    guard cluster.members.count > cluster.plan.servers else {
+    guard cluster.members.count > cluster.plan.serverCount else {
       let server = try await cluster.startSpare()
       return Task {
         try await cluster.addToConfiguration(server)
@@ -32,7 +32,7 @@ extension Soak {
       } onCancel: {
         change.cancel()
       }
-      try await cluster.kill(cluster.running.filter(cluster.isRemoved))
+      try await cluster.kill(cluster.runningServers.filter(cluster.isRemoved))
       return description
     } catch let error as WorkbookError {
       throw cluster.membershipViolation(error)

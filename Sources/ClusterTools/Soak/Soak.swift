@@ -24,7 +24,7 @@ struct Soak: Sendable {
     let counter = hasSessions ? SoakCounter(ports: cluster.allClientPorts) : nil
     clients.start()
     counter?.start()
-    let progress = ProgressIndicator("running …", on: console)
+    let progress = ProgressIndicator("running …", console: console)
     do {
       for number in rounds.indices {
         try await runRound(number)
@@ -39,16 +39,16 @@ struct Soak: Sendable {
     try await clients.finish()
     try await expectLeader()
     if let counter { console.writeWrapped(try await counter.verify(cluster), indent: 0) }
-    if cluster.plan.spares > 0 {
-      let addedCount = cluster.servers.count - cluster.plan.servers
+    if cluster.plan.spareCount > 0 {
+      let addedCount = cluster.servers.count - cluster.plan.serverCount
       let removedCount = cluster.servers.count(where: cluster.isRemoved)
       console.writeWrapped(
         "During the faults, \(addedCount) servers joined and \(removedCount) were removed.",
         indent: 0)
     }
-    let readProgress = ProgressIndicator("reading every key one last time …", on: console)
+    let readProgress = ProgressIndicator("reading every key one last time …", console: console)
     defer { readProgress.end() }
-    if let (key, reason) = clients.readAll() {
+    if let (key, reason) = clients.readAllKeys() {
       throw cluster.violation(
         "All servers are running again, but key \"\(key)\" can't be read. \(reason)",
         "A connected quorum is enough to make progress.", "§5.3",
@@ -60,7 +60,7 @@ struct Soak: Sendable {
   private func runRound(_ number: Int) async throws {
     let round = rounds[number]
     try await Task.sleep(for: round.quietTime)
-    let change = try await startChange(inRound: number)
+    let change = try await startMembershipChange(inRound: number)
     defer { change?.cancel() }
     let time = MonotonicClock.nanoseconds
     let description = try await inject(round.faults)
@@ -84,7 +84,7 @@ struct Soak: Sendable {
 
   /// Injects the faults, and returns a description of them.
   private func inject(_ faults: [SoakRound.Fault]) async throws -> String {
-    var healthyServers = cluster.running
+    var healthyServers = cluster.runningServers
     let leader = cluster.leader?.server
     var isolatedServers: [Int] = []
     var descriptions: [String] = []
@@ -114,7 +114,9 @@ struct Soak: Sendable {
           try cluster.partition([isolatedServers])
         }
       case .slow(let target, let delay):
-        try await apply(to: target, "is slowed by \(delay) ms") { try cluster.slow($0, by: delay) }
+        try await apply(to: target, "is slowed by \(delay) ms") {
+          try cluster.slow($0, milliseconds: delay)
+        }
       }
     }
     return descriptions.joined(separator: "; ")
@@ -135,7 +137,7 @@ struct Soak: Sendable {
   func checkHistory() throws {
     let history = clients.history
     let count = history.operations.count
-    let progress = ProgressIndicator("checking \(count) operations …", on: console)
+    let progress = ProgressIndicator("checking \(count) operations …", console: console)
     defer { progress.end() }
     switch LinearizabilityChecker.result(for: history) {
     case .linearizable: break
@@ -176,17 +178,18 @@ struct Soak: Sendable {
 
 extension ClusterCommands {
   static func soak(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
-    let plan = try LocalCluster.Plan(forTest: "soak", arguments, in: context)
+    let plan = try LocalCluster.Plan(testCommand: "soak", arguments, context: context)
     let seconds = try arguments.integer("--seconds", in: 1...3600) ?? 30
     let seed = try arguments.seed() ?? UInt64.random(in: 1...9_999)
     let console = context.console
-    let recorder = try LocalClusterRecorder(arguments, in: context)
-    let cluster = try await LocalCluster(plan, in: context)
-    let rounds = SoakRound.generate(seed: seed, servers: plan.servers, duration: .seconds(seconds))
+    let recorder = try LocalClusterRecorder(arguments, context: context)
+    let cluster = try await LocalCluster(plan, context: context)
+    let rounds = SoakRound.generate(
+      seed: seed, servers: plan.serverCount, duration: .seconds(seconds))
     let clients = SoakClients(ports: cluster.allClientPorts, seed: seed)
     let soak = Soak(cluster: cluster, rounds: rounds, clients: clients, console: console)
     console.writeWrapped(
-      "Seed \(seed): \(SoakClients.count) clients, \(plan.servers) servers, "
+      "Seed \(seed): \(SoakClients.count) clients, \(plan.serverCount) servers, "
         + "\(rounds.count) rounds of faults.", indent: 0)
     do {
       try await recorder.run(cluster, seed: seed) {

@@ -36,7 +36,7 @@ final class SoakClients: Sendable {
 
   private func runClient(_ number: Int) {
     var rng = SeededGenerator(seed: seed &* 1_000 &+ UInt64(number))
-    let store = StoreClient(ports: ports, startingAt: number)
+    let store = StoreClient(ports: ports, firstServerIndex: number)
     var clientID = number
     var lastReadValues: [String: String] = [:]
     var count = 0
@@ -45,7 +45,7 @@ final class SoakClients: Sendable {
       count += 1
       let value = "\(number)-\(count)"
       let operation = Self.operation(index, value, lastReadValues, using: &rng)
-      let completed = record(operation, as: clientID) {
+      let completed = record(operation, client: clientID) {
         store.attempt(operation, timeout: Self.timeout)
       }.operation
       if case .ok(.value(let value)) = completed.ending { lastReadValues[operation.key] = value }
@@ -73,7 +73,7 @@ final class SoakClients: Sendable {
 
   /// Calls `send`, and adds the operation to the history with its timing and outcome.
   private func record(
-    _ operation: KeyValue.Operation, as client: Int, _ send: () -> StoreClient.Response
+    _ operation: KeyValue.Operation, client: Int, _ send: () -> StoreClient.Response
   ) -> (operation: ClientOperation, response: StoreClient.Response) {
     let callTime = MonotonicClock.nanoseconds
     let response = send()
@@ -93,10 +93,12 @@ final class SoakClients: Sendable {
   /// Reads every key one last time, so that the history exposes any lost write.
   ///
   /// - Returns: The first key that couldn't be read and the reason, if any.
-  func readAll() -> (key: String, reason: String)? {
+  func readAllKeys() -> (key: String, reason: String)? {
     let store = StoreClient(ports: ports)
     for key in Set(history.operations.map(\.operation.key)).sorted() {
-      let read = record(.get(key: key), as: 0) { store.run(.get(key: key), timeout: .seconds(15)) }
+      let read = record(.get(key: key), client: 0) {
+        store.run(.get(key: key), timeout: .seconds(15))
+      }
       if let reason = read.response.reason { return (key, reason) }
     }
     return nil

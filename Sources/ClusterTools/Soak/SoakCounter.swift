@@ -19,7 +19,7 @@ package final class SoakCounter: Sendable {
   private struct Tally {
     /// The number of acknowledged increments.
     var increments = 0
-    var lastIncrement = ContinuousClock.now
+    var lastIncrementTime = ContinuousClock.now
     var longestPause = Duration.zero
     /// The number of times a client resent a command that may already have been in a log.
     var retries = 0
@@ -40,7 +40,7 @@ package final class SoakCounter: Sendable {
   package func start() {
     threads.start(Self.clientCount) { index in
       do {
-        try self.runClient(using: StoreClient(ports: self.ports, startingAt: index))
+        try self.runClient(using: StoreClient(ports: self.ports, firstServerIndex: index))
       } catch {
         self.tally.withLock { $0.firstError = $0.firstError ?? "\(error)" }
       }
@@ -53,12 +53,12 @@ package final class SoakCounter: Sendable {
   /// Returns the longest gap between increments while `body` runs and until the next increment.
   /// Returns nil if there's no increment within `timeout` after `body` returns.
   package func longestPause(
-    within timeout: Duration, while body: () async throws -> Void
+    timeout: Duration, during body: () async throws -> Void
   ) async throws -> Duration? {
     tally.withLock { $0.longestPause = .zero }
     try await body()
     let end = ContinuousClock.now
-    while tally.withLock({ $0.lastIncrement }) < end {
+    while tally.withLock({ $0.lastIncrementTime }) < end {
       guard ContinuousClock.now < end + timeout else { return nil }
       try await Task.sleep(for: .milliseconds(5))
     }
@@ -121,8 +121,8 @@ package final class SoakCounter: Sendable {
       tally.withLock { tally in
         let now = ContinuousClock.now
         tally.increments += 1
-        tally.longestPause = max(tally.longestPause, now - tally.lastIncrement)
-        tally.lastIncrement = now
+        tally.longestPause = max(tally.longestPause, now - tally.lastIncrementTime)
+        tally.lastIncrementTime = now
       }
     }
   }

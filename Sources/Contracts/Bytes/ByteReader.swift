@@ -85,7 +85,7 @@ package struct ByteReader {
     return remaining.prefix(count)
   }
 
-  package mutating func readFixed() throws(MalformedDataError) -> UInt32 {
+  package mutating func readFixed32() throws(MalformedDataError) -> UInt32 {
     var number: UInt32 = 0
     for shift in [0, 8, 16, 24] as [UInt32] { number |= UInt32(try readByte()) << shift }
     return number

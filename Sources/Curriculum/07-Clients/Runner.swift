@@ -10,5 +10,7 @@ internal import Solution07
     (state: any ClientsChapter.Type) in state.grader
   }
 
-  static func server(of state: Any) -> Any { (state as? any ClientsChapter.Type)?.server ?? state }
+  static func serverType(for state: Any) -> Any {
+    (state as? any ClientsChapter.Type)?.server ?? state
+  }
 }

@@ -41,10 +41,10 @@ public struct Chapter: Hashable, Sendable {
     /// The servers can run as processes.
     case cluster
     /// The learner implements the whole server, not just its state machine.
-    case ownServer
+    case learnerImplementsServer
     case keyValueStore, readIndex, sessions, snapshots, membership
     /// The servers persist their own state.
-    case ownDisk
+    case persistence
   }
 
   /// A `workbook` command to suggest, and its purpose.
@@ -60,7 +60,7 @@ public struct Chapter: Hashable, Sendable {
 
   public init(
     _ number: Int, _ folder: String, _ title: String, _ steps: [Step],
-    inheriting inheritedFiles: [InheritedFile] = [], features: Set<Feature> = [],
+    inheritedFiles: [InheritedFile] = [], features: Set<Feature> = [],
     simulation: ChapterSimulation? = nil, suggestions: [Suggestion] = []
   ) {
     self.number = number
@@ -74,23 +74,23 @@ public struct Chapter: Hashable, Sendable {
   }
 
   /// Returns the step that implements the function with the given signature.
-  public func step(of signature: String) -> Step? {
+  public func step(implementing signature: String) -> Step? {
     let name = String(signature.prefix { $0 != "(" })
     return steps.first { $0.functions.contains(signature) || $0.functions.contains(name) }
   }
 
   /// Returns the path of the learner's copy of an inherited file.
-  public func path(of inherited: InheritedFile) -> String { "Chapters/\(folder)/\(inherited.file)" }
+  public func path(of inherited: InheritedFile) -> String { "Chapters/\(folder)/\(inherited.name)" }
 
   /// Returns the path of the solution's version of an inherited file.
   public func solutionPath(of inherited: InheritedFile) -> String {
-    "Solutions/\(folder)/\(inherited.file)"
+    "Solutions/\(folder)/\(inherited.name)"
   }
 }
 
 /// A file with an earlier chapter's solution, which `carry` can replace with the learner's own.
 public struct InheritedFile: Hashable, Sendable {
-  public let file: String
+  public let name: String
   /// The chapter that the file's functions come from; nil if the whole file is provided code.
   public let chapter: Int?
   /// The earlier versions of a provided file's functions.
@@ -113,7 +113,8 @@ public struct InheritedFile: Hashable, Sendable {
     public let needsAdapting: Bool
 
     public init(
-      _ function: String, from step: StepID, named name: String? = nil, needsAdapting: Bool = true
+      _ function: String, step: StepID, formerlyNamed name: String? = nil,
+      needsAdapting: Bool = true
     ) {
       self.function = function
       self.step = step
@@ -123,10 +124,10 @@ public struct InheritedFile: Hashable, Sendable {
   }
 
   public init(
-    file: String, chapter: Int?, origins: [Origin] = [], missingNames: [String] = [],
+    name: String, chapter: Int?, origins: [Origin] = [], missingNames: [String] = [],
     isAddedAfterRelease: Bool = false
   ) {
-    self.file = file
+    self.name = name
     self.chapter = chapter
     self.origins = origins
     self.missingNames = missingNames
@@ -146,17 +147,17 @@ public struct Step: Hashable, Sendable {
   /// Whether the chapter can be completed without this step.
   public package(set) var isOptional: Bool
   /// The message field that locates the step's code if the learner has renamed its functions.
-  package let field: String?
+  package let fallbackField: String?
 
   public init(
     _ id: StepID, _ title: String, _ functions: [String], isOptional: Bool = false,
-    field: String? = nil
+    fallbackField: String? = nil
   ) {
     self.id = id
     self.title = title
     self.functions = functions
     self.isOptional = isOptional
-    self.field = field
+    self.fallbackField = fallbackField
   }
 
   /// The ID as it's printed and typed.

@@ -3,13 +3,14 @@ package import SwiftSource
 extension SourceFile {
   /// Returns the line of the step's first function, falling back to a use of its `fallbackField`.
   package func line(of step: Step) -> Int? {
-    step.functions.lazy.compactMap { line(of: $0) }.first ?? step.field.flatMap(line(ofField:))
+    step.functions.lazy.compactMap { line(of: $0) }.first
+      ?? step.fallbackField.flatMap(line(ofField:))
   }
 
   /// Returns the line of whichever step function was called, falling back to the step's own line.
   ///
   /// - Parameter calls: Function names as a step lists them, or calls such as `stopTimer()`.
-  package func line(of step: Step, calling calls: [String]) -> Int? {
+  package func line(of step: Step, calls: [String]) -> Int? {
     let candidates = functions(of: step)
     let called =
       candidates.first { calls.contains(where: $0.matches) }
@@ -27,7 +28,7 @@ extension SourceFile {
     guard !step.functions.isEmpty else { return false }
     let stepFunctions = functions(of: step)
     guard !stepFunctions.isEmpty else {
-      return step.isOptional && step.field.flatMap(line(ofField:)) == nil
+      return step.isOptional && step.fallbackField.flatMap(line(ofField:)) == nil
     }
     return stepFunctions.allSatisfy { $0.tokens.contains { $0.text == "todo" } }
   }

@@ -4,12 +4,12 @@ public struct StepID: Hashable, Comparable, Sendable, LosslessStringConvertible 
   public let position: Int
 
   public init?(_ text: String) {
-    self.init(startOf: text)
+    self.init(prefixOf: text)
     guard description == text else { return nil }
   }
 
   /// Parses the step that begins a heading or rule ID, such as "1.3 Task groups" or "1.3.order".
-  public init?(startOf text: some StringProtocol) {
+  public init?(prefixOf text: some StringProtocol) {
     let numbers = text.prefix { $0 != " " }.split(separator: ".").map { Int($0) }
     guard numbers.count >= 2, let chapter = numbers[0], let position = numbers[1] else {
       return nil
@@ -26,7 +26,7 @@ public struct StepID: Hashable, Comparable, Sendable, LosslessStringConvertible 
 
 extension StepID: ExpressibleByStringLiteral {
   public init(stringLiteral text: String) {
-    guard let id = StepID(startOf: text) else { preconditionFailure("'\(text)' isn't a step") }
+    guard let id = StepID(prefixOf: text) else { preconditionFailure("'\(text)' isn't a step") }
     self = id
   }
 }

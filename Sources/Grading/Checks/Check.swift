@@ -14,8 +14,8 @@ public struct Check: Sendable {
   /// Any other error is attributed to the learner's code. If the process exits during the
   /// preparation, the step passes "so far". A check with a preparation must therefore come last.
   package init(
-    _ id: String, _ statement: String, section: String = "", calling call: String = "",
-    preparing preparation: (@Sendable (CheckContext) throws -> Void)? = nil,
+    _ id: String, _ statement: String, section: String = "", call: String = "",
+    preparation: (@Sendable (CheckContext) throws -> Void)? = nil,
     _ body: @escaping @Sendable (CheckContext) throws -> Void
   ) {
     rule = Rule(id, statement, section: section)
@@ -29,8 +29,8 @@ public struct Check: Sendable {
 
   /// Creates a check whose body may return a summary of its coverage, shown when the step passes.
   package init(
-    _ rule: Rule, calling call: String,
-    reportingCoverage body: @escaping @Sendable () throws -> String?
+    _ rule: Rule, call: String,
+    body: @escaping @Sendable () throws -> String?
   ) {
     self.rule = rule
     self.call = call
@@ -42,8 +42,8 @@ public struct Check: Sendable {
   ///
   /// Use it for behavior that a released chapter didn't require, so that code written for that
   /// edition keeps passing. Give it the ID of a rule that's checked earlier in the same step.
-  package func advising(_ note: String) -> Check {
-    Check(rule, calling: call) {
+  package func asAdvisory(_ note: String) -> Check {
+    Check(rule, call: call) {
       do {
         return try run()
       } catch is RuleViolation, is ShrinkableViolation {
@@ -55,13 +55,13 @@ public struct Check: Sendable {
   /// Returns a check that reports every failure under its own rule.
   ///
   /// Otherwise, a simulated cluster reports failures under the cluster step's rules.
-  package func claimingFailures() -> Check {
+  package func reportingUnderOwnRule() -> Check {
     @Sendable func reattributed(_ violation: RuleViolation) -> RuleViolation {
       var violation = violation
       violation.rule = rule
       return violation
     }
-    return Check(rule, calling: call) {
+    return Check(rule, call: call) {
       do {
         return try run()
       } catch let shrinkable as ShrinkableViolation {
@@ -79,7 +79,7 @@ public struct Check: Sendable {
   @discardableResult
   func run() throws -> String? { try body(context) }
 
-  func calling(_ call: String, section: String) -> Check {
+  func withDefaultCall(_ call: String, section: String) -> Check {
     var check = self
     if check.call.isEmpty { check.call = call }
     if rule.section.isEmpty { check.rule = Rule(rule.id, rule.statement, section: section) }
@@ -144,13 +144,13 @@ extension ListBuilder<Check> {
   package typealias Defaults = (call: String, section: String)
 
   /// Sets the default call and section for a list of checks. It must be the list's first line.
-  package static func defaults(calling call: String = "", section: String = "") -> Defaults {
+  package static func defaults(call: String = "", section: String = "") -> Defaults {
     (call, section)
   }
 
   package static func buildExpression(_ defaults: Defaults) -> Defaults { defaults }
 
   package static func buildBlock(_ defaults: Defaults, _ parts: [Check]...) -> [Check] {
-    parts.joined().map { $0.calling(defaults.call, section: defaults.section) }
+    parts.joined().map { $0.withDefaultCall(defaults.call, section: defaults.section) }
   }
 }

@@ -104,7 +104,7 @@ package struct CheckContext: Sendable {
       try result.get()
     } catch var violation as RuleViolation {
       if violation.trace.isEmpty { violation.trace = simulation.trace }
-      violation.recording = recording(of: simulation, endingIn: violation)
+      violation.recording = recording(of: simulation, violation: violation)
       throw violation
     } catch SimulationError.deadlock(let time) {
       var violation = RuleViolation.deadlock(in: call, violating: rule, at: time)
@@ -115,15 +115,15 @@ package struct CheckContext: Sendable {
         (violation.summary, violation.functions) = (summary, functions)
       }
       violation.trace = simulation.trace
-      violation.recording = recording(of: simulation, endingIn: violation)
+      violation.recording = recording(of: simulation, violation: violation)
       throw violation
     }
     if let leak = simulation.leaks.first { throw leak }
   }
 
   /// Returns the run's trace for an HTML page, or nil if it has no servers.
-  private func recording(of simulation: Simulation, endingIn violation: RuleViolation) -> Trace? {
-    guard let server = simulation.events.first?.server, let step = StepID(startOf: rule.id)
+  private func recording(of simulation: Simulation, violation: RuleViolation) -> Trace? {
+    guard let server = simulation.events.first?.server, let step = StepID(prefixOf: rule.id)
     else { return nil }
     // A server that isn't a peer still needs a lane if it was sent a message.
     let lastServer = simulation.events.compactMap(\.server).max() ?? server
@@ -132,7 +132,7 @@ package struct CheckContext: Sendable {
         chapter: step.chapter, servers: lastServer.number, seed: nil,
         scenario: "\(call): \(server) runs your code, and its peers are scripted"),
       events: simulation.events)
-    trace.fail(violation.rule.id, violation.summary, at: simulation.now, by: server)
+    trace.recordFailure(violation.rule.id, violation.summary, at: simulation.now, server: server)
     return trace
   }
 }

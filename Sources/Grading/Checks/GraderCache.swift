@@ -24,7 +24,7 @@ package enum GraderCache {
   static func value<Value: Codable>(
     named name: String, besideExecutable path: String, _ compute: () -> Value
   ) -> Value {
-    guard let stamp = FileStamp.of(path) else { return compute() }
+    guard let stamp = FileStamp.stamp(forFile: path) else { return compute() }
     let header = Data("\(stamp)\n".utf8)
     let file = URL(fileURLWithPath: "\(path).cache/\(name)")
     if let data = try? Data(contentsOf: file), data.starts(with: header),

@@ -23,7 +23,7 @@ extension [Check] {
     }
     @Sendable func report(_ line: ReportLine) { line.write(to: file) }
     Todo.onReached { heading, path, line in
-      let step = steps.first { $0.id == StepID(startOf: heading) }
+      let step = steps.first { $0.id == StepID(prefixOf: heading) }
       report(.unimplemented(heading: step?.heading ?? heading, path: path, line: line))
       _exit(0)
     }
@@ -66,7 +66,7 @@ extension [Check] {
     } catch SimulationError.deadlock(let time) {
       return .deadlocked(.deadlock(in: check.call, violating: check.rule, at: time))
     } catch let error as SimulationError {
-      return .deadlocked(RuleViolation(interrupting: check.rule, error.description))
+      return .deadlocked(RuleViolation(interruptedRule: check.rule, error.description))
     } catch let leak as SimulationLeak {
       return .failed(.leak(leak, in: check))
     } catch {
@@ -87,8 +87,8 @@ extension RuleViolation {
 
   fileprivate static func leak(_ leak: SimulationLeak, in check: Check) -> RuleViolation {
     let isSleep = leak == .realSleep
-    let rule = isSleep ? ForbiddenCalls.time : ForbiddenCalls.threads
-    return (StepID(startOf: check.rule.id).map { ForbiddenCalls.rule(rule, in: $0) } ?? rule)
+    let rule = isSleep ? ForbiddenAPI.timeRule : ForbiddenAPI.threadsRule
+    return (StepID(prefixOf: check.rule.id).map { ForbiddenAPI.rule(rule, step: $0) } ?? rule)
       .violation(
         "\(check.call): \(leak.description)",
         expected: isSleep ? "a sleep on the injected clock" : "all work runs in the simulator",

@@ -38,12 +38,13 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
   private static let maxDelay = 10_000
 
   /// Parses the faults for `count` servers. Fails on a syntax error or an unknown server.
-  public init?(_ text: String, servers serverCount: Int) {
+  public init?(_ text: String, serverCount: Int) {
     var entries: [ScheduledAction] = []
     for line in text.split(separator: ";") {
       let words = line.split(separator: " ").map(String.init)
       guard words.count > 1, let time = Self.parseTime(words[0]), time <= Self.maxTime,
-        let actions = Self.parseActions(words[1], Array(words.dropFirst(2)), servers: serverCount)
+        let actions = Self.parseActions(
+          words[1], Array(words.dropFirst(2)), serverCount: serverCount)
       else { return nil }
       entries += actions.map { ScheduledAction(time: time, action: $0) }
     }
@@ -65,7 +66,7 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
     return .milliseconds(whole) + .nanoseconds(Int64(nanoseconds))
   }
 
-  private static func parseActions(_ verb: String, _ words: [String], servers serverCount: Int)
+  private static func parseActions(_ verb: String, _ words: [String], serverCount: Int)
     -> [Action]?
   {
     switch verb {

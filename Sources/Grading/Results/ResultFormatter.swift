@@ -12,7 +12,7 @@ public enum ResultFormatter {
   }
 
   /// Describes what a passing step tested, or what can't be tested yet.
-  private static func coverageNote(of result: StepResult) -> String? {
+  private static func coverageNote(for result: StepResult) -> String? {
     guard result.status == .passed else { return nil }
     guard let laterStep = result.unimplementedStepID?.description ?? result.unimplementedStep else {
       return result.coverage.isEmpty ? nil : result.coverage.joined(separator: ", ")
@@ -43,11 +43,11 @@ public enum ResultFormatter {
     case .passed, .todo:
       return [headline(for: result, style: style)]
         + result.notes.flatMap { style.wrapped("Note: \($0)", indent: 4) }
-        + printed(by: result, style: style)
+        + printedOutput(of: result, style: style)
     case .failed, .crashed, .timeout:
       return [headline(for: result, style: style)]
         + (result.violation.map { details(of: $0, for: result, style: style) } ?? [])
-        + printed(by: result, style: style) + nextSteps(after: result)
+        + printedOutput(of: result, style: style) + nextSteps(after: result)
     }
   }
 
@@ -56,7 +56,7 @@ public enum ResultFormatter {
     let heading = "\(result.step.number.padded(to: 4)) \(result.step.title)"
     switch result.status {
     case .passed:
-      let coverage = coverageNote(of: result).map { style.dim(", \($0)") } ?? ""
+      let coverage = coverageNote(for: result).map { style.dim(", \($0)") } ?? ""
       return "  \(style.success("✓")) \(heading)\(coverage)"
     case .todo:
       let position = result.position.map { " (\($0))" } ?? ""
@@ -73,7 +73,7 @@ public enum ResultFormatter {
     switch result.status {
     case .passed:
       firstLine =
-        "\(result.step.heading): passed" + (coverageNote(of: result).map { " \($0)" } ?? "")
+        "\(result.step.heading): passed" + (coverageNote(for: result).map { " \($0)" } ?? "")
     case .todo where result.isBlockedByAnotherStep:
       firstLine = "\(result.step.number) \(unimplementedNote(result))\(position)"
     case .todo:
@@ -84,7 +84,7 @@ public enum ResultFormatter {
     guard let violation = result.violation else { return firstLine }
     let rest =
       details(of: violation, for: result, style: .plain, includingSummary: false)
-      + printed(by: result, style: .plain) + nextSteps(after: result)
+      + printedOutput(of: result, style: .plain) + nextSteps(after: result)
     return ([firstLine] + rest).joined(separator: "\n")
   }
 
@@ -123,9 +123,10 @@ public enum ResultFormatter {
     }
   }
 
-  private static func printed(by result: StepResult, style: TextStyle) -> [String] {
-    guard !result.printed.isEmpty else { return [] }
-    return ["         Your code printed:"] + result.printed.map { "           \(style.dim($0))" }
+  private static func printedOutput(of result: StepResult, style: TextStyle) -> [String] {
+    guard !result.printedLines.isEmpty else { return [] }
+    return ["         Your code printed:"]
+      + result.printedLines.map { "           \(style.dim($0))" }
   }
 
   /// Returns the source position, the hint command and the ways to replay the failure.

@@ -19,10 +19,10 @@ public struct Rule: Hashable, Codable, Sendable {
   /// Returns a violation of this rule.
   package func violation(
     _ summary: String, _ facts: [Fact] = [], expected: String, actual: String,
-    at time: Duration? = nil, isAboutClients: Bool = false
+    at time: Duration? = nil, showsClientOperations: Bool = false
   ) -> RuleViolation {
     var violation = RuleViolation(self, summary, facts: facts, expected: expected, actual: actual)
-    (violation.time, violation.isAboutClients) = (time, isAboutClients)
+    (violation.time, violation.showsClientOperations) = (time, showsClientOperations)
     return violation
   }
 }
@@ -86,7 +86,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   /// When the rule was violated, if that was before the run ended.
   public var time: Duration?
   /// Whether the diagram should show client operations instead of messages between servers.
-  public var isAboutClients = false
+  public var showsClientOperations = false
 
   private enum CodingKeys: String, CodingKey {
     case rule, summary, facts, mismatch, functions, trace, diagram, pagePath, replayCommand
@@ -101,7 +101,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   }
 
   /// Creates a violation for a crash or hang that occurred while checking a rule.
-  init(interrupting rule: Rule, _ summary: String) {
+  init(interruptedRule rule: Rule, _ summary: String) {
     self.rule = rule
     self.summary = summary
     mismatch = nil

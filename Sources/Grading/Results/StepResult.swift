@@ -31,7 +31,7 @@ public struct StepResult: Hashable, Sendable {
   /// If the status is `passed`, this names a later step that the remaining checks need.
   public let unimplementedStep: String?
   /// The last lines that the learner's code printed.
-  public let printed: [String]
+  public let printedLines: [String]
   /// Summaries of what a passing step's checks covered. Not every check reports coverage.
   public let coverage: [String]
   public let notes: [String]
@@ -40,7 +40,7 @@ public struct StepResult: Hashable, Sendable {
 
   public init(
     step: Step, status: Status, violation: RuleViolation? = nil, position: SourcePosition? = nil,
-    unimplementedStep: String? = nil, printed: [String] = [], coverage: [String] = [],
+    unimplementedStep: String? = nil, printedLines: [String] = [], coverage: [String] = [],
     notes: [String] = [], peakMemory: Int? = nil
   ) {
     self.step = step
@@ -48,7 +48,7 @@ public struct StepResult: Hashable, Sendable {
     self.violation = violation
     self.position = position
     self.unimplementedStep = unimplementedStep
-    self.printed = printed
+    self.printedLines = printedLines
     self.coverage = coverage
     self.notes = notes
     self.peakMemory = peakMemory
@@ -57,7 +57,7 @@ public struct StepResult: Hashable, Sendable {
   /// Whether the step passed, or is optional and hasn't been started.
   public var isComplete: Bool { status == .passed || (step.isOptional && status == .todo) }
 
-  package var unimplementedStepID: StepID? { unimplementedStep.flatMap { StepID(startOf: $0) } }
+  package var unimplementedStepID: StepID? { unimplementedStep.flatMap { StepID(prefixOf: $0) } }
 
   /// Whether another step has to be implemented before this one can be graded.
   public var isBlockedByAnotherStep: Bool { blockedDescription != nil }

@@ -73,7 +73,7 @@ public struct TraceTable: Sendable {
     var index = 0
     while index < events.count {
       let found = (1...maxCycleLength).lazy
-        .map { (cycle: $0, times: repeats(of: $0, at: index, in: events)) }
+        .map { (cycle: $0, times: repeatCount(cycleLength: $0, at: index, in: events)) }
         .first { $0.times > 1 && $0.cycle * $0.times >= minCollapsedEvents }
       guard let (cycle, times) = found else {
         rows.append(.event(events[index]))
@@ -88,7 +88,9 @@ public struct TraceTable: Sendable {
   }
 
   /// Returns how many times the cycle of this length at `index` repeats after its first occurrence.
-  private static func repeats(of cycle: Int, at index: Int, in events: [TaskEvent]) -> Int {
+  private static func repeatCount(cycleLength cycle: Int, at index: Int, in events: [TaskEvent])
+    -> Int
+  {
     var end = index + cycle
     while end < events.count, events[end].lane == events[end - cycle].lane,
       events[end].text == events[end - cycle].text
@@ -118,6 +120,6 @@ public struct TraceTable: Sendable {
 
   private static func row(_ time: String, _ width: Int, _ cells: [(String, Int)]) -> String {
     ([time.rightAligned(to: width)] + cells.map { $0.padded(to: $1) })
-      .joined(separator: "   ").trimmedEnd
+      .joined(separator: "   ").trimmingTrailingWhitespace
   }
 }

@@ -15,20 +15,20 @@ public struct CrashLog: Sendable {
   /// Why the watchdog or the step limit stopped the code, if either did.
   let hangReason: String?
   /// The last lines that the code printed before the runtime's crash report.
-  let printed: [String]
+  let printedLines: [String]
 
   /// Parses a child's output. `paths` lists the files that an error may name by `#fileID`.
   public init(_ text: String, signal: Int32?, paths: [String] = []) {
     position =
-      Self.firstPosition(in: text, of: /(?:Chapters|Solutions)\/[^\n:]*\.swift/)
+      Self.firstPosition(in: text, matching: /(?:Chapters|Solutions)\/[^\n:]*\.swift/)
       ?? Self.positionInErrorMessage(in: text, among: paths)
     // A trap in `Raft` or `Contracts` is blamed on its caller.
     let first = Self.firstPosition(
-      in: text, of: /(?:Chapters|Solutions|Sources\/(?!Raft\/|Contracts\/))[^\n:]*\.swift/)
+      in: text, matching: /(?:Chapters|Solutions|Sources\/(?!Raft\/|Contracts\/))[^\n:]*\.swift/)
     graderPosition = first.flatMap { $0.file.hasPrefix("Sources/") ? $0 : nil }
     hangReason = Self.hangReason(in: text)
     reason = Self.reason(in: text, signal: signal)
-    printed = Self.printed(in: text)
+    printedLines = Self.printedLines(in: text)
   }
 
   private static func hangReason(in text: String) -> String? {
@@ -68,7 +68,8 @@ public struct CrashLog: Sendable {
   }
 
   /// Returns the first backtrace frame whose path, relative to the root, matches `files`.
-  private static func firstPosition(in text: String, of files: Regex<Substring>) -> SourcePosition?
+  private static func firstPosition(in text: String, matching files: Regex<Substring>)
+    -> SourcePosition?
   {
     let frame = Regex {
       // The files of a loaded submission have relative paths.
@@ -105,7 +106,7 @@ public struct CrashLog: Sendable {
   }
 
   /// Returns the last twelve lines before the runtime's own output begins.
-  private static func printed(in text: String) -> [String] {
+  private static func printedLines(in text: String) -> [String] {
     let runtimePrefixes = [
       "*** ", "swift-runtime: ", "Thread ", "Fatal error", "watchdog: ", "Backtrace took", "💣",
       "SWIFT TASK", "_Concurrency/", "Swift/", "Crash: ", "Illegal instruction",

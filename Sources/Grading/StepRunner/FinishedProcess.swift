@@ -11,7 +11,7 @@ struct FinishedProcess {
   /// Whether the output exceeded `StepRunner.outputLimit`.
   var isOutputTruncated = false
 
-  private var printed: [String] { CrashLog(output, signal: nil).printed }
+  private var printedLines: [String] { CrashLog(output, signal: nil).printedLines }
 
   /// Returns the step's result.
   ///
@@ -26,18 +26,18 @@ struct FinishedProcess {
     let reported = reportedResult(
       for: step, stepPosition: stepPosition, paths: [file] + otherFiles.map(\.path), source: source)
     guard reported.status != .todo else { return reported }
-    var forbidden = source.violations(in: step).map { (file, $0) }
+    var forbidden = source.forbiddenCalls(in: step).map { (file, $0) }
     for (path, other) in otherFiles {
       let declared = Set(other.functions.map(\.name))
-      forbidden += ForbiddenCalls.calls(in: other.tokens, declared: declared).map { (path, $0) }
+      forbidden += ForbiddenAPI.calls(in: other.tokens, declared: declared).map { (path, $0) }
     }
     if let (path, call) = forbidden.first {
-      let violation = ForbiddenCalls.rule(call.rule, in: step.id).violation(
+      let violation = ForbiddenAPI.rule(call.rule, step: step.id).violation(
         "Line \(call.line) uses \(call.spelling), which isn't allowed in this workbook.",
         expected: "no use of \(call.spelling)", actual: "\(call.spelling) on line \(call.line)")
       return StepResult(
         step: step, status: .failed, violation: violation,
-        position: SourcePosition(file: path, line: call.line), printed: reported.printed)
+        position: SourcePosition(file: path, line: call.line), printedLines: reported.printedLines)
     }
     // A step that hasn't been started is reported as unimplemented, not as wrong.
     guard reported.status != .passed,
@@ -54,7 +54,7 @@ struct FinishedProcess {
   ) -> StepResult {
     let file = paths[0]
     // If the code has only one suspension point, that's where it must be waiting.
-    let suspensions = source.suspensions(from: step.functions)
+    let suspensions = source.awaitLines(reachableFrom: step.functions)
     let awaitPosition =
       suspensions.count == 1 ? SourcePosition(file: file, line: suspensions[0]) : stepPosition
     var currentCheck: (rule: Rule, call: String)?
@@ -72,7 +72,7 @@ struct FinishedProcess {
       case .note(let note): notes.append(note)
       case .passed(let memory):
         return StepResult(
-          step: step, status: .passed, printed: printed, coverage: coverage, notes: notes,
+          step: step, status: .passed, printedLines: printedLines, coverage: coverage, notes: notes,
           peakMemory: memory)
       case .unimplemented(let heading, _, _) where isPreparing: missingStep = heading
       case .unimplemented(let heading, let path, let line):
@@ -83,19 +83,19 @@ struct FinishedProcess {
       case .failed(let violation):
         let functions =
           violation.functions.isEmpty ? [currentCheck?.call ?? ""] : violation.functions
-        let line = source.line(of: step, calling: functions)
+        let line = source.line(of: step, calls: functions)
         return StepResult(
           step: step, status: .failed, violation: violation,
-          position: line.map { SourcePosition(file: file, line: $0) }, printed: printed)
+          position: line.map { SourcePosition(file: file, line: $0) }, printedLines: printedLines)
       case .deadlocked(let violation):
         return StepResult(
           step: step, status: .timeout, violation: violation, position: awaitPosition,
-          printed: printed)
+          printedLines: printedLines)
       }
     }
     if isPreparing {
       return StepResult(
-        step: step, status: .passed, unimplementedStep: missingStep, printed: printed)
+        step: step, status: .passed, unimplementedStep: missingStep, printedLines: printedLines)
     }
     guard let currentCheck else {
       return StepResult(step: step, status: .crashed, position: stepPosition)
@@ -115,9 +115,9 @@ struct FinishedProcess {
     func result(_ status: StepResult.Status, _ outcome: String) -> StepResult {
       StepResult(
         step: step, status: status,
-        violation: RuleViolation(interrupting: rule, "\(call) \(outcome)."),
+        violation: RuleViolation(interruptedRule: rule, "\(call) \(outcome)."),
         position: log.position ?? (status == .timeout ? awaitPosition : stepPosition),
-        printed: log.printed)
+        printedLines: log.printedLines)
     }
     func hang(_ reason: String) -> StepResult { result(.timeout, "never returned: \(reason)") }
     if isOutputTruncated { return hang("it printed more than \(StepRunner.outputLimit >> 20) MB") }
@@ -133,11 +133,12 @@ struct FinishedProcess {
       }
       // A separate rule ID keeps a grader's crash from counting as a violation of the real rule.
       let violation = RuleViolation(
-        interrupting: Rule("grader.crashed", rule.statement, section: rule.section),
+        interruptedRule: Rule("grader.crashed", rule.statement, section: rule.section),
         "The grader crashed at \(position): \(log.reason). This is a bug in the workbook, not in "
           + "your code.")
       return StepResult(
-        step: step, status: .crashed, violation: violation, position: position, printed: log.printed
+        step: step, status: .crashed, violation: violation, position: position,
+        printedLines: log.printedLines
       )
     }
   }

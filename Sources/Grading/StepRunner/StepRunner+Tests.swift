@@ -6,7 +6,7 @@ extension StepRunner {
   ///
   /// - Parameter anchor: Any class in the test target, used to locate its bundle on macOS.
   public static func forTests(
-    of chapter: Chapter, anchor: AnyClass, file: String = #filePath
+    chapter: Chapter, anchor: AnyClass, file: String = #filePath
   ) -> StepRunner {
     #if os(macOS)
       let products = Bundle(for: anchor).bundleURL.deletingLastPathComponent()
@@ -17,7 +17,7 @@ extension StepRunner {
     return StepRunner(program: program, root: root(file: file))
   }
 
-  public var runner: URL { program.executable }
+  public var executableURL: URL { program.executable }
 
   /// Starts the runner with the given arguments, and returns what it prints.
   public func output(for arguments: [String]) async throws -> String {

@@ -22,7 +22,7 @@ extension Catalog {
   ) throws -> [Item] {
     try entries(of: chapters, in: context) { all in
       if let sample { return sample.draw(from: all) }
-      guard let only else { return all + chapters.map(Mutant.reference(of:)) }
+      guard let only else { return all + chapters.map(Mutant.reference(for:)) }
       let chosen = all.filter { $0.name == only }
       guard chosen.isEmpty else { return chosen }
       let hint = only.suggestion(among: all.map(\.name))
@@ -33,10 +33,10 @@ extension Catalog {
   /// Returns a step's mutants, its chapter's variants and the reference solution. Each entry is
   /// graded on that step only.
   static func entries(
-    for step: Step, of chapter: Chapter, in context: CommandContext
+    for step: Step, chapter: Chapter, in context: CommandContext
   ) throws -> [Item] {
     try entries(of: [chapter], in: context) { all in
-      all.filter { $0.step == step || $0.isVariant } + [.reference(of: chapter)]
+      all.filter { $0.step == step || $0.isVariant } + [.reference(for: chapter)]
     }.map { item in
       var item = item
       item.job.steps = item.mutant.kind == .experiment ? [] : [step]
@@ -49,13 +49,13 @@ extension Catalog {
     of chapters: [Chapter], in context: CommandContext,
     choosing choose: ([Mutant]) throws -> [Mutant]
   ) throws -> [Item] {
-    let catalogs = try chapters.map { try Catalog(of: $0, in: context) }
+    let catalogs = try chapters.map { try Catalog(chapter: $0, context: context) }
     let chosen = try choose(catalogs.flatMap(\.mutants))
     var entries: [Item] = []
     var errors: [CatalogError] = []
     for (chapter, catalog) in zip(chapters, catalogs) {
       errors += catalog.errors
-      let chapterFiles = [path(of: chapter), chapter.solutionPath]
+      let chapterFiles = [path(for: chapter), chapter.solutionPath]
       let selected = chosen.filter { chapterFiles.contains($0.position.file) }
       guard !selected.isEmpty else { continue }
       let solutionFiles = try chapter.solvedSources(in: context)
@@ -67,12 +67,13 @@ extension Catalog {
         do {
           let files: [String: String]
           if let folder = mutant.replacementFolder {
-            files = try replacementFiles(folder, of: chapter, mutant, solutionFiles, in: context)
+            files = try replacementFiles(
+              folder, chapter: chapter, mutant, solutionFiles, in: context)
           } else {
             let texts = try mutant.applied(to: solution).components(separatedBy: fileSeparator)
             files = Dictionary(uniqueKeysWithValues: zip(paths, texts))
           }
-          let steps = try mutant.steps(of: chapter)
+          let steps = try mutant.stepsToGrade(in: chapter)
           if mutant.kind != .reference,
             let duplicate = namesByCode.updateValue(mutant.name, forKey: normalized(files))
           {
@@ -93,7 +94,7 @@ extension Catalog {
 
   /// Returns the chapter's files from a folder, using the solution for any missing file.
   private static func replacementFiles(
-    _ folder: String, of chapter: Chapter, _ mutant: Mutant, _ solutionFiles: [String: String],
+    _ folder: String, chapter: Chapter, _ mutant: Mutant, _ solutionFiles: [String: String],
     in context: CommandContext
   ) throws -> [String: String] {
     var files = solutionFiles

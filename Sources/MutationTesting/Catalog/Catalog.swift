@@ -27,10 +27,10 @@ struct Catalog: Sendable {
     case experiments = "Experiments"
   }
 
-  static func path(of chapter: Chapter) -> String { "Tests/Mutants/\(chapter.folder).md" }
+  static func path(for chapter: Chapter) -> String { "Tests/Mutants/\(chapter.folder).md" }
 
-  init(of chapter: Chapter, in context: CommandContext) throws {
-    let path = Self.path(of: chapter)
+  init(chapter: Chapter, context: CommandContext) throws {
+    let path = Self.path(for: chapter)
     self.init(try context.read(path), file: path)
   }
 
@@ -174,7 +174,7 @@ struct Catalog: Sendable {
     guard words.first == "diff" else { return addError("expected a ```diff block", at: position) }
     do throws(CatalogError) {
       let firstLine = SourcePosition(file: position.file, line: position.line + 1)
-      let patch = try Patch(lines, in: words.dropFirst().first, at: firstLine)
+      let patch = try Patch(lines, function: words.dropFirst().first, position: firstLine)
       mutants[mutants.count - 1].patches.append(patch)
     } catch {
       errors.append(error)

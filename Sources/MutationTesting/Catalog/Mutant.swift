@@ -31,14 +31,14 @@ struct Mutant: Hashable, Sendable {
   var brokenRule: String? { if case .mutant(let rule) = kind { rule } else { nil } }
   var isVariant: Bool { kind == .variant }
 
-  static func reference(of chapter: Chapter) -> Mutant {
+  static func reference(for chapter: Chapter) -> Mutant {
     Mutant(
       name: "the reference", position: SourcePosition(file: chapter.solutionPath, line: 1),
       step: chapter.steps[0], kind: .reference)
   }
 
   /// Returns the steps to grade. A mutant must pass every step before the step that kills it.
-  func steps(of chapter: Chapter) throws(CatalogError) -> [Step] {
+  func stepsToGrade(in chapter: Chapter) throws(CatalogError) -> [Step] {
     guard let index = chapter.steps.firstIndex(of: step) else {
       throw position.error("step \(step.number) is in another chapter")
     }

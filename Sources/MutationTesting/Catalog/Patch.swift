@@ -15,7 +15,7 @@ internal import SwiftSource
 struct Patch: Hashable, Sendable {
   /// Consecutive lines of the solution, and their replacement.
   struct Hunk: Hashable, Sendable {
-    let old, new: [String]
+    let oldLines, newLines: [String]
     let position: SourcePosition
   }
 
@@ -25,17 +25,17 @@ struct Patch: Hashable, Sendable {
   let hunks: [Hunk]
 
   /// Parses a diff whose first line is at `position`.
-  init(_ lines: [String], in function: String?, at position: SourcePosition) throws(CatalogError) {
+  init(_ lines: [String], function: String?, position: SourcePosition) throws(CatalogError) {
     self.function = function
     hunks = try lines.split { $0.trimmed == "…" }.map { section throws(CatalogError) in
       let start = SourcePosition(file: position.file, line: position.line + section.startIndex)
-      return try Hunk(section, at: start)
+      return try Hunk(section, position: start)
     }
-    guard hunks.contains(where: { $0.old != $0.new }) else {
+    guard hunks.contains(where: { $0.oldLines != $0.newLines }) else {
       throw position.error("this diff changes nothing")
     }
     let replacesBody = function != nil && hunks.count == 1
-    if let insertion = hunks.first(where: { $0.old.isEmpty }), !replacesBody {
+    if let insertion = hunks.first(where: { $0.oldLines.isEmpty }), !replacesBody {
       throw insertion.position.error(
         "add a context line, or name the function to replace its whole body")
     }
@@ -52,9 +52,9 @@ struct Patch: Hashable, Sendable {
     guard let body = source.body(of: function) else {
       throw hunks[0].position.error("the solution has no function \(function)")
     }
-    let replacesBody = hunks[0].old.isEmpty
+    let replacesBody = hunks[0].oldLines.isEmpty
     _ = source.replaceBody(
-      of: function, with: replacesBody ? hunks[0].new.map { "    " + $0 } : try patched(body))
+      of: function, with: replacesBody ? hunks[0].newLines.map { "    " + $0 } : try patched(body))
   }
 
   private func patched(_ lines: [String]) throws(CatalogError) -> [String] {
@@ -62,17 +62,16 @@ struct Patch: Hashable, Sendable {
     for hunk in hunks {
       let range = try hunk.range(in: lines)
       let indent = lines[range.lowerBound].prefix { $0 == " " }
-        .dropLast(hunk.old[0].prefix { $0 == " " }.count)
+        .dropLast(hunk.oldLines[0].prefix { $0 == " " }.count)
       for index in range { replacements[index] = [] }
-      replacements[range.lowerBound] = hunk.new.map { indent + $0 }
+      replacements[range.lowerBound] = hunk.newLines.map { indent + $0 }
     }
     return replacements.flatMap { $0 }
   }
 }
 
 extension Patch.Hunk {
-  fileprivate init(_ diff: some Sequence<String>, at position: SourcePosition) throws(CatalogError)
-  {
+  fileprivate init(_ diff: some Sequence<String>, position: SourcePosition) throws(CatalogError) {
     let lines = diff.filter { !$0.trimmed.isEmpty }
     guard lines.allSatisfy({ [" ", "-", "+"].contains($0.prefix(1)) }) else {
       throw position.error("each line of a diff must begin with '-', '+' or a space")
@@ -81,7 +80,7 @@ extension Patch.Hunk {
     func text(without sign: Character) -> [String] {
       lines.filter { $0.first != sign }.map { String($0.dropFirst(1 + margin)) }
     }
-    (old, new) = (text(without: "+"), text(without: "-"))
+    (oldLines, newLines) = (text(without: "+"), text(without: "-"))
     self.position = position
   }
 
@@ -89,7 +88,7 @@ extension Patch.Hunk {
   fileprivate func range(in lines: [String]) throws(CatalogError) -> ClosedRange<Int> {
     let code = lines.enumerated().map { (index: $0.offset, text: $0.element.trimmed) }
       .filter { !$0.text.isEmpty && !$0.text.hasPrefix("//") }
-    let pattern = old.map(\.trimmed)
+    let pattern = oldLines.map(\.trimmed)
     let matches = code.indices.filter { code[$0...].prefix(pattern.count).map(\.text) == pattern }
     guard !matches.isEmpty else { throw position.error("these lines aren't in the solution") }
     guard matches.count == 1 else {

@@ -7,14 +7,14 @@ extension CertifyCommand {
   ///
   /// - Throws: `WorkbookError` if the list of equivalent mutants is malformed or out of date, or
   ///   `UsageError` for an unknown ID.
-  static func certifyGenerated(
-    of chapters: [Chapter], _ arguments: Arguments, _ context: CommandContext
+  static func certifyGeneratedMutants(
+    for chapters: [Chapter], _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     let allMutants = try chapters.flatMap { chapter in
-      try GeneratedMutant.all(of: chapter, solution: context.read(chapter.solutionPath))
+      try GeneratedMutant.all(for: chapter, solution: context.read(chapter.solutionPath))
     }
     let equivalents = EquivalentMutants(try context.read(EquivalentMutants.path))
-    let staleErrors = equivalents.staleIDs(given: allMutants, of: chapters).map {
+    let staleErrors = equivalents.staleIDs(mutants: allMutants, chapters: chapters).map {
       "\(EquivalentMutants.path): \($0) is no longer generated. Remove it."
     }
     let problems = equivalents.errors.map(\.description) + staleErrors
@@ -41,7 +41,7 @@ extension CertifyCommand {
     }
     let solutionFiles = try Dictionary(
       uniqueKeysWithValues: chapters.map { ($0, try $0.solvedSources(in: context)) })
-    let jobs = mutants.map { $0.job(in: solutionFiles[$0.chapter] ?? [:]) }
+    let jobs = mutants.map { $0.job(solutionFiles: solutionFiles[$0.chapter] ?? [:]) }
     func outcome(of mutant: GeneratedMutant, _ grade: Certifier.Grade) -> GeneratedOutcome {
       GeneratedOutcome(grade, reason: equivalents.reasons[mutant.id])
     }
@@ -52,9 +52,10 @@ extension CertifyCommand {
     let results = zip(mutants, grades).compactMap { mutant, grade in
       grade.map { (mutant: mutant, outcome: outcome(of: mutant, $0)) }
     }
-    console.write(GeneratedOutcome.table(of: results, in: chapters, style: console.style))
+    console.write(
+      GeneratedOutcome.table(results: results, chapters: chapters, style: console.style))
     if arguments.has("--record") {
-      try MutationReport.update(in: context) { $0.record(results, of: chapters) }
+      try MutationReport.update(in: context) { $0.record(results, chapters: chapters) }
     }
     return printTotals(results.map(\.outcome.isSuccess), to: console)
   }

@@ -24,7 +24,7 @@ struct EquivalentMutants: Sendable {
   }
 
   /// Returns the listed IDs in these chapters that no operator generates anymore.
-  func staleIDs(given mutants: [GeneratedMutant], of chapters: [Chapter]) -> [String] {
+  func staleIDs(mutants: [GeneratedMutant], chapters: [Chapter]) -> [String] {
     let generatedIDs = Set(mutants.map(\.id))
     return reasons.keys.sorted().filter { id in
       !generatedIDs.contains(id)

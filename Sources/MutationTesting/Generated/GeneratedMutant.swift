@@ -18,7 +18,7 @@ struct GeneratedMutant: Sendable {
   let source: String
 
   /// Returns a job that grades the mutant together with the chapter's other solution files.
-  func job(in solutionFiles: [String: String]) -> GradingJob {
+  func job(solutionFiles: [String: String]) -> GradingJob {
     var files = solutionFiles
     files[chapter.statePath] = source
     // Grade the mutant's own step first. It usually kills the mutant, and misses are reported.
@@ -36,18 +36,19 @@ struct GeneratedMutant: Sendable {
   }
 
   /// Returns every distinct mutant of a chapter's marked function bodies, in source order.
-  static func all(of chapter: Chapter, solution: String) throws -> [GeneratedMutant] {
+  static func all(for chapter: Chapter, solution: String) throws -> [GeneratedMutant] {
     let marked = try MarkedSource(solution)
     let tokens = SourceFile(solution).tokens
-    var seenSources: Set<String> = [marked.replacing { Array(marked.lines[$0.body]) }]
+    var seenSources: Set<String> = [marked.replacingBodies { Array(marked.lines[$0.body]) }]
     var idCounts: [String: Int] = [:]
     var mutants: [GeneratedMutant] = []
     for region in marked.regions {
       guard let step = chapter.steps.first(where: { $0.number == region.step }) else { continue }
-      let body = CodeBody(tokens.filter { region.body.contains($0.line - 1) }, in: marked.lines)
+      let body = FunctionBody(
+        tokens.filter { region.body.contains($0.line - 1) }, lines: marked.lines)
       for (name, change) in changes(in: body) {
         let (old, new) = lines(of: change, in: marked.lines)
-        let text = marked.replacing { other in
+        let text = marked.replacingBodies { other in
           guard other == region else { return Array(marked.lines[other.body]) }
           return marked.lines[other.body.lowerBound..<change.start.line] + new
             + marked.lines[change.end.line + 1..<other.end]
@@ -76,7 +77,9 @@ struct GeneratedMutant: Sendable {
     return String(("000" + String(hash ^ (hash >> 32), radix: 16)).suffix(4))
   }
 
-  private static func changes(in body: CodeBody) -> [(name: String, change: CodeBody.Change)] {
+  private static func changes(in body: FunctionBody) -> [(
+    name: String, change: FunctionBody.Change
+  )] {
     let allChanges = MutationOperator.all.flatMap { mutation in
       mutation.changes(body).map { (name: mutation.name, change: $0) }
     }
@@ -88,7 +91,7 @@ struct GeneratedMutant: Sendable {
 
   /// Returns the affected lines before and after the change.
   private static func lines(
-    of change: CodeBody.Change, in lines: [String]
+    of change: FunctionBody.Change, in lines: [String]
   ) -> (old: [String], new: [String]) {
     let old = lines[change.start.line...change.end.line]
     let line =

@@ -46,7 +46,7 @@ enum GeneratedOutcome: Hashable, Sendable {
   }
 
   static func table(
-    of results: [(mutant: GeneratedMutant, outcome: Self)], in chapters: [Chapter], style: TextStyle
+    results: [(mutant: GeneratedMutant, outcome: Self)], chapters: [Chapter], style: TextStyle
   ) -> [String] {
     let columns: [(title: String, isCounted: (Step, Self) -> Bool)] = [
       ("total", { _, _ in true }), ("killed", { $1.isKilled }),

@@ -1,7 +1,7 @@
 /// Operators that delete, negate or reorder statements and conditions.
 extension MutationOperator {
   /// Returns whether an `await` precedes `index`. If so, a check there revalidates state.
-  private static func isRecheck(_ index: Int, in body: CodeBody) -> Bool {
+  private static func isRecheck(_ index: Int, in body: FunctionBody) -> Bool {
     body.contains("await", in: 0..<index)
   }
 
@@ -14,7 +14,7 @@ extension MutationOperator {
 
   /// Deletes one of several conditions.
   static let dropConjunct = MutationOperator(name: "drop-conjunct") { body in
-    body.conditionLists.flatMap { list -> [CodeBody.Change] in
+    body.conditionLists.flatMap { list -> [FunctionBody.Change] in
       let parts = list.conditions
       guard parts.count > 1 else { return [] }
       return parts.indices.map { index in
@@ -64,7 +64,7 @@ extension MutationOperator {
   static let dropCall = MutationOperator(name: "drop-call") { body in
     body.statements.filter { statement in
       let first = body.lexemes[statement.lowerBound]
-      return first.isWord && !CodeBody.keywords.contains(first.text)
+      return first.isWord && !FunctionBody.keywords.contains(first.text)
         && !body.isAssignment(statement)
         && [")", "}"].contains(body.lexemes[statement.upperBound - 1].text)
     }.map { body.change($0, to: "") }
@@ -78,9 +78,9 @@ extension MutationOperator {
   /// Deletes one operand of `&&` or `||`.
   static let dropOperand = MutationOperator(name: "drop-operand") { body in
     body.lexemes.indices.filter { ["&&", "||"].contains(body.lexemes[$0].text) }
-      .flatMap { index -> [CodeBody.Change] in
+      .flatMap { index -> [FunctionBody.Change] in
         let lowerPrecedence: Set<String> = body.lexemes[index].text == "&&" ? ["&&", "||"] : ["||"]
-        let stops = lowerPrecedence.union(CodeBody.expressionDelimiters)
+        let stops = lowerPrecedence.union(FunctionBody.expressionDelimiters)
         guard let left = body.operand(before: index, stops: stops),
           let right = body.operand(after: index, stops: stops)
         else { return [] }
@@ -90,7 +90,7 @@ extension MutationOperator {
   }
 }
 
-extension CodeBody {
+extension FunctionBody {
   /// Keywords that begin a statement other than a call or an assignment.
   fileprivate static let keywords: Set<String> = [
     "if", "guard", "while", "for", "switch", "case", "default", "do", "defer", "repeat", "return",
@@ -105,7 +105,7 @@ extension CodeBody {
   fileprivate func isAssignment(_ statement: Range<Int>) -> Bool {
     let first = lexemes[statement.lowerBound]
     guard first.text != "_", !Self.keywords.contains(first.text) else { return false }
-    let equals = next(from: statement.lowerBound) {
+    let equals = nextIndex(from: statement.lowerBound) {
       ["=", "+=", "-=", "*=", "/="].contains(lexemes[$0].text) && isBinary($0)
     }
     return equals.map { $0 < statement.upperBound } ?? false

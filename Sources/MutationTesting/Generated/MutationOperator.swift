@@ -1,7 +1,7 @@
 /// A common kind of bug, and a function that finds every place to introduce it.
 struct MutationOperator: Sendable {
   let name: String
-  let changes: @Sendable (CodeBody) -> [CodeBody.Change]
+  let changes: @Sendable (FunctionBody) -> [FunctionBody.Change]
 
   /// All operators. If several operators make the same change, the first operator's name is used.
   static let all = [
@@ -12,7 +12,7 @@ struct MutationOperator: Sendable {
   /// Returns an operator that replaces single lexemes according to a table.
   private static func substitution(
     _ name: String, _ table: [String: [String]],
-    where applies: @escaping @Sendable (CodeBody, Int) -> Bool = { _, _ in true }
+    where applies: @escaping @Sendable (FunctionBody, Int) -> Bool = { _, _ in true }
   ) -> MutationOperator {
     MutationOperator(name: name) { body in
       body.lexemes.indices.flatMap { index in
@@ -47,7 +47,7 @@ struct MutationOperator: Sendable {
 
   /// Changes a number by one, or drops or doubles a `.next` or `.previous`.
   static let offByOne = MutationOperator(name: "off-by-one") { body in
-    body.lexemes.indices.flatMap { index -> [CodeBody.Change] in
+    body.lexemes.indices.flatMap { index -> [FunctionBody.Change] in
       let lexeme = body.lexemes[index]
       let isMember = body.text(at: index - 1) == "."
       if ["next", "previous"].contains(lexeme.text), isMember {
@@ -64,7 +64,7 @@ struct MutationOperator: Sendable {
 
   /// Swaps two arguments or elements that are either both labeled or both unlabeled.
   static let swapArguments = MutationOperator(name: "swap-arguments") { body in
-    body.lexemes.indices.flatMap { open -> [CodeBody.Change] in
+    body.lexemes.indices.flatMap { open -> [FunctionBody.Change] in
       // `min` and `max` are commutative.
       guard ["(", "["].contains(body.lexemes[open].text), let close = body.closingBracket(of: open),
         !["min", "max"].contains(body.text(at: open - 1))

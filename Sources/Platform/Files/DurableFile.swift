@@ -138,7 +138,7 @@ public final class DurableFile: Sendable {
   /// `write` fills a temporary file, which is then synced and renamed.
   @discardableResult
   public static func replace(
-    _ name: String, in folder: URL, by write: (DurableFile) throws -> Void
+    _ name: String, in folder: URL, write: (DurableFile) throws -> Void
   ) throws -> DurableFile {
     let temporary = folder.appendingPathComponent(name + ".new")
     let file = try DurableFile(temporary, truncating: true)

@@ -3,7 +3,7 @@ internal import Foundation
 /// Detects changes to files from their metadata, without reading them.
 public enum FileStamp {
   /// Returns a string that changes whenever the file does, or nil if there is no regular file.
-  public static func of(_ path: String) -> String? {
+  public static func stamp(forFile path: String) -> String? {
     var info = stat()
     guard stat(path, &info) == 0, info.st_mode & S_IFMT == S_IFREG else { return nil }
     #if canImport(Darwin)
@@ -15,8 +15,8 @@ public enum FileStamp {
   }
 
   /// Returns the stamps of all files in a directory and its subdirectories, sorted by path.
-  public static func ofFiles(in directory: String) -> [String] {
+  public static func stamps(inDirectory directory: String) -> [String] {
     let paths = (try? FileManager.default.subpathsOfDirectory(atPath: directory)) ?? []
-    return paths.sorted().compactMap { of("\(directory)/\($0)") }
+    return paths.sorted().compactMap { stamp(forFile: "\(directory)/\($0)") }
   }
 }

@@ -96,13 +96,13 @@ public struct ChildProcess: Sendable {
       Task {
         try await Task.sleep(for: timeout)
         timedOut.withLock { $0 = true }
-        ChildRegistry.killTree(of: child)
+        ChildRegistry.killTree(root: child)
       }
     }
     await withTaskCancellationHandler {
       await Self.wait(for: completion)
     } onCancel: {
-      ChildRegistry.killTree(of: child)
+      ChildRegistry.killTree(root: child)
     }
     timeoutTask?.cancel()
     try? livenessPipe.fileHandleForWriting.close()
@@ -165,7 +165,7 @@ public enum ChildRegistry {
   /// Kills every child and its descendants, and prevents new children from starting.
   public static func terminateAll() {
     running.withLock { running in
-      for child in running.take() ?? [] { killTree(of: child) }
+      for child in running.take() ?? [] { killTree(root: child) }
     }
   }
 }

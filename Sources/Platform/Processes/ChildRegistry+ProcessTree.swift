@@ -9,7 +9,7 @@ extension ChildRegistry {
   ///
   /// A build starts compilers in separate process groups, so no single signal reaches them all.
   /// The whole tree is stopped first, so that no process can start a child that would be missed.
-  static func killTree(of root: Int32) {
+  static func killTree(root: Int32) {
     var stopped: Set<Int32> = []
     var discovered: Set<Int32> = [root]
     while !discovered.isEmpty {

@@ -39,20 +39,20 @@ public final class ClientPool: @unchecked Sendable {
   private let clients: [SimulatedClient]
   private var isStopped = false
   private var tasks: [Task<Void, Never>] = []
-  private var finished: [ClientOperation] = []
+  private var finishedOperations: [ClientOperation] = []
 
-  public init(of cluster: Cluster, _ workload: ClientWorkload = ClientWorkload(), seed: UInt64) {
+  public init(cluster: Cluster, workload: ClientWorkload = ClientWorkload(), seed: UInt64) {
     self.cluster = cluster
     self.workload = workload
     clients = (1...max(workload.clientCount, 1)).map {
-      SimulatedClient($0, of: cluster, workload, seed: seed)
+      SimulatedClient(number: $0, cluster: cluster, workload: workload, seed: seed)
     }
     for client in clients { tasks.append(cluster.spawn { [self] in await run(client) }) }
   }
 
   /// The finished operations, in the order they were called.
   public var history: ClientHistory {
-    ClientHistory(finished.sorted { ($0.called, $0.client) < ($1.called, $1.client) })
+    ClientHistory(finishedOperations.sorted { ($0.called, $0.client) < ($1.called, $1.client) })
   }
 
   /// Stops the clients, and waits for their pending operations.
@@ -66,7 +66,7 @@ public final class ClientPool: @unchecked Sendable {
   /// Adds a final read of every key to the history. Call this after `stop()`.
   public func readAllKeys() async {
     for key in 1...max(workload.keyCount, 1) {
-      finished.append(await clients[0].perform(.get(key: SimulatedClient.name(ofKey: key))))
+      finishedOperations.append(await clients[0].perform(.get(key: SimulatedClient.keyName(key))))
     }
     cluster.clientHistory = history
   }
@@ -75,7 +75,7 @@ public final class ClientPool: @unchecked Sendable {
     while !isStopped, !client.hasEnded, !cluster.shouldStop {
       await client.pauseBetweenOperations()
       guard !isStopped, !client.hasEnded, !cluster.shouldStop else { return }
-      finished.append(await client.perform(client.nextOperation()))
+      finishedOperations.append(await client.perform(client.nextOperation()))
     }
   }
 }
@@ -90,25 +90,25 @@ final class SimulatedClient: @unchecked Sendable {
   private let cluster: Cluster
   private let workload: ClientWorkload
   private var rng: SeededGenerator
-  private var server: ServerID
+  private var presumedLeader: ServerID
   private var writeCount = 0
   private(set) var hasEnded = false
   /// The last value seen at each key, which `compareAndSet` expects to find there.
   private var lastSeenValues: [String: String] = [:]
 
-  init(_ number: Int, of cluster: Cluster, _ workload: ClientWorkload, seed: UInt64) {
+  init(number: Int, cluster: Cluster, workload: ClientWorkload, seed: UInt64) {
     self.number = number
     self.cluster = cluster
     self.workload = workload
     rng = SeededGenerator(seed: seed ^ UInt64(number) &* 0xC1_1E_27)
-    server = cluster.servers[(number - 1) % cluster.servers.count]
+    presumedLeader = cluster.servers[(number - 1) % cluster.servers.count]
   }
 
-  static func name(ofKey number: Int) -> String { "key\(number)" }
+  static func keyName(_ number: Int) -> String { "key\(number)" }
 
   /// Returns a random operation, usually a put or a get. No value is written twice.
   func nextOperation() -> KeyValue.Operation {
-    let key = Self.name(ofKey: rng.pick(in: 1...max(workload.keyCount, 1)))
+    let key = Self.keyName(rng.pick(in: 1...max(workload.keyCount, 1)))
     let choice = rng.pick(in: 1...100)
     if choice <= 35 { return .get(key: key) }
     if choice <= 42 { return .delete(key: key) }
@@ -135,19 +135,19 @@ final class SimulatedClient: @unchecked Sendable {
       await sleep(rng.pick(in: workload.latency))
       let recipient = target(for: operation)
       let result = await cluster.submit(
-        operation.command, at: recipient, timeout: workload.requestTimeout)
+        operation.command, to: recipient, timeout: workload.requestTimeout)
       await sleep(rng.pick(in: workload.latency))
       switch result {
       case .answered(.applied(let answer)): return .ok(answer)
       case .answered(.unknown), .crashed, .timedOut:
-        server = next(after: recipient)
+        presumedLeader = nextServer(after: recipient)
         return .unknown
       case .answered(.refused(let leader?)) where leader != recipient:
-        server = leader
+        presumedLeader = leader
         // The server may be pointing to a leader that's down, so pause before retrying.
         await sleep(5)
       case .answered(.refused), .unreachable:
-        server = next(after: recipient)
+        presumedLeader = nextServer(after: recipient)
         await sleep(rng.pick(in: 10...40))
       }
     }
@@ -155,11 +155,11 @@ final class SimulatedClient: @unchecked Sendable {
   }
 
   private func target(for operation: KeyValue.Operation) -> ServerID {
-    guard workload.readsFromAnyServer, case .get = operation else { return server }
-    return cluster.servers[rng.pick(from: cluster.servers.count)]
+    guard workload.readsFromAnyServer, case .get = operation else { return presumedLeader }
+    return cluster.servers[rng.nextIndex(below: cluster.servers.count)]
   }
 
-  private func next(after id: ServerID) -> ServerID {
+  private func nextServer(after id: ServerID) -> ServerID {
     ServerID(max(id.number, 0) % cluster.servers.count + 1)
   }
 

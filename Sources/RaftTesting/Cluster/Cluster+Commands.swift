@@ -19,7 +19,7 @@ extension Cluster {
   ///
   /// - Returns: Nil if the server is down, is paused, or doesn't accept commands.
   @discardableResult
-  public func propose(_ command: Command, at id: ServerID) async -> Proposal? {
+  public func propose(_ command: Command, to id: ServerID) async -> Proposal? {
     await machine(id)?.incarnation?.host?.propose(command)
   }
 
@@ -29,7 +29,7 @@ extension Cluster {
   /// state is persisted before the client gets a response. A paused server handles the command when
   /// it resumes.
   public func submit(
-    _ command: Command, at id: ServerID, timeout: Duration? = nil
+    _ command: Command, to id: ServerID, timeout: Duration? = nil
   ) async -> SubmitResult {
     submissionCount += 1
     let number = submissionCount
@@ -39,9 +39,11 @@ extension Cluster {
     return await withUnsafeContinuation { continuation in
       incarnation.clients[number] = .init(command: command, continuation: continuation)
       guard incarnation.host?.submit(command, requestID: number) == true else {
-        return incarnation.respond(.unreachable, to: number)
+        return incarnation.respond(.unreachable, requestID: number)
       }
-      if let timeout { after(timeout.nanoseconds) { incarnation.respond(.timedOut, to: number) } }
+      if let timeout {
+        after(timeout.nanoseconds) { incarnation.respond(.timedOut, requestID: number) }
+      }
     }
   }
 }
@@ -57,7 +59,8 @@ extension SimulatedHost {
       let before = observe(server, recordsChange: true)
       let proposal = commands.propose(server, command)
       let after = observe(server, recordsChange: false)
-      cluster.recordCall(.propose(command, proposal), of: incarnation, before: before, after: after)
+      cluster.recordCall(
+        .propose(command, proposal), incarnation: incarnation, before: before, after: after)
       machine.save(after)
       return proposal
     }
@@ -66,14 +69,14 @@ extension SimulatedHost {
   func submit(_ command: Command, requestID: Int) -> Bool {
     guard let commands else { return false }
     cluster.spawn { [self] in
-      await server.submit(command, requestID: requestID, to: self, commands)
+      await server.submit(command, requestID: requestID, host: self, commands)
     }
     return true
   }
 
   /// Returns whether the server can accept the command now. Runs atomically with its `submit`.
   fileprivate func beginSubmission(
-    _ command: Command, requestID: Int, at server: isolated Server
+    _ command: Command, requestID: Int, server: isolated Server
   ) -> Bool {
     guard !incarnation.hasEnded else { return false }
     if machine.isPaused {
@@ -89,37 +92,37 @@ extension SimulatedHost {
 
   /// Persists the server's state, and then responds to the client.
   fileprivate func finishSubmission(
-    _ outcome: Outcome, to requestID: Int, at server: isolated Server
+    _ outcome: Outcome, requestID: Int, server: isolated Server
   ) {
     guard !incarnation.hasEnded else { return }
     machine.save(observe(server, recordsChange: true))
-    incarnation.respond(.answered(outcome), to: requestID)
+    incarnation.respond(.answered(outcome), requestID: requestID)
   }
 }
 
 extension RaftServer {
   /// Accepts a command and starts serving it, with no suspension point in between.
   fileprivate func submit(
-    _ command: Command, requestID: Int, to host: SimulatedHost<Self>, _ commands: Commands<Self>
+    _ command: Command, requestID: Int, host: SimulatedHost<Self>, _ commands: Commands<Self>
   ) async {
-    guard host.beginSubmission(command, requestID: requestID, at: self) else { return }
+    guard host.beginSubmission(command, requestID: requestID, server: self) else { return }
     let outcome = await commands.serve(self, command)
-    host.finishSubmission(outcome, to: requestID, at: self)
+    host.finishSubmission(outcome, requestID: requestID, server: self)
   }
 }
 
 extension Incarnation {
   /// Responds to a client that's still waiting. If the server is paused, the response is deferred.
-  func respond(_ result: SubmitResult, to number: Int) {
+  func respond(_ result: SubmitResult, requestID number: Int) {
     guard let client = clients[number] else { return }
     if result != .timedOut, machine.isPaused {
-      return machine.deferUntilResumed { [self] in respond(result, to: number) }
+      return machine.deferUntilResumed { [self] in respond(result, requestID: number) }
     }
     clients[number] = nil
-    respond(result, to: client, number)
+    respond(result, to: client, requestID: number)
   }
 
-  func respond(_ result: SubmitResult, to client: WaitingClient, _ number: Int) {
+  func respond(_ result: SubmitResult, to client: WaitingClient, requestID number: Int) {
     cluster.record(.clientResponse(id, client.command, result, number: number))
     client.continuation.resume(returning: result)
   }

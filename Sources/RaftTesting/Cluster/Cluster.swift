@@ -39,7 +39,7 @@ public final class Cluster: @unchecked Sendable {
 
   /// Starts every server as a follower. The servers may have different types.
   public init(
-    _ members: [any RaftServer.Type], in simulation: Simulation, seed: UInt64,
+    _ members: [any RaftServer.Type], simulation: Simulation, seed: UInt64,
     options: ClusterOptions = ClusterOptions()
   ) {
     self.simulation = simulation
@@ -55,7 +55,7 @@ public final class Cluster: @unchecked Sendable {
     let disks = options.disks.prefix(members.count)
     let empty = Array(repeating: PersistentState(), count: members.count - disks.count)
     machines = zip(zip(servers, members), disks + empty).map {
-      SimulatedMachine($0.0, $0.1, $1, in: self)
+      SimulatedMachine(id: $0.0, serverType: $0.1, disk: $1, cluster: self)
     }
     for machine in machines { machine.start() }
   }
@@ -69,7 +69,7 @@ public final class Cluster: @unchecked Sendable {
   /// Returns a server's last observed state, or nil if it's down.
   public func state(of id: ServerID) -> ServerState? { machine(id)?.incarnation?.state }
 
-  public func disk(of id: ServerID) -> PersistentState? { machine(id)?.disk }
+  public func durableState(of id: ServerID) -> PersistentState? { machine(id)?.disk }
 
   /// Returns the last index that a server has applied since it started, or nil if it's down.
   public func lastApplied(by id: ServerID) -> LogIndex? {
@@ -81,7 +81,7 @@ public final class Cluster: @unchecked Sendable {
   public var commitIndex: LogIndex { invariants.commits.index }
 
   /// Returns whether the entry is committed, even if it has since been compacted.
-  public func hasCommitted(_ index: LogIndex, of term: Term) -> Bool {
+  public func hasCommitted(_ index: LogIndex, term: Term) -> Bool {
     invariants.commits.contains(index, term: term)
   }
 
@@ -184,7 +184,7 @@ extension Cluster {
     body(&invariants)
     guard invariants.violations.count > previousCount else { return }
     for violation in invariants.violations[previousCount...] {
-      record(recorder?.event(of: violation))
+      record(recorder?.event(for: violation))
     }
     wakeWaiters()
   }

@@ -15,7 +15,7 @@ public struct ClusterNarrator {
   private var messages: [Int: Trace.Message] = [:]
   /// The leader and peer of each snapshot transfer in progress, so that retries can be omitted.
   private var snapshotTransfers: Set<[ServerID]> = []
-  private var received = ReceivedSnapshots()
+  private var receivedSnapshots = ReceivedSnapshots()
 
   /// Returns a timestamped description of each notable event, wrapped to `width` columns.
   public static func lines(_ events: [Trace.Event], width: Int = 100) -> [String] {
@@ -26,7 +26,7 @@ public struct ClusterNarrator {
       events.swapAt(index - 1, index)
     }
     return events.indices.flatMap { index -> [String] in
-      guard let description = narrator.describe(events[index], before: events[(index + 1)...])
+      guard let description = narrator.describe(events[index], laterEvents: events[(index + 1)...])
       else { return [] }
       let prefix = timestamp(.nanoseconds(events[index].time)) + "  "
       let lines = TextStyle(width: width, usesColor: false).wrapped(
@@ -37,9 +37,9 @@ public struct ClusterNarrator {
 
   /// Returns nil for an event that's omitted or merged with a later event.
   private mutating func describe(
-    _ event: Trace.Event, before laterEvents: ArraySlice<Trace.Event>
+    _ event: Trace.Event, laterEvents: ArraySlice<Trace.Event>
   ) -> String? {
-    let installed = received.process(event)
+    let installed = receivedSnapshots.process(event)
     let simultaneous = laterEvents.lazy.prefix { $0.time == event.time }
     let isPartitionNext = simultaneous.first?.kind == .cut
     guard let id = event.server else {
@@ -118,7 +118,7 @@ public struct ClusterNarrator {
     let after = event.after ?? before
     var actions: [String] = []
     if let change = event.log, change.kept < before.lastIndex {
-      let truncated = range(change.kept.next, before.lastIndex)
+      let truncated = describeRange(change.kept.next, before.lastIndex)
       actions.append("truncates \(truncated)" + (event.peer.map { " to match \($0)'s log" } ?? ""))
     }
     if let installed {
@@ -128,12 +128,12 @@ public struct ClusterNarrator {
     if let change = event.log, !change.appended.isEmpty {
       let asLeader = after.role == .leader ? " as leader of term \(after.term)" : ""
       let source = event.peer.map { " from \($0)" } ?? asLeader
-      actions.append("appends \(range(change.kept.next, after.lastIndex))\(source)")
+      actions.append("appends \(describeRange(change.kept.next, after.lastIndex))\(source)")
     }
     // The entries in the leader's snapshot were already committed.
     let previousCommit = max(before.commitIndex ?? 0, installed?.lastIncludedIndex ?? 0)
     if let committed = after.commitIndex, committed > previousCommit {
-      actions.append("commits \(range(previousCommit.next, committed))")
+      actions.append("commits \(describeRange(previousCommit.next, committed))")
     }
     if let base = after.baseIndex,
       base > max(before.baseIndex ?? 0, installed?.lastIncludedIndex ?? 0)
@@ -145,7 +145,7 @@ public struct ClusterNarrator {
     return "\(id) " + (actions.isEmpty ? last : actions.joined(separator: ", ") + separator + last)
   }
 
-  private static func range(_ first: LogIndex, _ last: LogIndex) -> String {
+  private static func describeRange(_ first: LogIndex, _ last: LogIndex) -> String {
     first == last ? "index \(first)" : "indices \(first) to \(last)"
   }
 

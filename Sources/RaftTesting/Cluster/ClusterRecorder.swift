@@ -9,13 +9,13 @@ final class ClusterRecorder {
   var time: Int64 = 0
   /// The number of the last message delivered to each server. Cleared by a timeout or command.
   private var lastDelivered: [ServerID: Int] = [:]
-  private var received = ReceivedSnapshots()
+  private var receivedSnapshots = ReceivedSnapshots()
 
   func add(_ event: consuming Trace.Event?) {
     guard var event = consume event else { return }
     event.time = time
     guard let id = event.server else { return events.append(event) }
-    event.installedSnapshotIndex = received.process(event)?.lastIncludedIndex
+    event.installedSnapshotIndex = receivedSnapshots.process(event)?.lastIncludedIndex
     switch event.kind {
     case .started, .unreachable, .timerElapsed, .submitted: lastDelivered[id] = nil
     case .delivered: lastDelivered[id] = event.number
@@ -38,7 +38,7 @@ final class ClusterRecorder {
   }
 
   /// Returns an event for a violation, linked to the responsible server and its latest message.
-  func event(of violation: InvariantViolation) -> Trace.Event {
+  func event(for violation: InvariantViolation) -> Trace.Event {
     let last = events.last {
       $0.kind != .broken && $0.server.map(violation.servers.contains) == true
     }
@@ -56,7 +56,7 @@ extension Trace.Event {
   static func sent(_ envelope: Envelope) -> Self {
     .sent(
       envelope.message, envelope.number, from: envelope.from, to: envelope.to,
-      answering: envelope.requestNumber)
+      inReplyTo: envelope.requestNumber)
   }
 
   static func delivered(_ envelope: Envelope) -> Self {
@@ -70,7 +70,7 @@ extension Trace.Event {
   static func called(
     _ id: ServerID, _ call: HostCall, before: ServerState, after: ServerState
   ) -> Self {
-    var event = changed(id, by: "propose", from: before.report, to: after.report)
+    var event = changed(id, handler: "propose", from: before.report, to: after.report)
     switch call {
     case .deliver(let request, let peer, let reply):
       (event.detail, event.peer) = (request.kind.request, peer)

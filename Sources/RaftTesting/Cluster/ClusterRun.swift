@@ -35,7 +35,7 @@ public struct ClusterRun: Sendable {
   ) throws -> ClusterOutcome {
     let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: limits)
     return try simulation.run { [self] simulation in
-      let cluster = Cluster(members, in: simulation, seed: seed, options: options)
+      let cluster = Cluster(members, simulation: simulation, seed: seed, options: options)
       cluster.schedule(plan)
       defer { cluster.shutDown() }
       try await body(cluster)
@@ -52,11 +52,11 @@ public struct ClusterOutcome: Hashable, Sendable {
   public let clientHistory: ClientHistory
   /// Attempts to escape the simulation, such as real sleeps and threads.
   public let leaks: [SimulationLeak]
-  public let logs: LogTable
+  public let finalLogs: LogTable
   public let time: Duration
   public let powerFailureCount: Int
   /// The number of jobs that the simulation ran.
-  public let steps: Int
+  public let stepCount: Int
 
   init(_ cluster: Cluster, _ simulation: Simulation) {
     events = cluster.events
@@ -65,9 +65,9 @@ public struct ClusterOutcome: Hashable, Sendable {
     liveness = cluster.liveness
     clientHistory = cluster.clientHistory
     leaks = simulation.leaks
-    logs = cluster.logTable
+    finalLogs = cluster.logTable
     time = simulation.now
     powerFailureCount = cluster.powerFailureCount
-    steps = simulation.steps
+    stepCount = simulation.steps
   }
 }

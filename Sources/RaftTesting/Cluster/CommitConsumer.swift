@@ -19,12 +19,12 @@ final class CommitConsumer: @unchecked Sendable {
   var lastApplied: LogIndex { max(lastConsumed, snapshotIndices.max() ?? 0) }
 
   /// Records a snapshot that extends past `applied`, which explains a gap in the commit stream.
-  func recordSnapshot(_ snapshot: Snapshot?, since applied: LogIndex) {
+  func recordSnapshot(_ snapshot: Snapshot?, lastApplied applied: LogIndex) {
     guard let index = snapshot?.lastIncludedIndex, index > applied else { return }
     snapshotIndices.insert(index)
   }
 
-  func start(_ commits: AsyncStream<Commit>, of incarnation: Incarnation) {
+  func start(_ commits: AsyncStream<Commit>, incarnation: Incarnation) {
     task = incarnation.cluster.spawn { [self] in
       for await commit in commits {
         while isBlocked(incarnation) { await suspend() }
@@ -33,7 +33,7 @@ final class CommitConsumer: @unchecked Sendable {
           await incarnation.host?.observeNow()
         }
         guard !isStopped else { return }
-        process(commit, of: incarnation)
+        process(commit, incarnation: incarnation)
         let delay = incarnation.cluster.options.consumerDelay
         guard delay > .zero else { continue }
         incarnation.cluster.after(delay.nanoseconds) { [self] in resume() }
@@ -60,18 +60,18 @@ final class CommitConsumer: @unchecked Sendable {
 
   private func suspend() async { await withUnsafeContinuation { continuation = $0 } }
 
-  private func process(_ commit: Commit, of incarnation: Incarnation) {
+  private func process(_ commit: Commit, incarnation: Incarnation) {
     let isRestored = commit.index > lastConsumed && snapshotIndices.contains(commit.index.previous)
     let previousIndex = isRestored ? commit.index.previous : lastConsumed
     lastConsumed = commit.index
-    incarnation.cluster.recordCommit(commit, by: incarnation.id, after: previousIndex)
+    incarnation.cluster.recordCommit(commit, server: incarnation.id, previousIndex: previousIndex)
   }
 }
 
 extension SimulatedHost {
   func startConsumer() {
     guard let commands else { return }
-    incarnation.consumer.start(commands.commits(server), of: incarnation)
+    incarnation.consumer.start(commands.commits(server), incarnation: incarnation)
   }
 }
 
@@ -81,9 +81,10 @@ extension Cluster {
     options.checksInvariants && commit.index > invariants.commits.index
   }
 
-  fileprivate func recordCommit(_ commit: Commit, by id: ServerID, after last: LogIndex) {
+  fileprivate func recordCommit(_ commit: Commit, server id: ServerID, previousIndex last: LogIndex)
+  {
     record(.applied(id, commit.command, at: commit.index))
-    checkInvariants { $0.checkApplied(commit, by: id, after: last) }
+    checkInvariants { $0.checkApplied(commit, server: id, previousIndex: last) }
     wakeWaiters()
   }
 }

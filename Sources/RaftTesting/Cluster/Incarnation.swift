@@ -26,7 +26,7 @@ final class Incarnation: @unchecked Sendable {
   var leaseExpiration: Duration
   private(set) var hasEnded = false
   private var isObservationScheduled = false
-  private var pending: [Int: PendingReply] = [:]
+  private var pendingReplies: [Int: PendingReply] = [:]
 
   struct WaitingClient {
     let command: Command
@@ -43,8 +43,8 @@ final class Incarnation: @unchecked Sendable {
     crashedTasks = machine.cluster.crashedTasks
     // The server may have heard from its leader just before it crashed.
     leaseExpiration = machine.cluster.now + machine.cluster.options.minElectionTimeout
-    electionTimer = SimulatedTimer(.election, of: self)
-    heartbeatTimer = SimulatedTimer(.heartbeat, of: self)
+    electionTimer = SimulatedTimer(.election, incarnation: self)
+    heartbeatTimer = SimulatedTimer(.heartbeat, incarnation: self)
   }
 
   var cluster: Cluster { machine.cluster }
@@ -73,12 +73,12 @@ final class Incarnation: @unchecked Sendable {
     host = nil
     electionTimer = nil
     heartbeatTimer = nil
-    crashedTasks.adopt(pending.sorted { $0.key < $1.key }.map(\.value.continuation))
-    pending = [:]
+    crashedTasks.adopt(pendingReplies.sorted { $0.key < $1.key }.map(\.value.continuation))
+    pendingReplies = [:]
     consumer.stop()
     let waitingClients = clients.sorted { $0.key < $1.key }
     clients = [:]
-    for (number, client) in waitingClients { respond(.crashed, to: client, number) }
+    for (number, client) in waitingClients { respond(.crashed, to: client, requestID: number) }
   }
 
   /// Observes the server after all ready jobs have run, so that any reply has been handled.
@@ -105,16 +105,17 @@ final class Incarnation: @unchecked Sendable {
 // MARK: - Outgoing RPCs
 
 extension Incarnation {
-  func reply(to request: Int, from peer: ServerID) async throws -> AnyMessage {
+  func waitForReply(to request: Int, from peer: ServerID) async throws -> AnyMessage {
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation { continuation in
         if hasEnded { return crashedTasks.adopt([continuation]) }
         if Task.isCancelled { return continuation.resume(throwing: CancellationError()) }
-        pending[request] = PendingReply(peer: peer, continuation: continuation)
+        pendingReplies[request] = PendingReply(peer: peer, continuation: continuation)
         cluster.after(cluster.options.rpcTimeout.nanoseconds) { [self] in timeOut(request) }
       }
     } onCancel: {
-      pending.removeValue(forKey: request)?.continuation.resume(throwing: CancellationError())
+      pendingReplies.removeValue(forKey: request)?.continuation.resume(
+        throwing: CancellationError())
     }
   }
 
@@ -126,7 +127,8 @@ extension Incarnation {
   func deliverReply(_ envelope: Envelope) {
     guard !hasEnded else { return machine.drop(envelope) }
     if machine.isPaused { return machine.deferUntilResumed { [self] in deliverReply(envelope) } }
-    guard let number = envelope.requestNumber, let waiting = pending.removeValue(forKey: number)
+    guard let number = envelope.requestNumber,
+      let waiting = pendingReplies.removeValue(forKey: number)
     else { return cluster.record(.lost(envelope, .unawaited)) }
     cluster.record(.delivered(envelope))
     waiting.continuation.resume(returning: envelope.message)
@@ -134,9 +136,9 @@ extension Incarnation {
   }
 
   private func timeOut(_ request: Int) {
-    guard !hasEnded, pending[request] != nil else { return }
+    guard !hasEnded, pendingReplies[request] != nil else { return }
     if machine.isPaused { return machine.deferUntilResumed { [self] in timeOut(request) } }
-    guard let waiting = pending.removeValue(forKey: request) else { return }
+    guard let waiting = pendingReplies.removeValue(forKey: request) else { return }
     cluster.record(Trace.Event(.unreachable, id, peer: waiting.peer, number: request))
     waiting.continuation.resume(throwing: Unreachable(waiting.peer))
     observeSoon()
@@ -147,13 +149,13 @@ extension Incarnation {
 ///
 /// Confined to the simulation's thread.
 final class CrashedTasks: @unchecked Sendable {
-  private var waiting: [UnsafeContinuation<AnyMessage, any Error>] = []
+  private var suspendedRPCs: [UnsafeContinuation<AnyMessage, any Error>] = []
   private var folders: [SimulatedFolder] = []
   private var hasEnded = false
 
   /// Takes ownership of suspended RPCs. RPCs that start after shutdown are never resumed.
   func adopt(_ continuations: [UnsafeContinuation<AnyMessage, any Error>]) {
-    if !hasEnded { waiting.append(contentsOf: continuations) }
+    if !hasEnded { suspendedRPCs.append(contentsOf: continuations) }
   }
 
   func adopt(_ folder: SimulatedFolder) {
@@ -165,8 +167,8 @@ final class CrashedTasks: @unchecked Sendable {
     hasEnded = true
     for folder in folders { folder.release() }
     folders = []
-    for continuation in waiting { continuation.resume(throwing: CancellationError()) }
-    waiting = []
+    for continuation in suspendedRPCs { continuation.resume(throwing: CancellationError()) }
+    suspendedRPCs = []
   }
 }
 
@@ -184,7 +186,7 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
 
   private var cluster: Cluster { incarnation.cluster }
 
-  init(_ kind: TimerKind, of incarnation: Incarnation) {
+  init(_ kind: TimerKind, incarnation: Incarnation) {
     self.kind = kind
     self.incarnation = incarnation
   }
@@ -192,9 +194,9 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
   func restart() {
     guard !incarnation.hasEnded else { return }
     generation += 1
-    let due = cluster.simulation.nanoseconds + cluster.period(of: kind)
+    let due = cluster.simulation.nanoseconds + cluster.nextTimeout(for: kind)
     self.due = due
-    cluster.record(.timer(.timerSet, kind, of: incarnation.id, due: due))
+    cluster.record(.timer(.timerSet, kind, server: incarnation.id, due: due))
     if due < nextWakeUp { scheduleWakeUp(at: due) }
   }
 
@@ -202,14 +204,14 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
     guard !incarnation.hasEnded else { return }
     generation += 1
     due = nil
-    cluster.record(.timer(.timerStopped, kind, of: incarnation.id))
+    cluster.record(.timer(.timerStopped, kind, server: incarnation.id))
   }
 
   func fire() {
     guard !incarnation.hasEnded else { return }
     generation += 1
     due = nil
-    cluster.record(.timer(.timerFired, kind, of: incarnation.id))
+    cluster.record(.timer(.timerFired, kind, server: incarnation.id))
     incarnation.fireTimer(kind, generation: generation)
   }
 
@@ -233,7 +235,7 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
 
 extension Cluster {
   /// Returns the duration for a timer that's being restarted, in nanoseconds.
-  fileprivate func period(of kind: TimerKind) -> Int64 {
+  fileprivate func nextTimeout(for kind: TimerKind) -> Int64 {
     switch kind {
     case .heartbeat: options.heartbeatInterval.nanoseconds
     case .election: Int64(timeoutRNG.pick(in: options.electionTimeout)) * 1_000_000

@@ -44,9 +44,10 @@ public struct LogTable: Hashable, Sendable {
     let start = first > 1 ? "… " : "  "
     let header = visibleIndices.map { $0.description.rightAligned(to: cellWidth - 1) + " " }
       .joined()
-    return [("index".padded(to: labelWidth) + start + header).trimmedEnd]
+    return [("index".padded(to: labelWidth) + start + header).trimmingTrailingWhitespace]
       + zip(rows, labels).map { row, label in
-        (label.padded(to: labelWidth) + start + row.cells(visibleIndices, cellWidth)).trimmedEnd
+        (label.padded(to: labelWidth) + start + row.cells(visibleIndices, cellWidth))
+          .trimmingTrailingWhitespace
       }
   }
 }

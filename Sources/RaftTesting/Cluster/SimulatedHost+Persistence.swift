@@ -4,9 +4,9 @@ internal import Simulator
 
 // Support for servers that manage their own persistence or handle requests asynchronously.
 extension SimulatedHost {
-  func open(then onReady: @escaping @Sendable () -> Void) {
+  func open(onReady: @escaping @Sendable () -> Void) {
     guard let storage else { return onReady() }
-    cluster.spawn { [self] in await server.open(for: self, storage, then: onReady) }
+    cluster.spawn { [self] in await server.open(host: self, storage: storage, onReady: onReady) }
   }
 
   /// Tells the server to take a snapshot if enough entries have been applied.
@@ -29,18 +29,18 @@ extension SimulatedHost {
   func handleAsync(_ envelope: Envelope, twice: Bool) {
     for _ in 0..<(twice ? 2 : 1) {
       cluster.spawn { [self] in
-        await server.handleAsync(envelope, for: self) { beginHandling(envelope, to: $0) }
+        await server.handleAsync(envelope, host: self) { beginHandling(envelope, on: $0) }
       }
     }
   }
 
   /// Finishes handling a request that was already delivered but has no synchronous handler.
-  func handleAsync(_ envelope: Envelope, from stateBefore: ServerState) {
-    cluster.spawn { [self] in await server.handleAsync(envelope, for: self) { _ in stateBefore } }
+  func handleAsync(_ envelope: Envelope, stateBefore: ServerState) {
+    cluster.spawn { [self] in await server.handleAsync(envelope, host: self) { _ in stateBefore } }
   }
 
   /// Returns the server's state before it handles the request, or nil if it's down or paused.
-  fileprivate func beginHandling(_ envelope: Envelope, to server: isolated Server) -> ServerState? {
+  fileprivate func beginHandling(_ envelope: Envelope, on server: isolated Server) -> ServerState? {
     guard !incarnation.hasEnded else {
       machine.drop(envelope)
       return nil
@@ -56,19 +56,20 @@ extension SimulatedHost {
   }
 
   fileprivate func send(
-    _ reply: AnyMessage, to envelope: Envelope, before: ServerState, at server: isolated Server
+    _ reply: AnyMessage, inReplyTo envelope: Envelope, stateBefore: ServerState,
+    from server: isolated Server
   ) {
     guard !incarnation.hasEnded else { return }
     // The state may have changed while the server was saving, so start from the last traced state.
-    let lastRecorded = incarnation.state ?? before
+    let lastRecorded = incarnation.state ?? stateBefore
     let after = observe(server, recordsChange: false)
-    send(reply, to: envelope, before: before, after: after, lastRecorded: lastRecorded)
+    send(reply, inReplyTo: envelope, before: stateBefore, after: after, lastRecorded: lastRecorded)
   }
 }
 
 extension RaftServer {
   fileprivate func open(
-    for host: SimulatedHost<Self>, _ storage: Saving<Self>, then onReady: @Sendable () -> Void
+    host: SimulatedHost<Self>, storage: Saving<Self>, onReady: @Sendable () -> Void
   ) async {
     do {
       try await storage.open(self)
@@ -77,7 +78,7 @@ extension RaftServer {
       // A disk failure isn't the server's fault.
       guard !host.incarnation.hasEnded, host.incarnation.folder?.hasFailed == false else { return }
       return host.cluster.checkInvariants {
-        $0.reportOpenFailure(host.incarnation.id, because: error)
+        $0.reportOpenFailure(host.incarnation.id, error: error)
       }
     }
     guard !host.incarnation.hasEnded else { return }
@@ -86,13 +87,13 @@ extension RaftServer {
   }
 
   fileprivate func handleAsync(
-    _ envelope: Envelope, for host: SimulatedHost<Self>,
-    from onBegin: @Sendable (isolated Self) -> ServerState?
+    _ envelope: Envelope, host: SimulatedHost<Self>,
+    onBegin: @Sendable (isolated Self) -> ServerState?
   ) async {
     guard let before = onBegin(self) else { return }
     // If persisting fails, no reply is sent and the machine stops the server.
     guard let reply = try? await route(envelope.message) else { return }
-    host.send(reply, to: envelope, before: before, at: self)
+    host.send(reply, inReplyTo: envelope, stateBefore: before, from: self)
   }
 }
 
@@ -100,14 +101,14 @@ extension DisksChapter {
   /// Returns the state that a server of this type recovers from `contents`.
   ///
   /// The server runs in a separate simulation, which ends before this method returns.
-  static func state(on contents: DiskContents) throws -> PersistentState {
+  static func recoveredState(from contents: DiskContents) throws -> PersistentState {
     let simulation = Simulation(schedule: .inOrder, limits: SimulationLimits(maxSteps: 10_000))
     return try simulation.run { simulation in
       let timer = RecordedTimer()
       let server = Self(
         ServerSetup(
           id: 1, peers: [], network: NoNetwork(), electionTimer: timer, heartbeatTimer: timer,
-          folder: SimulatedFolder(contents, in: simulation)))
+          folder: SimulatedFolder(contents, simulation: simulation)))
       try await server.open()
       return await server.report.persistent
     }

@@ -7,7 +7,7 @@ protocol AnySimulatedHost: AnyObject, Sendable {
   var anyServer: any RaftServer { get }
   var initialState: ServerState { get }
   /// Calls `onReady` after the server recovers its state, or immediately if it has no files.
-  func open(then onReady: @escaping @Sendable () -> Void)
+  func open(onReady: @escaping @Sendable () -> Void)
   /// Delivers a request, or two copies of it back to back.
   func deliver(_ envelope: Envelope, twice: Bool)
   func fireTimer(_ kind: TimerKind, generation: Int)
@@ -38,7 +38,7 @@ final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Send
   var initialState: ServerState
 
   init(
-    _ incarnation: Incarnation, restoring saved: PersistentState, commands: Commands<Server>?,
+    _ incarnation: Incarnation, saved: PersistentState, commands: Commands<Server>?,
     storage: Saving<Server>? = nil
   ) {
     self.incarnation = incarnation
@@ -61,11 +61,13 @@ final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Send
 
   func deliver(_ envelope: Envelope, twice: Bool) {
     if storage != nil { return handleAsync(envelope, twice: twice) }
-    cluster.spawn { [self] in await server.visit { receive(envelope, twice: twice, at: $0) } }
+    cluster.spawn { [self] in await server.visit { receive(envelope, twice: twice, on: $0) } }
   }
 
   func fireTimer(_ kind: TimerKind, generation: Int) {
-    cluster.spawn { [self] in await server.elapse(kind) { isDue(kind, generation, at: $0) } }
+    cluster.spawn { [self] in
+      await server.elapse(kind) { isDue(kind, generation: generation, on: $0) }
+    }
   }
 
   func scheduleObservation() { cluster.spawn { [self] in await observeNow() } }
@@ -80,7 +82,7 @@ final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Send
     await server.visit { server in
       guard !incarnation.hasEnded, machine.checkFloodLimit() else { return nil }
       let state = observe(server, recordsChange: true)
-      return incarnation.send(request, to: peer, senderState: state, answering: nil)
+      return incarnation.send(request, to: peer, senderState: state, inReplyTo: nil)
     }
   }
 }
@@ -88,21 +90,21 @@ final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Send
 extension Incarnation {
   /// Returns a host that supports the server's capabilities: commands, its own files and snapshots.
   func makeHost<Server: RaftServer>(
-    of type: Server.Type, restoring saved: PersistentState
+    serverType type: Server.Type, saved: PersistentState
   ) -> any AnySimulatedHost {
     func makeSnapshotHost<S: SnapshotsChapter>(_: S.Type) -> any AnySimulatedHost {
-      SimulatedHost<S>(self, restoring: saved, commands: Commands(), storage: Saving<S>())
+      SimulatedHost<S>(self, saved: saved, commands: Commands(), storage: Saving<S>())
     }
     func makeDiskHost<S: DisksChapter>(_: S.Type) -> any AnySimulatedHost {
-      SimulatedHost<S>(self, restoring: saved, commands: Commands(), storage: Saving<S>())
+      SimulatedHost<S>(self, saved: saved, commands: Commands(), storage: Saving<S>())
     }
     func makeReplicationHost<S: ReplicationChapter>(_: S.Type) -> any AnySimulatedHost {
-      SimulatedHost<S>(self, restoring: saved, commands: Commands())
+      SimulatedHost<S>(self, saved: saved, commands: Commands())
     }
     if let type = type as? any SnapshotsChapter.Type { return makeSnapshotHost(type) }
     if let type = type as? any DisksChapter.Type { return makeDiskHost(type) }
     if let type = type as? any ReplicationChapter.Type { return makeReplicationHost(type) }
-    return SimulatedHost<Server>(self, restoring: saved, commands: nil)
+    return SimulatedHost<Server>(self, saved: saved, commands: nil)
   }
 }
 
@@ -122,7 +124,7 @@ extension SimulatedHost {
   }
 
   /// Returns whether a timeout is still current. Runs atomically with the timeout's handler.
-  private func isDue(_ kind: TimerKind, _ generation: Int, at server: isolated Server) -> Bool {
+  private func isDue(_ kind: TimerKind, generation: Int, on server: isolated Server) -> Bool {
     guard !incarnation.hasEnded, incarnation.timer(kind).generation == generation else {
       return false
     }
@@ -133,13 +135,13 @@ extension SimulatedHost {
       return false
     }
     _ = observe(server, recordsChange: true)
-    cluster.record(.timer(.timerElapsed, kind, of: incarnation.id))
+    cluster.record(.timer(.timerElapsed, kind, server: incarnation.id))
     incarnation.observeSoon()
     return true
   }
 
   /// Calls the handler, persists the state and sends the reply, all without suspending.
-  private func receive(_ envelope: Envelope, twice: Bool, at server: isolated Server) {
+  private func receive(_ envelope: Envelope, twice: Bool, on server: isolated Server) {
     guard !incarnation.hasEnded else { return machine.drop(envelope) }
     if machine.isPaused {
       return machine.deferUntilResumed { [incarnation] in
@@ -147,35 +149,35 @@ extension SimulatedHost {
       }
     }
     cluster.record(.delivered(envelope))
-    let first = handle(envelope, at: server)
+    let first = handle(envelope, on: server)
     guard twice, !incarnation.hasEnded else { return }
     cluster.record(.delivered(envelope))
-    let second = handle(envelope, at: server)
+    let second = handle(envelope, on: server)
     cluster.checkInvariants {
       $0.checkDuplicateDelivery(envelope, afterFirst: first, afterSecond: second)
     }
   }
 
-  private func handle(_ envelope: Envelope, at server: isolated Server) -> ServerState {
+  private func handle(_ envelope: Envelope, on server: isolated Server) -> ServerState {
     let before = observe(server, recordsChange: true)
     guard let reply = server.deliver(envelope.message) else {
-      handleAsync(envelope, from: before)
+      handleAsync(envelope, stateBefore: before)
       return before
     }
     let after = observe(server, recordsChange: false)
-    if !incarnation.hasEnded { send(reply, to: envelope, before: before, after: after) }
+    if !incarnation.hasEnded { send(reply, inReplyTo: envelope, before: before, after: after) }
     return after
   }
 
   /// Records the handler call, checks invariants, and then sends the reply.
   func send(
-    _ reply: AnyMessage, to envelope: Envelope, before: ServerState, after: ServerState,
+    _ reply: AnyMessage, inReplyTo envelope: Envelope, before: ServerState, after: ServerState,
     lastRecorded: ServerState? = nil
   ) {
     cluster.recordCall(
-      .deliver(envelope.message, from: envelope.from, reply: reply), of: incarnation,
+      .deliver(envelope.message, from: envelope.from, reply: reply), incarnation: incarnation,
       before: before, after: after, lastRecorded: lastRecorded)
-    _ = incarnation.send(reply, to: envelope.from, senderState: after, answering: envelope)
+    _ = incarnation.send(reply, to: envelope.from, senderState: after, inReplyTo: envelope)
   }
 }
 
@@ -187,7 +189,7 @@ extension Incarnation: Network {
       _ = try await waitForShutdown()
       throw CancellationError()
     }
-    let reply = try await self.reply(to: number, from: peer)
+    let reply = try await self.waitForReply(to: number, from: peer)
     guard let reply = reply.base as? R.Reply else { throw Unreachable(peer) }
     return reply
   }

@@ -25,12 +25,12 @@ final class SimulatedMachine: @unchecked Sendable {
   private var incarnationCount = 0
   /// Everything that arrived while the server was paused, in order.
   private var deferredDeliveries: [() -> Void] = []
-  private var activity = RateCounter()
+  private var floodCounter = RateCounter()
   /// The number of messages that the server sends before it crashes, if a crash is scheduled.
   var messagesUntilCrash: Int?
 
   init(
-    _ id: ServerID, _ serverType: any RaftServer.Type, _ disk: PersistentState, in cluster: Cluster
+    id: ServerID, serverType: any RaftServer.Type, disk: PersistentState, cluster: Cluster
   ) {
     self.id = id
     self.disk = disk
@@ -50,17 +50,17 @@ final class SimulatedMachine: @unchecked Sendable {
     let newIncarnation = Incarnation(self)
     incarnation = newIncarnation
     if persistentServerType != nil { newIncarnation.folder = makeFolder(for: newIncarnation) }
-    let host = newIncarnation.makeHost(of: serverType, restoring: disk)
+    let host = newIncarnation.makeHost(serverType: serverType, saved: disk)
     newIncarnation.host = host
-    host.open { [self] in begin(newIncarnation, host) }
+    host.open { [self] in joinCluster(newIncarnation, host: host) }
   }
 
   /// Brings the server into the cluster once it has recovered its state.
-  private func begin(_ incarnation: Incarnation, _ host: any AnySimulatedHost) {
+  private func joinCluster(_ incarnation: Incarnation, host: any AnySimulatedHost) {
     incarnation.isOpen = true
     let state = host.initialState
     incarnation.state = state
-    incarnation.consumer.recordSnapshot(state.persistent.snapshot, since: 0)
+    incarnation.consumer.recordSnapshot(state.persistent.snapshot, lastApplied: 0)
     cluster.record(.started(id, state.report))
     cluster.checkInvariants { $0.checkStart(id, state, ownsDisk: persistentServerType != nil) }
     cluster.updateAgreement()
@@ -140,12 +140,12 @@ final class SimulatedMachine: @unchecked Sendable {
 
   /// Allows for the timeout and the message to each peer that a command may legitimately cause.
   func raiseFloodLimitForCommand() {
-    activity.exclude(events: 1 + peers.count, at: cluster.simulation.nanoseconds)
+    floodCounter.exclude(events: 1 + peers.count, at: cluster.simulation.nanoseconds)
   }
 
   /// Counts a message or timeout. Stops the server and returns false if it's over the limit.
   func checkFloodLimit() -> Bool {
-    let count = activity.count(at: cluster.simulation.nanoseconds)
+    let count = floodCounter.increment(at: cluster.simulation.nanoseconds)
     guard count > cluster.options.floodLimit else { return true }
     cluster.recordMisuse(.flood(count: cluster.options.floodLimit), by: id)
     stop()
@@ -168,12 +168,12 @@ final class SimulatedMachine: @unchecked Sendable {
 extension SimulatedMachine {
   private func makeFolder(for owner: Incarnation) -> SimulatedFolder {
     let folder = SimulatedFolder(
-      contents, in: cluster.simulation,
+      contents, simulation: cluster.simulation,
       seed: cluster.seed ^ UInt64(id.number << 32 | incarnationCount))
     folder.onSync = { [unowned self] in updateDurableState(of: owner) }
     folder.onFault = { [unowned self] fault in
       switch fault {
-      case .powerFailure: if incarnation === owner { losePower(leaving: survivingWrites) }
+      case .powerFailure: if incarnation === owner { losePower(survivingWrites: survivingWrites) }
       // Give the server time to react, correctly or not.
       case .ioError: cluster.after(20_000_000) { [self] in if incarnation === owner { crash() } }
       }
@@ -188,21 +188,21 @@ extension SimulatedMachine {
       cluster.options.checksInvariants
     else { return }
     do {
-      let state = try persistentServerType.state(on: folder.contents.afterPowerFailure())
+      let state = try persistentServerType.recoveredState(from: folder.contents.afterPowerFailure())
       guard state != disk else { return }
       cluster.record(.saved(id, state, before: disk))
       disk = state
       cluster.checkInvariants { $0.recordSave(id, disk) }
     } catch {
-      cluster.checkInvariants { $0.reportOpenFailure(id, because: error) }
+      cluster.checkInvariants { $0.reportOpenFailure(id, error: error) }
     }
   }
 
   /// Crashes the server and discards some or all of its unsynced writes.
-  func losePower(leaving writes: DiskContents.SurvivingWrites) {
+  func losePower(survivingWrites writes: DiskContents.SurvivingWrites) {
     guard isUp else { return }
     stop()
-    contents = contents.afterPowerFailure(leaving: writes)
+    contents = contents.afterPowerFailure(survivingWrites: writes)
     cluster.powerFailureCount += 1
     cluster.record(Trace.Event(.crashed, id) { $0.detail = "power" })
     cluster.updateAgreement()
@@ -215,8 +215,8 @@ extension SimulatedMachine {
 
   /// Schedules a fault for a future disk operation. The next operation is number 1.
   func scheduleDiskFault(
-    _ fault: SimulatedFolder.OperationFault, at number: Int,
-    leaving writes: DiskContents.SurvivingWrites
+    _ fault: SimulatedFolder.OperationFault, operation number: Int,
+    survivingWrites writes: DiskContents.SurvivingWrites
   ) {
     survivingWrites = writes
     if let folder = incarnation?.folder {
@@ -233,7 +233,7 @@ struct RateCounter {
   private var eventCount = 0
   private var excludedCount = 0
 
-  mutating func count(at nanoseconds: Int64) -> Int {
+  mutating func increment(at nanoseconds: Int64) -> Int {
     advance(to: nanoseconds)
     eventCount += 1
     return eventCount

@@ -15,21 +15,21 @@ public struct DiskContents: Sendable {
   }
 
   fileprivate struct File {
-    var synced: [UInt8] = []
+    var syncedBytes: [UInt8] = []
     /// The changes since the last sync, in order.
     var edits: [Edit] = []
     var syncedEditCount = 0
     /// The contents in the page cache, which is what a read returns.
-    var cached: [UInt8] = []
+    var cachedBytes: [UInt8] = []
   }
 
   /// The number of edits that a file had when a sync began.
-  struct Mark {
+  struct Checkpoint {
     fileprivate let file: Int
-    fileprivate let edits: Int
+    fileprivate let editCount: Int
   }
 
-  fileprivate var stored: [File] = []
+  fileprivate var inodes: [File] = []
   /// The directory as programs see it. `syncedNames` is the directory on the disk.
   private(set) var names: [String: Int] = [:]
   private var syncedNames: [String: Int] = [:]
@@ -37,39 +37,39 @@ public struct DiskContents: Sendable {
   /// Creates a disk that holds the given files, all fully synced.
   public init(_ files: [String: [UInt8]] = [:]) {
     for (name, bytes) in files.sorted(by: { $0.key < $1.key }) {
-      names[name] = stored.count
-      stored.append(File(synced: bytes, cached: bytes))
+      names[name] = inodes.count
+      inodes.append(File(syncedBytes: bytes, cachedBytes: bytes))
     }
     syncedNames = names
   }
 
   /// The contents that a read would return, or nil if the file doesn't exist.
-  public subscript(name: String) -> [UInt8]? { names[name].map { stored[$0].cached } }
+  public subscript(name: String) -> [UInt8]? { names[name].map { inodes[$0].cachedBytes } }
 
   /// The visible files, sorted by name.
   public var files: [(name: String, bytes: [UInt8])] {
-    names.sorted { $0.key < $1.key }.map { ($0.key, stored[$0.value].cached) }
+    names.sorted { $0.key < $1.key }.map { ($0.key, inodes[$0.value].cachedBytes) }
   }
 
   // MARK: - Writing
 
   mutating func append(_ bytes: [UInt8], to name: String) {
     let file = openOrCreate(name)
-    stored[file].edits.append(.append(bytes))
-    stored[file].cached += bytes
+    inodes[file].edits.append(.append(bytes))
+    inodes[file].cachedBytes += bytes
   }
 
   mutating func truncate(_ name: String, to length: Int) {
     let file = openOrCreate(name)
-    stored[file].edits.append(.truncate(to: length))
-    stored[file].cached.keep(first: length)
+    inodes[file].edits.append(.truncate(to: length))
+    inodes[file].cachedBytes.truncate(to: length)
   }
 
   private mutating func openOrCreate(_ name: String) -> Int {
     if let file = names[name] { return file }
-    names[name] = stored.count
-    stored.append(File())
-    return stored.count - 1
+    names[name] = inodes.count
+    inodes.append(File())
+    return inodes.count - 1
   }
 
   /// Renames `source` to `name`. Returns false if `source` doesn't exist.
@@ -82,23 +82,25 @@ public struct DiskContents: Sendable {
   // MARK: - Syncing
 
   /// Returns a checkpoint after the file's latest edit, or nil if the file doesn't exist.
-  func mark(_ name: String) -> Mark? {
-    names[name].map { Mark(file: $0, edits: stored[$0].syncedEditCount + stored[$0].edits.count) }
+  func checkpoint(for name: String) -> Checkpoint? {
+    names[name].map {
+      Checkpoint(file: $0, editCount: inodes[$0].syncedEditCount + inodes[$0].edits.count)
+    }
   }
 
   /// Makes the file's edits up to the checkpoint durable.
-  mutating func sync(upTo checkpoint: Mark) {
-    stored[checkpoint.file].sync(
-      first: max(0, checkpoint.edits - stored[checkpoint.file].syncedEditCount))
+  mutating func sync(upTo checkpoint: Checkpoint) {
+    inodes[checkpoint.file].sync(
+      editCount: max(0, checkpoint.editCount - inodes[checkpoint.file].syncedEditCount))
   }
 
   /// Simulates a failed fsync: appends up to the checkpoint reach the disk as zeros, although reads
   /// still see the data. Later writes keep their offsets.
-  mutating func lose(upTo checkpoint: Mark) {
-    let count = max(0, checkpoint.edits - stored[checkpoint.file].syncedEditCount)
+  mutating func loseWrites(upTo checkpoint: Checkpoint) {
+    let count = max(0, checkpoint.editCount - inodes[checkpoint.file].syncedEditCount)
     for index in 0..<count {
-      guard case .append(let bytes) = stored[checkpoint.file].edits[index] else { continue }
-      stored[checkpoint.file].edits[index] = .append([UInt8](repeating: 0, count: bytes.count))
+      guard case .append(let bytes) = inodes[checkpoint.file].edits[index] else { continue }
+      inodes[checkpoint.file].edits[index] = .append([UInt8](repeating: 0, count: bytes.count))
     }
   }
 
@@ -114,25 +116,26 @@ public struct DiskContents: Sendable {
   // MARK: - Power failures
 
   /// Returns the disk as it would be after a power failure.
-  public func afterPowerFailure(leaving writes: SurvivingWrites = .nothing) -> DiskContents {
+  public func afterPowerFailure(survivingWrites writes: SurvivingWrites = .nothing) -> DiskContents
+  {
     var rng = SeededGenerator(seed: writes.seed ^ 0xD15C)
     var contents = self
-    let keepsNames = writes == .everything || (writes != .nothing && rng.pick(from: 2) == 0)
+    let keepsNames = writes == .everything || (writes != .nothing && rng.nextIndex(below: 2) == 0)
     contents.names = keepsNames ? names : syncedNames
-    for index in stored.indices {
-      let edits = stored[index].edits
+    for index in inodes.indices {
+      let edits = inodes[index].edits
       var count = writes == .everything ? edits.count : 0
       if case .partial = writes {
-        count = rng.pick(from: edits.count + 1)
+        count = rng.nextIndex(below: edits.count + 1)
         if count < edits.count, case .append(let bytes) = edits[count] {
-          contents.stored[index].edits[count] = .append(
-            Array(bytes.prefix(rng.pick(from: bytes.count + 1))))
+          contents.inodes[index].edits[count] = .append(
+            Array(bytes.prefix(rng.nextIndex(below: bytes.count + 1))))
           count += 1
         }
       }
-      contents.stored[index].sync(first: count)
-      contents.stored[index].edits = []
-      contents.stored[index].cached = contents.stored[index].synced
+      contents.inodes[index].sync(editCount: count)
+      contents.inodes[index].edits = []
+      contents.inodes[index].cachedBytes = contents.inodes[index].syncedBytes
     }
     contents.syncedNames = contents.names
     return contents
@@ -144,11 +147,11 @@ extension DiskContents.SurvivingWrites {
 }
 
 extension DiskContents.File {
-  fileprivate mutating func sync(first count: Int) {
+  fileprivate mutating func sync(editCount count: Int) {
     for edit in edits.prefix(count) {
       switch edit {
-      case .append(let bytes): synced += bytes
-      case .truncate(let length): synced.keep(first: length)
+      case .append(let bytes): syncedBytes += bytes
+      case .truncate(let length): syncedBytes.truncate(to: length)
       }
     }
     edits.removeFirst(count)
@@ -157,7 +160,7 @@ extension DiskContents.File {
 }
 
 extension [UInt8] {
-  fileprivate mutating func keep(first length: Int) {
+  fileprivate mutating func truncate(to length: Int) {
     removeLast(Swift.max(0, count - Swift.max(0, length)))
   }
 }

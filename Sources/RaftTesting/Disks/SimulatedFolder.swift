@@ -36,11 +36,11 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   public var syncLatency = 500...4_000
   private var isHalted = false
   /// The suspended operations of a crashed server, which `release()` resumes.
-  private var abandoned: [UnsafeContinuation<Void, Never>] = []
+  private var suspendedOperations: [UnsafeContinuation<Void, Never>] = []
   private var isReleased = false
 
   public init(
-    _ contents: DiskContents = DiskContents(), in simulation: Simulation, seed: UInt64 = 0
+    _ contents: DiskContents = DiskContents(), simulation: Simulation, seed: UInt64 = 0
   ) {
     self.contents = contents
     self.simulation = simulation
@@ -53,8 +53,8 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   /// Cancels the suspended operations so that their tasks can end. Later operations never return.
   public func release() {
     (isHalted, isReleased) = (true, true)
-    for operation in abandoned { operation.resume() }
-    abandoned = []
+    for operation in suspendedOperations { operation.resume() }
+    suspendedOperations = []
   }
 
   // MARK: - Operations
@@ -67,25 +67,26 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   }
 
   nonisolated(nonsending) public func append(_ bytes: [UInt8], to file: String) async throws {
-    switch begin() {
+    switch beginOperation() {
     case nil: contents.append(bytes, to: file)
-    case .ioError: contents.append(Array(bytes.prefix(rng.pick(from: bytes.count + 1))), to: file)
+    case .ioError:
+      contents.append(Array(bytes.prefix(rng.nextIndex(below: bytes.count + 1))), to: file)
     case .powerFailure: break
     }
-    try await finish("writing \(file)", 5...50)
+    try await finishOperation("writing \(file)", latency: 5...50)
   }
 
   nonisolated(nonsending) public func cut(_ file: String, to length: Int) async throws {
-    if begin() == nil { contents.truncate(file, to: length) }
-    try await finish("truncating \(file)", 5...50)
+    if beginOperation() == nil { contents.truncate(file, to: length) }
+    try await finishOperation("truncating \(file)", latency: 5...50)
   }
 
   nonisolated(nonsending) public func sync(_ file: String) async throws {
     syncCount += 1
-    let fault = begin()
-    let checkpoint = contents.mark(file)
-    if fault == .ioError, let checkpoint { contents.lose(upTo: checkpoint) }
-    try await finish("syncing \(file)", syncLatency) {
+    let fault = beginOperation()
+    let checkpoint = contents.checkpoint(for: file)
+    if fault == .ioError, let checkpoint { contents.loseWrites(upTo: checkpoint) }
+    try await finishOperation("syncing \(file)", latency: syncLatency) {
       guard let checkpoint, fault == nil else { return }
       self.contents.sync(upTo: checkpoint)
       self.onSync()
@@ -93,15 +94,15 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   }
 
   nonisolated(nonsending) public func replace(_ file: String, with source: String) async throws {
-    let isDone = begin() == nil && contents.replace(file, with: source)
-    try await finish("renaming \(source)", 5...50)
+    let isDone = beginOperation() == nil && contents.replace(file, with: source)
+    try await finishOperation("renaming \(source)", latency: 5...50)
     if !isDone { throw Failure(operation: "renaming \(source), which doesn't exist") }
   }
 
   nonisolated(nonsending) public func syncFolder() async throws {
-    let fault = begin()
+    let fault = beginOperation()
     let names = contents.names
-    try await finish("syncing the folder", syncLatency) {
+    try await finishOperation("syncing the folder", latency: syncLatency) {
       guard fault == nil else { return }
       self.contents.syncNames(names)
       self.onSync()
@@ -113,7 +114,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   private var currentFault: OperationFault?
 
   /// Increments the operation count, and returns the fault to inject, if any.
-  private func begin() -> OperationFault? {
+  private func beginOperation() -> OperationFault? {
     operationCount += 1
     currentFault = isHalted ? .powerFailure : faults[operationCount]
     if currentFault == .powerFailure { isHalted = true }
@@ -122,8 +123,8 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   }
 
   /// Waits for the operation's latency, and then applies its effect.
-  nonisolated(nonsending) private func finish(
-    _ operation: String, _ microseconds: ClosedRange<Int>, then effect: () -> Void = {}
+  nonisolated(nonsending) private func finishOperation(
+    _ operation: String, latency microseconds: ClosedRange<Int>, then effect: () -> Void = {}
   ) async throws {
     let fault = currentFault
     currentFault = nil
@@ -143,7 +144,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
       }
     }
     guard isHalted else { return }
-    await withUnsafeContinuation { if !isReleased { abandoned.append($0) } }
+    await withUnsafeContinuation { if !isReleased { suspendedOperations.append($0) } }
     throw CancellationError()
   }
 }

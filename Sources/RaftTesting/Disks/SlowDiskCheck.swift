@@ -6,7 +6,7 @@ internal import Simulator
 extension DisksChapter {
   /// Returns an advisory check that detects saves queuing up behind a slow disk.
   package static func keepsUpWithSlowDisk(rule id: String) -> Check {
-    Check(id, "A save doesn't wait for later changes.", calling: "save()") { check in
+    Check(id, "A save doesn't wait for later changes.", call: "save()") { check in
       try check.withServer(Self.self, disk: DiskContents()) { harness in
         harness.folder?.syncLatency = 20_000...20_000
         let isSaved = TaskResults<Bool>()
@@ -22,7 +22,7 @@ extension DisksChapter {
           isSaved[70] == true, "After 150 ms, a save was still waiting for the disk.",
           expected: "save() has returned", actual: "save() is still waiting")
       }
-    }.advising(
+    }.asAdvisory(
       "if entries arrive faster than the disk can sync, your saves queue up and replies fall "
         + "further and further behind. A save can return as soon as `saved` covers the changes "
         + "made before it was called (step 5.11).")

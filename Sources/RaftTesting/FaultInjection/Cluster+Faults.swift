@@ -15,11 +15,11 @@ extension Cluster {
     switch fault {
     case .crash(let id): machine(id)?.crash()
     case .crashAfterSending(let id, let count): machine(id)?.messagesUntilCrash = max(count, 1)
-    case .powerFailure(let id, let writes): machine(id)?.losePower(leaving: writes)
+    case .powerFailure(let id, let writes): machine(id)?.losePower(survivingWrites: writes)
     case .powerFailureAt(let id, let operation, let writes):
-      machine(id)?.scheduleDiskFault(.powerFailure, at: operation, leaving: writes)
+      machine(id)?.scheduleDiskFault(.powerFailure, operation: operation, survivingWrites: writes)
     case .failDisk(let id, let operation):
-      machine(id)?.scheduleDiskFault(.ioError, at: operation, leaving: .nothing)
+      machine(id)?.scheduleDiskFault(.ioError, operation: operation, survivingWrites: .nothing)
     case .restart(let id): machine(id)?.start()
     case .pause(let id): machine(id)?.pause()
     case .resume(let id): machine(id)?.resume()
@@ -32,11 +32,11 @@ extension Cluster {
         blockLink(from: other, to: id)
       }
     case .partition(let groups): partition(groups)
-    case .slow(let id, let delay): slow(id, by: delay.nanoseconds)
+    case .slow(let id, let delay): delayMessages(from: id, by: delay.nanoseconds)
     case .forceElection(let id): machine(id)?.forceElection()
     case .heal:
       for id in servers {
-        slow(id, by: 0)
+        delayMessages(from: id, by: 0)
         machine(id)?.clearDiskFaults()
       }
       heal()
@@ -57,12 +57,12 @@ extension Cluster {
       state(of: $0)?.currentTerm ?? 0 < state(of: $1)?.currentTerm ?? 0
     }
     guard let newestLeader else { return }
-    spawn { [self] in _ = await submit(command, at: newestLeader) }
+    spawn { [self] in _ = await submit(command, to: newestLeader) }
   }
 
-  private func slow(_ id: ServerID, by delay: Int64) {
-    guard machine(id) != nil, network.setExtraDelay(id, by: delay) else { return }
-    let description = Trace.describeDelay(id, by: delay)
+  private func delayMessages(from id: ServerID, by delay: Int64) {
+    guard machine(id) != nil, network.setExtraDelay(for: id, to: delay) else { return }
+    let description = Trace.describeDelay(id, nanoseconds: delay)
     record(Trace.Event(.conditions, id) { ($0.delay, $0.sentence) = (delay, description) })
   }
 

@@ -19,15 +19,16 @@ extension ClusterHarness {
     switch fault {
     case .powerFailure:
       let (operation, victim) = seed.quotientAndRemainder(dividingBy: servers.count)
-      cluster.apply(.powerFailureAt(servers[victim], operation: operation + 1, leaving: writes))
+      cluster.apply(
+        .powerFailureAt(servers[victim], operation: operation + 1, survivingWrites: writes))
       await cluster.run(for: .milliseconds(700))
     case .allLosePower:
       await cluster.run(for: .milliseconds(400 + seed * 7))
-      for id in servers { cluster.apply(.powerFailure(id, leaving: writes)) }
+      for id in servers { cluster.apply(.powerFailure(id, survivingWrites: writes)) }
     case .leaderLosesPower:
       try await waitForLeader("after the cluster started")
       await cluster.run(for: .milliseconds(100 + seed * 3))
-      cluster.apply(.powerFailure(try await waitForLeader("later"), leaving: writes))
+      cluster.apply(.powerFailure(try await waitForLeader("later"), survivingWrites: writes))
       await cluster.run(for: .milliseconds(400))
     case .diskFails:
       cluster.apply(.failDisk(servers[seed % servers.count], operation: 3 + seed / 2))

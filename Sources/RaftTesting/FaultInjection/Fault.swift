@@ -7,9 +7,10 @@ public enum Fault: Hashable, Sendable {
   /// The server crashes right after sending this many more messages, including replies.
   case crashAfterSending(ServerID, messages: Int)
   /// The machine loses power, along with some or all of its unsynced writes (chapter 5).
-  case powerFailure(ServerID, leaving: DiskContents.SurvivingWrites = .nothing)
+  case powerFailure(ServerID, survivingWrites: DiskContents.SurvivingWrites = .nothing)
   /// The machine loses power at a future disk operation. The next operation is number 1.
-  case powerFailureAt(ServerID, operation: Int, leaving: DiskContents.SurvivingWrites = .nothing)
+  case powerFailureAt(
+    ServerID, operation: Int, survivingWrites: DiskContents.SurvivingWrites = .nothing)
   /// An upcoming disk operation fails with an I/O error (chapter 5).
   case failDisk(ServerID, operation: Int = 1)
   /// A crashed server restarts from its persistent state.
@@ -59,5 +60,5 @@ public struct FaultPlan: Hashable, Sendable {
   public static let none = FaultPlan()
 
   /// The time of the last fault.
-  public var end: Duration { faults.map(\.time).max() ?? .zero }
+  public var endTime: Duration { faults.map(\.time).max() ?? .zero }
 }

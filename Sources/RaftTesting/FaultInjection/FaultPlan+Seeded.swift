@@ -22,11 +22,11 @@ extension FaultPlan {
   /// whole cluster crashes at once.
   public static func seeded(
     _ seed: UInt64, servers count: Int, until end: Duration, kinds: Kinds = .all,
-    leavingDown downCount: Int = 0
+    downCount: Int = 0
   ) -> FaultPlan {
     var builder = Builder(seed: seed, count: count, end: end)
     builder.addFaults(kinds)
-    builder.addRecovery(kinds, leavingDown: downCount)
+    builder.addRecovery(kinds, downCount: downCount)
     return FaultPlan(builder.faults)
   }
 
@@ -43,7 +43,9 @@ extension FaultPlan {
       self.end = end.nanoseconds / 1_000_000
     }
 
-    private mutating func randomServer() -> ServerID { servers[rng.pick(from: servers.count)] }
+    private mutating func randomServer() -> ServerID {
+      servers[rng.nextIndex(below: servers.count)]
+    }
 
     private mutating func add(_ fault: Fault) {
       faults.append(ScheduledFault(.milliseconds(time), fault))
@@ -55,7 +57,7 @@ extension FaultPlan {
       guard !enabledKinds.isEmpty else { return }
       time = Int64(rng.pick(in: 0...400))
       while time < end {
-        let kind = enabledKinds[rng.pick(from: enabledKinds.count)]
+        let kind = enabledKinds[rng.nextIndex(below: enabledKinds.count)]
         switch kind {
         case .crashes: addCrash()
         case .partitions: addPartition()
@@ -99,7 +101,7 @@ extension FaultPlan {
       }
     }
 
-    mutating func addRecovery(_ kinds: Kinds, leavingDown downCount: Int) {
+    mutating func addRecovery(_ kinds: Kinds, downCount: Int) {
       faults = faults.enumerated()
         .sorted { ($0.element.time, $0.offset) < ($1.element.time, $1.offset) }.map(\.element)
       time = end

@@ -2,9 +2,9 @@ internal import Grading
 
 extension FaultSelection {
   /// Selects the faults that occur by `time`. If `selection` isn't nil, only its faults qualify.
-  init(_ selection: FaultSelection?, of plan: FaultPlan, seed: UInt64, until time: Duration) {
+  init(_ selection: FaultSelection?, plan: FaultPlan, seed: UInt64, endTime time: Duration) {
     let occurred = plan.faults.indices
-      .filter { plan.faults[$0].time <= time && plan.faults[$0].time < plan.end }
+      .filter { plan.faults[$0].time <= time && plan.faults[$0].time < plan.endTime }
       .map { $0 + 1 }
     let numbers = occurred.filter { selection?.numbers.contains($0) ?? true }
     self.init(seed: selection?.seed ?? seed, Set(numbers))
@@ -14,7 +14,7 @@ extension FaultSelection {
   func applied(to plan: FaultPlan) -> FaultPlan {
     FaultPlan(
       plan.faults.enumerated()
-        .filter { $0.element.time >= plan.end || numbers.contains($0.offset + 1) }
+        .filter { $0.element.time >= plan.endTime || numbers.contains($0.offset + 1) }
         .map(\.element))
   }
 }

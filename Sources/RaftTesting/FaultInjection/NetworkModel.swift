@@ -33,19 +33,19 @@ struct NetworkModel {
   }
 
   /// Sets the extra delay on a server's messages, and returns whether it changed.
-  mutating func setExtraDelay(_ id: ServerID, by delay: Int64) -> Bool {
+  mutating func setExtraDelay(for id: ServerID, to delay: Int64) -> Bool {
     defer { delays[id.number - 1] = delay }
     return delays[id.number - 1] != delay
   }
 
-  mutating func roll(percent: Int) -> Bool { percent > 0 && rng.pick(from: 100) < percent }
+  mutating func roll(percent: Int) -> Bool { percent > 0 && rng.nextIndex(below: 100) < percent }
 
-  mutating func flipCoin() -> Bool { rng.pick(from: 2) == 0 }
+  mutating func flipCoin() -> Bool { rng.nextIndex(below: 2) == 0 }
 }
 
 extension SeededGenerator {
   mutating func pick(in range: ClosedRange<Int>) -> Int {
-    range.lowerBound + pick(from: range.count)
+    range.lowerBound + nextIndex(below: range.count)
   }
 }
 
@@ -71,7 +71,7 @@ extension Incarnation {
   /// Atomically persists the server's state and sends a message. Returns the message number.
   func send(
     _ message: AnyMessage, to peer: ServerID, senderState state: ServerState,
-    answering request: Envelope?
+    inReplyTo request: Envelope?
   ) -> Int {
     machine.save(state)
     let cluster = cluster
@@ -109,22 +109,22 @@ extension Cluster {
     if isDuplicated {
       record(Trace.Event(.duplicated, envelope.to, peer: envelope.from, number: envelope.number))
     }
-    if let duplicateDelay { after(duplicateDelay) { [self] in arrive(envelope, twice: false) } }
-    after(delay) { [self] in arrive(envelope, twice: isBackToBack) }
+    if let duplicateDelay { after(duplicateDelay) { [self] in deliver(envelope, twice: false) } }
+    after(delay) { [self] in deliver(envelope, twice: isBackToBack) }
   }
 
   private func isLinkOpen(for envelope: Envelope) -> Bool {
     network.isOpen(from: envelope.from, to: envelope.to)
   }
 
-  private func arrive(_ envelope: Envelope, twice: Bool) {
+  private func deliver(_ envelope: Envelope, twice: Bool) {
     let receiver = machines[envelope.to.number - 1]
     guard isLinkOpen(for: envelope) else { return record(.lost(envelope, .cut)) }
     guard let incarnation = receiver.incarnation, incarnation.isOpen else {
       return record(.lost(envelope, .down))
     }
     if receiver.isPaused {
-      receiver.deferUntilResumed { [self] in arrive(envelope, twice: twice) }
+      receiver.deferUntilResumed { [self] in deliver(envelope, twice: twice) }
     } else if options.usesLeases, envelope.message.base is RequestVote,
       now < incarnation.leaseExpiration
     {

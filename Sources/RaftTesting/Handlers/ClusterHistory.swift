@@ -58,7 +58,7 @@ package struct ClusterHistory: Sendable {
 
   package var cluster: ModelCluster
   package var elections: [Term: Election] = [:]
-  var sent: [ServerID: [Exchange]] = [:]
+  var exchangesByPeer: [ServerID: [Exchange]] = [:]
   /// For each term, the highest index at which the log is known to match the leader's log.
   package var matchedIndices: [Term: LogIndex] = [:]
   package var highestLeaderCommit: LogIndex = 0
@@ -71,12 +71,14 @@ package struct ClusterHistory: Sendable {
 
   var serverID: ServerID { cluster.serverID }
   package var peers: [ServerID] { cluster.peers }
-  package var servers: Int { peers.count + 1 }
+  package var clusterSize: Int { peers.count + 1 }
 }
 
 extension ClusterHistory {
   /// Applies `event` and returns the resulting call, or nil if a real cluster couldn't produce it.
-  mutating func call(for event: HandlerEvent, at server: ServerReport) -> (any HandlerCall)? {
+  mutating func call(for event: HandlerEvent, serverState server: ServerReport) -> (
+    any HandlerCall
+  )? {
     switch event {
     case .observe(let term): return ObserveCall(term: term)
     case .electionTimeout:
@@ -84,13 +86,13 @@ extension ClusterHistory {
       isElectionTimerRunning = false
       return BecomeCandidateCall()
     case .requestVote(let index, let term):
-      return peer(index).flatMap { cluster.startElection($0, in: term) }
+      return peer(index).flatMap { cluster.startElection($0, term: term) }
     case .compareLog(let index, let term):
-      return peer(index).flatMap { cluster.startElection($0, in: term) }.map(IsUpToDateCall.init)
+      return peer(index).flatMap { cluster.startElection($0, term: term) }.map(IsUpToDateCall.init)
     case .voteReply(let index, let term, let kind):
-      return peer(index).flatMap { voteReply(from: $0, in: term, kind) }
+      return peer(index).flatMap { voteReply(from: $0, term: term, kind) }
     case .heartbeatReply(let index, let term, let kind):
-      return peer(index).flatMap { heartbeatReply(from: $0, in: term, kind) }
+      return peer(index).flatMap { heartbeatReply(from: $0, term: term, kind) }
     case .propose(let again):
       let count = again ? commandCount : commandCount + 1
       return count > 0 ? Command("c\(count)") : nil
@@ -98,12 +100,14 @@ extension ClusterHistory {
       return server.role == .leader
         ? peer(index).map { EntriesCall(peer: $0, isDelivered: isDelivered) } : nil
     case .appendEntries(let index, let term, let newCommands, let previous, let count, let commit):
-      guard let leader = peer(index), cluster.elect(leader, in: term, asking: peers),
-        cluster.propose(newCommands, in: term)
+      guard let leader = peer(index), cluster.elect(leader, term: term, voters: peers),
+        cluster.propose(count: newCommands, term: term)
       else { return nil }
-      return makeRequest(in: term, after: previous, count: count, commit)
+      return makeRequest(term: term, prevLogIndex: previous, count: count, commit)
     case .appendReply(let index, let requestsAgo, let variant):
-      return peer(index).flatMap { reply(from: $0, requestsAgo, variant, to: server) }
+      return peer(index).flatMap {
+        appendReply(from: $0, requestsAgo, variant, serverState: server)
+      }
     case .advanceCommit: return server.role == .leader ? AdvanceCommitCall() : nil
     }
   }
@@ -114,11 +118,11 @@ extension ClusterHistory {
 
   /// Moves a peer to `term` by having it start an election, which uses up its vote in that term.
   private mutating func advance(_ peer: ServerID, to term: Term) {
-    if cluster[peer].term < term { _ = cluster.startElection(peer, in: term) }
+    if cluster[peer].term < term { _ = cluster.startElection(peer, term: term) }
   }
 
   private mutating func voteReply(
-    from peer: ServerID, in term: Term, _ kind: HandlerEvent.ReplyKind
+    from peer: ServerID, term: Term, _ kind: HandlerEvent.ReplyKind
   ) -> VoteReplyCall? {
     guard let election = elections[term] else { return nil }
     if election.replies[peer] == nil, case .rejected(let replyTerm) = kind {
@@ -131,7 +135,7 @@ extension ClusterHistory {
   }
 
   private mutating func heartbeatReply(
-    from peer: ServerID, in term: Term, _ kind: HandlerEvent.ReplyKind
+    from peer: ServerID, term: Term, _ kind: HandlerEvent.ReplyKind
   ) -> AppendReplyCall? {
     guard termsLed.contains(term) else { return nil }
     if case .rejected(let replyTerm) = kind { advance(peer, to: replyTerm) }
@@ -142,9 +146,9 @@ extension ClusterHistory {
   }
 
   private mutating func makeRequest(
-    in term: Term, after previous: LogIndex, count: Int, _ commit: HandlerEvent.LeaderCommit
+    term: Term, prevLogIndex previous: LogIndex, count: Int, _ commit: HandlerEvent.LeaderCommit
   ) -> AppendEntries? {
-    if commit == .all { cluster.commitAll(term) }
+    if commit == .all { cluster.commitAll(term: term) }
     guard let leaderTerm = cluster.leaderTerms[term],
       let previousTerm = leaderTerm.log.term(at: previous),
       previous.number + count <= leaderTerm.log.lastIndex.number
@@ -152,21 +156,21 @@ extension ClusterHistory {
     return AppendEntries(
       term: term, leaderID: leaderTerm.leader, prevLogIndex: previous, prevLogTerm: previousTerm,
       entries: Array(leaderTerm.log.suffix(from: previous.next).prefix(count)),
-      leaderCommit: commit == .nothing ? 0 : leaderTerm.commitIndexes.last ?? 0)
+      leaderCommit: commit == .nothing ? 0 : leaderTerm.commitIndices.last ?? 0)
   }
 
-  private mutating func reply(
+  private mutating func appendReply(
     from peer: ServerID, _ requestsAgo: Int, _ variant: HandlerEvent.ReplyVariant,
-    to server: ServerReport
+    serverState server: ServerReport
   ) -> AppendReplyCall? {
-    guard let exchanges = sent[peer], exchanges.count > requestsAgo else { return nil }
+    guard let exchanges = exchangesByPeer[peer], exchanges.count > requestsAgo else { return nil }
     let offset = exchanges.count - 1 - requestsAgo
     let request = exchanges[offset].request
     if exchanges[offset].reply == nil, variant == .higherTerm {
       advance(peer, to: max(request.term, server.currentTerm).next)
     }
     let reply = exchanges[offset].reply ?? cluster[peer].receive(request)
-    sent[peer]?[offset].reply = reply
+    exchangesByPeer[peer]?[offset].reply = reply
     guard (reply.term > request.term) == (variant == .higherTerm),
       variant != .withConflictHint || reply.conflict != nil
     else { return nil }
@@ -183,7 +187,7 @@ package struct EventPath: Hashable, Sendable {
   var events: [HandlerEvent] = []
 
   /// Returns the same path with a different member of the cluster as the server under test.
-  func relocated(to serverID: ServerID) -> Self {
+  func withServerID(_ serverID: ServerID) -> Self {
     var path = self
     path.start.serverID = serverID
     return path
@@ -210,29 +214,29 @@ package struct ExecutionPrefix: Sendable {
   /// Returns the call that `event` would produce, or nil if the event is impossible.
   package func call(for event: HandlerEvent) -> (any HandlerCall)? {
     var history = history
-    return history.call(for: event, at: report)
+    return history.call(for: event, serverState: report)
   }
 
   /// Adds `event` to the path if it's possible. The caller must make the call and `record` it.
   mutating func begin(_ event: HandlerEvent) -> (any HandlerCall)? {
     var next = history
-    guard let call = next.call(for: event, at: report) else { return nil }
+    guard let call = next.call(for: event, serverState: report) else { return nil }
     history = next
     path.events.append(event)
     return call
   }
 
   mutating func record<Server, Call>(
-    _ call: Call, of handler: Specification<Server>.Handler<Call>, output: Call.Output,
+    _ call: Call, handler: Specification<Server>.Handler<Call>, output: Call.Output,
     after: ServerReport, election: RecordedTimer.Effect?, heartbeat: RecordedTimer.Effect?
   ) {
     let transition = Transition(
       before: report, call: call, output: output, after: after, electionTimer: election,
       heartbeatTimer: heartbeat, history: history)
-    transitions.append(AnyTransition(transition, of: handler))
+    transitions.append(AnyTransition(transition, handler: handler))
     report = after
     history.cluster[transition.serverID].report = after
-    call.record(output, of: after, in: &history)
+    call.record(output, serverState: after, in: &history)
     if after.role == .leader { history.termsLed.insert(after.currentTerm) }
     history.isElectionTimerRunning = transition.isElectionTimerRunning
   }

@@ -72,14 +72,14 @@ extension RecordedTimer.Effect: Describable {
 // MARK: - Servers and logs
 
 extension ServerReport: Describable {
-  package var shortDescription: String { parts.joined(separator: ", ") }
+  package var shortDescription: String { fieldDescriptions.joined(separator: ", ") }
 
   func describeChanges(since before: ServerReport) -> String {
-    parts.filter { !before.parts.contains($0) }.joined(separator: ", ")
+    fieldDescriptions.filter { !before.fieldDescriptions.contains($0) }.joined(separator: ", ")
   }
 
   /// The fields that are relevant to the server's role.
-  private var parts: [String] {
+  private var fieldDescriptions: [String] {
     var parts = [
       role.rawValue + (role == .candidate ? " with votes from " + votes.listed : ""),
       "term \(currentTerm)", "votedFor \(votedFor.shortDescription)",
@@ -166,10 +166,10 @@ extension PreVote.Reply: Describable {
 }
 
 extension AppendEntries: Describable {
-  package var shortDescription: String { describe(with: entries.shortDescription) }
-  package var fullDescription: String { describe(with: entries.fullDescription) }
+  package var shortDescription: String { describe(entries: entries.shortDescription) }
+  package var fullDescription: String { describe(entries: entries.fullDescription) }
 
-  private func describe(with entries: String) -> String {
+  private func describe(entries: String) -> String {
     let omitsLogFields = prevLogIndex == 0 && self.entries.isEmpty && leaderCommit == 0
     let log =
       ", prevLogIndex \(prevLogIndex), prevLogTerm \(prevLogTerm), entries \(entries), "

@@ -5,37 +5,37 @@ internal import Raft
 struct Divergence: Sendable {
   let path: EventPath
   let transitions: [AnyTransition]
-  let breach: RuleBreach
+  let failure: RuleFailure
 
   var violation: RuleViolation {
     var violation = RuleViolation(
-      breach.rule, summary, facts: historyFacts + transitionFacts,
-      expected: labeled(breach.expected), actual: labeled(breach.actual))
-    violation.functions = last.functions
+      failure.rule, summary, facts: historyFacts + transitionFacts,
+      expected: labeled(failure.expected), actual: labeled(failure.actual))
+    violation.functions = lastTransition.functions
     return violation
   }
 
-  private var last: AnyTransition { transitions[transitions.count - 1] }
+  private var lastTransition: AnyTransition { transitions[transitions.count - 1] }
   private var server: ServerID { path.start.serverID }
 
   private var summary: String {
-    breach.summary ?? "\(server) \(outcomeDescription) when \(last.call.narration)."
+    failure.summary ?? "\(server) \(outcomeDescription) when \(lastTransition.call.narration)."
   }
 
   private func labeled(_ value: String) -> String {
-    breach.name.isEmpty ? value : "\(breach.name) \(value)"
+    failure.name.isEmpty ? value : "\(failure.name) \(value)"
   }
 
   /// What the server did wrong, for the default summary.
   private var outcomeDescription: String {
-    switch breach.source {
-    case .output where !breach.name.isEmpty: "returned the wrong value for `\(breach.name)`"
-    case .state: "ended up with the wrong value for `\(breach.name)`"
-    case .timer where RecordedTimer.Effect(rawValue: breach.actual) != nil:
-      "\(breach.actual) its \(breach.name)"
-    case .timer where breach.actual == "unchanged": "left its \(breach.name) unchanged"
-    case .timer: "was left without a running \(breach.name)"
-    case nil where last.outputDescription == nil: "ended up in the wrong state"
+    switch failure.source {
+    case .output where !failure.name.isEmpty: "returned the wrong value for `\(failure.name)`"
+    case .state: "ended up with the wrong value for `\(failure.name)`"
+    case .timer where RecordedTimer.Effect(rawValue: failure.actual) != nil:
+      "\(failure.actual) its \(failure.name)"
+    case .timer where failure.actual == "unchanged": "left its \(failure.name) unchanged"
+    case .timer: "was left without a running \(failure.name)"
+    case nil where lastTransition.outputDescription == nil: "ended up in the wrong state"
     case .output, nil: "returned the wrong result"
     }
   }
@@ -54,14 +54,14 @@ struct Divergence: Sendable {
   }
 
   private var transitionFacts: [Fact] {
-    let call = last.call
+    let call = lastTransition.call
     let isMessage = call is any RaftRequest || call is VoteReplyCall || call is AppendReplyCall
     var facts = [
-      Fact("\(server) before", last.before.shortDescription),
+      Fact("\(server) before", lastTransition.before.shortDescription),
       Fact(isMessage ? "received" : "call", call.shortDescription),
     ]
-    if breach.source == nil, last.outputDescription != nil {
-      facts.append(Fact("\(server) after", last.after.shortDescription))
+    if failure.source == nil, lastTransition.outputDescription != nil {
+      facts.append(Fact("\(server) after", lastTransition.after.shortDescription))
     }
     return facts
   }

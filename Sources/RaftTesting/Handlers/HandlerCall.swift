@@ -11,14 +11,14 @@ package protocol HandlerCall: Hashable, Sendable, Describable {
   func perform(on server: inout ModelServer) -> Output
 
   /// Updates the history with what the call and its result reveal about the cluster.
-  func record(_ output: Output, of server: ServerReport, in history: inout ClusterHistory)
+  func record(_ output: Output, serverState server: ServerReport, in history: inout ClusterHistory)
 
   /// The clause that follows "when" in a failure summary, such as "it started an election".
   var narration: String { get }
 }
 
 extension HandlerCall {
-  package func record(_: Output, of _: ServerReport, in _: inout ClusterHistory) {}
+  package func record(_: Output, serverState _: ServerReport, in _: inout ClusterHistory) {}
 }
 
 // MARK: - Elections
@@ -34,7 +34,9 @@ package struct ObserveCall: HandlerCall {
 package struct BecomeCandidateCall: HandlerCall {
   package func perform(on server: inout ModelServer) -> RequestVote { server.becomeCandidate() }
 
-  package func record(_ output: RequestVote, of _: ServerReport, in history: inout ClusterHistory) {
+  package func record(
+    _ output: RequestVote, serverState _: ServerReport, in history: inout ClusterHistory
+  ) {
     history.elections[output.term] = ClusterHistory.Election(request: output)
   }
 
@@ -69,13 +71,15 @@ package struct VoteReplyCall: HandlerCall {
 extension AppendEntries: HandlerCall {
   package func perform(on server: inout ModelServer) -> Reply { server.receive(self) }
 
-  package func record(_ output: Reply, of server: ServerReport, in history: inout ClusterHistory) {
+  package func record(
+    _ output: Reply, serverState server: ServerReport, in history: inout ClusterHistory
+  ) {
     history.highestLeaderCommit = max(history.highestLeaderCommit, leaderCommit)
     guard term == server.currentTerm else { return }
     history.leaders[term] = leaderID
     guard output.success else { return }
     history.matchedIndices[term] = max(history.matchedIndices[term] ?? 0, lastIndex)
-    history.cluster.acknowledge(term, lastIndex)
+    history.cluster.acknowledge(term: term, upTo: lastIndex)
   }
 
   package var narration: String { "it received AppendEntries from \(leaderID) for term \(term)" }
@@ -116,7 +120,7 @@ package struct IsUpToDateCall: HandlerCall {
 extension Command: HandlerCall {
   package func perform(on server: inout ModelServer) -> Proposal { server.propose(self) }
 
-  package func record(_: Proposal, of _: ServerReport, in history: inout ClusterHistory) {
+  package func record(_: Proposal, serverState _: ServerReport, in history: inout ClusterHistory) {
     history.commandCount += 1
   }
 
@@ -132,10 +136,12 @@ package struct EntriesCall: HandlerCall {
 
   package func perform(on server: inout ModelServer) -> AppendEntries { server.entries(for: peer) }
 
-  package func record(_ output: AppendEntries, of _: ServerReport, in history: inout ClusterHistory)
-  {
+  package func record(
+    _ output: AppendEntries, serverState _: ServerReport, in history: inout ClusterHistory
+  ) {
     let reply = isDelivered ? history.cluster[peer].receive(output) : nil
-    history.sent[peer, default: []].append(ClusterHistory.Exchange(request: output, reply: reply))
+    history.exchangesByPeer[peer, default: []].append(
+      ClusterHistory.Exchange(request: output, reply: reply))
   }
 
   package var narration: String { "it built an AppendEntries request for \(peer)" }

@@ -37,7 +37,7 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
   /// The test cases, grouped by rule and then by the latest step they need. Generated on first use.
   private let cachedCases = Mutex<[Rule: [Int: [Case]]]?>(nil)
 
-  private init(of step: Int) {
+  private init(step: Int) {
     runner = HandlerRunner(specification: Chapter.specification, step: step)
   }
 
@@ -46,7 +46,7 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
   /// Test cases that need only this step and earlier steps come first. Others depend on a later
   /// step's handler, and run once the learner has implemented it.
   package static func checks(forStep step: Int, calling call: String) -> [Check] {
-    let builder = HandlerChecks(of: step)
+    let builder = HandlerChecks(step: step)
     let rules = builder.runner.specification.rules[step] ?? []
     return (step...Chapter.lastStep).flatMap { requiredStep -> [Check] in
       func check(
@@ -54,8 +54,8 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
         grading: @escaping @Sendable (CheckContext) throws -> Void
       ) -> Check {
         Check(
-          rule.id, rule.statement, section: rule.section, calling: call,
-          preparing: requiredStep > step ? preparing : nil, grading)
+          rule.id, rule.statement, section: rule.section, call: call,
+          preparation: requiredStep > step ? preparing : nil, grading)
       }
       // Later handlers make the server a candidate or leader. The cases that depend on the most
       // steps go last.
@@ -107,7 +107,7 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
       let event = path.events.removeLast()
       if prefixes[path] == nil { prefixes[path] = .some(await runner.validPrefix(for: path)) }
       guard let prefix = prefixes[path] ?? nil,
-        let divergence = await runner.run(event, after: prefix), divergence.breach.step == step
+        let divergence = await runner.run(event, after: prefix), divergence.failure.step == step
       else { continue }
       throw divergence.violation
     }
@@ -121,8 +121,8 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
         // Make one walk per cluster much longer, since some bugs take many elections to appear.
         let length = round == 0 && start.pastTerms.isEmpty ? 200 : 24
         // Vary the server's ID, to catch code that assumes a particular ID.
-        let path = EventPath(start: start).relocated(
-          to: ServerID((index + round) % start.servers + 1))
+        let path = EventPath(start: start).withServerID(
+          ServerID((index + round) % start.servers + 1))
         let execution = await runner.execute(path.start) { prefix in
           guard prefix.transitions.count < length else { return nil }
           var rng = SeededGenerator(seed: seed &* 1_000_003 &+ UInt64(prefix.transitions.count))
@@ -133,7 +133,7 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
           return nil
         }
         if isGraded, let divergence = await runner.confirmedDivergence(execution),
-          divergence.breach.step == step
+          divergence.failure.step == step
         {
           throw await runner.shrink(divergence).violation
         }
@@ -161,17 +161,17 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
     return generator.cases.mapValues { cases in
       Dictionary(grouping: cases) { $0.steps.reduce(step, max) }.mapValues { cases in
         let sample = cases.sampled(maxCount: Self.maxCaseCount)
-        return sample + relocated(sample)
+        return sample + casesForOtherServers(sample)
       }
     }
   }
 
   /// Repeats the shortest cases with the other server IDs, to catch code that assumes it's S1.
-  private func relocated(_ cases: [Case]) -> [Case] {
+  private func casesForOtherServers(_ cases: [Case]) -> [Case] {
     (2...5).flatMap { servers in
       let shortest = cases.lazy.filter { $0.path.start.servers == servers }.prefix(4)
       return (2...servers).flatMap { number in
-        shortest.map { Case(path: $0.path.relocated(to: ServerID(number)), steps: $0.steps) }
+        shortest.map { Case(path: $0.path.withServerID(ServerID(number)), steps: $0.steps) }
       }
     }
   }

@@ -28,7 +28,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
         ? execution : nil
     }
     guard let execution else { return nil }
-    return await confirmedDivergence(execution, after: prefix.transitions.count)
+    return await confirmedDivergence(execution, prefixLength: prefix.transitions.count)
   }
 
   /// Runs `path`. Returns nil if the server legitimately takes a different path, or if it violates
@@ -80,7 +80,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     timers.clearEffects()
     let output = handler.invoke(call, server)
     execution.record(
-      call, of: handler, output: output, after: server.report,
+      call, handler: handler, output: output, after: server.report,
       election: timers.election.takeEffect(), heartbeat: timers.heartbeat.takeEffect())
     return true
   }
@@ -89,13 +89,15 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     _ = specification.handler(for: call)?.invoke(call, server)
   }
 
-  private func firstDivergence(in execution: ExecutionPrefix, after count: Int) -> Divergence? {
+  private func firstDivergence(in execution: ExecutionPrefix, prefixLength count: Int)
+    -> Divergence?
+  {
     for index in execution.transitions.indices.dropFirst(count) {
-      guard let failure = execution.transitions[index].breach(step) else { continue }
+      guard let failure = execution.transitions[index].firstFailure(step) else { continue }
       let path = EventPath(
         start: execution.path.start, events: Array(execution.path.events[...index]))
       return Divergence(
-        path: path, transitions: Array(execution.transitions[...index]), breach: failure)
+        path: path, transitions: Array(execution.transitions[...index]), failure: failure)
     }
     return nil
   }
@@ -107,7 +109,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     while index >= 0 {
       var path = shortest.path
       path.events.remove(at: index)
-      if let rerun = await run(path), rerun.breach.rule == divergence.breach.rule {
+      if let rerun = await run(path), rerun.failure.rule == divergence.failure.rule {
         shortest = rerun
       }
       index = min(index, shortest.path.events.count - 1) - 1
@@ -122,9 +124,10 @@ extension HandlerRunner {
   ///
   /// A server may use a task to apply committed entries or send its first heartbeats. Waiting for
   /// tasks is slow, so it's done only in a rerun of a path that appears to fail.
-  func confirmedDivergence(_ execution: ExecutionPrefix, after count: Int = 0) async -> Divergence?
+  func confirmedDivergence(_ execution: ExecutionPrefix, prefixLength count: Int = 0) async
+    -> Divergence?
   {
-    guard let divergence = firstDivergence(in: execution, after: count) else { return nil }
+    guard let divergence = firstDivergence(in: execution, prefixLength: count) else { return nil }
     let (timers, network) = (RecordedTimers(), SilentNetwork())
     var rerun = ExecutionPrefix(divergence.path.start)
     let server = makeServer(for: rerun, timers, network)
@@ -133,7 +136,7 @@ extension HandlerRunner {
       guard let call = rerun.begin(event) else { break }
       await perform(call, on: server, timers, network, in: &rerun)
     }
-    return firstDivergence(in: rerun, after: divergence.transitions.count - 1)
+    return firstDivergence(in: rerun, prefixLength: divergence.transitions.count - 1)
   }
 
   /// Makes one call and waits for the tasks that it starts.
@@ -155,9 +158,9 @@ extension HandlerRunner {
     var heartbeat = timers.heartbeat.takeEffect()
     // Sending heartbeats directly is equivalent to firing the heartbeat timer.
     let peers = execution.history.peers
-    if !peers.isEmpty, network.take() == Set(peers) { heartbeat = .fired }
+    if !peers.isEmpty, network.takeRecipients() == Set(peers) { heartbeat = .fired }
     execution.record(
-      call, of: handler, output: output, after: await server.report,
+      call, handler: handler, output: output, after: await server.report,
       election: timers.election.takeEffect(), heartbeat: heartbeat)
   }
 }
@@ -166,7 +169,7 @@ extension HandlerRunner {
 private final class SilentNetwork: Network {
   private let recipients = Mutex<Set<ServerID>>([])
 
-  func take() -> Set<ServerID> {
+  func takeRecipients() -> Set<ServerID> {
     recipients.withLock { recipients in
       defer { recipients = [] }
       return recipients

@@ -18,7 +18,7 @@ package struct Specification<Server: RaftServer>: Sendable {
   /// Each step's rules, in the order they're checked.
   private(set) var rules: [Int: [Rule]] = [:]
 
-  package init(of chapter: Int) { self.chapter = chapter }
+  package init(chapter: Int) { self.chapter = chapter }
 
   /// Returns this specification with a handler added or replaced.
   ///
@@ -26,9 +26,9 @@ package struct Specification<Server: RaftServer>: Sendable {
   ///   - step: The step of this chapter that implements the handler.
   ///   - functions: The functions to name in a failure report, instead of the step's first
   ///     function. A step reports only the functions that it implements.
-  package func with<Call: HandlerCall>(
+  package func withHandler<Call: HandlerCall>(
     _ transitionRules: [TransitionRule<Call>], step: @escaping @Sendable (Transition<Call>) -> Int,
-    in functions: [String] = [],
+    functions: [String] = [],
     _ invoke: @escaping @Sendable (Call, isolated Server) -> Call.Output
   ) -> Self {
     let transitionRules = transitionRules.map { $0.scoped(toChapter: chapter) }
@@ -42,11 +42,11 @@ package struct Specification<Server: RaftServer>: Sendable {
     return copy
   }
 
-  package func with<Call: HandlerCall>(
-    _ transitionRules: [TransitionRule<Call>], step: Int, in functions: [String] = [],
+  package func withHandler<Call: HandlerCall>(
+    _ transitionRules: [TransitionRule<Call>], step: Int, functions: [String] = [],
     _ invoke: @escaping @Sendable (Call, isolated Server) -> Call.Output
   ) -> Self {
-    with(transitionRules, step: { _ in step }, in: functions, invoke)
+    withHandler(transitionRules, step: { _ in step }, functions: functions, invoke)
   }
 
   /// Returns the handler for a call, or nil if this chapter's servers don't have one.
@@ -64,20 +64,21 @@ final class AnyTransition: Sendable {
   let step: Int
   let functions: [String]
   /// Returns the first failure among the rules up to and including `step`.
-  let breach: @Sendable (_ step: Int) -> RuleBreach?
+  let firstFailure: @Sendable (_ step: Int) -> RuleFailure?
   /// Returns the rules of `step` that apply to this transition.
   let rules: @Sendable (_ step: Int) -> [Rule]
 
   init<Server, Call>(
-    _ transition: Transition<Call>, of handler: Specification<Server>.Handler<Call>
+    _ transition: Transition<Call>, handler: Specification<Server>.Handler<Call>
   ) {
     let handlerStep = handler.step(transition)
     (call, output) = (transition.call, transition.output)
     (before, after) = (transition.before, transition.after)
     (step, functions) = (handlerStep, handler.functions)
-    breach = { step in
+    firstFailure = { step in
       // The handler ran, so it must be implemented. Check the rules for its step too.
-      var failure = handler.transitionRules.breach(by: transition, upTo: max(step, handlerStep))
+      var failure = handler.transitionRules.firstFailure(
+        in: transition, throughStep: max(step, handlerStep))
       // Attribute an earlier chapter's rule to the step that last changed the handler.
       if failure?.step == 0 { failure?.step = handlerStep }
       return failure
@@ -127,7 +128,7 @@ package struct TestCaseGenerator<Server: RaftServer>: Sendable {
     server.report = prefix.report
     let output = call.perform(on: &server)
     next.record(
-      call, of: handler, output: output, after: server.report, election: server.electionTimer,
+      call, handler: handler, output: output, after: server.report, election: server.electionTimer,
       heartbeat: server.heartbeatTimer)
     return next
   }

@@ -15,8 +15,8 @@ package struct Transition<Call: HandlerCall>: Sendable {
 extension Transition {
   package var serverID: ServerID { history.serverID }
   package var peers: [ServerID] { history.peers }
-  package var servers: Int { history.servers }
-  package var isSingleServer: Bool { servers == 1 }
+  package var clusterSize: Int { history.clusterSize }
+  package var isSingleServer: Bool { clusterSize == 1 }
 
   var isElectionTimerRunning: Bool {
     switch electionTimer {
@@ -27,17 +27,17 @@ extension Transition {
   }
 
   /// Whether the election timer kept running without a restart or, for a leader, wasn't fired.
-  var leavesElectionTimerAlone: Bool {
+  var leavesElectionTimerUnchanged: Bool {
     after.role == .leader ? electionTimer != .fired : electionTimer == nil && isElectionTimerRunning
   }
 
   /// Whether the server is the leader or has a running election timer.
   package var keepsElectionTimerRunning: Bool {
-    leavesElectionTimerAlone || after.role != .leader && electionTimer == .restarted
+    leavesElectionTimerUnchanged || after.role != .leader && electionTimer == .restarted
   }
 
   /// Whether the handler neither triggered nor postponed a heartbeat.
-  package var leavesHeartbeatTimerAlone: Bool {
+  package var leavesHeartbeatTimerUnchanged: Bool {
     after.role == .leader ? heartbeatTimer == nil : heartbeatTimer != .fired
   }
 
@@ -48,8 +48,8 @@ extension Transition {
   package var keepsState: Bool { after.firstChange(since: before) == nil }
 
   package var changesNothing: Bool {
-    keepsState && acceptableLeaders.contains(after.leader) && leavesElectionTimerAlone
-      && leavesHeartbeatTimerAlone
+    keepsState && acceptableLeaders.contains(after.leader) && leavesElectionTimerUnchanged
+      && leavesHeartbeatTimerUnchanged
   }
 }
 
@@ -75,7 +75,7 @@ extension ServerReport {
 /// A value that a transition produces, with the name to show if it's wrong.
 package struct TransitionField<Call: HandlerCall, Value: Sendable>: Sendable {
   let name: String
-  let source: RuleBreach.Source
+  let source: RuleFailure.Source
   let value: @Sendable (Transition<Call>) -> Value
   /// The value before the call. Nil unless this is a field of the server's state.
   var previousValue: (@Sendable (Transition<Call>) -> Value)?
@@ -86,7 +86,7 @@ package struct TransitionField<Call: HandlerCall, Value: Sendable>: Sendable {
 
   /// Creates a field that's derived from the server's state.
   package init(
-    _ name: String, of report: @escaping @Sendable (ServerReport, Transition<Call>) -> Value
+    _ name: String, value report: @escaping @Sendable (ServerReport, Transition<Call>) -> Value
   ) {
     self.name = name
     source = .state

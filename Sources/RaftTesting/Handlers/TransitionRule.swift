@@ -14,7 +14,7 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
   /// Whether the rule covers a transition, regardless of its outcome.
   private(set) var applies: Condition = { _ in true }
   fileprivate var outcomeFilter: Condition?
-  fileprivate var requirements: [@Sendable (Transition<Call>) -> RuleBreach?] = []
+  fileprivate var requirements: [@Sendable (Transition<Call>) -> RuleFailure?] = []
   fileprivate var makeSummary: (@Sendable (Transition<Call>) -> String)?
 
   package init(_ id: String, _ section: String, _ statement: String) {
@@ -66,14 +66,14 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
     }
   }
 
-  private func adding(_ requirement: @escaping @Sendable (Transition<Call>) -> RuleBreach?) -> Self
+  private func adding(_ requirement: @escaping @Sendable (Transition<Call>) -> RuleFailure?) -> Self
   {
     var copy = self
     copy.requirements.append(requirement)
     return copy
   }
 
-  fileprivate func breach(by transition: Transition<Call>) -> RuleBreach? {
+  fileprivate func firstFailure(in transition: Transition<Call>) -> RuleFailure? {
     for requirement in requirements {
       guard var failure = requirement(transition) else { continue }
       (failure.rule, failure.step) = (rule, step)
@@ -93,7 +93,8 @@ extension TransitionRule {
   ) -> Self {
     adding { transition in
       let expected = expected(transition)
-      return field.value(transition) == expected ? nil : field.breach(in: transition, expected)
+      return field.value(transition) == expected
+        ? nil : field.failure(in: transition, expected: expected)
     }
   }
 
@@ -109,7 +110,8 @@ extension TransitionRule {
   ) -> Self {
     adding { transition in
       let range = range(transition)
-      return range.contains(field.value(transition)) ? nil : field.breach(in: transition, range)
+      return range.contains(field.value(transition))
+        ? nil : field.failure(in: transition, expected: range)
     }
   }
 
@@ -117,7 +119,8 @@ extension TransitionRule {
   {
     adding { transition in
       guard let before = field.previousValue?(transition) else { return nil }
-      return field.value(transition) == before ? nil : field.breach(in: transition, before)
+      return field.value(transition) == before
+        ? nil : field.failure(in: transition, expected: before)
     }
   }
 
@@ -129,7 +132,7 @@ extension TransitionRule {
     adding { transition in
       if condition(transition) { return nil }
       let actual = transition.output as? any Describable ?? transition.after
-      return RuleBreach(source: nil, name: "", expected: description, actual: actual)
+      return RuleFailure(source: nil, name: "", expected: description, actual: actual)
     }
   }
 
@@ -139,7 +142,8 @@ extension TransitionRule {
   ) -> Self {
     adding { transition in
       let values = values(transition)
-      return values.contains(field.value(transition)) ? nil : field.breach(in: transition, values)
+      return values.contains(field.value(transition))
+        ? nil : field.failure(in: transition, expected: values)
     }
   }
 
@@ -147,14 +151,14 @@ extension TransitionRule {
   package func then(_ rules: [TransitionRule], where applies: @escaping Condition = { _ in true })
     -> Self
   {
-    adding { applies($0) ? rules.breach(by: $0, upTo: .max) : nil }
+    adding { applies($0) ? rules.firstFailure(in: $0, throughStep: .max) : nil }
   }
 
   /// Requires the state listed in Figure 2 to be unchanged.
   package func keepsState() -> Self {
     adding { transition in
       transition.after.firstChange(since: transition.before).map {
-        RuleBreach(source: .state, name: $0.name, expected: $0.old, actual: $0.new)
+        RuleFailure(source: .state, name: $0.name, expected: $0.old, actual: $0.new)
       }
     }
   }
@@ -165,39 +169,41 @@ extension TransitionRule {
   /// Requires the election timer to be running, unless the server is the leader.
   package func keepsElectionTimerRunning() -> Self {
     adding {
-      $0.keepsElectionTimerRunning ? nil : RuleBreach(electionTimerIn: $0, expected: "running")
+      $0.keepsElectionTimerRunning ? nil : RuleFailure(electionTimerIn: $0, expected: "running")
     }
   }
 
   /// Requires the election timer to keep running without a restart.
-  package func leavesElectionTimerAlone() -> Self {
+  package func leavesElectionTimerUnchanged() -> Self {
     adding {
-      $0.leavesElectionTimerAlone ? nil : RuleBreach(electionTimerIn: $0, expected: "unchanged")
+      $0.leavesElectionTimerUnchanged
+        ? nil : RuleFailure(electionTimerIn: $0, expected: "unchanged")
     }
   }
 
   /// Requires that the handler neither trigger nor postpone a heartbeat.
-  package func leavesHeartbeatTimerAlone() -> Self {
+  package func leavesHeartbeatTimerUnchanged() -> Self {
     adding {
-      $0.leavesHeartbeatTimerAlone
-        ? nil : TransitionField.heartbeatTimer.breach(in: $0, "unchanged")
+      $0.leavesHeartbeatTimerUnchanged
+        ? nil : TransitionField.heartbeatTimer.failure(in: $0, expected: "unchanged")
     }
   }
 
   /// Requires the server to become a follower in a higher term, with no vote cast.
-  package func becomesFollower(in term: @escaping @Sendable (Transition<Call>) -> Term) -> Self {
+  package func becomesFollower(inTerm term: @escaping @Sendable (Transition<Call>) -> Term) -> Self
+  {
     then(.currentTerm, is: term).then(.role, is: .follower).then(.votedFor, is: nil)
-      .keepsElectionTimerRunning().leavesHeartbeatTimerAlone()
+      .keepsElectionTimerRunning().leavesHeartbeatTimerUnchanged()
   }
 
   /// Requires the state and both timers to be unchanged.
   package func changesNothing() -> Self {
-    keepsState().keepsLeader().leavesElectionTimerAlone().leavesHeartbeatTimerAlone()
+    keepsState().keepsLeader().leavesElectionTimerUnchanged().leavesHeartbeatTimerUnchanged()
   }
 }
 
 /// A failed requirement of a transition rule.
-struct RuleBreach: Sendable {
+struct RuleFailure: Sendable {
   /// Where the incorrect value was found.
   enum Source: Sendable { case state, output, timer }
 
@@ -228,10 +234,10 @@ struct RuleBreach: Sendable {
 }
 
 extension TransitionField where Value: Describable {
-  fileprivate func breach(in transition: Transition<Call>, _ expected: any Describable)
-    -> RuleBreach
+  fileprivate func failure(in transition: Transition<Call>, expected: any Describable)
+    -> RuleFailure
   {
-    RuleBreach(source: source, name: name, expected: expected, actual: value(transition))
+    RuleFailure(source: source, name: name, expected: expected, actual: value(transition))
   }
 }
 
@@ -239,7 +245,7 @@ extension TransitionField where Value: Describable {
 
 extension Array {
   /// Returns the first failure among the rules up to and including `step`.
-  func breach<Call>(by transition: Transition<Call>, upTo step: Int) -> RuleBreach?
+  func firstFailure<Call>(in transition: Transition<Call>, throughStep step: Int) -> RuleFailure?
   where Element == TransitionRule<Call> {
     // Most rules don't apply, so filter by index to avoid copying them.
     for index in indices where self[index].step <= step && self[index].applies(transition) {
@@ -247,7 +253,7 @@ extension Array {
       if let filter = candidate.outcomeFilter, !filter(transition) { continue }
       // Only an `allow` has an empty ID.
       if candidate.rule.id.isEmpty { return nil }
-      if let failure = candidate.breach(by: transition) { return failure }
+      if let failure = candidate.firstFailure(in: transition) { return failure }
     }
     return nil
   }

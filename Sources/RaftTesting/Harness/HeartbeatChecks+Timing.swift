@@ -17,7 +17,7 @@ extension HeartbeatChecks {
           await harness.makeLeader()
           await harness.run(until: .milliseconds(500))
           for peer in harness.peers {
-            let count = harness.heartbeats(for: peer).count
+            let count = harness.heartbeatTimes(for: peer).count
             // A leader may send missing entries in additional messages.
             if (8...40).contains(count) { continue }
             if await harness.steppedDownWithoutQuorum { return }
@@ -99,7 +99,7 @@ extension HeartbeatChecks {
   ) async throws {
     let end = harness.simulation.now
     for peer in peers {
-      let sendTimes = harness.heartbeats(for: peer)
+      let sendTimes = harness.heartbeatTimes(for: peer)
       let (count, intervals) = (sendTimes.count, Int(end / .milliseconds(50)))
       // A leader may send missing entries in additional messages, and retry them.
       if count > 4 * intervals + 10 {
@@ -118,7 +118,7 @@ extension HeartbeatChecks {
     }
   }
 
-  package var slowReplies: Check {
+  package var waitsForSlowReplies: Check {
     makeCheck(
       "slow-replies", "A leader waits for a reply even if it takes longer than one interval.",
       section: "chapter 3, Sending heartbeats"
@@ -144,7 +144,7 @@ extension HeartbeatChecks {
     }
   }
 
-  package var everyReply: Check {
+  package var handlesEveryReply: Check {
     makeCheck(
       "every-reply", "Every reply is passed to its handler, because it may carry a higher term.",
       section: "§5.1"
@@ -182,7 +182,7 @@ extension HeartbeatChecks {
 
 extension ServerHarness {
   /// Returns the times at which the server sent AppendEntries or InstallSnapshot to `peer`.
-  fileprivate func heartbeats(for peer: ServerID) -> [Duration] {
+  fileprivate func heartbeatTimes(for peer: ServerID) -> [Duration] {
     network.sentRPCs.filter {
       $0.peer == peer && ($0.message.base is AppendEntries || $0.message.base is InstallSnapshot)
     }.map(\.time)

@@ -23,10 +23,10 @@ package struct HeartbeatChecks<State: RaftServer> {
     _ body: @escaping @Sendable (CheckContext) throws -> Void
   ) -> Check {
     Check(
-      "\(step).\(name)", statement, section: section, calling: "heartbeatIntervalElapsed()", body)
+      "\(step).\(name)", statement, section: section, call: "heartbeatIntervalElapsed()", body)
   }
 
-  package var leaderOnly: Check {
+  package var sendsOnlyAsLeader: Check {
     makeCheck(
       "leader-only", "Only a leader sends heartbeats, because the recipient follows the sender."
     ) { check in
@@ -60,7 +60,7 @@ package struct HeartbeatChecks<State: RaftServer> {
       "peers-only", "A server sends only to its peers, never to itself or to an unknown server.",
       section: "chapter 3, Sending heartbeats"
     ) { check in
-      try forEachServer(inClustersOf: 1...5) { servers, id in
+      try forEachServer(clusterSizes: 1...5) { servers, id in
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(simulation, servers: servers, id: id) { _, _ in reply }
           _ = await harness.server.receive(RequestVote(term: 3, candidateID: 9))
@@ -81,7 +81,7 @@ package struct HeartbeatChecks<State: RaftServer> {
 
   package var sendsToEveryPeer: Check {
     makeCheck("every-peer", "A leader sends every peer one heartbeat per interval.") { check in
-      try forEachServer(inClustersOf: 2...5) { servers, id in
+      try forEachServer(clusterSizes: 2...5) { servers, id in
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(
             simulation, servers: servers, id: id, saved: PersistentState(currentTerm: 3)
@@ -119,14 +119,14 @@ package struct HeartbeatChecks<State: RaftServer> {
   }
 
   /// Catches requests built inside the sending task, which may run after S1 has stepped down.
-  package var ownTerm: Check {
+  package var sendsOwnTerm: Check {
     makeCheck(
       "own-term",
       "A leader's request carries a term that it led, and matches its log in that term.",
       section: "§5.1"
     ) { check in
       let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
-      try check.everySchedule(of: 3, andSeedsOf: 5) { simulation, servers in
+      try check.exploreSchedules(exhaustiveSize: 3, randomSize: 5) { simulation, servers in
         let harness = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
           reply.withDelay(.milliseconds(1))
         }

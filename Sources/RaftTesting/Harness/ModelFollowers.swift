@@ -23,7 +23,7 @@ package final class ModelFollowers: Sendable {
       switch message.base {
       case let request as RequestVote:
         let reply = servers[peer]?.receive(request)
-        return .init(to: RequestVote.self, after: delay) { _ in reply }
+        return .init(requestType: RequestVote.self, after: delay) { _ in reply }
       case let request as AppendEntries:
         guard let reply = servers[peer]?.receive(request) else { return .unreachable() }
         return .heartbeat(
@@ -31,7 +31,7 @@ package final class ModelFollowers: Sendable {
           after: delay)
       case let request as InstallSnapshot:
         let reply = servers[peer]?.receive(request)
-        return .init(to: InstallSnapshot.self, after: delay) { _ in reply }
+        return .init(requestType: InstallSnapshot.self, after: delay) { _ in reply }
       default: return .unreachable(after: delay)
       }
     }

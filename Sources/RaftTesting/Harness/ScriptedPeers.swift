@@ -27,7 +27,8 @@ package final class ScriptedPeers: Network {
 
     /// - Parameter reply: Builds the reply to a request of this type. Other types get no reply.
     package init<R: RaftRequest>(
-      to type: R.Type = R.self, after delay: Duration, reply: @escaping @Sendable (R) -> R.Reply?
+      requestType type: R.Type = R.self, after delay: Duration,
+      reply: @escaping @Sendable (R) -> R.Reply?
     ) {
       self.init(delay: delay) { ($0.base as? R).flatMap(reply).map(AnyMessage.init) }
     }
@@ -35,7 +36,7 @@ package final class ScriptedPeers: Network {
     package static func vote(
       granted isGranted: Bool, term: Term? = nil, after delay: Duration = .zero
     ) -> Reply {
-      Reply(to: RequestVote.self, after: delay) {
+      Reply(requestType: RequestVote.self, after: delay) {
         RequestVote.Reply(term: term ?? $0.term, voteGranted: isGranted)
       }
     }
@@ -61,7 +62,7 @@ package final class ScriptedPeers: Network {
     }
 
     package static func unreachable(after delay: Duration = .milliseconds(500)) -> Reply {
-      Reply(to: RequestVote.self, after: delay) { _ in nil }
+      Reply(requestType: RequestVote.self, after: delay) { _ in nil }
     }
 
     func withDelay(_ delay: Duration) -> Reply { Reply(delay: delay, reply: makeReply) }
@@ -76,7 +77,7 @@ package final class ScriptedPeers: Network {
   private let sender: ServerID
   private let simulation: Simulation
   private let script: Script
-  private let log = Mutex<[SentRPC<AnyMessage>]>([])
+  private let rpcLog = Mutex<[SentRPC<AnyMessage>]>([])
   private let messageCount = Atomic(0)
   private let states = Mutex<[ServerID: Trace.State]>([:])
 
@@ -87,30 +88,30 @@ package final class ScriptedPeers: Network {
   }
 
   /// The server's RPCs, in the order they were sent.
-  package var sentRPCs: [SentRPC<AnyMessage>] { log.withLock { $0 } }
+  package var sentRPCs: [SentRPC<AnyMessage>] { rpcLog.withLock { $0 } }
 
   package func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
     let message = AnyMessage(request)
-    let index = log.withLock {
+    let index = rpcLog.withLock {
       $0.append(SentRPC(message: message, peer: peer, time: simulation.now))
       return $0.count - 1
     }
     simulation.record("\(sender)", "sends \(message.shortDescription) to \(peer)")
-    let number = recordSent(message, by: sender, to: peer)
+    let number = recordSent(message, from: sender, to: peer)
     let scripted = await script(message, peer)
     guard let reply = scripted.makeReply(message) else {
       simulation.recordEvent(.lost(number, from: sender, to: peer, .cut))
       // By contract, `send` throws only after a timeout, so an immediate retry isn't a busy loop.
-      try await wait(max(scripted.delay, .milliseconds(10)), for: index)
+      try await wait(max(scripted.delay, .milliseconds(10)), rpcIndex: index)
       simulation.recordEvent(Trace.Event(.unreachable, sender, peer: peer, number: number))
       simulation.record("\(peer)", "is unreachable")
       throw Unreachable(peer)
     }
     simulation.recordEvent(Trace.Event(.delivered, peer, peer: sender, number: number))
-    let replyNumber = recordSent(reply, by: peer, to: sender, answering: number)
-    try await wait(scripted.delay, for: index)
-    log.withLock {
+    let replyNumber = recordSent(reply, from: peer, to: sender, inReplyTo: number)
+    try await wait(scripted.delay, rpcIndex: index)
+    rpcLog.withLock {
       $0[index].replyTime = simulation.now
       if (reply.base as? AppendEntries.Reply)?.success == true {
         $0[index].acknowledgedIndex = (request as? AppendEntries)?.lastIndex
@@ -118,7 +119,7 @@ package final class ScriptedPeers: Network {
         $0[index].acknowledgedIndex = (request as? InstallSnapshot)?.lastIncludedIndex
       }
     }
-    let age = ResultFormatter.describe(simulation.now - log.withLock { $0[index].time })
+    let age = ResultFormatter.describe(simulation.now - rpcLog.withLock { $0[index].time })
     simulation.record(
       "\(sender)", "receives \(reply.shortDescription) from \(peer), \(age) after the request")
     simulation.recordEvent(Trace.Event(.delivered, sender, peer: peer, number: replyNumber))
@@ -126,7 +127,7 @@ package final class ScriptedPeers: Network {
     return value
   }
 
-  private func wait(_ delay: Duration, for index: Int) async throws {
+  private func wait(_ delay: Duration, rpcIndex index: Int) async throws {
     guard delay > .zero else { return }
     do {
       try await simulation.clock.sleep(for: delay)
@@ -136,7 +137,7 @@ package final class ScriptedPeers: Network {
       guard Task.isCancelled else {
         return await withUnsafeContinuation { (_: UnsafeContinuation<Void, Never>) in }
       }
-      log.withLock { $0[index].cancellationTime = simulation.now }
+      rpcLog.withLock { $0[index].cancellationTime = simulation.now }
       throw error
     }
   }
@@ -153,7 +154,7 @@ extension ScriptedPeers {
 
   /// Adds a sent message to the trace, and returns its number.
   func recordSent(
-    _ message: AnyMessage, by sender: ServerID, to receiver: ServerID, answering: Int? = nil
+    _ message: AnyMessage, from sender: ServerID, to receiver: ServerID, inReplyTo: Int? = nil
   ) -> Int {
     if let before = states.withLock({ $0[sender] }) {
       var after = before
@@ -166,7 +167,7 @@ extension ScriptedPeers {
       }
     }
     let number = messageCount.add(1, ordering: .relaxed).newValue
-    simulation.recordEvent(.sent(message, number, from: sender, to: receiver, answering: answering))
+    simulation.recordEvent(.sent(message, number, from: sender, to: receiver, inReplyTo: inReplyTo))
     return number
   }
 }

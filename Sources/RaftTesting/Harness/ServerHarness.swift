@@ -20,7 +20,7 @@ extension CheckContext {
   ) throws {
     @Sendable func run(_ simulation: Simulation) async throws {
       let seed = UInt64(simulation.randomInt(below: 1 << 30))
-      let folder = disk.map { SimulatedFolder($0, in: simulation, seed: seed) }
+      let folder = disk.map { SimulatedFolder($0, simulation: simulation, seed: seed) }
       try await body(
         ServerHarness(
           simulation, servers: servers, id: id, saved: saved, folder: folder, founders: founders,
@@ -31,8 +31,8 @@ extension CheckContext {
 
   /// Runs `body` under every schedule for a small cluster, and under random schedules for a large
   /// cluster. Even with the reference solution, a large cluster has too many schedules to try.
-  package func everySchedule(
-    of small: Int, andSeedsOf large: Int,
+  package func exploreSchedules(
+    exhaustiveSize small: Int, randomSize large: Int,
     _ body: @escaping @Sendable (Simulation, _ servers: Int) async throws -> Void
   ) throws {
     try runEverySchedule { try await body($0, small) }
@@ -67,7 +67,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     self.id = id
     self.folder = folder
     logFragments = SharedVariable([saved.log])
-    peers = RaftTesting.peers(of: id, in: servers)
+    peers = RaftTesting.peers(of: id, clusterSize: servers)
     simulation.clearAttachments()
     network = ScriptedPeers(sender: id, simulation, script)
     server = State(
@@ -113,7 +113,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
       remember(append.entries, after: append.prevLogIndex)
     }
     simulation.record("\(request.sender)", "sends \(message.shortDescription) to \(id)")
-    let number = network.recordSent(message, by: request.sender, to: id)
+    let number = network.recordSent(message, from: request.sender, to: id)
     simulation.recordEvent(Trace.Event(.delivered, id, peer: request.sender, number: number))
     let reply = await invoke(handler: message.kind.request) {
       $0.deliver(message)
@@ -131,7 +131,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     describe: (inout Trace.Event, Result) -> Void = { _, _ in }
   ) async -> Result {
     let (before, result, after) = await server.visit { ($0.report, call($0), $0.report) }
-    var event = Trace.Event.changed(id, by: handler, from: before, to: after)
+    var event = Trace.Event.changed(id, handler: handler, from: before, to: after)
     describe(&event, result)
     network.record(event, for: id)
     return result
@@ -143,14 +143,14 @@ package struct ServerHarness<State: RaftServer>: Sendable {
 
   package func fireElectionTimer() {
     simulation.record("host", "election timer fires")
-    simulation.recordEvent(.timer(.timerElapsed, .election, of: id))
+    simulation.recordEvent(.timer(.timerElapsed, .election, server: id))
     timers.election.expire()
     simulation.spawn { await server.electionTimeoutElapsed() }
   }
 
   package func fireHeartbeatTimer() {
     simulation.record("host", "heartbeat timer fires")
-    simulation.recordEvent(.timer(.timerElapsed, .heartbeat, of: id))
+    simulation.recordEvent(.timer(.timerElapsed, .heartbeat, server: id))
     timers.heartbeat.expire()
     heartbeatDue.value = nil
     simulation.spawn { await server.heartbeatIntervalElapsed() }
@@ -175,7 +175,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
       }
       if let due = heartbeatDue.value, due <= simulation.now { fireHeartbeatTimer() }
       // Only a running task can touch the timer, so don't poll again until a task runs.
-      let idle = min(simulation.nextActivity, heartbeatDue.value ?? time, time) - simulation.now
+      let idle = min(simulation.nextActivityTime, heartbeatDue.value ?? time, time) - simulation.now
       let polls = max(
         1, (idle.nanoseconds + pollInterval.nanoseconds - 1) / pollInterval.nanoseconds)
       await wait(until: min(time, simulation.now + pollInterval * polls))
@@ -205,14 +205,14 @@ extension ServerHarness where State: SnapshotsChapter {
 
 /// Calls `body` for every combination of cluster size and server ID.
 package func forEachServer(
-  inClustersOf sizes: ClosedRange<Int>, _ body: (_ servers: Int, _ id: ServerID) throws -> Void
+  clusterSizes sizes: ClosedRange<Int>, _ body: (_ servers: Int, _ id: ServerID) throws -> Void
 ) rethrows {
   for servers in sizes {
     for number in 1...servers { try body(servers, ServerID(number)) }
   }
 }
 
-package func peers(of id: ServerID, in servers: Int) -> [ServerID] {
+package func peers(of id: ServerID, clusterSize servers: Int) -> [ServerID] {
   (1...servers).map { ServerID($0) }.filter { $0 != id }
 }
 

@@ -13,7 +13,7 @@ struct CommitHistory {
 
   var index: LogIndex { lastEntryPerTerm.last?.index ?? 0 }
 
-  func last(before term: Term) -> EntryID? { lastEntryPerTerm.last { $0.term < term } }
+  func lastEntry(beforeTerm term: Term) -> EntryID? { lastEntryPerTerm.last { $0.term < term } }
 
   /// The committed entry at `index`, if it was ever observed. A server can append, apply and
   /// compact an entry in a single step, so some entries are never observed.
@@ -24,7 +24,7 @@ struct CommitHistory {
     index <= self.index && (index < log.baseIndex || log.term(at: index) == term)
   }
 
-  mutating func recordCommit(_ index: LogIndex, in term: Term, from log: Log) {
+  mutating func recordCommit(_ index: LogIndex, term: Term, log: Log) {
     let last = self.index
     guard index > last else { return }
     if lastEntryPerTerm.last?.term == term { lastEntryPerTerm.removeLast() }
@@ -44,16 +44,16 @@ extension InvariantChecker {
     let log = saved.log
     guard log.lastIndex > 0, log.lastTerm == saved.currentTerm else { return }
     let didGrow = withTerm(saved.currentTerm) { record in
-      guard log.lastIndex > record.stored[id.number - 1] else { return false }
-      record.stored[id.number - 1] = log.lastIndex
+      guard log.lastIndex > record.storedIndices[id.number - 1] else { return false }
+      record.storedIndices[id.number - 1] = log.lastIndex
       return true
     }
-    if didGrow { updateCommitted(by: id, in: saved.currentTerm, of: log) }
+    if didGrow { updateCommitted(server: id, term: saved.currentTerm, log: log) }
   }
 
   /// Records what's committed in a term, according to the configurations in this server's log.
-  private mutating func updateCommitted(by id: ServerID, in term: Term, of log: Log) {
-    let stored = withTerm(term) { $0.stored }
+  private mutating func updateCommitted(server id: ServerID, term: Term, log: Log) {
+    let stored = withTerm(term) { $0.storedIndices }
     let configurations = logs.configurations(of: id)
     guard let replicatedIndex = configurations.quorumIndex(of: stored) else { return }
     // Entries beyond this server's log might change the configuration.
@@ -64,7 +64,7 @@ extension InvariantChecker {
     if let configOffset { index = min(index, LogIndex(lastSeen.number + configOffset)) }
     // A configuration change can cap the index at an older term's entry, which isn't yet committed.
     if configOffset != nil || configurations.count > 1, log.term(at: index) != term { return }
-    commits.recordCommit(index, in: term, from: log)
+    commits.recordCommit(index, term: term, log: log)
   }
 
   /// Checks a change to a server's `commitIndex` or `lastApplied`.
@@ -99,7 +99,9 @@ extension InvariantChecker {
 
   private mutating func checkCommitIndex(_ id: ServerID, _ state: ServerState) {
     // The leader may have changed the configuration since the entry was saved.
-    if state.role == .leader { updateCommitted(by: id, in: state.currentTerm, of: state.log) }
+    if state.role == .leader {
+      updateCommitted(server: id, term: state.currentTerm, log: state.log)
+    }
     let index = state.commitIndex
     guard let term = state.log.term(at: index), !commits.contains(index, term: term) else { return }
     let claim = "In term \(state.currentTerm), \(id) committed index \(index) (term \(term))"
@@ -128,7 +130,7 @@ extension InvariantChecker {
   }
 
   /// Checks that a server compacted only committed entries.
-  mutating func checkCompaction(_ id: ServerID, to log: Log) {
+  mutating func checkCompaction(_ id: ServerID, log: Log) {
     if commits.contains(log.baseIndex, term: log.baseTerm) { return }
     report(
       .committedOnQuorum,
@@ -139,7 +141,7 @@ extension InvariantChecker {
   }
 
   /// Checks an applied entry. `last` is the previous index applied or restored from a snapshot.
-  mutating func checkApplied(_ commit: Commit, by id: ServerID, after last: LogIndex) {
+  mutating func checkApplied(_ commit: Commit, server id: ServerID, previousIndex last: LogIndex) {
     if commit.index != last.next {
       report(
         .appliedInOrder,

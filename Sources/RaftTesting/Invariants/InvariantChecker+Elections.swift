@@ -37,7 +37,7 @@ extension InvariantChecker {
 
   /// Checks that a leader's log contains every entry committed in an earlier term.
   private mutating func checkLeaderCompleteness(_ id: ServerID, _ state: ServerState) {
-    guard let last = commits.last(before: state.currentTerm),
+    guard let last = commits.lastEntry(beforeTerm: state.currentTerm),
       !state.log.hasEntry(last.index, term: last.term)
     else { return }
     report(
@@ -49,22 +49,24 @@ extension InvariantChecker {
   }
 
   /// Checks a granted vote against the server's state immediately before the call.
-  mutating func checkCall(_ call: HostCall, on id: ServerID, before: ServerState) {
+  mutating func checkCall(_ call: HostCall, server id: ServerID, stateBefore: ServerState) {
     guard case .deliver(let message, from: _, let reply) = call,
       let request = message.base as? RequestVote,
       let reply = reply.base as? RequestVote.Reply, reply.voteGranted
     else { return }
     let candidate = request.candidateID
     let reason: String
-    if request.term < before.currentTerm {
-      reason = "it was already in term \(before.currentTerm)"
-    } else if request.term == before.currentTerm, let other = before.votedFor, other != candidate {
+    if request.term < stateBefore.currentTerm {
+      reason = "it was already in term \(stateBefore.currentTerm)"
+    } else if request.term == stateBefore.currentTerm, let other = stateBefore.votedFor,
+      other != candidate
+    {
       reason = "it had already voted for \(name(other, relativeTo: id))"
     } else if withTerm(request.term, { $0.votes[id.number - 1] }) == candidate {
       // This repeats a vote. The logs were compared the first time, and may have grown since.
       return
     } else if (request.lastLogTerm, request.lastLogIndex)
-      < (before.log.lastTerm, before.log.lastIndex)
+      < (stateBefore.log.lastTerm, stateBefore.log.lastIndex)
     {
       reason = "\(candidate)'s log was less up to date than its own"
     } else {
@@ -77,7 +79,7 @@ extension InvariantChecker {
 
   /// Checks an outgoing vote: either a reply that grants a vote, or a candidate's own RequestVote.
   mutating func checkVote(
-    _ candidate: ServerID, in term: Term, by id: ServerID, disk: PersistentState
+    for candidate: ServerID, term: Term, voter id: ServerID, disk: PersistentState
   ) {
     let earlierVote = withTerm(term) { record in
       let earlierVote = record.votes[id.number - 1]

@@ -9,10 +9,10 @@ extension InvariantChecker {
   ///   happens after a power failure between persisting the entries and persisting their term.
   @discardableResult
   mutating func checkLog(
-    _ id: ServerID, to state: ServerState, mayBeAhead: Bool = false
+    _ id: ServerID, state: ServerState, mayBeAhead: Bool = false
   ) -> Log.Change {
     let log = state.log
-    if log.baseIndex != logs.log(of: id).baseIndex { checkCompaction(id, to: log) }
+    if log.baseIndex != logs.log(of: id).baseIndex { checkCompaction(id, log: log) }
     var mismatches: [(LogIndex, LogEntry, LogHistory.Mismatch)] = []
     let change = logs.update(id, to: log) { mismatches.append(($0, $1, $2)) }
     for (index, entry, mismatch) in mismatches { reportMismatch(id, index, entry, mismatch) }
@@ -60,17 +60,17 @@ extension InvariantChecker {
 
   /// Checks a state change of a server that is, or just was, the leader.
   mutating func checkLeadership(
-    _ id: ServerID, from before: ServerState, to after: ServerState, kept: LogIndex
+    _ id: ServerID, from before: ServerState, to after: ServerState, lastKeptIndex: LogIndex
   ) {
     let isLeader = after.role == .leader
     let staysLeader = before.role == .leader && isLeader && before.currentTerm == after.currentTerm
-    let isTruncated = kept < before.log.lastIndex
+    let isTruncated = lastKeptIndex < before.log.lastIndex
     if staysLeader, isTruncated {
       report(
         .leaderAppendOnly,
-        "\(id) changed its own log after index \(kept) as leader of term \(after.currentTerm).",
+        "\(id) changed its own log after index \(lastKeptIndex) as leader of term \(after.currentTerm).",
         [id], expected: "entries up to index \(before.log.lastIndex) unchanged",
-        actual: "index \(kept.next) removed or replaced")
+        actual: "index \(lastKeptIndex.next) removed or replaced")
     }
     if before.role == .leader, !staysLeader {
       // The server may have appended entries before stepping down, or truncated its log afterward.
@@ -89,7 +89,7 @@ extension InvariantChecker {
 
   /// Checks that each `matchIndex` was acknowledged in this term or agrees with the peer's log.
   private mutating func checkMatchIndex(_ id: ServerID, _ state: ServerState) {
-    let acknowledged = withTerm(state.currentTerm) { $0.acknowledged }
+    let acknowledged = withTerm(state.currentTerm) { $0.acknowledgedIndices }
     for offset in acknowledged.indices {
       let peer = ServerID(offset + 1)
       guard peer != id, let match = state.report.matchIndex[peer], match > acknowledged[offset]

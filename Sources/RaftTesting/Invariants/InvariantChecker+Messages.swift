@@ -26,21 +26,23 @@ extension InvariantChecker {
     case (let request as RequestVote, _):
       checkSender(of: request, "candidateID", id)
       if !maySendBeforeSaving || disk.currentTerm == term && disk.votedFor == id {
-        checkVote(request.candidateID, in: request.term, by: id, disk: disk)
+        checkVote(for: request.candidateID, term: request.term, voter: id, disk: disk)
       }
     case (let reply as RequestVote.Reply, let request as RequestVote):
-      if reply.voteGranted { checkVote(request.candidateID, in: request.term, by: id, disk: disk) }
+      if reply.voteGranted {
+        checkVote(for: request.candidateID, term: request.term, voter: id, disk: disk)
+      }
     case (let request as AppendEntries, _): checkAppendEntries(request, id, sender, disk: disk)
     case (let reply as AppendEntries.Reply, let request as AppendEntries):
       if reply.success, reply.term == request.term {
         let term = request.entries.last?.term ?? request.prevLogTerm
-        checkAcknowledgment(request.lastIndex, term: term, id, to: request, disk: disk)
+        checkAcknowledgment(request.lastIndex, term: term, sender: id, request: request, disk: disk)
       }
     case (let request as InstallSnapshot, _): checkInstallSnapshot(request, id)
     case (let reply as InstallSnapshot.Reply, let request as InstallSnapshot):
       guard reply.term == request.term else { break }
       let (index, term) = (request.snapshot.lastIncludedIndex, request.snapshot.lastIncludedTerm)
-      checkAcknowledgment(index, term: term, id, to: request, disk: disk)
+      checkAcknowledgment(index, term: term, sender: id, request: request, disk: disk)
     default: break
     }
   }
@@ -140,7 +142,7 @@ extension InvariantChecker {
 
   /// Checks that an acknowledgment is durable, so that it still holds after a crash.
   private mutating func checkAcknowledgment(
-    _ match: LogIndex, term: Term, _ id: ServerID, to request: any RaftRequest,
+    _ match: LogIndex, term: Term, sender id: ServerID, request: any RaftRequest,
     disk: PersistentState
   ) {
     if !disk.log.hasEntry(match, term: term) {
@@ -151,7 +153,8 @@ extension InvariantChecker {
         actual: "a log on disk that \(disk.log.describeEntry(at: match))")
     }
     withTerm(request.term) { record in
-      record.acknowledged[id.number - 1] = max(record.acknowledged[id.number - 1], match)
+      record.acknowledgedIndices[id.number - 1] = max(
+        record.acknowledgedIndices[id.number - 1], match)
     }
   }
 

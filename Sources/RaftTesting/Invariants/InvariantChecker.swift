@@ -44,14 +44,14 @@ struct InvariantChecker {
     /// The vote that each server has sent in a message.
     var votes: [ServerID?]
     /// For each server, the highest index from this term that it persisted during this term.
-    var stored: [LogIndex]
+    var storedIndices: [LogIndex]
     /// For each server, the highest index that it has both persisted and acknowledged.
-    var acknowledged: [LogIndex]
+    var acknowledgedIndices: [LogIndex]
 
     init(servers: Int) {
       votes = Array(repeating: nil, count: servers)
-      stored = Array(repeating: 0, count: servers)
-      acknowledged = stored
+      storedIndices = Array(repeating: 0, count: servers)
+      acknowledgedIndices = storedIndices
     }
   }
 
@@ -114,11 +114,11 @@ extension InvariantChecker {
     let log = state.log
     // A snapshot that's present the first time a server starts was committed before the run.
     if log.baseIndex > 0, logs.log(of: id).lastIndex == 0 {
-      commits.recordCommit(log.baseIndex, in: log.baseTerm, from: log)
+      commits.recordCommit(log.baseIndex, term: log.baseTerm, log: log)
     }
     if let snapshot = state.persistent.snapshot { logs.restore(id, from: snapshot) }
     checkStartingTerm(id, state)
-    checkLog(id, to: state, mayBeAhead: ownsDisk)
+    checkLog(id, state: state, mayBeAhead: ownsDisk)
     recordStored(id, state.persistent)
   }
 
@@ -127,7 +127,7 @@ extension InvariantChecker {
     if let snapshot = after.persistent.snapshot, snapshot != before.persistent.snapshot {
       logs.restore(id, from: snapshot)
     }
-    let change = checkLog(id, to: after)
+    let change = checkLog(id, state: after)
     if after.currentTerm < before.currentTerm {
       report(
         .monotonicTerm,
@@ -136,7 +136,7 @@ extension InvariantChecker {
         actual: "currentTerm \(after.currentTerm)")
     }
     if before.role == .leader || after.role == .leader {
-      checkLeadership(id, from: before, to: after, kept: change.kept)
+      checkLeadership(id, from: before, to: after, lastKeptIndex: change.kept)
     }
     checkIndices(id, from: before, to: after)
   }
@@ -148,7 +148,7 @@ extension InvariantChecker {
   }
 
   /// Reports that a server couldn't recover from the data it had synced.
-  mutating func reportOpenFailure(_ id: ServerID, because error: any Error) {
+  mutating func reportOpenFailure(_ id: ServerID, error: any Error) {
     report(
       .recoverableDisk, "\(id) can't restart from the data it synced to disk.", [id],
       expected: "open() succeeds", actual: "open() throws: \(error)")

@@ -5,9 +5,9 @@ internal import Tracing
 public struct LeaderAgreement: Hashable, Sendable {
   public let leader: ServerID
   public let term: Term
-  public let from: Duration
+  public let startTime: Duration
   /// Nil if the period hasn't ended.
-  public internal(set) var until: Duration?
+  public internal(set) var endTime: Duration?
 }
 
 /// The measurements used to grade a cluster's liveness.
@@ -18,10 +18,12 @@ public struct Liveness: Hashable, Sendable {
   /// The number of messages sent in each second of virtual time.
   public internal(set) var messagesPerSecond: [Int] = []
 
-  public var agreement: LeaderAgreement? { agreements.last.flatMap { $0.until == nil ? $0 : nil } }
+  public var agreement: LeaderAgreement? {
+    agreements.last.flatMap { $0.endTime == nil ? $0 : nil }
+  }
 
   /// Returns how many times the highest term has increased since `time`.
-  public func termChanges(since time: Duration) -> Int {
+  public func termChangeCount(since time: Duration) -> Int {
     termIncreaseTimes.reversed().prefix { $0 >= time }.count
   }
 
@@ -42,9 +44,9 @@ public struct Liveness: Hashable, Sendable {
   mutating func recordAgreement(_ agreed: (leader: ServerID, term: Term)?, at time: Duration) {
     let current = agreement
     if current?.leader == agreed?.leader, current?.term == agreed?.term { return }
-    if current != nil { agreements[agreements.count - 1].until = time }
+    if current != nil { agreements[agreements.count - 1].endTime = time }
     if let agreed {
-      agreements.append(LeaderAgreement(leader: agreed.leader, term: agreed.term, from: time))
+      agreements.append(LeaderAgreement(leader: agreed.leader, term: agreed.term, startTime: time))
     }
   }
 }
@@ -56,9 +58,9 @@ extension Cluster {
     recordsChange: Bool
   ) {
     if recordsChange { record(.changed(incarnation.id, from: before.report, to: after.report)) }
-    record(.role(incarnation.id, from: before.report, to: after.report))
+    record(.roleChange(incarnation.id, from: before.report, to: after.report))
     liveness.recordTerm(after.currentTerm, at: now)
-    incarnation.consumer.recordSnapshot(after.persistent.snapshot, since: before.lastApplied)
+    incarnation.consumer.recordSnapshot(after.persistent.snapshot, lastApplied: before.lastApplied)
     checkInvariants { $0.checkChange(incarnation.id, from: before, to: after) }
     if before.role != after.role || before.currentTerm != after.currentTerm {
       updateAgreement()
@@ -71,11 +73,11 @@ extension Cluster {
   ///
   /// - Parameter lastRecorded: The server's latest state in the trace, if that isn't `before`.
   func recordCall(
-    _ call: HostCall, of incarnation: Incarnation, before: ServerState, after: ServerState,
+    _ call: HostCall, incarnation: Incarnation, before: ServerState, after: ServerState,
     lastRecorded: ServerState? = nil
   ) {
     record(.called(incarnation.id, call, before: lastRecorded ?? before, after: after))
-    checkInvariants { $0.checkCall(call, on: incarnation.id, before: before) }
+    checkInvariants { $0.checkCall(call, server: incarnation.id, stateBefore: before) }
     guard case .deliver(let request, from: _, let reply) = call,
       request.base is AppendEntries || request.base is InstallSnapshot, reply.term == request.term
     else { return }
@@ -95,7 +97,7 @@ extension Cluster {
     for machine in machines where machine.isRunning {
       guard let state = machine.incarnation?.state, state.role == .leader,
         best.map({ state.currentTerm > $0.term }) ?? true,
-        isRecognized(machine, in: state.currentTerm)
+        isRecognized(machine, term: state.currentTerm)
       else { continue }
       best = (machine.id, state.currentTerm)
     }
@@ -103,7 +105,7 @@ extension Cluster {
   }
 
   /// Returns whether the servers that the leader can reach form a quorum and all recognize it.
-  private func isRecognized(_ leader: SimulatedMachine, in term: Term) -> Bool {
+  private func isRecognized(_ leader: SimulatedMachine, term: Term) -> Bool {
     let members = invariants.logs.members(of: leader.id)
     var supporterCount = members.contains(leader.id) ? 1 : 0
     for machine in machines

@@ -37,33 +37,36 @@ struct LogHistory {
     /// The prefix number of the log's base. `numbers` has the prefix numbers of later entries.
     var base = 0
     var numbers: [Int] = []
-    var members: [Configuration]
+    var configurations: [Configuration]
   }
 
   private var knownEntries: [EntryID: KnownEntry] = [:]
-  private var count = 0
-  private var observed: [ObservedLog]
+  private var prefixCount = 0
+  private var observedLogs: [ObservedLog]
   private let initialMembers: [ServerID]
 
   init(servers: Int, initialMembers: [ServerID]) {
     self.initialMembers = initialMembers
-    observed = Array(repeating: ObservedLog(members: [(0, initialMembers)]), count: servers)
+    observedLogs = Array(
+      repeating: ObservedLog(configurations: [(0, initialMembers)]), count: servers)
   }
 
-  func log(of id: ServerID) -> Log { observed[id.number - 1].log }
+  func log(of id: ServerID) -> Log { observedLogs[id.number - 1].log }
 
   /// Returns the configurations in a server's log, ending with the current configuration.
-  func configurations(of id: ServerID) -> [Configuration] { observed[id.number - 1].members }
+  func configurations(of id: ServerID) -> [Configuration] {
+    observedLogs[id.number - 1].configurations
+  }
 
   func members(of id: ServerID) -> [ServerID] {
-    observed[id.number - 1].members.last?.servers ?? []
+    observedLogs[id.number - 1].configurations.last?.servers ?? []
   }
 
   /// Replaces the configurations that a snapshot covers with the snapshot's configuration.
   mutating func restore(_ id: ServerID, from snapshot: Snapshot) {
     let last = snapshot.lastIncludedIndex
-    observed[id.number - 1].members.removeAll { $0.from <= last }
-    observed[id.number - 1].members.insert((last, snapshot.servers), at: 0)
+    observedLogs[id.number - 1].configurations.removeAll { $0.from <= last }
+    observedLogs[id.number - 1].configurations.insert((last, snapshot.servers), at: 0)
   }
 
   /// Records a server's current log, and returns what changed.
@@ -71,23 +74,27 @@ struct LogHistory {
     _ id: ServerID, to log: Log, onMismatch: (LogIndex, LogEntry, Mismatch) -> Void
   ) -> Log.Change {
     let offset = id.number - 1
-    let change = log.changes(since: observed[offset].log)
+    let change = log.changes(since: observedLogs[offset].log)
     let keptIndex = min(change.kept, rebase(offset, to: log))
-    observed[offset].log = log
-    observed[offset].numbers.removeLast(
-      observed[offset].numbers.count - (keptIndex.number - log.baseIndex.number))
-    while let last = observed[offset].members.last, last.from > keptIndex {
-      observed[offset].members.removeLast()
+    observedLogs[offset].log = log
+    observedLogs[offset].numbers.removeLast(
+      observedLogs[offset].numbers.count - (keptIndex.number - log.baseIndex.number))
+    while let last = observedLogs[offset].configurations.last, last.from > keptIndex {
+      observedLogs[offset].configurations.removeLast()
     }
     // The server crashed before persisting its first snapshot, so it has its whole log again.
-    if observed[offset].members.isEmpty { observed[offset].members = [(0, initialMembers)] }
+    if observedLogs[offset].configurations.isEmpty {
+      observedLogs[offset].configurations = [(0, initialMembers)]
+    }
     var index = keptIndex
     for entry in keptIndex == change.kept ? change.appended : log.suffix(from: keptIndex.next) {
       index = index.next
-      let previous = observed[offset].numbers.last ?? observed[offset].base
-      let (number, mismatch) = register(entry, at: index, after: previous, by: id)
-      observed[offset].numbers.append(number)
-      if let servers = entry.command.servers { observed[offset].members.append((index, servers)) }
+      let previous = observedLogs[offset].numbers.last ?? observedLogs[offset].base
+      let (number, mismatch) = register(entry, at: index, previousPrefix: previous, server: id)
+      observedLogs[offset].numbers.append(number)
+      if let servers = entry.command.servers {
+        observedLogs[offset].configurations.append((index, servers))
+      }
       if let mismatch { onMismatch(index, entry, mismatch) }
     }
     return change
@@ -95,45 +102,45 @@ struct LogHistory {
 
   /// Realigns a log's prefix numbers with its new base, and returns the last numbered index.
   private mutating func rebase(_ offset: Int, to log: Log) -> LogIndex {
-    let old = observed[offset]
+    let old = observedLogs[offset]
     if log.baseIndex > 0 || old.log.baseIndex > 0 {
-      let base = number(ofBaseOf: log, by: ServerID(offset + 1))
+      let base = basePrefixNumber(log: log, server: ServerID(offset + 1))
       let shift = log.baseIndex.number - old.log.baseIndex.number
       let hasSamePrefix =
         shift == 0 && old.base == base
         || old.numbers.indices.contains(shift - 1) && old.numbers[shift - 1] == base
-      observed[offset].base = base
+      observedLogs[offset].base = base
       if shift != 0 || !hasSamePrefix {
-        observed[offset].numbers = hasSamePrefix ? Array(old.numbers.dropFirst(shift)) : []
+        observedLogs[offset].numbers = hasSamePrefix ? Array(old.numbers.dropFirst(shift)) : []
       }
     }
-    return LogIndex(log.baseIndex.number + observed[offset].numbers.count)
+    return LogIndex(log.baseIndex.number + observedLogs[offset].numbers.count)
   }
 
-  private mutating func number(ofBaseOf log: Log, by id: ServerID) -> Int {
+  private mutating func basePrefixNumber(log: Log, server id: ServerID) -> Int {
     guard log.baseIndex > 0 else { return 0 }
     let key = EntryID(index: log.baseIndex, term: log.baseTerm)
     if let base = knownEntries[key] { return base.number }
-    count += 1
-    knownEntries[key] = KnownEntry(number: count, server: id)
-    return count
+    prefixCount += 1
+    knownEntries[key] = KnownEntry(number: prefixCount, server: id)
+    return prefixCount
   }
 
   /// Returns the entry's prefix number. If it conflicts with a known entry, it gets a new number.
   private mutating func register(
-    _ entry: LogEntry, at index: LogIndex, after previous: Int, by id: ServerID
+    _ entry: LogEntry, at index: LogIndex, previousPrefix previous: Int, server id: ServerID
   ) -> (Int, Mismatch?) {
     let key = EntryID(index: index, term: entry.term)
     guard let other = knownEntries[key], let seen = other.entry else {
-      if knownEntries[key] == nil { count += 1 }
-      let number = knownEntries[key]?.number ?? count
+      if knownEntries[key] == nil { prefixCount += 1 }
+      let number = knownEntries[key]?.number ?? prefixCount
       knownEntries[key] = KnownEntry(number: number, server: id, entry: (previous, entry.command))
       return (number, nil)
     }
     if seen.command == entry.command, seen.previous == previous { return (other.number, nil) }
-    count += 1
-    if seen.command == entry.command { return (count, .differentPrefix(other.server)) }
-    return (count, .differentCommand(seen.command, other.server))
+    prefixCount += 1
+    if seen.command == entry.command { return (prefixCount, .differentPrefix(other.server)) }
+    return (prefixCount, .differentCommand(seen.command, other.server))
   }
 }
 

@@ -34,10 +34,10 @@ public struct HistoryGenerator: Sendable {
     var rng = SeededGenerator(seed: seed)
     var idleSince = Array(repeating: 0, count: clientCount)
     let calls = (0..<operationCount).map { _ in
-      let client = rng.pick(from: clientCount)
-      let called = idleSince[client] + 1 + rng.pick(from: 2)
-      let applied = called + rng.pick(from: 8)
-      idleSince[client] = applied + rng.pick(from: 8)
+      let client = rng.nextIndex(below: clientCount)
+      let called = idleSince[client] + 1 + rng.nextIndex(below: 2)
+      let applied = called + rng.nextIndex(below: 8)
+      idleSince[client] = applied + rng.nextIndex(below: 8)
       return (client: client + 1, called: called, applied: applied, returned: idleSince[client])
     }
     var store = KeyValue.Store()
@@ -49,17 +49,18 @@ public struct HistoryGenerator: Sendable {
         delayed.removeAll { $0.time <= call.applied }
         let operation = randomOperation(number, from: store, using: &rng)
         let ending: ClientOperation.Ending
-        switch rng.pick(from: 100) {
+        switch rng.nextIndex(below: 100) {
         case ..<rejectedPercent: ending = .failed
         case ..<(rejectedPercent + unansweredPercent):
           ending = .unknown
-          let isLost = rng.pick(from: 3) == 0
-          if !isLost { delayed.append((call.applied + rng.pick(from: 20), operation)) }
+          let isLost = rng.nextIndex(below: 3) == 0
+          if !isLost { delayed.append((call.applied + rng.nextIndex(below: 20), operation)) }
         default:
           pastStates.append(store)
           let answer = store.apply(operation)
-          var staleStore = pastStates[rng.pick(from: pastStates.count)]
-          ending = .ok(rng.pick(from: 100) < stalePercent ? staleStore.apply(operation) : answer)
+          var staleStore = pastStates[rng.nextIndex(below: pastStates.count)]
+          ending = .ok(
+            rng.nextIndex(below: 100) < stalePercent ? staleStore.apply(operation) : answer)
         }
         return ClientOperation(
           client: call.client, operation, called: Int64(call.called),
@@ -71,16 +72,17 @@ public struct HistoryGenerator: Sendable {
   private func randomOperation(
     _ number: Int, from store: KeyValue.Store, using rng: inout SeededGenerator
   ) -> KeyValue.Operation {
-    let key = ["x", "y", "z", "u", "v"][rng.pick(from: min(keyCount, 5))]
-    let value = "\(valueCount.map { rng.pick(from: $0) } ?? number)"
-    switch rng.pick(from: 10) {
+    let key = ["x", "y", "z", "u", "v"][rng.nextIndex(below: min(keyCount, 5))]
+    let value = "\(valueCount.map { rng.nextIndex(below: $0) } ?? number)"
+    switch rng.nextIndex(below: 10) {
     case 0...4: return .get(key: key)
     case 5...7: return .put(key: key, value: value)
     case 8: return .delete(key: key)
     default:
       var store = store
-      var expected = [nil, "\(rng.pick(from: valueCount ?? operationCount))"][rng.pick(from: 2)]
-      if case .value(let current) = store.apply(.get(key: key)), rng.pick(from: 2) == 0 {
+      var expected = [nil, "\(rng.nextIndex(below: valueCount ?? operationCount))"][
+        rng.nextIndex(below: 2)]
+      if case .value(let current) = store.apply(.get(key: key)), rng.nextIndex(below: 2) == 0 {
         expected = current
       }
       return .compareAndSet(key: key, expected: expected, value: value)

@@ -2,49 +2,53 @@ internal import Contracts
 
 /// The operations on a single key.
 struct KeyHistory {
-  let all: [ClientOperation]
+  let allOperations: [ClientOperation]
 
   func searchResult(budget: Int) -> LinearizationSearch.Result {
     searchResult(
-      Subhistory(certain: Set(all.indices.filter { all[$0].hasResponse })), budget: budget)
+      Subhistory(
+        certainOperations: Set(allOperations.indices.filter { allOperations[$0].hasResponse })),
+      budget: budget)
   }
 
   /// A relaxed version of the history. If it isn't linearizable, neither is the full history.
   private struct Subhistory {
     /// The operations whose responses must be explained. Any other write may take effect at any
     /// time after its call, or never.
-    var certain: Set<Int>
+    var certainOperations: Set<Int>
     /// Operations that returned before this time are omitted, and the key may start with any value.
     var start = Int64.min
     var end = Int64.max
   }
 
   private func searchResult(_ subhistory: Subhistory, budget: Int) -> LinearizationSearch.Result {
-    let numbers = all.indices.filter {
-      all[$0].called <= subhistory.end && !hasReturned($0, subhistory.start)
+    let numbers = allOperations.indices.filter {
+      allOperations[$0].called <= subhistory.end && !hasReturned($0, before: subhistory.start)
     }
-    let values = ValueTable(numbers.map { all[$0] })
+    let values = ValueTable(numbers.map { allOperations[$0] })
     var searched: [Int] = []
     var operations: [LinearizationSearch.Operation] = []
     for number in numbers {
-      let operation = all[number]
-      let isCertain = subhistory.certain.contains(number) && operation.called >= subhistory.start
-      if isCertain, operation.hasMismatchedResponse { return .stuck(number) }
+      let operation = allOperations[number]
+      let isCertain =
+        subhistory.certainOperations.contains(number) && operation.called >= subhistory.start
+      if isCertain, operation.hasMismatchedResponse { return .violation(number) }
       guard let effect = values.effect(of: operation, isCertain: isCertain) else { continue }
       searched.append(number)
       let returned = isCertain ? operation.returned : nil
       operations.append(.init(effect: effect, called: operation.called, returned: returned))
     }
-    let includesFirstCall = all.allSatisfy { $0.called >= subhistory.start }
+    let includesFirstCall = allOperations.allSatisfy { $0.called >= subhistory.start }
     var search = LinearizationSearch(
-      operations, from: includesFirstCall ? [LinearizationSearch.noValue] : values.all,
+      operations,
+      initialValues: includesFirstCall ? [LinearizationSearch.noValue] : values.allNumbers,
       budget: budget)
     let result = search.run()
-    return if case .stuck(let index) = result { .stuck(searched[index]) } else { result }
+    return if case .violation(let index) = result { .violation(searched[index]) } else { result }
   }
 
-  private func hasReturned(_ number: Int, _ time: Int64) -> Bool {
-    all[number].hasResponse && all[number].returned < time
+  private func hasReturned(_ number: Int, before time: Int64) -> Bool {
+    allOperations[number].hasResponse && allOperations[number].returned < time
   }
 }
 
@@ -62,18 +66,20 @@ extension KeyHistory {
   /// window of recent operations doubles until it contains a violation, and is then minimized.
   func counterexample(endingWith last: Int) -> [ClientOperation] {
     let before = inCallOrder(
-      all.indices.filter { all[$0].hasResponse && all[$0].returned <= all[last].returned })
-    let writes = before.filter { $0 == last || all[$0].isWrite }
+      allOperations.indices.filter {
+        allOperations[$0].hasResponse && allOperations[$0].returned <= allOperations[last].returned
+      })
+    let writes = before.filter { $0 == last || allOperations[$0].isWrite }
     var searchesLeft = Self.maxSearchCount
     for candidates in [writes, before] {
       var size = 2
       while true {
         let kept = Array(candidates.suffix(size))
-        var subhistory = Subhistory(certain: Set(kept), end: all[last].returned)
+        var subhistory = Subhistory(certainOperations: Set(kept), end: allOperations[last].returned)
         if kept.count < before.count, let first = kept.first {
-          subhistory.start = all[first].called
+          subhistory.start = allOperations[first].called
         }
-        if isStuck(subhistory, &searchesLeft) {
+        if hasViolation(subhistory, &searchesLeft) {
           return operations(in: minimize(subhistory, &searchesLeft), last)
         }
         if size >= candidates.count { break }
@@ -84,27 +90,29 @@ extension KeyHistory {
   }
 
   private func inCallOrder(_ numbers: some Sequence<Int>) -> [Int] {
-    numbers.sorted { (all[$0].called, $0) < (all[$1].called, $1) }
+    numbers.sorted { (allOperations[$0].called, $0) < (allOperations[$1].called, $1) }
   }
 
-  private func isStuck(_ subhistory: Subhistory, _ searchesLeft: inout Int) -> Bool {
+  private func hasViolation(_ subhistory: Subhistory, _ searchesLeft: inout Int) -> Bool {
     guard searchesLeft > 0 else { return false }
     searchesLeft -= 1
-    return if case .stuck = searchResult(subhistory, budget: Self.budget) { true } else { false }
+    return if case .violation = searchResult(subhistory, budget: Self.budget) { true } else {
+      false
+    }
   }
 
   /// Removes as many operations as possible while preserving the violation, large chunks first.
   private func minimize(_ subhistory: Subhistory, _ searchesLeft: inout Int) -> Set<Int> {
     var subhistory = subhistory
-    var core = inCallOrder(subhistory.certain)
+    var core = inCallOrder(subhistory.certainOperations)
     var size = max(core.count / 2, 1)
     while searchesLeft > 0 {
       var start = 0
       var isSmaller = false
       while start < core.count, core.count > 1 {
         let rest = Array(core[..<start] + core[min(start + size, core.count)...])
-        subhistory.certain = Set(rest)
-        if !rest.isEmpty, isStuck(subhistory, &searchesLeft) {
+        subhistory.certainOperations = Set(rest)
+        if !rest.isEmpty, hasViolation(subhistory, &searchesLeft) {
           core = rest
           isSmaller = true
         } else {
@@ -120,19 +128,21 @@ extension KeyHistory {
   /// Sorts the operations, with the impossible operation last, and adds the write it observed.
   private func operations(in core: Set<Int>, _ last: Int) -> [ClientOperation] {
     let sorted = inCallOrder(core)
-    let end = core.contains(last) ? last : sorted.max { all[$0].returned < all[$1].returned }
-    var operations = sorted.filter { $0 != end }.map { all[$0] }
+    let end =
+      core.contains(last)
+      ? last : sorted.max { allOperations[$0].returned < allOperations[$1].returned }
+    var operations = sorted.filter { $0 != end }.map { allOperations[$0] }
     guard let end else { return operations }
-    let start = operations.first?.called ?? all[end].called
-    if let value = all[end].observedValue,
+    let start = operations.first?.called ?? allOperations[end].called
+    if let value = allOperations[end].observedValue,
       !operations.contains(where: { $0.mayHaveWritten(value) }),
-      let source = all.last(where: {
+      let source = allOperations.last(where: {
         $0.mayHaveWritten(value) && $0.hasResponse && $0.returned < start
       })
     {
       operations.insert(source, at: 0)
     }
-    return operations + [all[end]]
+    return operations + [allOperations[end]]
   }
 }
 
@@ -179,7 +189,7 @@ extension ClientOperation {
 /// Maps a key's values to numbers. Values that no operation observes all share one number.
 private struct ValueTable {
   private var numbers: [String: Int] = [:]
-  private static let other = 1
+  private static let unobservedValue = 1
 
   init(_ operations: [ClientOperation]) {
     for operation in operations {
@@ -188,14 +198,14 @@ private struct ValueTable {
     }
   }
 
-  var all: [Int] { Array(0..<numbers.count + 2) }
+  var allNumbers: [Int] { Array(0..<numbers.count + 2) }
 
   private mutating func register(_ value: String) {
     if numbers[value] == nil { numbers[value] = numbers.count + 2 }
   }
 
   private func number(_ value: String?) -> Int {
-    value.map { numbers[$0] ?? Self.other } ?? LinearizationSearch.noValue
+    value.map { numbers[$0] ?? Self.unobservedValue } ?? LinearizationSearch.noValue
   }
 
   /// Returns the operation's effect, or nil if it's irrelevant to the search.

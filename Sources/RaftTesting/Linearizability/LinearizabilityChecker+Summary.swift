@@ -4,7 +4,9 @@ internal import Tracing
 
 extension LinearizabilityChecker {
   /// Returns one sentence about the impossible response and the operations that preceded it.
-  static func summary(_ counterexample: [ClientOperation], among all: [ClientOperation]) -> String {
+  static func summary(_ counterexample: [ClientOperation], allOperations all: [ClientOperation])
+    -> String
+  {
     guard let last = counterexample.last else {
       return "No ordering of the operations explains the results."
     }

@@ -30,18 +30,18 @@ public enum LinearizabilityChecker {
     var undecided: String?
     var earliest: (time: Int64, key: String, history: KeyHistory, number: Int)?
     for key in keys.keys.sorted() {
-      let operations = KeyHistory(all: keys[key] ?? [])
+      let operations = KeyHistory(allOperations: keys[key] ?? [])
       switch operations.searchResult(budget: budget) {
       case .linearizable: break
       case .undecided: undecided = undecided ?? key
-      case .stuck(let number):
-        let time = operations.all[number].returned
+      case .violation(let number):
+        let time = operations.allOperations[number].returned
         if earliest.map({ time < $0.time }) ?? true { earliest = (time, key, operations, number) }
       }
     }
     guard let earliest else { return undecided.map { .undecided(key: $0) } ?? .linearizable }
     let operations = earliest.history.counterexample(endingWith: earliest.number)
-    let summary = summary(operations, among: earliest.history.all)
+    let summary = summary(operations, allOperations: earliest.history.allOperations)
     return .violated(Violation(key: earliest.key, operations: operations, summary: summary))
   }
 }

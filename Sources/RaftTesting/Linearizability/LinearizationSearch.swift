@@ -29,7 +29,7 @@ struct LinearizationSearch {
   enum Result: Equatable {
     case linearizable
     /// No ordering explains the history up to this operation's return.
-    case stuck(Int)
+    case violation(Int)
     /// There were too many states to explore.
     case undecided
   }
@@ -48,16 +48,16 @@ struct LinearizationSearch {
   private var states: [LinearizationState]
   /// The pending operations, each in a slot that corresponds to a bit in a state's mask.
   private var slots: [Int?] = []
-  private var slotOf: [Int: Int] = [:]
+  private var slotByOperation: [Int: Int] = [:]
   private var callEvent: [Int: Int] = [:]
   /// The distinct effects of indeterminate operations. `callCounts` counts each effect's calls.
   private var kinds: [Effect] = []
-  private var kindOf: [Effect: Int] = [:]
+  private var kindByEffect: [Effect: Int] = [:]
   private var callCounts: [Int] = []
   private var swapKinds: [Int] = []
 
   /// - Parameter values: The key's possible initial values.
-  init(_ operations: [Operation], from values: [Int] = [noValue], budget: Int) {
+  init(_ operations: [Operation], initialValues values: [Int] = [noValue], budget: Int) {
     self.operations = operations
     states = values.map { LinearizationState(value: $0) }
     self.budget = budget
@@ -69,11 +69,11 @@ struct LinearizationSearch {
   mutating func run() -> Result {
     for (number, event) in events().enumerated() {
       if !event.isReturn {
-        guard call(event.operation, at: number) else { return .undecided }
+        guard processCall(event.operation, event: number) else { return .undecided }
         continue
       }
-      guard let next = finish(event.operation, at: number) else { return .undecided }
-      guard !next.isEmpty else { return .stuck(event.operation) }
+      guard let next = processReturn(event.operation, event: number) else { return .undecided }
+      guard !next.isEmpty else { return .violation(event.operation) }
       states = next
       for kind in LinearizationState.removeCommonKinds(in: &states) { callCounts[kind] -= 1 }
     }
@@ -99,7 +99,7 @@ struct LinearizationSearch {
 
 extension LinearizationSearch {
   /// Processes a call. Returns false if too many operations are pending.
-  private mutating func call(_ number: Int, at event: Int) -> Bool {
+  private mutating func processCall(_ number: Int, event: Int) -> Bool {
     let operation = operations[number]
     guard operation.returned != nil else {
       addIndeterminate(operation.effect)
@@ -108,16 +108,16 @@ extension LinearizationSearch {
     let slot = slots.firstIndex(of: nil) ?? slots.count
     guard slot < Self.maxPendingCount else { return false }
     if slot == slots.count { slots.append(number) } else { slots[slot] = number }
-    slotOf[number] = slot
+    slotByOperation[number] = slot
     callEvent[number] = event
     for index in states.indices { linearizeReads(&states[index]) }
     return true
   }
 
   private mutating func addIndeterminate(_ effect: Effect) {
-    let kind = kindOf[effect] ?? kinds.count
+    let kind = kindByEffect[effect] ?? kinds.count
     if kind == kinds.count {
-      kindOf[effect] = kind
+      kindByEffect[effect] = kind
       kinds.append(effect)
       callCounts.append(0)
       if case .swap = effect { swapKinds.append(kind) }
@@ -128,14 +128,14 @@ extension LinearizationSearch {
   /// Linearizes every pending read whose response matches the state's value.
   private func linearizeReads(_ state: inout LinearizationState) {
     for (slot, number) in slots.enumerated() {
-      guard let number, state.linearized & (1 << UInt128(slot)) == 0 else { continue }
+      guard let number, state.linearizedSlots & (1 << UInt128(slot)) == 0 else { continue }
       let matches =
         switch operations[number].effect {
         case .read(let value): state.value == value
         case .mismatch(let value): state.value != value
         case .write, .swap: false
         }
-      if matches { state.linearized |= 1 << UInt128(slot) }
+      if matches { state.linearizedSlots |= 1 << UInt128(slot) }
     }
   }
 }
@@ -144,11 +144,11 @@ extension LinearizationSearch {
 
 extension LinearizationSearch {
   /// Returns the states in which the operation has been linearized, or nil if the budget runs out.
-  private mutating func finish(_ number: Int, at event: Int) -> [LinearizationState]? {
-    guard let slot = slotOf[number] else { return states }
+  private mutating func processReturn(_ number: Int, event: Int) -> [LinearizationState]? {
+    guard let slot = slotByOperation[number] else { return states }
     defer {
       slots[slot] = nil
-      slotOf[number] = nil
+      slotByOperation[number] = nil
     }
     let bit: UInt128 = 1 << UInt128(slot)
     let isWrite = if case .write = operations[number].effect { true } else { false }
@@ -158,14 +158,15 @@ extension LinearizationSearch {
     while let state = stack.popLast() {
       budget -= 1
       if budget < 0 { return nil }
-      if state.linearized & bit != 0 {
+      if state.linearizedSlots & bit != 0 {
         var after = state
-        after.linearized &= ~bit
+        after.linearizedSlots &= ~bit
         finished.insert(after)
         continue
       }
       if isWrite, state.lastWrite > callEvent[number] ?? event { finished.insert(state) }
-      for next in successors(from: state, for: number, at: event) where seen.insert(next).inserted {
+      for next in successors(of: state, goal: number, event: event) where seen.insert(next).inserted
+      {
         stack.append(next)
       }
     }
@@ -185,7 +186,7 @@ extension LinearizationSearch {
   /// Returns the pending writes that haven't been linearized.
   private func pendingWrites(in state: LinearizationState) -> [Int] {
     slots.enumerated().compactMap { slot, number in
-      guard let number, state.linearized & (1 << UInt128(slot)) == 0,
+      guard let number, state.linearizedSlots & (1 << UInt128(slot)) == 0,
         case .write = operations[number].effect
       else { return nil }
       return number
@@ -194,13 +195,13 @@ extension LinearizationSearch {
 
   /// Returns the states reached by linearizing one more operation that could explain a response.
   private func successors(
-    from state: LinearizationState, for goal: Int, at event: Int
+    of state: LinearizationState, goal: Int, event: Int
   ) -> [LinearizationState] {
     let needed = neededValues(in: state)
     var next: [LinearizationState] = []
     var written: [Int: Int] = [:]
     for (slot, number) in slots.enumerated() {
-      guard let number, state.linearized & (1 << UInt128(slot)) == 0 else { continue }
+      guard let number, state.linearizedSlots & (1 << UInt128(slot)) == 0 else { continue }
       switch operations[number].effect {
       case .write(let value):
         guard number == goal || needed.includes(value, replacing: state.value) else { continue }
@@ -208,12 +209,12 @@ extension LinearizationSearch {
         if let other = written[value], returnTime(other) <= returnTime(number) { continue }
         written[value] = number
       case .swap(let from, let to) where from == state.value:
-        next.append(after(state, value: to, slot: slot, event: nil))
+        next.append(successor(of: state, value: to, slot: slot, event: nil))
       case .swap, .read, .mismatch: continue
       }
     }
     for (value, number) in written.sorted(by: { $0.key < $1.key }) {
-      next.append(after(state, value: value, slot: slotOf[number], event: event))
+      next.append(successor(of: state, value: value, slot: slotByOperation[number], event: event))
     }
     for kind in candidateKinds(needed, state) {
       switch kinds[kind] {
@@ -224,10 +225,10 @@ extension LinearizationSearch {
           value != state.value
           || needed.values.contains(value)
             && pendingWrites(in: state).contains { callEvent[$0] ?? event >= state.lastWrite }
-        if isUseful { next.append(after(state, value: value, kind: kind, event: event)) }
+        if isUseful { next.append(successor(of: state, value: value, kind: kind, event: event)) }
       case .swap(state.value, let to) where to != state.value:
         if needed.includes(to, replacing: state.value) {
-          next.append(after(state, value: to, kind: kind, event: nil))
+          next.append(successor(of: state, value: to, kind: kind, event: nil))
         }
       default: continue
       }
@@ -238,14 +239,15 @@ extension LinearizationSearch {
   private func returnTime(_ number: Int) -> Int64 { operations[number].returned ?? .max }
 
   /// Linearizes the operation in `slot`, or an indeterminate operation of `kind`, in a new state.
-  private func after(
-    _ state: LinearizationState, value: Int, slot: Int? = nil, kind: Int? = nil, event: Int?
+  private func successor(
+    of state: LinearizationState, value: Int, slot: Int? = nil, kind: Int? = nil, event: Int?
   ) -> LinearizationState {
     var after = state
     after.value = value
-    if let slot { after.linearized |= 1 << UInt128(slot) }
+    if let slot { after.linearizedSlots |= 1 << UInt128(slot) }
     if let kind {
-      after.used.insert(kind, at: after.used.firstIndex { $0 > kind } ?? after.used.count)
+      after.usedKinds.insert(
+        kind, at: after.usedKinds.firstIndex { $0 > kind } ?? after.usedKinds.count)
     }
     if let event { after.lastWrite = event }
     linearizeReads(&after)
@@ -266,7 +268,7 @@ extension LinearizationSearch {
   private func neededValues(in state: LinearizationState) -> NeededValues {
     var needed = NeededValues()
     for (slot, number) in slots.enumerated() {
-      guard let number, state.linearized & (1 << UInt128(slot)) == 0 else { continue }
+      guard let number, state.linearizedSlots & (1 << UInt128(slot)) == 0 else { continue }
       switch operations[number].effect {
       case .read(let value), .swap(let value, _): needed.values.insert(value)
       case .mismatch: needed.needsAnyOther = true
@@ -281,14 +283,15 @@ extension LinearizationSearch {
 
   /// Returns whether the state has an unused indeterminate operation of this kind.
   private func isAvailable(_ kind: Int, in state: LinearizationState) -> Bool {
-    state.used.count { $0 == kind } < callCounts[kind]
+    state.usedKinds.count { $0 == kind } < callCounts[kind]
   }
 
   /// Returns the kinds of indeterminate operations that could be useful.
   private func candidateKinds(_ needed: NeededValues, _ state: LinearizationState) -> [Int] {
     let relevant =
       needed.needsAnyOther
-      ? Array(kinds.indices) : needed.values.sorted().compactMap { kindOf[.write($0)] } + swapKinds
+      ? Array(kinds.indices)
+      : needed.values.sorted().compactMap { kindByEffect[.write($0)] } + swapKinds
     return relevant.filter { isAvailable($0, in: state) }
   }
 }

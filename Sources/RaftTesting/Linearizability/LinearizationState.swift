@@ -4,9 +4,9 @@ struct LinearizationState: Hashable {
   /// The event at which the last unconditional write took effect.
   var lastWrite = -1
   /// A mask of the slots whose pending operations have been linearized.
-  var linearized: UInt128 = 0
+  var linearizedSlots: UInt128 = 0
   /// The sorted kinds of the indeterminate operations that have been linearized.
-  var used: [Int] = []
+  var usedKinds: [Int] = []
 
   /// Returns the states that no other state dominates.
   static func removingDominated(_ states: Set<Self>) -> [Self] {
@@ -20,18 +20,20 @@ struct LinearizationState: Hashable {
 
   /// A total order, which keeps the search deterministic.
   private func precedes(_ other: Self) -> Bool {
-    if used.count != other.used.count { return used.count < other.used.count }
+    if usedKinds.count != other.usedKinds.count { return usedKinds.count < other.usedKinds.count }
     if lastWrite != other.lastWrite { return lastWrite > other.lastWrite }
     if value != other.value { return value < other.value }
-    if linearized != other.linearized { return linearized < other.linearized }
-    return used.lexicographicallyPrecedes(other.used)
+    if linearizedSlots != other.linearizedSlots { return linearizedSlots < other.linearizedSlots }
+    return usedKinds.lexicographicallyPrecedes(other.usedKinds)
   }
 
   private func dominates(_ other: Self) -> Bool {
-    guard value == other.value, linearized == other.linearized, lastWrite >= other.lastWrite else {
+    guard value == other.value, linearizedSlots == other.linearizedSlots,
+      lastWrite >= other.lastWrite
+    else {
       return false
     }
-    return Self.intersection(used, other.used).count == used.count
+    return Self.intersection(usedKinds, other.usedKinds).count == usedKinds.count
   }
 
   /// Returns the multiset intersection of two sorted arrays.
@@ -47,14 +49,14 @@ struct LinearizationState: Hashable {
 
   /// Removes and returns the indeterminate operations that every state has used.
   static func removeCommonKinds(in states: inout [Self]) -> [Int] {
-    guard var shared = states.first?.used else { return [] }
+    guard var shared = states.first?.usedKinds else { return [] }
     for state in states.dropFirst() where !shared.isEmpty {
-      shared = intersection(shared, state.used)
+      shared = intersection(shared, state.usedKinds)
     }
     for kind in shared {
       for index in states.indices {
-        if let first = states[index].used.firstIndex(of: kind) {
-          states[index].used.remove(at: first)
+        if let first = states[index].usedKinds.firstIndex(of: kind) {
+          states[index].usedKinds.remove(at: first)
         }
       }
     }

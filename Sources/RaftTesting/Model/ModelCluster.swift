@@ -12,7 +12,7 @@ package struct ModelCluster: Hashable, Sendable {
     package let leader: ServerID
     package var log: Log
     /// The leader's commit indices during this term. Includes 0, the value after a restart.
-    package var commitIndexes: [LogIndex]
+    package var commitIndices: [LogIndex]
     /// How much of the log each server is known to have, including the leader.
     package var matchIndex: [ServerID: LogIndex] = [:]
   }
@@ -26,7 +26,7 @@ package struct ModelCluster: Hashable, Sendable {
   /// The RequestVote from each election so far.
   package private(set) var voteRequests: [RequestVote] = []
 
-  package init(size: Int, around serverID: ServerID = 1) {
+  package init(size: Int, serverUnderTest serverID: ServerID = 1) {
     let ids = (1...size).map { ServerID($0) }
     self.serverID = serverID
     peers = ids.filter { $0 != serverID }
@@ -52,11 +52,11 @@ package struct ModelCluster: Hashable, Sendable {
 
 extension ModelCluster {
   /// Starts an election in `term`, unless already started. Returns nil if `term` is too low.
-  mutating func startElection(_ candidate: ServerID, in term: Term) -> RequestVote? {
+  mutating func startElection(_ candidate: ServerID, term: Term) -> RequestVote? {
     let existingRequest = voteRequests.first { $0.term == term && $0.candidateID == candidate }
     if let existingRequest { return existingRequest }
     guard self[candidate].term < term else { return nil }
-    let request = self[candidate].becomeCandidate(in: term)
+    let request = self[candidate].becomeCandidate(minTerm: term)
     voteRequests.append(request)
     return request
   }
@@ -65,11 +65,12 @@ extension ModelCluster {
   ///
   /// The candidate keeps any votes that it already has, and asks `voters`, in order, for more.
   package mutating func elect(
-    _ candidate: ServerID, in term: Term, asking voters: [ServerID]
+    _ candidate: ServerID, term: Term, voters: [ServerID]
   ) -> Bool {
     if let leaderTerm = leaderTerms[term] { return leaderTerm.leader == candidate }
     var next = self
-    guard let request = next.startElection(candidate, in: term), next[candidate].term == term else {
+    guard let request = next.startElection(candidate, term: term), next[candidate].term == term
+    else {
       return false
     }
     var votes = Set(
@@ -80,7 +81,7 @@ extension ModelCluster {
     guard quorum.isReached(by: votes) else { return false }
     let (log, commitIndex) = (next[candidate].log, next[candidate].report.commitIndex)
     next.leaderTerms[term] = LeaderTerm(
-      leader: candidate, log: log, commitIndexes: commitIndex == 0 ? [0] : [0, commitIndex],
+      leader: candidate, log: log, commitIndices: commitIndex == 0 ? [0] : [0, commitIndex],
       matchIndex: [candidate: log.lastIndex])
     self = next
     return true
@@ -91,7 +92,7 @@ extension ModelCluster {
 
 extension ModelCluster {
   /// Has the leader of `term` append `count` commands. Returns false if it has stepped down.
-  package mutating func propose(_ count: Int, in term: Term) -> Bool {
+  package mutating func propose(count: Int, term: Term) -> Bool {
     guard count > 0 else { return true }
     guard var leaderTerm = leaderTerms[term], self[leaderTerm.leader].term == term else {
       return false
@@ -108,15 +109,14 @@ extension ModelCluster {
   }
 
   /// Replicates the leader's log through `index`. Returns false if `follower` has a higher term.
-  package mutating func replicate(_ term: Term, to follower: ServerID, upTo index: LogIndex) -> Bool
-  {
+  package mutating func replicate(term: Term, to follower: ServerID, upTo index: LogIndex) -> Bool {
     guard var leaderTerm = leaderTerms[term], follower != leaderTerm.leader,
       self[follower].term <= term
     else { return false }
     let entries = Array(leaderTerm.log.entries.prefix(index.number))
     let request = AppendEntries(
       term: term, leaderID: leaderTerm.leader, entries: entries,
-      leaderCommit: leaderTerm.commitIndexes.last ?? 0)
+      leaderCommit: leaderTerm.commitIndices.last ?? 0)
     _ = self[follower].receive(request)
     leaderTerm.matchIndex[follower] = max(leaderTerm.matchIndex[follower] ?? 0, request.lastIndex)
     leaderTerms[term] = leaderTerm
@@ -125,18 +125,18 @@ extension ModelCluster {
   }
 
   /// Records that the server under test acknowledged the leader's log up to `index`.
-  package mutating func acknowledge(_ term: Term, _ index: LogIndex) {
+  package mutating func acknowledge(term: Term, upTo index: LogIndex) {
     let matchIndex = leaderTerms[term]?.matchIndex[serverID] ?? 0
     leaderTerms[term]?.matchIndex[serverID] = max(matchIndex, index)
     commit(term)
   }
 
   /// Replicates the leader's log until all of it is committed, if enough servers accept it.
-  package mutating func commitAll(_ term: Term) {
+  package mutating func commitAll(term: Term) {
     guard let leaderTerm = leaderTerms[term], leaderTerm.log.lastTerm == term else { return }
     for follower in peers {
-      if leaderTerms[term]?.commitIndexes.last == leaderTerm.log.lastIndex { return }
-      _ = replicate(term, to: follower, upTo: leaderTerm.log.lastIndex)
+      if leaderTerms[term]?.commitIndices.last == leaderTerm.log.lastIndex { return }
+      _ = replicate(term: term, to: follower, upTo: leaderTerm.log.lastIndex)
     }
   }
 
@@ -144,9 +144,9 @@ extension ModelCluster {
   private mutating func commit(_ term: Term) {
     guard let leaderTerm = leaderTerms[term] else { return }
     let replicated = quorum.quorumIndex(of: members.map { leaderTerm.matchIndex[$0.id] ?? 0 })
-    let committed = leaderTerm.commitIndexes.last ?? 0
+    let committed = leaderTerm.commitIndices.last ?? 0
     guard replicated > committed, leaderTerm.log.term(at: replicated) == term else { return }
-    leaderTerms[term]?.commitIndexes.append(replicated)
+    leaderTerms[term]?.commitIndices.append(replicated)
     self[leaderTerm.leader].report.commitIndex = replicated
   }
 }
@@ -182,13 +182,15 @@ package struct InitialState: Hashable, Codable, Sendable {
     (self.serverID, self.name) = (serverID, name)
   }
 
-  private var replayed: ModelCluster? {
-    ModelCluster(size: servers, around: serverID, pastTerms: pastTerms)
+  private var replayedCluster: ModelCluster? {
+    ModelCluster(size: servers, serverUnderTest: serverID, pastTerms: pastTerms)
   }
-  var cluster: ModelCluster { replayed ?? ModelCluster(size: servers, around: serverID) }
+  var cluster: ModelCluster {
+    replayedCluster ?? ModelCluster(size: servers, serverUnderTest: serverID)
+  }
 
   /// Whether a real cluster could have this history.
-  package var isReachable: Bool { replayed != nil }
+  package var isReachable: Bool { replayedCluster != nil }
 
   var shortDescription: String {
     if servers == 1 { return "1 server" }
@@ -199,8 +201,8 @@ package struct InitialState: Hashable, Codable, Sendable {
 
 extension ModelCluster {
   /// Creates a cluster with the given history, or returns nil if the history is impossible.
-  package init?(size: Int, around serverID: ServerID = 1, pastTerms: [PastTerm]) {
-    self.init(size: size, around: serverID)
+  package init?(size: Int, serverUnderTest serverID: ServerID = 1, pastTerms: [PastTerm]) {
+    self.init(size: size, serverUnderTest: serverID)
     for term in pastTerms {
       guard replay(term) else { return nil }
     }
@@ -216,7 +218,7 @@ extension ModelCluster {
       return true
     case .vote(let term, let number):
       let candidate = server(at: number)
-      guard let request = startElection(candidate, in: term) else { return false }
+      guard let request = startElection(candidate, term: term) else { return false }
       return candidate == serverID || self[serverID].receive(request).voteGranted
     case .led(let term, let number, let commands, let matchIndices):
       // Ask the leader's replicas for votes first. Ask the server under test only if necessary.
@@ -224,11 +226,11 @@ extension ModelCluster {
       let voters =
         positions.filter { matchIndices[$0] != nil }
         + positions.filter { matchIndices[$0] == nil }.reversed()
-      guard elect(server(at: number), in: term, asking: voters.map(server)),
-        propose(commands, in: term)
+      guard elect(server(at: number), term: term, voters: voters.map(server)),
+        propose(count: commands, term: term)
       else { return false }
       for (follower, index) in matchIndices.sorted(by: { $0.key < $1.key }) {
-        guard replicate(term, to: server(at: follower), upTo: index) else { return false }
+        guard replicate(term: term, to: server(at: follower), upTo: index) else { return false }
       }
       return true
     }

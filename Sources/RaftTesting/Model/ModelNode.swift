@@ -12,7 +12,7 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
   private var variant = Variant()
   private var model: ModelServer
   private let setup: ServerSetup
-  private let committed: AsyncStream<Commit>.Continuation
+  private let commitContinuation: AsyncStream<Commit>.Continuation
   public nonisolated let commits: AsyncStream<Commit>
   public private(set) var store = Variant.Store()
   private var clients: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
@@ -20,12 +20,12 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
   public init(_ setup: ServerSetup) {
     self.setup = setup
     model = variant.start(setup)
-    (commits, committed) = AsyncStream.makeStream()
-    if let snapshot = setup.saved.snapshot { store = Self.restored(from: snapshot) }
+    (commits, commitContinuation) = AsyncStream.makeStream()
+    if let snapshot = setup.saved.snapshot { store = Self.restoredStore(from: snapshot) }
   }
 
   /// Restores a store from a snapshot, which always comes from the same type of store.
-  private static func restored(from snapshot: Snapshot) -> Variant.Store {
+  private static func restoredStore(from snapshot: Snapshot) -> Variant.Store {
     let machine = Variant.Store.self as? any SnapshotMachine.Type
     return (try? machine?.init(contents: snapshot.contents)) as? Variant.Store ?? Variant.Store()
   }
@@ -38,7 +38,7 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
     let before = model.report
     model.clearTimerEffects()
     let result = handler(&variant, &model)
-    variant.afterHandler(on: &model, since: before)
+    variant.afterHandler(on: &model, stateBefore: before)
     update(setup.electionTimer, model.electionTimer)
     update(setup.heartbeatTimer, model.heartbeatTimer)
     // Answer clients before applying entries: a new leader may have overwritten their commands.
@@ -64,16 +64,18 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
     if let snapshot = model.report.persistent.snapshot,
       snapshot.lastIncludedIndex > before.lastApplied
     {
-      store = Self.restored(from: snapshot)
+      store = Self.restoredStore(from: snapshot)
     }
     let applied = model.commits(after: before.lastApplied, upTo: report.lastApplied)
-    for commit in variant.publish(applied, of: model, since: before) {
-      committed.yield(commit)
+    for commit in variant.publish(applied, on: model, stateBefore: before) {
+      commitContinuation.yield(commit)
       let result = store.apply(commit.command)
       clients.removeValue(forKey: commit.index)?.resume(returning: .applied(result))
     }
-    if !applied.isEmpty, variant.takesSnapshot(model), let store = store as? any SnapshotMachine {
-      model.takeSnapshot(of: store.contents)
+    if !applied.isEmpty, variant.shouldTakeSnapshot(model),
+      let store = store as? any SnapshotMachine
+    {
+      model.takeSnapshot(contents: store.contents)
     }
   }
 
@@ -110,7 +112,7 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
   public func propose(_ command: Command) -> Proposal {
     runHandler { $0.propose(command, on: &$1) }
   }
-  public func entries(for peer: ServerID) -> AppendEntries { variant.entries(for: peer, of: model) }
+  public func entries(for peer: ServerID) -> AppendEntries { variant.entries(for: peer, on: model) }
   public func advanceCommitIndex() { runHandler { $1.advanceCommitIndex() } }
 
   // MARK: Outgoing RPCs

@@ -67,7 +67,7 @@ extension ModelServer {
   }
 
   /// Starts an election in the next term, or in `minTerm` if that's higher.
-  public mutating func becomeCandidate(in minTerm: Term? = nil) -> RequestVote {
+  public mutating func becomeCandidate(minTerm: Term? = nil) -> RequestVote {
     report.persistent.currentTerm = max(term.next, minTerm ?? 0)
     report.persistent.votedFor = id
     report.role = .candidate
@@ -134,7 +134,7 @@ extension ModelServer {
     guard follow(request) else { return AppendEntries.Reply(term: term, success: false) }
     guard log.hasEntry(request.prevLogIndex, term: request.prevLogTerm) else {
       return AppendEntries.Reply(
-        term: term, success: false, conflict: log.conflict(at: request.prevLogIndex))
+        term: term, success: false, conflict: log.conflictHint(at: request.prevLogIndex))
     }
     log.merge(request.entries, after: request.prevLogIndex)
     commit(min(request.leaderCommit, request.lastIndex))
@@ -184,7 +184,7 @@ extension ModelServer {
   }
 
   /// Compacts the applied entries into a snapshot.
-  public mutating func takeSnapshot(of contents: [UInt8]) {
+  public mutating func takeSnapshot(contents: [UInt8]) {
     let index = report.lastApplied
     guard index > log.baseIndex, let term = log.term(at: index) else { return }
     report.persistent.snapshot = Snapshot(
@@ -251,7 +251,7 @@ extension Log {
   }
 
   /// Returns the conflict hint for a mismatch at `index` (end of §5.3).
-  fileprivate func conflict(at index: LogIndex) -> AppendEntries.Conflict {
+  fileprivate func conflictHint(at index: LogIndex) -> AppendEntries.Conflict {
     guard let term = term(at: index) else {
       return AppendEntries.Conflict(term: nil, firstIndex: lastIndex.next)
     }

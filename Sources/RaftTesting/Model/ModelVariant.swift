@@ -28,16 +28,17 @@ public protocol ModelVariant: Sendable {
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries,
     on server: inout ModelServer)
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal
-  func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries
+  func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries
 
   // MARK: Hooks
 
   /// Runs after every handler. `before` is the server's state before that handler.
-  func afterHandler(on server: inout ModelServer, since before: ServerReport)
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport)
   /// Returns the commits to publish for newly applied entries.
-  func publish(_ commits: [Commit], of server: ModelServer, since before: ServerReport) -> [Commit]
+  func publish(_ commits: [Commit], on server: ModelServer, stateBefore before: ServerReport)
+    -> [Commit]
   func sendsHeartbeats(_ server: ModelServer) -> Bool
-  func takesSnapshot(_ server: ModelServer) -> Bool
+  func shouldTakeSnapshot(_ server: ModelServer) -> Bool
 }
 
 /// The model with no deviations.
@@ -80,15 +81,15 @@ extension ModelVariant {
   public func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
     server.propose(command)
   }
-  public func entries(for peer: ServerID, of server: ModelServer) -> AppendEntries {
+  public func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries {
     server.entries(for: peer)
   }
-  public func afterHandler(on server: inout ModelServer, since before: ServerReport) {}
-  public func publish(_ commits: [Commit], of server: ModelServer, since before: ServerReport)
+  public func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {}
+  public func publish(_ commits: [Commit], on server: ModelServer, stateBefore before: ServerReport)
     -> [Commit]
   {
     commits
   }
   public func sendsHeartbeats(_ server: ModelServer) -> Bool { server.report.role == .leader }
-  public func takesSnapshot(_ server: ModelServer) -> Bool { false }
+  public func shouldTakeSnapshot(_ server: ModelServer) -> Bool { false }
 }

@@ -59,7 +59,7 @@ final class ExecutionNode: @unchecked Sendable {
   /// An order-independent hash of the calls so far, since a server may have unreported state.
   fileprivate(set) var callsHash = 0
   /// The numbers of the messages that the last call sent.
-  fileprivate(set) var sent: [Int] = []
+  fileprivate(set) var sentMessages: [Int] = []
   /// The last call and its result, for traces and invariants.
   fileprivate(set) var hostCall: HostCall?
   /// The move that led here from `parent`. Both are nil at a root.
@@ -68,7 +68,7 @@ final class ExecutionNode: @unchecked Sendable {
   fileprivate var children: [SearchMove: ExecutionNode] = [:]
 
   fileprivate init(
-    _ id: ServerID, from disk: PersistentState, restarts: Int, _ report: ServerReport,
+    _ id: ServerID, disk: PersistentState, restarts: Int, report: ServerReport,
     isElectionTimerRunning: Bool
   ) {
     (server, self.disk, self.restarts) = (id, disk, restarts)
@@ -101,7 +101,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     let requestNumber: Int?
   }
 
-  private let servers: Int
+  private let clusterSize: Int
   private let handlers: SearchHandlers<Server>
   /// The nodes for newly started servers, grouped by persistent state.
   private var roots: [PersistentState: [ExecutionNode]] = [:]
@@ -109,7 +109,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
   private var numbers: [SentMessage: Int] = [:]
 
   init(servers: Int, handlers: SearchHandlers<Server>) {
-    (self.servers, self.handlers) = (servers, handlers)
+    (self.clusterSize, self.handlers) = (servers, handlers)
   }
 
   var acceptsCommands: Bool { handlers.propose != nil }
@@ -118,9 +118,9 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
   func root(_ id: ServerID, from disk: PersistentState, restarts: Int) async -> ExecutionNode {
     let cached = roots[disk]?.first { $0.server == id && $0.restarts == restarts }
     if let cached { return cached }
-    let report = await server(id, from: disk, RecordedTimers()).visit { $0.report }
+    let report = await makeServer(id, disk: disk, RecordedTimers()).visit { $0.report }
     let node = ExecutionNode(
-      id, from: disk, restarts: restarts, report, isElectionTimerRunning: true)
+      id, disk: disk, restarts: restarts, report: report, isElectionTimerRunning: true)
     roots[disk, default: []].append(node)
     return node
   }
@@ -132,13 +132,13 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     if let cached = parent.children[move] { return cached }
     let earlierMoves = sequence(first: parent) { $0.parent }.compactMap { $0.move }.reversed()
     let timers = RecordedTimers()
-    let node = await server(parent.server, from: parent.disk, timers).visit { server in
+    let node = await makeServer(parent.server, disk: parent.disk, timers).visit { server in
       for move in earlierMoves { _ = perform(move, on: server, timers, restarts: parent.restarts) }
       let (sent, hostCall) = perform(move, on: server, timers, restarts: parent.restarts)
       let node = ExecutionNode(
-        parent.server, from: parent.disk, restarts: parent.restarts, server.report,
+        parent.server, disk: parent.disk, restarts: parent.restarts, report: server.report,
         isElectionTimerRunning: timers.election.isRunning)
-      (node.sent, node.hostCall) = (sent.map(number), hostCall)
+      (node.sentMessages, node.hostCall) = (sent.map(number), hostCall)
       return node
     }
     (node.parent, node.move) = (parent, move)
@@ -162,10 +162,10 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     return messages.count - 1
   }
 
-  private func server(_ id: ServerID, from disk: PersistentState, _ timers: RecordedTimers)
+  private func makeServer(_ id: ServerID, disk: PersistentState, _ timers: RecordedTimers)
     -> Server
   {
-    Server(timers.setup(id, peers(of: id, in: servers), NoNetwork(), saved: disk))
+    Server(timers.setup(id, peers(of: id, clusterSize: clusterSize), NoNetwork(), saved: disk))
   }
 
   /// Calls the handler for a move, and returns the messages that the server sends as a result.
@@ -180,9 +180,9 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     case .timeout:
       timers.election.expire()
       let message = AnyMessage(server.becomeCandidate())
-      return (peers(of: id, in: servers).map { request(message, to: $0) }, nil)
+      return (peers(of: id, clusterSize: clusterSize).map { request(message, to: $0) }, nil)
     case .heartbeat:
-      let peers = peers(of: id, in: servers)
+      let peers = peers(of: id, clusterSize: clusterSize)
       return (peers.map { request(AnyMessage(handlers.entries(server, id, $0)), to: $0) }, nil)
     case .propose(_, let command):
       guard let propose = handlers.propose else { return ([], nil) }

@@ -3,15 +3,15 @@ internal import Platform
 internal import Tracing
 
 extension ModelChecker {
-  func violation(_ counterexample: Counterexample, of properties: ClusterProperties)
+  func violation(_ counterexample: Counterexample, properties: ClusterProperties)
     -> RuleViolation
   {
     let origin =
-      "model checking (\(setup.name)); the shortest path has \(counterexample.steps) steps"
+      "model checking (\(setup.name)); the shortest path has \(counterexample.stepCount) steps"
     var violation = properties.violation(
       for: counterexample.violation, facts: [Fact("found by", origin)])
     var trace = trace(of: counterexample)
-    trace.fail(violation.rule.id, violation.summary, at: counterexample.violation.time)
+    trace.recordFailure(violation.rule.id, violation.summary, at: counterexample.violation.time)
     violation.diagram = SequenceDiagram(trace).tail(10)
     violation.recording = trace
     violation.replayCommand = command
@@ -37,12 +37,12 @@ extension ClusterGrader {
   package static func modelCheck(
     _ setups: [SearchSetup], handlers: SearchHandlers<Server>, maxStates: Int
   ) -> Check {
-    Check(Scenario.properties.safety, calling: "The cluster (model checking)") {
+    Check(Scenario.properties.safety, call: "The cluster (model checking)") {
       for setup in setups {
         let checker = ModelChecker(chapter: Scenario.chapter, setup: setup, handlers: handlers)
         let result = try checker.search(maxStates: maxStates)
         if let counterexample = result.counterexample {
-          throw checker.violation(counterexample, of: Scenario.properties)
+          throw checker.violation(counterexample, properties: Scenario.properties)
         }
       }
       return nil
@@ -70,7 +70,7 @@ extension ClusterGrader {
       report("  \(setup.name.padded(to: 38)) \(count) \(coverage)")
       guard let counterexample = result.counterexample else { continue }
       let style = TextStyle(width: width, usesColor: false)
-      let length = "This is the shortest counterexample: \(counterexample.steps) steps."
+      let length = "This is the shortest counterexample: \(counterexample.stepCount) steps."
       let text = [counterexample.violation.summary, length].flatMap { style.wrapped($0, indent: 0) }
       for line in [""] + checker.diagram(of: counterexample, width: width) + [""] + text {
         report(line)

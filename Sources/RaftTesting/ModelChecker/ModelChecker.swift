@@ -48,7 +48,7 @@ struct ModelChecker<Server: RaftServer>: Sendable {
   /// A shortest path to an invariant violation.
   struct Counterexample: Sendable {
     let violation: InvariantViolation
-    let steps: Int
+    let stepCount: Int
     let events: [Trace.Event]
   }
 
@@ -112,8 +112,8 @@ struct ModelChecker<Server: RaftServer>: Sendable {
       state = await apply(move, in: state, recorder) ?? state
     }
     guard let violation = state.invariants.violations.first else { return nil }
-    recorder.add(recorder.event(of: violation))
-    return Counterexample(violation: violation, steps: moves.count, events: recorder.events)
+    recorder.add(recorder.event(for: violation))
+    return Counterexample(violation: violation, stepCount: moves.count, events: recorder.events)
   }
 
   private func initialState(_ recorder: ClusterRecorder? = nil) async -> GlobalState {
@@ -131,7 +131,7 @@ struct ModelChecker<Server: RaftServer>: Sendable {
   /// Returns every possible next move, with message deliveries first.
   private func moves(in state: GlobalState) -> [SearchMove] {
     var moves: [SearchMove] = []
-    for number in state.sent.numbers {
+    for number in state.sentMessages.numbers {
       let message = tree.messages[number]
       // After a crash, nothing is waiting for the replies to earlier requests.
       if message.requestNumber == nil || message.restarts == state[message.to].restarts {
@@ -160,7 +160,7 @@ struct ModelChecker<Server: RaftServer>: Sendable {
     let id = move.server
     let before = state[id]
     let node = await tree.child(of: before, move)
-    let sendsNewMessage = node.sent.contains { !state.sent.contains($0) }
+    let sendsNewMessage = node.sentMessages.contains { !state.sentMessages.contains($0) }
     if !sendsNewMessage, before.stateHash == node.stateHash { return nil }
     var next = state
     next[id] = node
@@ -172,14 +172,14 @@ struct ModelChecker<Server: RaftServer>: Sendable {
       return next
     case .timeout:
       next.electionCount += 1
-      recorder?.add(.timer(.timerElapsed, .election, of: id))
-    case .heartbeat: recorder?.add(.timer(.timerElapsed, .heartbeat, of: id))
+      recorder?.add(.timer(.timerElapsed, .election, server: id))
+    case .heartbeat: recorder?.add(.timer(.timerElapsed, .heartbeat, server: id))
     case .receive(_, let number): recorder?.add(.delivered(tree.envelope(number)))
     case .propose: next.commandCount += 1
     }
     if let recorder { record(from: before.state, to: node, in: recorder) }
     checkInvariants(from: before.state, to: node, using: &next.invariants)
-    for number in node.sent { next.sent.insert(number) }
+    for number in node.sentMessages { next.sentMessages.insert(number) }
     return next
   }
 
@@ -189,23 +189,27 @@ struct ModelChecker<Server: RaftServer>: Sendable {
   ) {
     let after = node.state
     if before != after { invariants.checkChange(node.server, from: before, to: after) }
-    if let call = node.hostCall { invariants.checkCall(call, on: node.server, before: before) }
+    if let call = node.hostCall {
+      invariants.checkCall(call, server: node.server, stateBefore: before)
+    }
     let disk = after.persistent
     if before.persistent != disk { invariants.recordSave(node.server, disk) }
-    for number in node.sent { invariants.checkOutgoing(tree.envelope(number), after, disk: disk) }
+    for number in node.sentMessages {
+      invariants.checkOutgoing(tree.envelope(number), after, disk: disk)
+    }
   }
 
   private func record(
     from before: ServerState, to node: ExecutionNode, in recorder: ClusterRecorder
   ) {
     let (id, after) = (node.server, node.state)
-    recorder.add(.role(id, from: before.report, to: after.report))
+    recorder.add(.roleChange(id, from: before.report, to: after.report))
     if let call = node.hostCall {
       recorder.add(.called(id, call, before: before, after: after))
     } else if before != after {
       recorder.add(.changed(id, from: before.report, to: after.report))
     }
-    for number in node.sent { recorder.add(.sent(tree.envelope(number))) }
+    for number in node.sentMessages { recorder.add(.sent(tree.envelope(number))) }
   }
 }
 
@@ -213,7 +217,7 @@ struct ModelChecker<Server: RaftServer>: Sendable {
 private struct GlobalState {
   /// One node per server, starting with S1.
   var nodes: [ExecutionNode] = []
-  var sent = BitSet()
+  var sentMessages = BitSet()
   var invariants: InvariantChecker
   var electionCount = 0
   var commandCount = 0
@@ -230,7 +234,7 @@ private struct GlobalState {
       hasher.combine(node.stateHash)
       hasher.combine(node.callsHash)
     }
-    hasher.combine(sent)
+    hasher.combine(sentMessages)
     hasher.combine(electionCount)
     hasher.combine(commandCount)
     return hasher.finalize()

@@ -17,7 +17,7 @@ extension ClusterGrader {
     _ rule: Rule, _ scenarios: [Scenario], servers: ClosedRange<Int>, seeds: UInt64
   ) -> Check {
     let names = scenarios.map(\.rawValue).joined(separator: ", ")
-    return Check(rule, calling: "The cluster (faults: \(names))") {
+    return Check(rule, call: "The cluster (faults: \(names))") {
       for scenario in scenarios {
         for count in servers {
           for seed in 1...seeds { try gradeRun(scenario, servers: count, seed: seed) }
@@ -35,7 +35,7 @@ extension ClusterGrader {
   package static func powerFailureSweep(
     _ rule: Rule, _ scenario: Scenario, servers: [Int], maxOperations: UInt64 = 150
   ) -> Check {
-    Check(rule, calling: "The cluster (faults: \(scenario.rawValue))") {
+    Check(rule, call: "The cluster (faults: \(scenario.rawValue))") {
       var failureCount = 0
       for count in servers {
         var runsWithoutFailure = 0
@@ -51,7 +51,7 @@ extension ClusterGrader {
 
   /// Returns a check that runs the learner's server in each position of a cluster of model servers.
   package static func mixedCluster(_ matrix: ScenarioMatrix) -> Check {
-    Check(Scenario.properties.safety, calling: "Your server in a cluster of reference servers") {
+    Check(Scenario.properties.safety, call: "Your server in a cluster of reference servers") {
       for (scenario, servers) in matrix {
         for count in servers {
           for position in 0..<count {
@@ -68,11 +68,11 @@ extension ClusterGrader {
 
   /// Returns a check for the additional runs that a learner requested. The runs cycle through the
   /// scenarios and cluster sizes, with a new seed each time.
-  package static func extraRuns(_ runs: Int, of matrix: ScenarioMatrix) -> [Check] {
+  package static func extraRuns(_ runs: Int, matrix: ScenarioMatrix) -> [Check] {
     guard runs > 0 else { return [] }
     let setups = matrix.flatMap { scenario, servers in servers.map { (scenario, $0) } }
     return [
-      Check(Scenario.properties.safety, calling: "The cluster (\(runs) runs)") {
+      Check(Scenario.properties.safety, call: "The cluster (\(runs) runs)") {
         for run in 1...runs {
           let (scenario, count) = setups[run % setups.count]
           try gradeRun(scenario, servers: count, seed: UInt64(run))
@@ -94,13 +94,14 @@ extension ClusterGrader {
   package static func simulate(_ options: RunOptions) throws -> RunOutput? {
     let servers = options.number(.servers, default: 3)
     guard let scenario = Scenario(rawValue: options[.faults] ?? "none"),
-      scenario.sizes.contains(servers)
+      scenario.clusterSizes.contains(servers)
     else { return nil }
     let run = ScenarioRun(
       scenario, members: Array(repeating: Server.self, count: servers),
-      seed: options.number(.seed, default: 1), keeping: options[.keep].flatMap(FaultSelection.init),
-      dropping: options[.lose].flatMap(DroppedMessages.init),
-      manualFaults: options[.byHand].flatMap { ManualFaults($0, servers: servers) })
+      seed: options.number(.seed, default: 1),
+      selection: options[.keep].flatMap(FaultSelection.init),
+      dropped: options[.lose].flatMap(DroppedMessages.init),
+      manualFaults: options[.byHand].flatMap { ManualFaults($0, serverCount: servers) })
     let result = try run.execute(tracing: true)
     return .cluster(
       run.narration(of: result, asDiagram: options[.format] == "diagram", width: options.width),

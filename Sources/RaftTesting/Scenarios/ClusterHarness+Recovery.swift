@@ -27,7 +27,7 @@ extension ClusterHarness {
     while cluster.now < end, !cluster.hasFailures {
       attempts += 1
       let leader = try await waitForLeader(when, rule: rule)
-      let proposal = await cluster.propose(Command("in the end \(attempts)"), at: leader)
+      let proposal = await cluster.propose(Command("in the end \(attempts)"), to: leader)
       guard case .accepted(let index, let term)? = proposal else {
         await cluster.run(for: .milliseconds(10))
         continue
@@ -55,7 +55,7 @@ extension ClusterHarness {
     _ body: () async throws -> Void, then finish: () async throws -> Void = {}
   ) async throws -> [String] {
     let start = cluster.now
-    let clients = ClientPool(of: cluster, workload, seed: seed)
+    let clients = ClientPool(cluster: cluster, workload: workload, seed: seed)
     try await body()
     await clients.stop()
     let seconds = Double(max((cluster.now - start).nanoseconds, 1)) / 1e9

@@ -28,7 +28,9 @@ package struct ClusterHarness: Sendable {
   package var servers: [ServerID] { cluster.servers }
   package var runningServers: [ServerID] { servers.filter { cluster.state(of: $0) != nil } }
 
-  package func others(than ids: ServerID...) -> [ServerID] { servers.filter { !ids.contains($0) } }
+  package func otherServers(excluding ids: ServerID...) -> [ServerID] {
+    servers.filter { !ids.contains($0) }
+  }
 
   /// The time allowed for an election: five times the reference solution's time without faults.
   var electionTimeLimit: Duration { cluster.options.maxElectionTimeout * 10 }
@@ -54,7 +56,7 @@ package struct ClusterHarness: Sendable {
 
   /// The length of the longest log, which bounds how far behind any server can be.
   var maxLogLength: Int {
-    servers.map { cluster.disk(of: $0)?.log.lastIndex.number ?? 0 }.max() ?? 0
+    servers.map { cluster.durableState(of: $0)?.log.lastIndex.number ?? 0 }.max() ?? 0
   }
 
   /// One fact per server, showing its role, term and log position.
@@ -105,7 +107,7 @@ extension ClusterHarness {
   /// - Parameter isStar: Whether every other server can reach only the bridge.
   package func partitionPartially(_ oldLeader: ServerID, isStar: Bool = false) async throws {
     var rng = SeededGenerator(seed: seed)
-    let others = others(than: oldLeader).shuffled(using: &rng)
+    let others = otherServers(excluding: oldLeader).shuffled(using: &rng)
     let (bridge, term) = (others[0], cluster.liveness.highestTerm)
     let size = isStar ? 1 : cluster.quorum.size
     let rest = others[size...].map { [bridge, $0] }
@@ -126,8 +128,8 @@ extension ClusterHarness {
 
 extension ClusterHarness {
   /// Proposes a command, and expects the leader to accept it.
-  package func propose(_ command: Command, at leader: ServerID) async throws -> AcceptedCommand {
-    let proposal = await cluster.propose(command, at: leader)
+  package func propose(_ command: Command, to leader: ServerID) async throws -> AcceptedCommand {
+    let proposal = await cluster.propose(command, to: leader)
     guard case .accepted(let index, let term)? = proposal else {
       throw properties.agreement.violation(
         "\(leader) is the leader, but it didn't accept \(command.quoted).", serverFacts,
@@ -136,10 +138,10 @@ extension ClusterHarness {
     return AcceptedCommand(command: command, leader: leader, index: index, term: term)
   }
 
-  package func propose(_ commands: [Command], at leader: ServerID) async throws -> [AcceptedCommand]
+  package func propose(_ commands: [Command], to leader: ServerID) async throws -> [AcceptedCommand]
   {
     var accepted: [AcceptedCommand] = []
-    for command in commands { accepted.append(try await propose(command, at: leader)) }
+    for command in commands { accepted.append(try await propose(command, to: leader)) }
     return accepted
   }
 
@@ -150,7 +152,7 @@ extension ClusterHarness {
 
   package func replicate(_ commands: [Command], on servers: [ServerID]? = nil) async throws {
     let leader = try await waitForLeader("later")
-    let accepted = try await propose(commands, at: leader)
+    let accepted = try await propose(commands, to: leader)
     try await waitUntilApplied(accepted, on: servers ?? runningServers)
   }
 
@@ -190,7 +192,7 @@ extension ClusterHarness {
   {
     let leader = try await waitForLeader("later", excluding: oldLeader)
     let put = KeyValue.Operation.put(key: "x", value: value)
-    let result = await cluster.submit(put.command, at: leader, timeout: .milliseconds(1_200))
+    let result = await cluster.submit(put.command, to: leader, timeout: .milliseconds(1_200))
     if result == .answered(.applied(.done)) { return leader }
     throw properties.agreement.violation(
       "\(leader) is the leader, but it didn't execute “put x \(value)”.",
@@ -214,7 +216,7 @@ extension Cluster {
   ///
   /// This doesn't search the logs, because a committed entry may have been compacted.
   func serversMissing(_ index: LogIndex, term: Term, among servers: [ServerID]) -> [ServerID] {
-    let isCommitted = hasCommitted(index, of: term)
+    let isCommitted = hasCommitted(index, term: term)
     return servers.filter { !isCommitted || lastApplied(by: $0) ?? 0 < index }
   }
 }

@@ -7,7 +7,7 @@ package protocol ClusterScenario: RawRepresentable, CaseIterable, Hashable, Send
 where RawValue == String {
   static var properties: ClusterProperties { get }
 
-  var sizes: ClosedRange<Int> { get }
+  var clusterSizes: ClosedRange<Int> { get }
 
   /// The scenario with no faults.
   static var none: Self { get }
@@ -29,7 +29,7 @@ where RawValue == String {
 extension ClusterScenario {
   package static var chapter: Int { properties.step.chapter }
 
-  package var sizes: ClosedRange<Int> { 1...5 }
+  package var clusterSizes: ClosedRange<Int> { 1...5 }
 
   package func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {}
 

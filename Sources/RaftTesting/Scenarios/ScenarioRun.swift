@@ -40,7 +40,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
 
   init(
     _ scenario: Scenario, members: [any RaftServer.Type], seed: UInt64,
-    keeping selection: FaultSelection? = nil, dropping dropped: DroppedMessages? = nil,
+    selection: FaultSelection? = nil, dropped: DroppedMessages? = nil,
     manualFaults: ManualFaults? = nil
   ) {
     self.scenario = scenario
@@ -62,7 +62,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     return description
   }
 
-  var command: String {
+  var replayCommand: String {
     "swift run workbook simulate \(Scenario.chapter) --servers \(members.count) --seed \(seed)"
       + (scenario == .none ? "" : " --faults \(scenario.rawValue)")
       + (selection.map { " --keep \($0)" } ?? "")
@@ -95,7 +95,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
       }
       guard let manualFaults else { return }
       await cluster.run(
-        for: max(.zero, manualFaults.plan.end + ManualFaults.settlingTime - cluster.now))
+        for: max(.zero, manualFaults.plan.endTime + ManualFaults.settlingTime - cluster.now))
     }
     let (remarks, violation) = report.withLock { $0 }
     return Result(outcome: outcome, remarks: remarks, scenarioViolation: violation)
@@ -111,8 +111,8 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     if let leak = result.outcome.leaks.first { throw leak }
     guard let violation = result.violation else { return result.outcome }
     throw ShrinkableViolation(violation: try annotated(violation, learnerID: learnerID)) {
-      var shrinker = Shrinker(of: self, violating: violation.rule)
-      let smaller = shrinker.smallest()
+      var shrinker = Shrinker(run: self, rule: violation.rule)
+      let smaller = shrinker.smallestRun()
       guard let violation = try smaller.execute(tracing: false).violation else { return nil }
       return try smaller.annotated(violation, learnerID: learnerID)
     }
@@ -124,13 +124,15 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     annotated.facts.insert(Fact("cluster", setupDescription), at: 0)
     // The run is deterministic, so repeating it with tracing on produces the same events.
     let trace = trace(of: try execute(tracing: true), learnerID: learnerID)
-    annotated.diagram = SequenceDiagram(violation.isAboutClients ? trace.clientEventsOnly : trace)
-      .tail(Self.diagramRowCount)
+    annotated.diagram = SequenceDiagram(
+      violation.showsClientOperations ? trace.clientEventsOnly : trace
+    )
+    .tail(Self.diagramRowCount)
     annotated.recording = trace
     if let learnerID {
       annotated.facts.append(Fact("your server", "\(learnerID) (the others are reference servers)"))
     } else {
-      annotated.replayCommand = command
+      annotated.replayCommand = replayCommand
     }
     return annotated
   }
@@ -147,8 +149,8 @@ extension ScenarioRun {
       asDiagram
       ? SequenceDiagram(trace(of: result)).lines(width: width) + ["", SequenceDiagram.legend, ""]
       : ClusterNarrator.lines(outcome.events, width: width) + [""]
-    if !outcome.logs.rows.allSatisfy(\.log.isEmpty) {
-      lines += outcome.logs.lines(width: width) + [""]
+    if !outcome.finalLogs.rows.allSatisfy(\.log.isEmpty) {
+      lines += outcome.finalLogs.lines(width: width) + [""]
     }
     let conclusion =
       if result.isUnsafe {
@@ -168,12 +170,13 @@ extension ScenarioRun {
     var trace = Trace(
       header: Trace.Header(
         chapter: Scenario.chapter, servers: members.count, seed: seed, scenario: scenario.rawValue,
-        command: learnerID == nil ? command : nil, seat: learnerID),
+        command: learnerID == nil ? replayCommand : nil, seat: learnerID),
       events: result.outcome.events)
     if let violation = result.violation {
       // Later events don't help to explain the failure.
       if let time = violation.time { trace.events.removeAll { $0.time > time.nanoseconds } }
-      trace.fail(violation.rule.id, violation.summary, at: violation.time ?? result.outcome.time)
+      trace.recordFailure(
+        violation.rule.id, violation.summary, at: violation.time ?? result.outcome.time)
     }
     return trace
   }

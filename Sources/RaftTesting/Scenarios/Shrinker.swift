@@ -30,17 +30,17 @@ struct Shrinker<Scenario: ClusterScenario> {
   private let rule: Rule
   private let original: Run
 
-  init(of run: Run, violating rule: Rule) {
+  init(run: Run, rule: Rule) {
     self.rule = rule
     original = run
   }
 
-  mutating func smallest() -> Run {
-    var best = failure(in: original)
+  mutating func smallestRun() -> Run {
+    var best = failingRun(from: original)
     for seed in Self.seeds where seed != original.seed {
       var run = original
       run.seed = seed
-      best = smaller(of: best, failure(in: run))
+      best = smaller(of: best, failingRun(from: run))
     }
     guard let best else { return original }
     return withFewerMessages(withFewerFaults(best)).run
@@ -76,7 +76,7 @@ struct Shrinker<Scenario: ClusterScenario> {
     for seed in [run.seed] + Self.retrySeeds {
       var run = run
       run.seed = seed
-      if let found = failure(in: run), found.size < size { return found }
+      if let found = failingRun(from: run), found.size < size { return found }
     }
     return nil
   }
@@ -90,7 +90,7 @@ struct Shrinker<Scenario: ClusterScenario> {
         for index in delivered.indices.dropLast(count - 1) {
           var run = best.run
           run.dropped.numbers.formUnion(delivered[index..<index + count])
-          next = smaller(of: next, failure(in: run)) ?? next
+          next = smaller(of: next, failingRun(from: run)) ?? next
         }
       }
       guard next.size < best.size else { break }
@@ -104,19 +104,19 @@ struct Shrinker<Scenario: ClusterScenario> {
     guard remainingSteps > 0, let result = try? run.execute(tracing: true), result.isUnsafe else {
       return nil
     }
-    remainingSteps -= result.outcome.steps
+    remainingSteps -= result.outcome.stepCount
     return Set(result.outcome.events.filter { $0.kind == .delivered }.compactMap(\.number)).sorted()
   }
 
   /// Returns the run without the faults that follow its violation, or nil if the rule holds.
-  private mutating func failure(in run: Run) -> FailingRun? {
+  private mutating func failingRun(from run: Run) -> FailingRun? {
     guard remainingSteps > 0 else { return nil }
     guard let result = try? run.execute(tracing: false) else {
       // The run hung or ended abnormally, so stop searching.
       remainingSteps = 0
       return nil
     }
-    remainingSteps -= result.outcome.steps
+    remainingSteps -= result.outcome.stepCount
     guard result.outcome.leaks.isEmpty, result.violation?.rule == rule,
       run.dropped.numbers.isEmpty || result.isUnsafe
     else { return nil }
@@ -125,7 +125,7 @@ struct Shrinker<Scenario: ClusterScenario> {
       servers: run.members.count, seed: run.selection?.seed ?? run.seed)
     if !plan.faults.isEmpty {
       run.selection = FaultSelection(
-        run.selection, of: plan, seed: run.seed, until: result.outcome.time)
+        run.selection, plan: plan, seed: run.seed, endTime: result.outcome.time)
     }
     return FailingRun(run: run, messageCount: result.outcome.liveness.messageCount)
   }

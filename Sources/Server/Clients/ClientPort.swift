@@ -24,7 +24,7 @@ package final class ClientPort: @unchecked Sendable {
   private let limits: NodeLimits
   private let handler: Handler
   /// The handler for Redis commands, or nil if the port serves only HTTP.
-  private let redis: RedisClient.Handler?
+  private let redisHandler: RedisClient.Handler?
   private let limiter: AdmissionLimiter
   private var clients: [ObjectIdentifier: any AcceptedClient] = [:]
   private var lastRedisClientID = 0
@@ -37,7 +37,7 @@ package final class ClientPort: @unchecked Sendable {
   ) {
     self.listener = listener
     self.limits = limits
-    self.redis = redis
+    self.redisHandler = redis
     limiter = AdmissionLimiter(maxCount: limits.maxCommandsInFlight)
     self.handler = handler
   }
@@ -50,7 +50,7 @@ package final class ClientPort: @unchecked Sendable {
   private func accept(_ connection: Connection) {
     guard clients.count < limits.maxClients else {
       let reason = "\(limits.maxClients) clients are already connected. Try again later."
-      if redis == nil {
+      if redisHandler == nil {
         connection.send(HTTPResponse.error(.unavailable, reason).bytes(isKeepAlive: false))
       } else {
         connection.send(RedisValue.error("ERR max number of clients reached: \(reason)").bytes)
@@ -58,12 +58,12 @@ package final class ClientPort: @unchecked Sendable {
       return connection.closeAfterSending()
     }
     let client = HTTPConnection(connection, limits, handler)
-    if let redis {
-      client.onRedis = { [weak self, weak client, limits, limiter] bytes in
+    if let redisHandler {
+      client.onRedisDetected = { [weak self, weak client, limits, limiter] bytes in
         guard let self else { return }
         client?.onEnd?()
         lastRedisClientID += 1
-        let client = RedisClient(connection, id: lastRedisClientID, limits, limiter, redis)
+        let client = RedisClient(connection, id: lastRedisClientID, limits, limiter, redisHandler)
         add(client)
         bytes.withUnsafeBytes { client.read($0) }
       }
@@ -104,7 +104,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   /// Takes over the connection, and the bytes received so far, if the client speaks Redis.
   ///
   /// This is nil if the port serves only HTTP or the client is already known to speak HTTP.
-  var onRedis: (([UInt8]) -> Void)?
+  var onRedisDetected: (([UInt8]) -> Void)?
   private var detector = ProtocolDetector()
   private let connection: Connection
   private let limits: NodeLimits
@@ -144,14 +144,14 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
 
   func read(_ bytes: UnsafeRawBufferPointer) {
     if case .streaming = phase { return }
-    guard let onRedis else {
+    guard let onRedisDetected else {
       parser.add(bytes)
       return processNextRequest()
     }
     switch detector.add(bytes) {
-    case .redis: onRedis(detector.bytes)
+    case .redis: onRedisDetected(detector.bytes)
     case .http:
-      self.onRedis = nil
+      self.onRedisDetected = nil
       parser.add(detector.bytes)
       processNextRequest()
     case nil: enter(detector.bytes.isEmpty ? .idle : .receiving)
@@ -162,13 +162,13 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   private func processNextRequest() {
     if case .awaitingResponse = phase {
       // Pipelining is allowed, but the buffer's size is limited.
-      connection.isReading = parser.count <= HTTPParser.maxHeadSize
+      connection.isReading = parser.bufferedByteCount <= HTTPParser.maxHeadSize
       return
     }
     connection.isReading = true
     do {
       guard let request = try parser.next() else {
-        if parser.takeContinue() { connection.send(HTTPResponse.continueBytes) }
+        if parser.takeContinueExpectation() { connection.send(HTTPResponse.continueBytes) }
         return enter(parser.hasPartialRequest ? .receiving : .idle)
       }
       dispatch(request)
@@ -224,7 +224,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   }
 
   func sweep(_ now: Int64, responseTimeout: Int64) {
-    if connection.isStalled(for: limits.stallTimeout, at: now) { return close() }
+    if connection.isStalled(timeout: limits.stallTimeout, now: now) { return close() }
     switch phase {
     case .idle: if now - phaseStart > limits.idleTimeout { close() }
     case .receiving:

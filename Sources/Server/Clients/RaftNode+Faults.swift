@@ -39,16 +39,16 @@ extension RaftNode {
       Self.isLoopback(host: request.headers["host"] ?? "")
     else { throw .error(.forbidden, "Fault requests must be local and include X-Workbook: cut.") }
     guard request.method == "POST" else {
-      throw .error(.methodNotAllowed, "Fault requests must use POST.", allowed: "POST")
+      throw .error(.methodNotAllowed, "Fault requests must use POST.", allowedMethods: "POST")
     }
   }
 
-  private static func decodeField<Value: Decodable>(_ name: String, in body: [UInt8]) -> Value? {
+  private static func decodeField<Value: Decodable>(_ name: String, from body: [UInt8]) -> Value? {
     (try? JSONDecoder().decode([String: Value].self, from: Data(body)))?[name]
   }
 
   private func parsePeers(_ body: [UInt8]) throws(HTTPResponse) -> Set<ServerID> {
-    guard let peers: [ServerID] = Self.decodeField("peers", in: body) else {
+    guard let peers: [ServerID] = Self.decodeField("peers", from: body) else {
       throw .error(.badRequest, #"Expected a body like {"peers":[2,3]}."#)
     }
     for peer in peers where !environment.settings.peers.contains(peer) {
@@ -59,7 +59,7 @@ extension RaftNode {
 
   /// Returns the requested delay in nanoseconds.
   private static func parseDelay(_ body: [UInt8]) throws(HTTPResponse) -> Int64 {
-    guard let milliseconds: Int = decodeField("milliseconds", in: body),
+    guard let milliseconds: Int = decodeField("milliseconds", from: body),
       (0...maxDelayMilliseconds).contains(milliseconds)
     else {
       throw .error(

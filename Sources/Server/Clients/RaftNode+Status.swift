@@ -8,22 +8,24 @@ extension RaftNode {
     throws(HTTPResponse)
   {
     guard ["GET", "HEAD"].contains(request.method) else {
-      throw .error(.methodNotAllowed, "/status supports only GET and HEAD.", allowed: "GET, HEAD")
+      throw .error(
+        .methodNotAllowed, "/status supports only GET and HEAD.", allowedMethods: "GET, HEAD")
     }
-    let count = try Self.integerParameter("entries", of: request, upTo: Self.maxStatusEntries)
-    let from = try Self.integerParameter("from", of: request, upTo: 1 << 60)
-    let since = try Self.integerParameter("since", of: request, upTo: 1 << 60)
+    let count = try Self.integerParameter("entries", in: request, maximum: Self.maxStatusEntries)
+    let from = try Self.integerParameter("from", in: request, maximum: 1 << 60)
+    let since = try Self.integerParameter("since", in: request, maximum: 1 << 60)
     guard request.query.keys.allSatisfy({ ["entries", "from", "since"].contains($0) }) else {
       throw .error(.badRequest, "/status accepts only the parameters entries, from, and since.")
     }
     host.fetchReport { [self] report in
-      let fields = statusFields(report, entries: count, from: from) + trafficFields(since: since)
+      let fields =
+        statusFields(report, entryCount: count, startIndex: from) + trafficFields(since: since)
       respond(HTTPResponse(.ok, .object(fields)))
     }
   }
 
   private static func integerParameter(
-    _ name: String, of request: HTTPRequest, upTo maxValue: Int
+    _ name: String, in request: HTTPRequest, maximum maxValue: Int
   ) throws(HTTPResponse) -> Int? {
     guard let text = request.query[name] else { return nil }
     guard let number = Int(text), (0...maxValue).contains(number) else {
@@ -32,7 +34,9 @@ extension RaftNode {
     return number
   }
 
-  private func statusFields(_ report: ServerReport, entries: Int?, from: Int?) -> [(String, JSON)] {
+  private func statusFields(_ report: ServerReport, entryCount: Int?, startIndex: Int?) -> [(
+    String, JSON
+  )] {
     var fields: [(String, JSON)] = [
       ("server", .number(environment.settings.id.number)), ("chapter", .number(chapter)),
       ("role", .string(report.role.rawValue)), ("term", .number(report.currentTerm.number)),
@@ -44,7 +48,7 @@ extension RaftNode {
         ("commitIndex", .number(report.commitIndex.number)),
         ("lastApplied", .number(report.lastApplied.number)),
         ("lastIndex", .number(report.log.lastIndex.number)),
-        ("log", Self.entries(of: report.log, count: entries, from: from)),
+        ("log", Self.entriesJSON(log: report.log, count: entryCount, startIndex: startIndex)),
       ]
     }
     if host.supportsMembershipChanges {
@@ -55,10 +59,11 @@ extension RaftNode {
       let size = JSON.number(snapshot.contents.count)
       fields.append(("snapshot", .object([("lastIncludedIndex", index), ("bytes", size)])))
     }
-    let states = peers.states.map { ("\($0.0.number)", JSON.string($0.1.rawValue)) }
+    let states = peers.linkStates.map { ("\($0.0.number)", JSON.string($0.1.rawValue)) }
     return fields + [
       ("peers", .object(states)), ("storage", storageStatus),
-      ("clients", .number(port?.clientCount ?? 0)), ("memory", .number(ProcessGuard.peakMemory)),
+      ("clients", .number(clientPort?.clientCount ?? 0)),
+      ("memory", .number(ProcessGuard.peakMemory)),
     ]
   }
 
@@ -74,7 +79,7 @@ extension RaftNode {
     guard let sequence else { return fields }
     let messages = environment.traffic.messages(after: sequence).map { message in
       JSON.object([
-        ("id", .number(message.number)), ("from", .number(environment.settings.id.number)),
+        ("id", .number(message.messageID)), ("from", .number(environment.settings.id.number)),
         ("to", .number(message.peer.number)), ("kind", .string(message.kind.request)),
         ("reply", .bool(message.kind.isReply)), ("term", .number(message.term.number)),
         ("lost", .bool(message.loss != nil)),
@@ -85,10 +90,10 @@ extension RaftNode {
   }
 
   /// Returns up to `count` entries starting at `from`, or the last entries if `from` is nil.
-  private static func entries(of log: Log, count: Int?, from: Int?) -> JSON {
-    let count = count ?? (from == nil ? 10 : maxStatusEntries)
+  private static func entriesJSON(log: Log, count: Int?, startIndex: Int?) -> JSON {
+    let count = count ?? (startIndex == nil ? 10 : maxStatusEntries)
     let lastIndex = log.lastIndex.number
-    let firstIndex = max(log.baseIndex.number + 1, from ?? lastIndex - count + 1)
+    let firstIndex = max(log.baseIndex.number + 1, startIndex ?? lastIndex - count + 1)
     // Bound the response size, since clients can write very large values.
     var remainingBytes = 1 << 20
     var entries: [JSON] = []
@@ -108,10 +113,11 @@ extension RaftNode {
   private var storageStatus: JSON {
     let statistics = environment.storage.statistics
     let meanDuration =
-      statistics.fsyncs == 0 ? 0 : statistics.nanoseconds / Int64(statistics.fsyncs)
-    let timings = [("mean", meanDuration), ("longest", statistics.longest)]
+      statistics.fsyncCount == 0 ? 0 : statistics.totalNanoseconds / Int64(statistics.fsyncCount)
+    let timings = [("mean", meanDuration), ("longest", statistics.maxNanoseconds)]
     return .object([
-      ("fsyncs", .number(statistics.fsyncs)), ("saves", .number(environment.outbox.count)),
+      ("fsyncs", .number(statistics.fsyncCount)),
+      ("saves", .number(environment.outbox.releasedCount)),
       ("fsyncMilliseconds", .object(timings.map { ($0, .milliseconds($1)) })),
     ])
   }

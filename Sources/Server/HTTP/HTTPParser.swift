@@ -11,7 +11,7 @@ struct HTTPParser {
 
   private let bodyLimit: Int
   private var bytes: [UInt8] = []
-  private var start = 0
+  private var readOffset = 0
   /// Where the search for the end of the head resumes.
   private var scanOffset = 0
   /// A request whose body is still arriving.
@@ -22,20 +22,20 @@ struct HTTPParser {
   init(bodyLimit: Int = maxBodySize) { self.bodyLimit = bodyLimit }
 
   /// The number of buffered bytes that haven't been parsed yet.
-  var count: Int { bytes.count - start }
-  var hasPartialRequest: Bool { count > 0 || partialRequest != nil }
+  var bufferedByteCount: Int { bytes.count - readOffset }
+  var hasPartialRequest: Bool { bufferedByteCount > 0 || partialRequest != nil }
 
   mutating func add(_ newBytes: some Collection<UInt8>) {
-    if start > 0 {
-      bytes.removeFirst(start)
-      scanOffset -= min(start, scanOffset)
-      start = 0
+    if readOffset > 0 {
+      bytes.removeFirst(readOffset)
+      scanOffset -= min(readOffset, scanOffset)
+      readOffset = 0
     }
     bytes.append(contentsOf: newBytes)
   }
 
   /// Returns true once for each request whose client is waiting for "100 Continue".
-  mutating func takeContinue() -> Bool { exchange(&expectsContinue, with: false) }
+  mutating func takeContinueExpectation() -> Bool { exchange(&expectsContinue, with: false) }
 
   /// Returns the next request, or nil if it's incomplete.
   ///
@@ -45,25 +45,29 @@ struct HTTPParser {
     if partialRequest == nil {
       skipEmptyLines()
       guard let end = try endOfHead() else { return nil }
-      partialRequest = try HTTPRequest(head: bytes[start..<end], bodyLimit: bodyLimit)
-      start = end
+      partialRequest = try HTTPRequest(head: bytes[readOffset..<end], bodyLimit: bodyLimit)
+      readOffset = end
       scanOffset = end
       let hasExpectHeader = partialRequest?.headers["expect"]?.lowercased() == "100-continue"
-      expectsContinue = hasExpectHeader && count < partialRequest?.contentLength ?? 0
+      expectsContinue = hasExpectHeader && bufferedByteCount < partialRequest?.contentLength ?? 0
     }
-    guard var request = partialRequest, count >= request.contentLength else { return nil }
+    guard var request = partialRequest, bufferedByteCount >= request.contentLength else {
+      return nil
+    }
     partialRequest = nil
     expectsContinue = false
-    request.body = Array(bytes[start..<start + request.contentLength])
-    start += request.contentLength
-    scanOffset = start
+    request.body = Array(bytes[readOffset..<readOffset + request.contentLength])
+    readOffset += request.contentLength
+    scanOffset = readOffset
     return request
   }
 
   /// Skips empty lines before a request (RFC 9112, 2.2).
   private mutating func skipEmptyLines() {
-    while start < bytes.count, bytes[start] == 10 || bytes[start] == 13 { start += 1 }
-    scanOffset = max(scanOffset, start)
+    while readOffset < bytes.count, bytes[readOffset] == 10 || bytes[readOffset] == 13 {
+      readOffset += 1
+    }
+    scanOffset = max(scanOffset, readOffset)
   }
 
   /// Returns the offset just past the empty line that ends the head.
@@ -76,19 +80,19 @@ struct HTTPParser {
         if next < bytes.count, bytes[next] == 13 { next += 1 }
         guard next < bytes.count else { break }
         if bytes[next] == 10 {
-          try checkSize(ofHead: next + 1 - start)
+          try checkSize(ofHead: next + 1 - readOffset)
           return next + 1
         }
       }
       scanOffset += 1
     }
-    try checkSize(ofHead: count)
+    try checkSize(ofHead: bufferedByteCount)
     return nil
   }
 
   private func checkSize(ofHead size: Int) throws(HTTPResponse) {
     guard size > Self.maxHeadSize else { return }
-    let isLongLine = !bytes[start..<start + Self.maxHeadSize].contains(10)
+    let isLongLine = !bytes[readOffset..<readOffset + Self.maxHeadSize].contains(10)
     throw isLongLine
       ? .error(.targetTooLong, "The request line is longer than \(Self.maxHeadSize) bytes.")
       : .error(.headersTooLarge, "The headers are longer than \(Self.maxHeadSize) bytes.")

@@ -15,7 +15,7 @@ extension HTTPRequest {
     guard isHTTP10 || headers["host"] != nil else {
       throw .error(.badRequest, "HTTP/1.1 requires a Host header.")
     }
-    contentLength = try Self.parseContentLength(headers, upTo: bodyLimit)
+    contentLength = try Self.parseContentLength(headers, limit: bodyLimit)
     let options = (headers["connection"] ?? "").lowercased().split { $0 == "," || $0 == " " }
     isKeepAlive = isHTTP10 ? options.contains("keep-alive") : !options.contains("close")
   }
@@ -101,7 +101,7 @@ extension HTTPRequest {
   }
 
   private static func parseContentLength(
-    _ headers: [String: String], upTo limit: Int
+    _ headers: [String: String], limit: Int
   ) throws(HTTPResponse) -> Int {
     guard headers["transfer-encoding"] == nil else {
       throw .error(.lengthRequired, "Transfer-Encoding isn't supported. Use Content-Length.")

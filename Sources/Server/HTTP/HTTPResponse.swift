@@ -24,9 +24,10 @@ package struct HTTPResponse: Error {
   /// Returns an error response with `message` in a JSON body.
   ///
   /// - Parameter allowed: The value of the `Allow` header, for a 405 response.
-  package static func error(_ status: HTTPStatus, _ message: String, allowed: String? = nil) -> Self
+  package static func error(_ status: HTTPStatus, _ message: String, allowedMethods: String? = nil)
+    -> Self
   {
-    let headers = allowed.map { ["Allow: \($0)"] } ?? []
+    let headers = allowedMethods.map { ["Allow: \($0)"] } ?? []
     return Self(status, .object([("error", .string(message))]), headers: headers)
   }
 

@@ -25,9 +25,10 @@ package final class HostEnvironment: Sendable {
   ///   - log: Called with messages for the operator.
   ///   - fail: Called if the storage fails or is unusable. The server sends nothing after that.
   package init(
-    _ settings: NodeSettings, _ limits: NodeLimits, on loop: EventLoop, chapter: Int,
+    _ settings: NodeSettings, _ limits: NodeLimits, loop: EventLoop, chapter: Int,
     managesOwnFiles: Bool = false, rng: any RandomNumberGenerator & Sendable,
-    log: @escaping @Sendable (String) -> Void, fail: @escaping @Sendable (StorageError) -> Void
+    log: @escaping @Sendable (String) -> Void,
+    onFailure fail: @escaping @Sendable (StorageError) -> Void
   ) throws(StorageError) {
     let onFailure = { @Sendable (error: any Error) in loop.perform { fail(StorageError(error)) } }
     (self.settings, self.limits, self.loop, self.log) = (settings, limits, loop, log)
@@ -35,22 +36,25 @@ package final class HostEnvironment: Sendable {
       settings, chapter, managesOwnFiles: managesOwnFiles, onRepair: log, onFailure: onFailure)
     tracer = try Self.makeTracer(settings, chapter, log)
     outbox = Outbox(loop, storage, tracer, onFailure: onFailure)
-    traffic = TrafficRecorder(of: settings.id, tracer, since: MonotonicClock.nanoseconds)
+    traffic = TrafficRecorder(
+      server: settings.id, tracer: tracer, startTime: MonotonicClock.nanoseconds)
     self.rng = Mutex(rng)
   }
 
   private static func makeTracer(
     _ settings: NodeSettings, _ chapter: Int, _ log: @escaping @Sendable (String) -> Void
   ) throws(StorageError) -> NodeTracer? {
-    let roleLogger = settings.logsRoleChanges ? RoleChangeLogger(of: settings.id, log) : nil
+    let roleLogger =
+      settings.logsRoleChanges ? RoleChangeLogger(server: settings.id, log: log) : nil
     guard let trace = settings.trace else {
-      return roleLogger.map { NodeTracer(nil, $0, of: settings.id) }
+      return roleLogger.map { NodeTracer(nil, $0, server: settings.id) }
     }
     let header = Trace.Header(
       chapter: chapter, servers: settings.servers.count, seed: nil, scenario: "\(settings.id)")
     let file = try TraceFile(
-      trace.file, of: settings.id, header: header, since: trace.start ?? MonotonicClock.nanoseconds)
-    return NodeTracer(file, roleLogger, of: settings.id)
+      trace.file, server: settings.id, header: header,
+      startTime: trace.start ?? MonotonicClock.nanoseconds)
+    return NodeTracer(file, roleLogger, server: settings.id)
   }
 
   var clock: ServerClock {
@@ -64,7 +68,7 @@ package final class HostEnvironment: Sendable {
   }
 
   /// Returns a timer's next duration in nanoseconds. The election timer's duration is random.
-  func period(of timer: TimerKind) -> Int64 {
+  func nextDuration(for timer: TimerKind) -> Int64 {
     if timer == .heartbeat { return Int64(settings.heartbeatInterval) * 1_000_000 }
     let timeout = settings.electionTimeout
     return randomDelay(

@@ -11,7 +11,7 @@ internal import Tracing
 final class HostTimer: RestartableTimer {
   private struct State {
     var generation = 0
-    var due: Int64?
+    var deadline: Int64?
     /// The full duration in nanoseconds.
     var period: Int64 = 0
     /// The time of the next expiration check. Many restarts can share one scheduled check.
@@ -20,7 +20,7 @@ final class HostTimer: RestartableTimer {
     /// Cancels the pending expiration and returns the new generation.
     @discardableResult mutating func invalidate() -> Int {
       generation += 1
-      due = nil
+      deadline = nil
       return generation
     }
   }
@@ -41,44 +41,44 @@ final class HostTimer: RestartableTimer {
 
   /// The deadline and full duration in nanoseconds, or nil if the timer isn't running.
   var schedule: (due: Int64, period: Int64)? {
-    state.withLock { state in state.due.map { ($0, state.period) } }
+    state.withLock { state in state.deadline.map { ($0, state.period) } }
   }
 
   func isCurrent(_ generation: Int) -> Bool { state.withLock { $0.generation == generation } }
 
   func restart() {
-    let period = environment.period(of: kind)
+    let period = environment.nextDuration(for: kind)
     let due = MonotonicClock.nanoseconds + period
     let needsCheck = state.withLock { state in
       state.generation += 1
-      (state.due, state.period) = (due, period)
+      (state.deadline, state.period) = (due, period)
       guard due < state.nextCheck else { return false }
       state.nextCheck = due
       return true
     }
-    environment.tracer?.timer(.timerSet, kind, dueIn: period)
+    environment.tracer?.recordTimer(.timerSet, kind, dueIn: period)
     if needsCheck { scheduleCheck(at: due) }
   }
 
   func stop() {
     state.withLock { _ = $0.invalidate() }
-    environment.tracer?.timer(.timerStopped, kind)
+    environment.tracer?.recordTimer(.timerStopped, kind)
   }
 
   func fire() {
     let generation = state.withLock { $0.invalidate() }
-    environment.tracer?.timer(.timerFired, kind)
+    environment.tracer?.recordTimer(.timerFired, kind)
     onExpiry(self, generation)
   }
 
   /// Expires the timer without calling `onExpiry`, and returns whether it was running.
   func expireEarly() -> Bool {
     let wasRunning = state.withLock { state in
-      guard state.due != nil else { return false }
+      guard state.deadline != nil else { return false }
       state.invalidate()
       return true
     }
-    if wasRunning { environment.tracer?.timer(.timerFired, kind) }
+    if wasRunning { environment.tracer?.recordTimer(.timerFired, kind) }
     return wasRunning
   }
 
@@ -95,12 +95,12 @@ final class HostTimer: RestartableTimer {
       // A restart may have scheduled an earlier check, which supersedes this one.
       guard state.nextCheck == time else { return (nil, nil) }
       state.nextCheck = .max
-      guard let due = state.due else { return (nil, nil) }
+      guard let due = state.deadline else { return (nil, nil) }
       if due > now {
         state.nextCheck = due
         return (nil, due)
       }
-      state.due = nil
+      state.deadline = nil
       return (state.generation, nil)
     }
     if let nextCheck { scheduleCheck(at: nextCheck) }

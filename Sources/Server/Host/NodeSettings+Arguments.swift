@@ -40,17 +40,17 @@ extension NodeSettings {
       id: ServerID(number), servers: servers,
       client: try Self.parseAddress(value("--client"), "--client"),
       folder: URL(fileURLWithPath: try value("--data")))
-    if let text = values["--founders"] { founders = try Self.parseFounders(text, among: servers) }
+    if let text = values["--founders"] { founders = try Self.parseFounders(text, servers: servers) }
     if let text = values["--election-timeout"] {
       electionTimeout = try Self.parseTimeoutRange(text)
     }
     if let text = values["--heartbeat"] { heartbeatInterval = try Self.parseMilliseconds(text) }
     trace = try Self.parseTrace(values)
-    isOpen = flags.contains("--open")
+    allowsRemoteAccess = flags.contains("--open")
     logsRoleChanges = flags.contains("--tell")
     allowsFaultInjection = flags.contains("--faults")
     simulatesPowerFailures = flags.contains("--power-cuts")
-    try requireLoopbackUnlessOpen()
+    try validateRemoteAccess()
   }
 
   private static func parseTrace(
@@ -71,7 +71,7 @@ extension NodeSettings {
   private static let maxServerCount = 99
 
   private static func parseFounders(
-    _ text: String, among servers: [ServerID: Addresses]
+    _ text: String, servers: [ServerID: Addresses]
   ) throws(WorkbookError) -> [ServerID] {
     let numbers = text.split(separator: ",", omittingEmptySubsequences: false).map { Int($0) }
     let founders = numbers.compactMap { $0.map { ServerID($0) } }
@@ -84,22 +84,24 @@ extension NodeSettings {
   }
 
   /// Rejects any address that isn't a loopback address, unless `--open` was given.
-  private func requireLoopbackUnlessOpen() throws(WorkbookError) {
-    guard !isOpen, let address = addresses.first(where: { !$0.isLoopback }) else { return }
+  private func validateRemoteAccess() throws(WorkbookError) {
+    guard !allowsRemoteAccess, let address = addresses.first(where: { !$0.isLoopback }) else {
+      return
+    }
     throw WorkbookError(
       "\(address) is not a loopback address. There are no passwords, so anyone who can reach it "
         + "can read and write all data. To allow this, add --open.")
   }
 
   private var addresses: [SocketAddress] {
-    [client] + servers.sorted { $0.key < $1.key }.map(\.value.peer)
+    [clientListenAddress] + servers.sorted { $0.key < $1.key }.map(\.value.peer)
   }
 
   /// The warning to show if other machines can reach this server, or nil if they can't.
   public var warning: String? {
-    guard isOpen, addresses.contains(where: { !$0.isLoopback }) else { return nil }
+    guard allowsRemoteAccess, addresses.contains(where: { !$0.isLoopback }) else { return nil }
     return "\(id) is open to other machines. There are no passwords, so anyone who can reach "
-      + "\(client) can read and write all data."
+      + "\(clientListenAddress) can read and write all data."
   }
 
   private static func parseServers(_ text: String) throws(WorkbookError) -> [ServerID: Addresses] {

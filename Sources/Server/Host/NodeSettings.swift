@@ -17,7 +17,7 @@ public struct NodeSettings: Sendable {
   /// The servers in the initial configuration.
   public var founders: [ServerID]
   /// The address on which this server accepts clients. Port 0 means any free port.
-  public let client: SocketAddress
+  public let clientListenAddress: SocketAddress
   /// The folder that holds the server's durable state.
   public let folder: URL
   /// The range, in milliseconds, from which each election timeout is drawn (§5.2).
@@ -25,7 +25,7 @@ public struct NodeSettings: Sendable {
   /// The time between heartbeats in milliseconds.
   public var heartbeatInterval = 75
   /// Whether other machines may reach this server.
-  public var isOpen = false
+  public var allowsRemoteAccess = false
   /// Whether the server logs each time it becomes a candidate, leader, or follower.
   public var logsRoleChanges = false
   /// Whether the `/faults/` routes are enabled.
@@ -41,13 +41,13 @@ public struct NodeSettings: Sendable {
     self.id = id
     self.servers = servers
     founders = servers.keys.sorted()
-    self.client = client
+    self.clientListenAddress = client
     self.folder = folder
   }
 
   /// Returns the address on which a server accepts clients, if known.
   func clientAddress(of id: ServerID) -> SocketAddress? {
-    servers[id]?.client ?? (id == self.id ? client : nil)
+    servers[id]?.client ?? (id == self.id ? clientListenAddress : nil)
   }
 
   var peers: [ServerID] { servers.keys.filter { $0 != id }.sorted() }

@@ -29,7 +29,7 @@ final class Outbox: Sendable {
   }
 
   /// The number of actions released so far.
-  var count: Int { sentCount.load(ordering: .relaxed) }
+  var releasedCount: Int { sentCount.load(ordering: .relaxed) }
 
   /// Runs `action` on the event loop's thread once `state` is durable.
   ///
@@ -57,7 +57,7 @@ final class Outbox: Sendable {
     committer.save(batch.state) { [self] error in
       loop.perform { [self] in
         if let error { return onFailure(error) }
-        tracer?.saved(batch.state)
+        tracer?.recordSave(batch.state)
         release(batch.callbacks)
       }
     }

@@ -5,16 +5,16 @@ internal import Synchronization
 /// An outgoing RPC that's waiting for its reply.
 final class PendingRPC: Sendable {
   private enum State {
-    case open
+    case pending
     case awaited(CheckedContinuation<AnyMessage, any Error>)
     case completed(Result<AnyMessage, any Error>)
   }
 
   let request: AnyMessage
   let peer: ServerID
-  private let state = Mutex(State.open)
+  private let state = Mutex(State.pending)
 
-  init(_ request: AnyMessage, to peer: ServerID) {
+  init(_ request: AnyMessage, peer: ServerID) {
     self.request = request
     self.peer = peer
   }
@@ -56,7 +56,7 @@ struct PeerNetwork: Network {
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     try Task.checkCancellation()
     guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
-    let rpc = PendingRPC(AnyMessage(request), to: peer)
+    let rpc = PendingRPC(AnyMessage(request), peer: peer)
     await dispatch(rpc)
     defer { onEnd() }
     guard let reply = try await rpc.reply().base as? R.Reply else { throw Unreachable(peer) }

@@ -17,16 +17,16 @@ package final class RaftNode: @unchecked Sendable {
   let host: any AnyServerHost
   let peers: PeerConnections
   /// Nil once the server has stopped.
-  private(set) var port: ClientPort?
+  private(set) var clientPort: ClientPort?
   var pendingCommandCount = 0
   /// Commands that never entered the log and are waiting for a redirect, oldest first.
   var rejectedCommands: [RejectedCommand] = []
   var isPollingForLeader = false
   /// The number of blind redirects in the current rate-limiting window, and the window's start.
   var blindRedirects: (since: Int64, count: Int) = (0, 0)
-  var configuration: ConfigurationTracker
+  var configurationTracker: ConfigurationTracker
   /// When this server last knew of a leader. Updated only if the configuration can change.
-  private(set) var leaderSeenAt = MonotonicClock.nanoseconds
+  private(set) var lastLeaderSeenTime = MonotonicClock.nanoseconds
 
   /// Binds the ports and starts the server.
   ///
@@ -36,30 +36,30 @@ package final class RaftNode: @unchecked Sendable {
   ///   - onReady: Called with the client and peer addresses once the server has recovered its state
   ///     and accepts requests.
   package init<Server: RaftServer>(
-    _: Server.Type, of chapter: Int, _ commands: Commands<Server>?, _ persistence: Saving<Server>?,
-    in environment: HostEnvironment,
-    then onReady: @escaping @Sendable (SocketAddress, SocketAddress) -> Void
+    _: Server.Type, chapter: Int, _ commands: Commands<Server>?, _ persistence: Saving<Server>?,
+    environment: HostEnvironment,
+    onReady: @escaping @Sendable (SocketAddress, SocketAddress) -> Void
   ) throws(SystemError) {
     let settings = environment.settings
     guard let addresses = settings.servers[settings.id] else {
       preconditionFailure("\(settings.id) is not one of the cluster's servers")
     }
-    let peerListener = try Listener(at: addresses.peer, on: environment.loop)
-    let clientListener = try Listener(at: settings.client, on: environment.loop)
+    let peerListener = try Listener(address: addresses.peer, loop: environment.loop)
+    let clientListener = try Listener(address: settings.clientListenAddress, loop: environment.loop)
     self.environment = environment
     self.chapter = chapter
-    configuration = ConfigurationTracker(founders: settings.founders)
+    configurationTracker = ConfigurationTracker(founders: settings.founders)
     peers = PeerConnections(peerListener, environment)
     host = ServerHost<Server>(environment, commands, persistence) { [peers] in peers.sendRPC($0) }
-    port = ClientPort(clientListener, environment.limits) { [self] in
+    clientPort = ClientPort(clientListener, environment.limits) { [self] in
       execute($0, for: $1, then: $2)
     } handler: { [self] in
       handle($0, then: $1)
     }
     host.start { [self] in
-      guard let port else { return }
-      peers.start(for: host)
-      port.start()
+      guard let clientPort else { return }
+      peers.start(host: host)
+      clientPort.start()
       environment.loop.every(100_000_000) { [weak self] in self?.sweep() }
       onReady(clientListener.address, peerListener.address)
     }
@@ -68,8 +68,8 @@ package final class RaftNode: @unchecked Sendable {
   /// Closes every connection and stops delivering events to the server.
   func stop() {
     environment.loop.execute { [self] in
-      port?.stop()
-      port = nil
+      clientPort?.stop()
+      clientPort = nil
       peers.stop()
       host.stop()
     }
@@ -77,7 +77,7 @@ package final class RaftNode: @unchecked Sendable {
 
   private func updateMembership(_ report: ServerReport) {
     peers.members = servers(in: report)
-    if reachableLeader(in: report) != nil { leaderSeenAt = MonotonicClock.nanoseconds }
+    if reachableLeader(in: report) != nil { lastLeaderSeenTime = MonotonicClock.nanoseconds }
   }
 
   /// Enforces the timeouts of all connections.
@@ -89,6 +89,6 @@ package final class RaftNode: @unchecked Sendable {
     peers.sweep(now)
     let isIsolated = hadLostQuorum && peers.hasLostQuorum
     let limits = environment.limits
-    port?.sweep(now, responseTimeout: isIsolated ? limits.isolatedResponseTimeout : nil)
+    clientPort?.sweep(now, responseTimeout: isIsolated ? limits.isolatedResponseTimeout : nil)
   }
 }

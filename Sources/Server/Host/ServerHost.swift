@@ -49,7 +49,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   private let heartbeatTimer: HostTimer
   private let commands: Commands<Server>?
   /// The server's persistence hooks, or nil if the host persists the server's state.
-  private let saving: Saving<Server>?
+  private let persistence: Saving<Server>?
   private let sendRPC: @Sendable (PendingRPC) -> Void
   private let selfReference: Locked<ServerHost?>
   private let tracer: NodeTracer?
@@ -72,7 +72,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     electionTimer = HostTimer(.election, environment, onExpiry: onExpiry)
     heartbeatTimer = HostTimer(.heartbeat, environment, onExpiry: onExpiry)
     self.commands = commands
-    self.saving = persistence
+    self.persistence = persistence
     self.sendRPC = sendRPC
     let network = PeerNetwork { rpc in
       guard let host = host.value else { return rpc.complete(with: .failure(CancellationError())) }
@@ -84,7 +84,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     server = Server(
       ServerSetup(
         id: id, peers: founders.filter { $0 != id }, network: network, electionTimer: electionTimer,
-        heartbeatTimer: heartbeatTimer, saved: storage.saved, folder: storage.folder,
+        heartbeatTimer: heartbeatTimer, saved: storage.initialState, folder: storage.folder,
         founders: founders, clock: environment.clock))
     host.withLock { $0 = self }
     if let commits = commands?.commits(server) {
@@ -96,12 +96,12 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
 
   func start(then completion: @escaping @Sendable () -> Void) {
     Task(executorPreference: loop) { [self] in
-      if let saving, let folder = storage.folder {
+      if let persistence, let folder = storage.folder {
         do {
-          try await saving.open(server)
+          try await persistence.open(server)
           let state = await server.report.persistent
-          if folder.wantsRewrite || state.isWorthRewriting(fileSize: folder.lastReadSize) {
-            try await saving.rewrite(server)
+          if folder.forcesRewrite || state.isWorthRewriting(fileSize: folder.lastReadSize) {
+            try await persistence.rewrite(server)
           }
         } catch {
           return folder.fail(error)
@@ -130,15 +130,15 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     _ request: AnyMessage, requestID: Int, from peer: ServerID,
     then completion: @escaping @Sendable (AnyMessage) -> Void
   ) {
-    let messageID = TrafficRecorder.messageID(requestID, from: peer, isReply: false)
+    let messageID = TrafficRecorder.messageID(requestID: requestID, requester: peer, isReply: false)
     Task(executorPreference: loop) { [self] in
       do {
         try await server.handleRequest(request) { server in
           tracer?.observe(server.report)
-          tracer?.delivered(request, messageID, from: peer)
+          tracer?.recordDelivery(request, messageID, from: peer)
         } then: { [self] server, reply in
           let handledRequest = NodeTracer.HandledRequest(
-            request: request, reply: reply, peer: peer, number: messageID)
+            request: request, reply: reply, peer: peer, messageID: messageID)
           tracer?.observe(server.report, after: handledRequest)
           outbox.send(afterPersisting: server.report.persistent) { completion(reply) }
         }
@@ -153,7 +153,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     Task(executorPreference: loop) { [self] in
       await server.elapse(timer.kind) { server in
         guard timer.isCurrent(generation) else { return false }
-        traceExpiry(timer.kind, at: server)
+        traceExpiry(timer.kind, server: server)
         return true
       }
     }
@@ -164,7 +164,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
       await server.elapse(.election) { server in
         // Expire the timer on the server's actor, or a queued heartbeat could restart it first.
         let wasRunning = electionTimer.expireEarly()
-        if wasRunning { traceExpiry(.election, at: server) }
+        if wasRunning { traceExpiry(.election, server: server) }
         outbox.send(afterPersisting: server.report.persistent) { completion(wasRunning) }
         return wasRunning
       }
@@ -193,12 +193,12 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   ) {
     guard let execute = bypassingLog ? commands?.serve : commands?.submit else { return }
     Task(executorPreference: loop) { [self] in
-      let client = tracer?.submitted(command)
+      let client = tracer?.recordSubmission(command)
       if client != nil { scheduleTraceUpdate() }
       await server.executeCommand(command, using: execute) { [self] server, outcome in
         if let tracer, let client {
           tracer.observe(server.report)
-          tracer.answered(command, outcome, to: client)
+          tracer.recordOutcome(command, outcome, client: client)
         }
         outbox.send(afterPersisting: server.report.persistent) { completion(outcome) }
       }
@@ -209,10 +209,10 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
 // MARK: - Tracing
 
 extension ServerHost {
-  private func traceExpiry(_ kind: TimerKind, at server: isolated Server) {
+  private func traceExpiry(_ kind: TimerKind, server: isolated Server) {
     guard let tracer else { return }
     tracer.observe(server.report)
-    tracer.timer(.timerElapsed, kind)
+    tracer.recordTimer(.timerElapsed, kind)
     scheduleTraceUpdate()
   }
 
@@ -236,7 +236,7 @@ extension RaftServer {
   ///
   /// If there's a reply, `completion` receives it before anything else can run on the actor.
   fileprivate func handleRequest(
-    _ request: AnyMessage, after prepare: @Sendable (isolated Self) -> Void,
+    _ request: AnyMessage, prepare: @Sendable (isolated Self) -> Void,
     then completion: @Sendable (isolated Self, AnyMessage) -> Void
   ) async throws {
     prepare(self)

@@ -62,7 +62,7 @@ final class IncomingLink: @unchecked Sendable {
   func flushDelayed() { queue.flushDelayed() }
 
   /// Closes the connection. If the other side is a known peer, sends it the reason first.
-  private func close(because reason: String) {
+  private func close(reason: String) {
     if peer != nil { connection.send(PeerMessage.rejection(reason + ".").frame ?? []) }
     connection.closeAfterSending()
     notifyClosed(reason)
@@ -78,7 +78,7 @@ final class IncomingLink: @unchecked Sendable {
   /// Closes the connection if the hello is overdue or the other side has stopped reading.
   func sweep(_ now: Int64) {
     if peer == nil, now - acceptedAt > limits.handshakeTimeout { return close() }
-    if connection.isStalled(for: limits.stallTimeout, at: now) { close() }
+    if connection.isStalled(timeout: limits.stallTimeout, now: now) { close() }
   }
 
   private func read(_ bytes: UnsafeRawBufferPointer) {
@@ -96,13 +96,13 @@ final class IncomingLink: @unchecked Sendable {
   /// Handles buffered messages while there's capacity for them.
   private func processMessages() {
     do {
-      var bufferedCount = reader.count
+      var bufferedCount = reader.bufferedByteCount
       while !isClosed, hasCapacity, let message = try reader.next() {
-        handle(message, size: bufferedCount - reader.count)
-        bufferedCount = reader.count
+        handle(message, size: bufferedCount - reader.bufferedByteCount)
+        bufferedCount = reader.bufferedByteCount
       }
     } catch {
-      return close(because: error.description)
+      return close(reason: error.description)
     }
     connection.isReading = hasCapacity
   }
@@ -112,14 +112,14 @@ final class IncomingLink: @unchecked Sendable {
     case .hello(let hello) where peer == nil: onHello?(hello)
     case .raft(let requestID, let request) where peer != nil && !request.kind.isReply:
       guard let peer, request.sender == peer else {
-        return close(because: "received a message that claims to be from \(request.sender ?? 0)")
+        return close(reason: "received a message that claims to be from \(request.sender ?? 0)")
       }
       inFlight.count += 1
       inFlight.bytes += size
       host.deliver(request, requestID: requestID, from: peer) { [weak self] in
         self?.finishRequest(requestID, $0, size: size)
       }
-    default: close(because: "received an unexpected message")
+    default: close(reason: "received an unexpected message")
     }
   }
 
@@ -127,18 +127,18 @@ final class IncomingLink: @unchecked Sendable {
     inFlight.count -= 1
     inFlight.bytes -= size
     guard let peer else { return }
-    environment.traffic.recordSent(reply, requestID, to: peer, send(reply, to: requestID))
+    environment.traffic.recordSent(reply, requestID, to: peer, send(reply, requestID: requestID))
   }
 
   /// Sends a reply. Returns the reason if the reply is lost, or nil otherwise.
-  private func send(_ reply: AnyMessage, to requestID: Int) -> LossReason? {
+  private func send(_ reply: AnyMessage, requestID: Int) -> LossReason? {
     guard !isClosed else { return isPartitioned ? .cut : .down }
     guard !queue.isFull else {
       connection.close()
       notifyClosed("the peer stopped reading its replies")
       return .down
     }
-    let wasSent = queue.send(PeerMessage.raft(number: requestID, reply).frame ?? [])
+    let wasSent = queue.send(PeerMessage.raft(requestID: requestID, reply).frame ?? [])
     if !connection.isReading { processMessages() }
     return wasSent ? nil : .dropped
   }

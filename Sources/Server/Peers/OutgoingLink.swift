@@ -46,7 +46,7 @@ final class OutgoingLink: @unchecked Sendable {
 
   var state: State { isPartitioned ? .cut : isEstablished ? .connected : .connecting }
 
-  init(to peer: ServerID, at address: SocketAddress, _ environment: HostEnvironment) {
+  init(peer: ServerID, address: SocketAddress, environment: HostEnvironment) {
     self.peer = peer
     self.address = address
     self.environment = environment
@@ -54,7 +54,7 @@ final class OutgoingLink: @unchecked Sendable {
   }
 
   /// Returns whether the peer has been unreachable for at least `duration` nanoseconds.
-  func isUnreachable(for duration: Int64, at now: Int64) -> Bool {
+  func isUnreachable(for duration: Int64, now: Int64) -> Bool {
     unreachableSince.map { now - $0 >= duration } ?? false
   }
 
@@ -79,7 +79,7 @@ final class OutgoingLink: @unchecked Sendable {
   private func sendHeartbeat(inPlaceOf request: AnyMessage) {
     guard let leader = request.sender else { return }
     let heartbeat = AppendEntries(term: request.term, leaderID: leader)
-    sendRPC(PendingRPC(AnyMessage(heartbeat), to: peer))
+    sendRPC(PendingRPC(AnyMessage(heartbeat), peer: peer))
   }
 
   /// Sends a request. Returns the reason if the request is lost, or nil otherwise.
@@ -87,7 +87,7 @@ final class OutgoingLink: @unchecked Sendable {
     guard isEstablished, let queue else { return isPartitioned ? .cut : .down }
     let isSnapshot = request.base is InstallSnapshot
     guard !queue.isFull, !isSnapshot || snapshotInFlight == nil else { return .dropped }
-    guard let frame = PeerMessage.raft(number: requestID, request).frame else {
+    guard let frame = PeerMessage.raft(requestID: requestID, request).frame else {
       let message =
         "Dropped a message to \(peer) that exceeds \(PeerMessage.maxSize >> 20) MB. Use "
         + "log.batch(from:) to limit the entries per message. A snapshot must fit in one message."
@@ -105,7 +105,7 @@ final class OutgoingLink: @unchecked Sendable {
     guard let rpc = removeRPC(requestID) else { return }
     // With no request in flight, a silent peer isn't a sign of failure.
     if pendingRPCs.isEmpty, isEstablished { unreachableSince = nil }
-    environment.traffic.recordTimeout(requestID, to: peer)
+    environment.traffic.recordTimeout(requestID, peer: peer)
     rpc.complete(with: .failure(Unreachable(peer)))
   }
 
@@ -192,7 +192,7 @@ extension OutgoingLink {
   func sweep(_ now: Int64) {
     guard let connection else { return }
     let isOverdue = !isEstablished && now - connectStart > environment.limits.handshakeTimeout
-    if isOverdue || connection.isStalled(for: environment.limits.stallTimeout, at: now) {
+    if isOverdue || connection.isStalled(timeout: environment.limits.stallTimeout, now: now) {
       handleDisconnect()
     }
   }

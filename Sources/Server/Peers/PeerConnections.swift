@@ -5,8 +5,8 @@ internal import Raft
 final class PeerConnections: @unchecked Sendable {
   private let environment: HostEnvironment
   private let listener: Listener
-  private let links: [ServerID: OutgoingLink]
-  private var incoming: [ObjectIdentifier: IncomingLink] = [:]
+  private let outgoingLinks: [ServerID: OutgoingLink]
+  private var incomingLinks: [ObjectIdentifier: IncomingLink] = [:]
   /// Whether this server has been unable to reach a quorum for a while.
   ///
   /// Without a quorum, it can't commit or win an election, and another server may be the leader.
@@ -19,34 +19,35 @@ final class PeerConnections: @unchecked Sendable {
     self.environment = environment
     members = environment.settings.founders
     let peers = environment.settings.servers.filter { $0.key != environment.settings.id }
-    links = peers.reduce(into: [:]) { links, server in
-      links[server.key] = OutgoingLink(to: server.key, at: server.value.peer, environment)
+    outgoingLinks = peers.reduce(into: [:]) { links, server in
+      links[server.key] = OutgoingLink(
+        peer: server.key, address: server.value.peer, environment: environment)
     }
   }
 
-  var states: [(ServerID, OutgoingLink.State)] {
-    links.sorted { $0.key < $1.key }.map { ($0.key, $0.value.state) }
+  var linkStates: [(ServerID, OutgoingLink.State)] {
+    outgoingLinks.sorted { $0.key < $1.key }.map { ($0.key, $0.value.state) }
   }
 
   /// Connects to the peers and starts delivering their requests to `host`.
-  func start(for host: any AnyServerHost) {
-    listener.onConnection = { [weak self] in self?.accept($0, for: host) }
+  func start(host: any AnyServerHost) {
+    listener.onConnection = { [weak self] in self?.accept($0, host: host) }
     listener.start()
-    for link in links.values { link.connect() }
+    for link in outgoingLinks.values { link.connect() }
   }
 
-  func sendRPC(_ rpc: PendingRPC) { links[rpc.peer]?.sendRPC(rpc) }
+  func sendRPC(_ rpc: PendingRPC) { outgoingLinks[rpc.peer]?.sendRPC(rpc) }
 
-  func isConnected(to peer: ServerID) -> Bool { links[peer]?.state == .connected }
+  func isConnected(to peer: ServerID) -> Bool { outgoingLinks[peer]?.state == .connected }
 
   /// The peers to redirect clients to when this server doesn't know the leader.
   ///
   /// A server without a quorum prefers the members across the partition. If no member qualifies,
   /// the configuration may be out of date, so the server falls back on connected nonmembers.
   var redirectCandidates: [ServerID] {
-    let connected = links.keys.filter(isConnected).sorted()
+    let connected = outgoingLinks.keys.filter(isConnected).sorted()
     let unreachable = members.filter {
-      links[$0].map { $0.state != .connected && !$0.isDown } == true
+      outgoingLinks[$0].map { $0.state != .connected && !$0.isDown } == true
     }
     let preferred = hasLostQuorum ? unreachable.sorted() : connected.filter(members.contains)
     return preferred.isEmpty ? connected.filter { !members.contains($0) } : preferred
@@ -54,8 +55,8 @@ final class PeerConnections: @unchecked Sendable {
 
   /// Blocks traffic to and from these peers, and unblocks all others.
   func partition(from peers: Set<ServerID>) {
-    for (peer, link) in links { link.isPartitioned = peers.contains(peer) }
-    for link in incoming.values {
+    for (peer, link) in outgoingLinks { link.isPartitioned = peers.contains(peer) }
+    for link in incomingLinks.values {
       if let peer = link.peer, peers.contains(peer) { link.partition() }
     }
   }
@@ -64,37 +65,37 @@ final class PeerConnections: @unchecked Sendable {
   func delayMessages(by delay: Int64) {
     guard environment.traffic.delay != delay else { return }
     environment.traffic.delay = delay
-    for link in links.values { link.flushDelayed() }
-    for link in incoming.values { link.flushDelayed() }
+    for link in outgoingLinks.values { link.flushDelayed() }
+    for link in incomingLinks.values { link.flushDelayed() }
   }
 
   func sweep(_ now: Int64) {
-    for link in links.values { link.sweep(now) }
+    for link in outgoingLinks.values { link.sweep(now) }
     let unreachableCount = members.count {
-      links[$0]?.isUnreachable(for: environment.limits.unreachableTimeout, at: now) == true
+      outgoingLinks[$0]?.isUnreachable(for: environment.limits.unreachableTimeout, now: now) == true
     }
     hasLostQuorum = 2 * unreachableCount >= members.count
-    for link in incoming.values { link.sweep(now) }
+    for link in incomingLinks.values { link.sweep(now) }
   }
 
   func stop() {
     listener.close()
-    for link in incoming.values { link.close() }
-    for link in links.values { link.stop() }
+    for link in incomingLinks.values { link.close() }
+    for link in outgoingLinks.values { link.stop() }
   }
 
   // MARK: - Incoming connections
 
-  private func accept(_ connection: Connection, for host: any AnyServerHost) {
-    let handshakeCount = incoming.values.count { $0.peer == nil }
+  private func accept(_ connection: Connection, host: any AnyServerHost) {
+    let handshakeCount = incomingLinks.values.count { $0.peer == nil }
     guard handshakeCount < environment.limits.maxPendingHandshakes else {
       return connection.close()
     }
     let link = IncomingLink(connection, environment, host)
-    incoming[ObjectIdentifier(link)] = link
+    incomingLinks[ObjectIdentifier(link)] = link
     link.onHello = { [weak self, unowned link] in self?.handleHello(link, $0) }
     link.onEnd = { [weak self, unowned link] reason in
-      self?.incoming[ObjectIdentifier(link)] = nil
+      self?.incomingLinks[ObjectIdentifier(link)] = nil
       guard let reason else { return }
       let name = link.peer.map { "\($0)" } ?? "an unknown peer"
       self?.environment.logThrottled(
@@ -107,12 +108,12 @@ final class PeerConnections: @unchecked Sendable {
   private func handleHello(_ link: IncomingLink, _ hello: Hello) {
     if let reason = rejectionReason(for: hello) { return link.reject(reason) }
     // During a partition, act as if the network lost the hello.
-    guard links[hello.from]?.isPartitioned != true else { return link.close() }
+    guard outgoingLinks[hello.from]?.isPartitioned != true else { return link.close() }
     // A peer that reconnects has lost its old connection, even if this side hasn't noticed yet.
-    for other in incoming.values where other.peer == hello.from { other.close() }
+    for other in incomingLinks.values where other.peer == hello.from { other.close() }
     link.accept(hello.from)
     // The peer must be up, so skip the rest of the backoff delay.
-    links[hello.from]?.reconnectNow()
+    outgoingLinks[hello.from]?.reconnectNow()
   }
 
   private func rejectionReason(for hello: Hello) -> String? {

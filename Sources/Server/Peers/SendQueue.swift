@@ -7,7 +7,7 @@ internal import Platform
 final class SendQueue: @unchecked Sendable {
   private let connection: Connection
   private let environment: HostEnvironment
-  private var delayed: [(due: Int64, frame: [UInt8])] = []
+  private var delayedFrames: [(due: Int64, frame: [UInt8])] = []
   private var delayedBytes = 0
 
   init(_ connection: Connection, _ environment: HostEnvironment) {
@@ -22,18 +22,18 @@ final class SendQueue: @unchecked Sendable {
   func send(_ frame: [UInt8]) -> Bool {
     guard !isFull else { return false }
     let delay = environment.traffic.delay
-    if delay == 0, delayed.isEmpty {
+    if delay == 0, delayedFrames.isEmpty {
       connection.send(frame)
       return true
     }
     // Don't count the new frame, because a single snapshot may exceed the limit.
     guard delayedBytes <= environment.limits.maxUnsentBytes,
-      delayed.count < environment.limits.maxPendingRPCs
+      delayedFrames.count < environment.limits.maxPendingRPCs
     else { return false }
     let now = MonotonicClock.nanoseconds
     // Keep the frames in order even if the delay has changed.
-    let due = max(now + delay, delayed.last?.due ?? 0)
-    delayed.append((due, frame))
+    let due = max(now + delay, delayedFrames.last?.due ?? 0)
+    delayedFrames.append((due, frame))
     delayedBytes += frame.count
     environment.loop.after(due - now) { [weak self] in
       self?.flushDelayed(until: MonotonicClock.nanoseconds)
@@ -43,11 +43,11 @@ final class SendQueue: @unchecked Sendable {
 
   /// Sends the delayed frames that are due by `time`, or all of them by default.
   func flushDelayed(until time: Int64 = .max) {
-    let count = delayed.prefix { $0.due <= time }.count
-    for (_, frame) in delayed.prefix(count) {
+    let count = delayedFrames.prefix { $0.due <= time }.count
+    for (_, frame) in delayedFrames.prefix(count) {
       delayedBytes -= frame.count
       connection.send(frame)
     }
-    delayed.removeFirst(count)
+    delayedFrames.removeFirst(count)
   }
 }

@@ -8,7 +8,7 @@ final class TrafficRecorder: @unchecked Sendable {
   struct SentMessage {
     /// The message's position among all messages that this server has sent.
     let sequence: Int
-    let number: Int
+    let messageID: Int
     let peer: ServerID
     let kind: AnyMessage.Kind
     let term: Term
@@ -26,17 +26,17 @@ final class TrafficRecorder: @unchecked Sendable {
   private let tracer: NodeTracer?
   private var lastRequestID: Int
   private(set) var lastSequence: Int
-  private var recent: [SentMessage] = []
+  private var recentMessages: [SentMessage] = []
 
   /// - Parameter start: The server's start time in nanoseconds. Both counters are derived from it,
   ///   so they keep increasing across restarts as long as the server sends fewer than 100,000
   ///   messages per second.
-  init(of id: ServerID, _ tracer: NodeTracer? = nil, since start: Int64) {
+  init(server id: ServerID, tracer: NodeTracer? = nil, startTime start: Int64) {
     self.id = id
     self.tracer = tracer
     lastRequestID = Int(start / 10_000) / Self.capacity * Self.capacity
     lastSequence = lastRequestID
-    recent.reserveCapacity(Self.capacity)
+    recentMessages.reserveCapacity(Self.capacity)
   }
 
   /// Returns the ID for a new request. Its reply carries the same ID.
@@ -48,7 +48,7 @@ final class TrafficRecorder: @unchecked Sendable {
   /// Returns a cluster-wide message ID, which the sender and receiver compute independently.
   ///
   /// `requestID` comes off the wire and can have any value, so the arithmetic wraps.
-  static func messageID(_ requestID: Int, from requester: ServerID, isReply: Bool) -> Int {
+  static func messageID(requestID: Int, requester: ServerID, isReply: Bool) -> Int {
     (requestID &* 100 &+ requester.number) &* 2 &+ (isReply ? 1 : 0)
   }
 
@@ -56,41 +56,46 @@ final class TrafficRecorder: @unchecked Sendable {
   func recordSent(_ message: AnyMessage, _ requestID: Int, to peer: ServerID, _ loss: LossReason?) {
     let kind = message.kind
     let requester = kind.isReply ? peer : id
-    let globalID = Self.messageID(requestID, from: requester, isReply: kind.isReply)
-    retain(message, number: globalID, to: peer, loss)
+    let globalID = Self.messageID(requestID: requestID, requester: requester, isReply: kind.isReply)
+    store(message, messageID: globalID, peer: peer, loss: loss)
     let requestMessageID =
-      kind.isReply ? Self.messageID(requestID, from: requester, isReply: false) : nil
-    tracer?.sent(message, globalID, to: peer, inReplyTo: requestMessageID, loss)
+      kind.isReply
+      ? Self.messageID(requestID: requestID, requester: requester, isReply: false) : nil
+    tracer?.recordSend(message, globalID, to: peer, inReplyTo: requestMessageID, loss)
   }
 
   /// Records an incoming reply and whether its RPC was still waiting.
   func recordReceived(_ reply: AnyMessage, _ requestID: Int, from peer: ServerID, isAwaited: Bool) {
     guard let tracer else { return }
-    let replyMessageID = Self.messageID(requestID, from: id, isReply: true)
-    guard isAwaited else { return tracer.lost(replyMessageID, from: peer, to: id, .unawaited) }
-    let requestMessageID = Self.messageID(requestID, from: id, isReply: false)
-    tracer.delivered(reply, replyMessageID, from: peer, inReplyTo: requestMessageID)
+    let replyMessageID = Self.messageID(requestID: requestID, requester: id, isReply: true)
+    guard isAwaited else {
+      return tracer.recordLoss(replyMessageID, from: peer, to: id, .unawaited)
+    }
+    let requestMessageID = Self.messageID(requestID: requestID, requester: id, isReply: false)
+    tracer.recordDelivery(reply, replyMessageID, from: peer, inReplyTo: requestMessageID)
   }
 
-  func recordTimeout(_ requestID: Int, to peer: ServerID) {
-    tracer?.timedOut(Self.messageID(requestID, from: id, isReply: false), to: peer)
+  func recordTimeout(_ requestID: Int, peer: ServerID) {
+    tracer?.recordTimeout(
+      Self.messageID(requestID: requestID, requester: id, isReply: false), peer: peer)
   }
 
-  private func retain(_ message: AnyMessage, number: Int, to peer: ServerID, _ loss: LossReason?) {
+  private func store(_ message: AnyMessage, messageID: Int, peer: ServerID, loss: LossReason?) {
     lastSequence += 1
     let message = SentMessage(
-      sequence: lastSequence, number: number, peer: peer, kind: message.kind, term: message.term,
+      sequence: lastSequence, messageID: messageID, peer: peer, kind: message.kind,
+      term: message.term,
       loss: loss, snapshotIndex: (message.base as? InstallSnapshot)?.snapshot.lastIncludedIndex)
-    if recent.count < Self.capacity {
-      recent.append(message)
+    if recentMessages.count < Self.capacity {
+      recentMessages.append(message)
     } else {
       // The sequence starts at a multiple of `capacity`, so this overwrites the oldest message.
-      recent[(lastSequence - 1) % Self.capacity] = message
+      recentMessages[(lastSequence - 1) % Self.capacity] = message
     }
   }
 
   /// Returns the retained messages that were sent after `sequence`, oldest first.
   func messages(after sequence: Int) -> [SentMessage] {
-    recent.filter { $0.sequence > sequence }.sorted { $0.sequence < $1.sequence }
+    recentMessages.filter { $0.sequence > sequence }.sorted { $0.sequence < $1.sequence }
   }
 }

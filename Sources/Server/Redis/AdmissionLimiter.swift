@@ -10,8 +10,8 @@ final class AdmissionLimiter {
   private static let maxBytes = 1 << 20
 
   private let maxCount: Int
-  private var count = 0
-  private var bytes = 0
+  private var commandsInFlight = 0
+  private var bytesInFlight = 0
   private var waitingClients: [RedisClient] = []
   private var isAdmitting = false
 
@@ -19,27 +19,27 @@ final class AdmissionLimiter {
 
   /// Whether there's capacity for another client and no waiting client would be skipped.
   var canAdmit: Bool {
-    count < maxCount && !isAtByteLimit && (waitingClients.isEmpty || isAdmitting)
+    commandsInFlight < maxCount && !isAtByteLimit && (waitingClients.isEmpty || isAdmitting)
   }
 
   /// Whether so many bytes are in flight that even an admitted client must wait.
-  var isAtByteLimit: Bool { bytes >= Self.maxBytes }
+  var isAtByteLimit: Bool { bytesInFlight >= Self.maxBytes }
 
   func acquire(bytes size: Int) {
-    count += 1
-    bytes += size
+    commandsInFlight += 1
+    bytesInFlight += size
   }
 
   func enqueue(_ client: RedisClient) { waitingClients.append(client) }
 
   /// Releases the capacity held by commands that have completed or whose client disconnected.
   func release(commands: Int, bytes size: Int) {
-    count -= commands
-    bytes -= size
+    commandsInFlight -= commands
+    bytesInFlight -= size
     // An admitted client may get an immediate response, which reenters this method.
     guard !isAdmitting else { return }
     isAdmitting = true
-    while count < maxCount, !isAtByteLimit, !waitingClients.isEmpty {
+    while commandsInFlight < maxCount, !isAtByteLimit, !waitingClients.isEmpty {
       waitingClients.removeFirst().admit()
     }
     isAdmitting = false

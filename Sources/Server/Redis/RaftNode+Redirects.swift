@@ -60,7 +60,8 @@ extension RaftNode {
   private var blindRedirectTarget: ServerID? {
     let now = MonotonicClock.nanoseconds
     let mayBeRemoved =
-      host.supportsMembershipChanges && now - leaderSeenAt >= environment.limits.leaderWaitTimeout
+      host.supportsMembershipChanges
+      && now - lastLeaderSeenTime >= environment.limits.leaderWaitTimeout
     guard peers.hasLostQuorum || mayBeRemoved, let server = redirectCandidate else { return nil }
     if now - blindRedirects.since > 1_000_000_000 { blindRedirects = (now, 0) }
     blindRedirects.count += 1

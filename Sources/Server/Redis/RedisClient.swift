@@ -26,7 +26,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   /// An ID that's unique among this server's clients.
   let id: Int
   /// The protocol version: 2, unless the client has asked for 3.
-  var version = 2
+  var protocolVersion = 2
   private let connection: Connection
   private let limits: NodeLimits
   private let limiter: AdmissionLimiter
@@ -124,7 +124,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
       {
         dispatch(arguments, to: handler)
       }
-      if !isAdmitted || limiter.isAtByteLimit, !isAwaitingAdmission, reader.count > 0 {
+      if !isAdmitted || limiter.isAtByteLimit, !isAwaitingAdmission, reader.bufferedByteCount > 0 {
         isAwaitingAdmission = true
         limiter.enqueue(self)
       }
@@ -143,11 +143,12 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     let size = arguments.reduce(0) { $0 + $1.count }
     pipeline.append(
       PendingCommand(
-        startTime: MonotonicClock.nanoseconds, version: version, size: size, arguments: arguments))
+        startTime: MonotonicClock.nanoseconds, version: protocolVersion, size: size,
+        arguments: arguments))
     limiter.acquire(bytes: size)
     handler(arguments, self) { [weak self] in self?.respond(to: sequence, with: $0) }
     // The response to HELLO uses the version that HELLO asked for.
-    if sequence >= firstSequence { pipeline[sequence - firstSequence].version = version }
+    if sequence >= firstSequence { pipeline[sequence - firstSequence].version = protocolVersion }
   }
 
   private func respond(to sequence: Int, with value: RedisValue) {
@@ -181,7 +182,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   }
 
   func sweep(_ now: Int64, responseTimeout: Int64) {
-    if connection.isStalled(for: limits.stallTimeout, at: now) { return close() }
+    if connection.isStalled(timeout: limits.stallTimeout, now: now) { return close() }
     if respondedCount == pipeline.count, now - lastActivity > limits.idleTimeout { return close() }
     expireCommands(startedBefore: now - responseTimeout)
     // The client may have caught up on its responses, which frees capacity.

@@ -5,12 +5,12 @@ extension RedisCommand {
   /// The commands that clients use to find the leader.
   ///
   /// The leader appears as the master of every slot, and the other servers as its replicas.
-  static let cluster = [
+  static let clusterCommands = [
     RedisCommand("HELLO [version [AUTH user password] [SETNAME name]]", "fast") {
       node, call throws(RedisValue) in
       let client = call.client
-      client.version = try requestedVersion(in: call)
-      let (id, version) = (client.id, client.version)
+      client.protocolVersion = try requestedVersion(in: call)
+      let (id, version) = (client.id, client.protocolVersion)
       node.respondWithTopology(call) { topology in
         .map([
           .text("server"), .text("redis"), .text("version"), .text(RedisTopology.version),
@@ -27,9 +27,9 @@ extension RedisCommand {
           # Server\r
           redis_version:\(RedisTopology.version)\r
           redis_mode:cluster\r
-          tcp_port:\(node.environment.settings.client.port)\r
+          tcp_port:\(node.environment.settings.clientListenAddress.port)\r
           # Clients\r
-          connected_clients:\(node.port?.clientCount ?? 0)\r
+          connected_clients:\(node.clientPort?.clientCount ?? 0)\r
           # Persistence\r
           loading:0\r
           # Replication\r
@@ -46,7 +46,7 @@ extension RedisCommand {
       case "SHARDS": node.respondWithTopology(call) { $0.shards }
       case "NODES": node.respondWithTopology(call) { $0.nodes }
       case "INFO": node.respondWithTopology(call) { $0.info }
-      default: throw unknownSubcommand(of: call)
+      default: throw unknownSubcommandError(for: call)
       }
     },
   ]
@@ -55,7 +55,7 @@ extension RedisCommand {
   ///
   /// Like a Redis server without a password, this accepts any password for the user "default".
   private static func requestedVersion(in call: Call) throws(RedisValue) -> Int {
-    guard call.arguments.count > 1 else { return call.client.version }
+    guard call.arguments.count > 1 else { return call.client.protocolVersion }
     guard let version = Int(call.keyword(at: 1)) else {
       throw .error("ERR Protocol version is not an integer or out of range")
     }

@@ -12,17 +12,20 @@ extension RedisCommand {
   static let groups: [Group] = [
     Group(
       name: "store", summary: "Reads and writes keys. Each key is a separate atomic operation.",
-      commands: store),
-    Group(name: "sessions", summary: "Makes retries safe. See chapter 7.", commands: sessions),
+      commands: storeCommands),
+    Group(
+      name: "sessions", summary: "Makes retries safe. See chapter 7.", commands: sessionCommands),
     Group(
       name: "servers", summary: "Shows or changes the configuration. See chapter 10.",
-      commands: servers),
-    Group(name: "connection", summary: "Manages this connection.", commands: connection),
-    Group(name: "cluster", summary: "Locates the leader.", commands: cluster),
-    Group(name: "server", summary: "Describes the supported commands.", commands: [command]),
+      commands: membershipCommands),
+    Group(name: "connection", summary: "Manages this connection.", commands: connectionCommands),
+    Group(name: "cluster", summary: "Locates the leader.", commands: clusterCommands),
+    Group(
+      name: "server", summary: "Describes the supported commands.", commands: [introspectionCommand]
+    ),
   ]
 
-  private static let command = RedisCommand("COMMAND [word [words]]", "loading") {
+  private static let introspectionCommand = RedisCommand("COMMAND [word [words]]", "loading") {
     _, call throws(RedisValue) in
     guard call.arguments.count > 1 else { return call.respond(.array(all.map(\.commandInfo))) }
     let names = Array(call.arguments[2...])
@@ -34,11 +37,11 @@ extension RedisCommand {
     case "DOCS":
       let docs = groups.flatMap { group in
         group.commands.filter { names.isEmpty || names.contains(where: $0.isNamed) }
-          .flatMap { [.text($0.name.lowercased()), $0.documentation(in: group)] }
+          .flatMap { [.text($0.name.lowercased()), $0.documentation(group: group)] }
       }
       call.respond(.map(docs))
     case "GETKEYS": call.respond(.array(try keys(in: names).map(RedisValue.bytes)))
-    default: throw unknownSubcommand(of: call)
+    default: throw unknownSubcommandError(for: call)
     }
   }
 
@@ -87,7 +90,7 @@ extension RedisCommand {
     ])
   }
 
-  private func documentation(in group: Group) -> RedisValue {
+  private func documentation(group: Group) -> RedisValue {
     // Report the optional arguments as a single argument, so they appear exactly as in `usage`.
     let parts = usage.split(separator: " [", maxSplits: 1)
     let required = parts[0].split(separator: " ").dropFirst().map { word -> RedisValue in

@@ -3,7 +3,7 @@ internal import Raft
 
 extension RedisCommand {
   /// Shows or changes the cluster's configuration (chapter 10). Redis has no such command.
-  static let servers = [
+  static let membershipCommands = [
     RedisCommand("SERVERS [number ...]", "admin") { node, call throws(RedisValue) in
       guard node.host.supportsMembershipChanges else {
         throw .error("ERR Membership changes require a chapter 10 cluster.")
@@ -25,8 +25,8 @@ extension RaftNode {
   func servers(in report: ServerReport) -> [ServerID] {
     let settings = environment.settings
     guard host.supportsMembershipChanges else { return settings.servers.keys.sorted() }
-    configuration.update(with: report.persistent)
-    return configuration.servers
+    configurationTracker.update(with: report.persistent)
+    return configurationTracker.servers
   }
 
   func respondWithServers(_ call: RedisCommand.Call) {

@@ -2,7 +2,7 @@ internal import Contracts
 
 extension RedisCommand {
   /// Client sessions, which deduplicate retried commands (chapter 7). Redis has no such commands.
-  static let sessions = [
+  static let sessionCommands = [
     RedisCommand("REGISTER", "write") { node, call throws(RedisValue) in
       try node.submit(ClientRequest.register.command, call) { answer in
         guard case .registered(let id) = answer else { return RaftNode.errorResponse(for: answer) }
@@ -23,8 +23,8 @@ extension RedisCommand {
         NumberedCommand(client: numbers[0], number: numbers[1], firstAwaited: numbers[2], $0)
       }
       let name = innerCall.keyword(at: 0)
-      guard let command = store.first(where: { $0.name == name }) else {
-        throw .error("ERR ONCE supports only \(store.map(\.name).joined(separator: ", "))")
+      guard let command = storeCommands.first(where: { $0.name == name }) else {
+        throw .error("ERR ONCE supports only \(storeCommands.map(\.name).joined(separator: ", "))")
       }
       try command.checkArity(innerCall)
       try command.run(node, innerCall)

@@ -3,7 +3,7 @@ internal import Raft
 
 extension RedisCommand {
   /// The key-value commands. The operation on each key is a single log entry, so it's atomic.
-  static let store = [
+  static let storeCommands = [
     RedisCommand("GET key", "readonly", "fast") { node, call throws(RedisValue) in
       try node.submit(.get(key: parseKey(call)), call)
     },
@@ -53,7 +53,7 @@ extension RaftNode {
     // A read inside a session must go through the log so that the session records it.
     let isRead = if case .get = operation { request == nil } else { false }
     try submit(request?.command ?? operation.command, isRead: isRead, call) {
-      Self.redisValue(of: $0, to: operation, checksExistenceOnly)
+      Self.redisValue(answer: $0, operation: operation, checksExistenceOnly: checksExistenceOnly)
     }
   }
 
@@ -94,7 +94,7 @@ extension RaftNode {
   }
 
   private static func redisValue(
-    of answer: KeyValue.Answer, to operation: KeyValue.Operation, _ checksExistenceOnly: Bool
+    answer: KeyValue.Answer, operation: KeyValue.Operation, checksExistenceOnly: Bool
   ) -> RedisValue {
     switch (answer, operation) {
     case (.done, .put), (.swapped(true), .compareAndSet): .ok

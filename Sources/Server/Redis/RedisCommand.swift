@@ -92,7 +92,7 @@ extension RaftNode {
 
 extension RedisCommand {
   /// The commands that clients send when they connect. The responses imitate a Redis Cluster node.
-  static let connection = [
+  static let connectionCommands = [
     RedisCommand("PING [text]", "fast") { _, call in
       call.respond(call.arguments.count > 1 ? .bytes(call.arguments[1]) : .simpleString("PONG"))
     },
@@ -114,11 +114,11 @@ extension RedisCommand {
       switch call.keyword(at: 1) {
       case "ID": call.respond(.integer(call.client.id))
       case "SETINFO", "SETNAME": call.respond(.ok)
-      default: throw unknownSubcommand(of: call)
+      default: throw unknownSubcommandError(for: call)
       }
     },
     RedisCommand("CONFIG GET [names]", "admin") { _, call throws(RedisValue) in
-      guard call.keyword(at: 1) == "GET" else { throw unknownSubcommand(of: call) }
+      guard call.keyword(at: 1) == "GET" else { throw unknownSubcommandError(for: call) }
       let settings = ["SAVE": "", "APPENDONLY": "yes", "APPENDFSYNC": "always"]
       let pairs = (2..<call.arguments.count).flatMap { index -> [RedisValue] in
         settings[call.keyword(at: index)].map { [.bytes(call.arguments[index]), .text($0)] } ?? []
@@ -127,7 +127,7 @@ extension RedisCommand {
     },
   ]
 
-  static func unknownSubcommand(of call: Call) -> RedisValue {
+  static func unknownSubcommandError(for call: Call) -> RedisValue {
     .error("ERR unknown subcommand '\(call.keyword(at: 1))' of \(call.keyword(at: 0))")
   }
 }

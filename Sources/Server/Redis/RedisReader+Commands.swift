@@ -22,20 +22,20 @@ extension RedisReader {
   ///
   /// - Throws: If the input is malformed. The reader can't recover, so close the connection.
   package mutating func nextCommand() throws(MalformedDataError) -> [[UInt8]]? {
-    while partial.remainingCount > 0 || count > 0 {
-      if partial.remainingCount > 0 {
+    while partialCommand.remainingCount > 0 || bufferedByteCount > 0 {
+      if partialCommand.remainingCount > 0 {
         guard let argument = try nextArgument() else { return nil }
-        partial.arguments.append(argument)
-        partial.remainingCount -= 1
-        guard partial.remainingCount == 0 else { continue }
-        defer { partial = PartialCommand() }
-        return partial.arguments
-      } else if bytes[start] == UInt8(ascii: "*") {
+        partialCommand.arguments.append(argument)
+        partialCommand.remainingCount -= 1
+        guard partialCommand.remainingCount == 0 else { continue }
+        defer { partialCommand = PartialCommand() }
+        return partialCommand.arguments
+      } else if bytes[readOffset] == UInt8(ascii: "*") {
         guard let line = try nextLine() else { return nil }
         let argumentCount = try Self.parseInteger(line, "invalid multibulk length")
-        guard argumentCount <= Self.maxArrayCount else { throw Self.tooManyItems }
-        partial.remainingCount = max(0, argumentCount)
-        partial.arguments.reserveCapacity(partial.remainingCount)
+        guard argumentCount <= Self.maxArrayCount else { throw Self.tooManyItemsError }
+        partialCommand.remainingCount = max(0, argumentCount)
+        partialCommand.arguments.reserveCapacity(partialCommand.remainingCount)
       } else {
         guard let line = try nextInlineLine() else { return nil }
         let arguments = try Self.inlineArguments(in: line)
@@ -46,45 +46,49 @@ extension RedisReader {
   }
 
   private mutating func nextArgument() throws(MalformedDataError) -> [UInt8]? {
-    if partial.nextLength == nil {
-      guard count > 0 else { return nil }
-      guard bytes[start] == UInt8(ascii: "$") else {
-        let foundCharacter = Unicode.Scalar(bytes[start]).escaped(asASCII: true)
+    if partialCommand.nextLength == nil {
+      guard bufferedByteCount > 0 else { return nil }
+      guard bytes[readOffset] == UInt8(ascii: "$") else {
+        let foundCharacter = Unicode.Scalar(bytes[readOffset]).escaped(asASCII: true)
         throw MalformedDataError("expected '$', got '\(foundCharacter)'")
       }
       guard let line = try nextLine() else { return nil }
       let length = try Self.parseBulkLength(line)
-      partial.size += length
-      guard partial.size <= Self.maxCommandSize else { throw Self.tooLong }
-      partial.nextLength = length
+      partialCommand.size += length
+      guard partialCommand.size <= Self.maxCommandSize else { throw Self.tooLongError }
+      partialCommand.nextLength = length
     }
-    var index = start
-    guard let length = partial.nextLength, let argument = try bulkContent(at: &index, length) else {
+    var index = readOffset
+    guard let length = partialCommand.nextLength,
+      let argument = try bulkContent(at: &index, length: length)
+    else {
       return nil
     }
-    start = index
-    partial.nextLength = nil
+    readOffset = index
+    partialCommand.nextLength = nil
     return argument
   }
 
   /// Consumes the next line and returns it without its type prefix.
   private mutating func nextLine() throws(MalformedDataError) -> ArraySlice<UInt8>? {
-    var index = start
+    var index = readOffset
     guard let line = try line(at: &index) else { return nil }
-    start = index
+    readOffset = index
     return line.dropFirst()
   }
 
   /// Consumes the line of an inline command, which may end with a bare LF.
   private mutating func nextInlineLine() throws(MalformedDataError) -> ArraySlice<UInt8>? {
-    let limit = min(bytes.count, start + Self.maxInlineLength + 1)
-    let scanStart = max(start, partial.scanOffset)
+    let limit = min(bytes.count, readOffset + Self.maxInlineLength + 1)
+    let scanStart = max(readOffset, partialCommand.scanOffset)
     guard let end = bytes[scanStart..<limit].firstIndex(of: 10) else {
-      if count > Self.maxInlineLength { throw MalformedDataError("too big inline request") }
-      partial.scanOffset = bytes.count
+      if bufferedByteCount > Self.maxInlineLength {
+        throw MalformedDataError("too big inline request")
+      }
+      partialCommand.scanOffset = bytes.count
       return nil
     }
-    defer { start = end + 1 }
-    return bytes[start..<end]
+    defer { readOffset = end + 1 }
+    return bytes[readOffset..<end]
   }
 }

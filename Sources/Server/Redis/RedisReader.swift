@@ -15,23 +15,23 @@ package struct RedisReader {
   private static let maxDepth = 8
 
   private(set) var bytes: [UInt8] = []
-  var start = 0
+  var readOffset = 0
   /// The next value can't be complete until more than this many bytes are buffered.
   private var retryThreshold = 0
-  var partial = PartialCommand()
+  var partialCommand = PartialCommand()
 
   package init() {}
 
   /// The number of buffered bytes that haven't been parsed yet.
-  var count: Int { bytes.count - start }
+  var bufferedByteCount: Int { bytes.count - readOffset }
 
   package mutating func add(_ newBytes: some Collection<UInt8>) {
-    if start == bytes.count {
+    if readOffset == bytes.count {
       bytes.removeAll(keepingCapacity: bytes.capacity <= 1 << 16)
-      (start, partial.scanOffset) = (0, 0)
-    } else if start > 1 << 16 {
-      bytes.removeFirst(start)
-      (start, partial.scanOffset) = (0, max(0, partial.scanOffset - start))
+      (readOffset, partialCommand.scanOffset) = (0, 0)
+    } else if readOffset > 1 << 16 {
+      bytes.removeFirst(readOffset)
+      (readOffset, partialCommand.scanOffset) = (0, max(0, partialCommand.scanOffset - readOffset))
     }
     bytes.append(contentsOf: newBytes)
   }
@@ -40,10 +40,10 @@ package struct RedisReader {
   ///
   /// - Throws: If the input is malformed. The reader can't recover, so close the connection.
   package mutating func next() throws(MalformedDataError) -> RedisValue? {
-    guard count > retryThreshold else { return nil }
-    var index = start
+    guard bufferedByteCount > retryThreshold else { return nil }
+    var index = readOffset
     guard let value = try value(at: &index, depth: 0) else { return nil }
-    start = index
+    readOffset = index
     retryThreshold = 0
     return value
   }
@@ -60,13 +60,13 @@ package struct RedisReader {
     case "$":
       if rest.elementsEqual("-1".utf8) { return .null }
       let length = try Self.parseBulkLength(rest)
-      guard index + length - start <= Self.maxCommandSize else { throw Self.tooLong }
-      return try bulkContent(at: &index, length).map(RedisValue.bytes)
+      guard index + length - readOffset <= Self.maxCommandSize else { throw Self.tooLongError }
+      return try bulkContent(at: &index, length: length).map(RedisValue.bytes)
     case "*":
       let itemCount = try Self.parseInteger(rest, "invalid multibulk length")
       if itemCount == -1 { return .null }
       guard (0...Self.maxArrayCount).contains(itemCount), depth < Self.maxDepth else {
-        throw Self.tooManyItems
+        throw Self.tooManyItemsError
       }
       var values: [RedisValue] = []
       values.reserveCapacity(itemCount)
@@ -82,12 +82,12 @@ package struct RedisReader {
   }
 
   /// Reads the body of a bulk string whose header has already been parsed.
-  mutating func bulkContent(at index: inout Int, _ length: Int) throws(MalformedDataError)
+  mutating func bulkContent(at index: inout Int, length: Int) throws(MalformedDataError)
     -> [UInt8]?
   {
     let end = index + length
     guard end + 2 <= bytes.count else {
-      retryThreshold = end + 1 - start
+      retryThreshold = end + 1 - readOffset
       return nil
     }
     guard bytes[end] == 13, bytes[end + 1] == 10 else {
@@ -104,7 +104,7 @@ package struct RedisReader {
     while end < limit, bytes[end] != 10 { end += 1 }
     guard end < limit else {
       guard limit == bytes.count else { throw MalformedDataError("a line is too long") }
-      retryThreshold = count
+      retryThreshold = bufferedByteCount
       return nil
     }
     guard end > index, bytes[end - 1] == 13 else {
@@ -114,9 +114,9 @@ package struct RedisReader {
     return bytes[index..<end - 1]
   }
 
-  static let tooManyItems = MalformedDataError(
+  static let tooManyItemsError = MalformedDataError(
     "invalid multibulk length: a command can't exceed \(maxArrayCount) arguments")
-  static let tooLong = MalformedDataError(
+  static let tooLongError = MalformedDataError(
     "invalid bulk length: a command can't exceed \(maxCommandSize) bytes")
 
   static func parseBulkLength(_ digits: ArraySlice<UInt8>) throws(MalformedDataError) -> Int {

@@ -29,7 +29,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
   private let state = Mutex(State())
   private let onFailure: @Sendable (any Error) -> Void
   /// Whether the server should rewrite its log at startup, regardless of the log's size.
-  let wantsRewrite: Bool
+  let forcesRewrite: Bool
 
   /// Opens and locks the folder for the server that `owner` identifies.
   ///
@@ -39,15 +39,15 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
   /// - Throws: `StorageError` if the folder is in use or belongs to another server, or
   ///   `SystemError` for any other failure.
   init(
-    _ folder: URL, of owner: String, onDataLoss: ((String) -> Void)? = nil,
+    _ folder: URL, owner: String, onDataLoss: ((String) -> Void)? = nil,
     onFailure: @escaping @Sendable (any Error) -> Void
   ) throws {
     self.folder = folder
     self.onFailure = onFailure
-    lock = try FileLock.lockingServerFolder(in: folder)
+    lock = try FileLock.lockServerFolder(folder)
     try Self.claim(folder, for: owner)
     journal = try onDataLoss.map { try UnsyncedWriteJournal(folder, onDataLoss: $0) }
-    wantsRewrite = journal?.wantsRewrite ?? false
+    forcesRewrite = journal?.forcesRewrite ?? false
   }
 
   /// Checks the folder's `.owner` file, or creates it if the folder is empty.
@@ -130,7 +130,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
       try file.sync()
       try journal?.didSync(file)
       let duration = MonotonicClock.nanoseconds - start
-      state.withLock { $0.statistics.add(duration, serving: 1) }
+      state.withLock { $0.statistics.recordSync(duration, batchSize: 1) }
     }
   }
 

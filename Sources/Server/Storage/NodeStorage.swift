@@ -18,14 +18,14 @@ enum NodeStorage: Sendable {
   ) throws(StorageError) -> NodeStorage {
     do {
       guard managesOwnFiles else {
-        let file = try WriteAheadLog(settings.folder, of: settings.id)
+        let file = try WriteAheadLog(settings.folder, server: settings.id)
         if let notice = file.repairNotice { onRepair(notice) }
         let recoveredState = file.state
         return .log(GroupCommitter(file), recoveredState)
       }
       return .files(
         try DiskFolder(
-          settings.folder, of: "\(settings.id) of chapter \(chapter)",
+          settings.folder, owner: "\(settings.id) of chapter \(chapter)",
           onDataLoss: settings.simulatesPowerFailures ? onRepair : nil, onFailure: onFailure))
     } catch {
       throw StorageError(error)
@@ -39,7 +39,7 @@ enum NodeStorage: Sendable {
     }
   }
 
-  var saved: PersistentState {
+  var initialState: PersistentState {
     if case .log(_, let state) = self { state } else { PersistentState() }
   }
 
@@ -50,18 +50,18 @@ enum NodeStorage: Sendable {
 
 /// Counts and timings of a server's fsyncs.
 struct DiskStatistics: Hashable, Sendable {
-  private(set) var fsyncs = 0
+  private(set) var fsyncCount = 0
   /// The total number of saves that the fsyncs made durable.
-  private(set) var saves = 0
-  private(set) var nanoseconds: Int64 = 0
-  private(set) var longest: Int64 = 0
+  private(set) var saveCount = 0
+  private(set) var totalNanoseconds: Int64 = 0
+  private(set) var maxNanoseconds: Int64 = 0
 
   /// Records an fsync that took `duration` nanoseconds.
-  mutating func add(_ duration: Int64, serving saves: Int) {
-    fsyncs += 1
-    self.saves += saves
-    nanoseconds += duration
-    longest = max(longest, duration)
+  mutating func recordSync(_ duration: Int64, batchSize saves: Int) {
+    fsyncCount += 1
+    self.saveCount += saves
+    totalNanoseconds += duration
+    maxNanoseconds = max(maxNanoseconds, duration)
   }
 }
 

@@ -6,7 +6,7 @@ internal import Raft
 /// The snapshot file that the host maintains: a checksum followed by the encoded snapshot.
 extension Snapshot {
   /// Loads the snapshot from a server's folder, or returns nil if the folder has no snapshot.
-  static func stored(in folder: URL) throws -> Snapshot? {
+  static func load(from folder: URL) throws -> Snapshot? {
     let url = folder.appendingPathComponent("snapshot")
     guard let file = try DurableFile(existing: url) else { return nil }
     let bytes = try file.contents()

@@ -61,7 +61,7 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
 
 extension FileLock {
   /// Creates a server's folder if necessary and locks it for this process.
-  static func lockingServerFolder(in folder: URL) throws -> FileLock {
+  static func lockServerFolder(_ folder: URL) throws -> FileLock {
     try DurableFile.createDirectory(folder)
     guard let lock = try FileLock(folder.appendingPathComponent(".lock")) else {
       throw StorageError.inUse(folder: folder.path)

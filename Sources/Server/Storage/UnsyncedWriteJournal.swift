@@ -25,7 +25,7 @@ final class UnsyncedWriteJournal {
   private var record = Record()
   /// The journal file. Each change appends a full record, so the last complete line is current.
   private let file: DurableFile
-  private let manager = FileManager.default
+  private let fileManager = FileManager.default
 
   /// Opens the journal and simulates a power failure at the end of the server's previous run.
   ///
@@ -52,7 +52,7 @@ final class UnsyncedWriteJournal {
   /// Whether the server should rewrite its log. This is true on every second startup.
   ///
   /// Rewriting right after the first power failure would hide how the server handled a torn write.
-  var wantsRewrite: Bool { record.starts % 2 == 1 }
+  var forcesRewrite: Bool { record.starts % 2 == 1 }
 
   // MARK: - Recording
 
@@ -74,8 +74,8 @@ final class UnsyncedWriteJournal {
 
   func willReplace(_ name: String, with temporary: String) throws {
     for name in [name, temporary] where record.changedNames[name] == nil {
-      let exists = manager.fileExists(atPath: url(name).path)
-      if exists { try manager.linkItem(at: url(name), to: backupURL(name)) }
+      let exists = fileManager.fileExists(atPath: url(name).path)
+      if exists { try fileManager.linkItem(at: url(name), to: backupURL(name)) }
       record.changedNames[name] = exists
     }
     try write()
@@ -85,7 +85,7 @@ final class UnsyncedWriteJournal {
     let changedNames = exchange(&record.changedNames, with: [:])
     try write()
     for (name, hasBackup) in changedNames where hasBackup {
-      try manager.removeItem(at: backupURL(name))
+      try fileManager.removeItem(at: backupURL(name))
     }
   }
 
@@ -97,18 +97,18 @@ final class UnsyncedWriteJournal {
   private func backupURL(_ name: String) -> URL { url(".kept-" + name) }
 
   private func serverFileNames() throws -> [String] {
-    try manager.contentsOfDirectory(atPath: folder.path).filter { !$0.hasPrefix(".") }.sorted()
+    try fileManager.contentsOfDirectory(atPath: folder.path).filter { !$0.hasPrefix(".") }.sorted()
   }
 
   /// Undoes the creations and renames since the folder was last fsynced.
   private func revertDirectoryChanges() throws {
     for (name, hasBackup) in record.changedNames {
-      try? manager.removeItem(at: url(name))
-      if hasBackup { try manager.moveItem(at: backupURL(name), to: url(name)) }
+      try? fileManager.removeItem(at: url(name))
+      if hasBackup { try fileManager.moveItem(at: backupURL(name), to: url(name)) }
     }
-    for name in try manager.contentsOfDirectory(atPath: folder.path) where name.hasPrefix(".kept-")
-    {
-      try manager.removeItem(at: url(name))
+    for name in try fileManager.contentsOfDirectory(atPath: folder.path)
+    where name.hasPrefix(".kept-") {
+      try fileManager.removeItem(at: url(name))
     }
   }
 

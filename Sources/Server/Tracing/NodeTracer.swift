@@ -6,42 +6,42 @@ internal import Tracing
 /// Records a server's events in the simulator's trace format and logs its role changes.
 final class NodeTracer: Sendable {
   private struct State {
-    var report: ServerReport
+    var lastReport: ServerReport
     /// The ID of the last message delivered, or nil if a timer or command has run since then.
     var lastMessageID: Int?
-    var saved: Trace.State
+    var durableState: Trace.State
     var clientCount = 0
-    var received = ReceivedSnapshots()
+    var receivedSnapshots = ReceivedSnapshots()
   }
 
   private let id: ServerID
   private let file: TraceFile?
   private let roleLogger: RoleChangeLogger?
-  private let tracked: Mutex<State>
+  private let trackedState: Mutex<State>
   /// The limit on `applied` events per observation, since a restart reapplies the whole log.
   private static let maxAppliedEvents = 1_000
 
-  init(_ file: TraceFile?, _ roleLogger: RoleChangeLogger?, of id: ServerID) {
+  init(_ file: TraceFile?, _ roleLogger: RoleChangeLogger?, server id: ServerID) {
     self.id = id
     self.file = file
     self.roleLogger = roleLogger
     let report = ServerReport(persistent: PersistentState())
-    tracked = Mutex(State(report: report, saved: Trace.State(report.persistent)))
+    trackedState = Mutex(State(lastReport: report, durableState: Trace.State(report.persistent)))
   }
 
   /// Records that the server has started, along with the state that it recovered.
   func begin(with report: ServerReport) {
     guard file != nil else { return }
-    tracked.withLock { current in
-      current.report = report
-      current.saved = Trace.State(report.persistent)
+    trackedState.withLock { current in
+      current.lastReport = report
+      current.durableState = Trace.State(report.persistent)
     }
     add(.started(id, report))
   }
 
   private func add(_ event: @autoclosure () -> Trace.Event) { file?.add { event().at($0) } }
 
-  private func setLastMessageID(_ id: Int?) { tracked.withLock { $0.lastMessageID = id } }
+  private func setLastMessageID(_ id: Int?) { trackedState.withLock { $0.lastMessageID = id } }
 
   // MARK: - State changes
 
@@ -50,7 +50,7 @@ final class NodeTracer: Sendable {
     let request: AnyMessage
     let reply: AnyMessage
     let peer: ServerID
-    let number: Int
+    let messageID: Int
   }
 
   /// Records the changes since the last observation. Call this method on the server's actor.
@@ -59,17 +59,17 @@ final class NodeTracer: Sendable {
   func observe(_ report: ServerReport, after call: HandledRequest? = nil) {
     roleLogger?.observe(report)
     guard file != nil else { return }
-    let previousReport = tracked.withLock { exchange(&$0.report, with: report) }
+    let previousReport = trackedState.withLock { exchange(&$0.lastReport, with: report) }
     var event = Trace.Event.changed(
-      id, by: call?.request.kind.request, from: previousReport, to: report)
-    tracked.withLock { current in
-      event.installedSnapshotIndex = current.received.process(event)?.lastIncludedIndex
-      event.number = call?.number ?? current.lastMessageID
+      id, handler: call?.request.kind.request, from: previousReport, to: report)
+    trackedState.withLock { current in
+      event.installedSnapshotIndex = current.receivedSnapshots.process(event)?.lastIncludedIndex
+      event.number = call?.messageID ?? current.lastMessageID
     }
     guard call != nil || event.after != nil || event.log != nil else { return }
     (event.peer, event.message) = (call?.peer, call.map { Trace.Message($0.reply.base) })
     add(event)
-    if let role = Trace.Event.role(id, from: previousReport, to: report) { add(role) }
+    if let role = Trace.Event.roleChange(id, from: previousReport, to: report) { add(role) }
     traceApplied(report, since: previousReport)
   }
 
@@ -84,23 +84,23 @@ final class NodeTracer: Sendable {
     }
   }
 
-  func saved(_ state: PersistentState) {
+  func recordSave(_ state: PersistentState) {
     let current = Trace.State(state)
-    if tracked.withLock({ exchange(&$0.saved, with: current) }) != current {
+    if trackedState.withLock({ exchange(&$0.durableState, with: current) }) != current {
       add(.saved(id, state))
     }
   }
 
   // MARK: - Timers and clients
 
-  func timer(_ kind: Trace.Kind, _ timer: TimerKind, dueIn period: Int64? = nil) {
+  func recordTimer(_ kind: Trace.Kind, _ timer: TimerKind, dueIn period: Int64? = nil) {
     if kind == .timerElapsed { setLastMessageID(nil) }
-    file?.add { time in .timer(kind, timer, of: id, due: period.map { time + $0 }).at(time) }
+    file?.add { time in .timer(kind, timer, server: id, due: period.map { time + $0 }).at(time) }
   }
 
   /// Records a submitted command and returns a new ID for its client.
-  func submitted(_ command: Command) -> Int {
-    let client = tracked.withLock { current in
+  func recordSubmission(_ command: Command) -> Int {
+    let client = trackedState.withLock { current in
       current.clientCount += 1
       current.lastMessageID = nil
       return current.clientCount
@@ -109,31 +109,33 @@ final class NodeTracer: Sendable {
     return client
   }
 
-  func answered(_ command: Command, _ outcome: Outcome, to client: Int) {
+  func recordOutcome(_ command: Command, _ outcome: Outcome, client: Int) {
     add(.answered(id, command, outcome, number: client))
   }
 
   // MARK: - Messages
 
   /// Records an outgoing message. If the message couldn't be sent, records the loss too.
-  func sent(
+  func recordSend(
     _ message: AnyMessage, _ messageID: Int, to peer: ServerID, inReplyTo request: Int? = nil,
     _ loss: LossReason?
   ) {
-    add(.sent(message, messageID, from: id, to: peer, answering: request))
-    if let loss { lost(messageID, from: id, to: peer, loss) }
+    add(.sent(message, messageID, from: id, to: peer, inReplyTo: request))
+    if let loss { recordLoss(messageID, from: id, to: peer, loss) }
   }
 
-  func lost(_ messageID: Int, from sender: ServerID, to receiver: ServerID, _ loss: LossReason) {
+  func recordLoss(
+    _ messageID: Int, from sender: ServerID, to receiver: ServerID, _ loss: LossReason
+  ) {
     add(.lost(messageID, from: sender, to: receiver, loss))
   }
 
-  func timedOut(_ messageID: Int, to peer: ServerID) {
+  func recordTimeout(_ messageID: Int, peer: ServerID) {
     add(Trace.Event(.unreachable, id, peer: peer, number: messageID) { _ in })
   }
 
   /// Records an incoming message in full, since the sender may be killed before writing its trace.
-  func delivered(
+  func recordDelivery(
     _ message: AnyMessage, _ messageID: Int, from peer: ServerID, inReplyTo request: Int? = nil
   ) {
     guard file != nil else { return }
@@ -141,7 +143,7 @@ final class NodeTracer: Sendable {
     let event = Trace.Event(.delivered, id, peer: peer, number: messageID) {
       ($0.message, $0.inReplyTo) = (Trace.Message(message.base), request)
     }
-    tracked.withLock { _ = $0.received.process(event) }
+    trackedState.withLock { _ = $0.receivedSnapshots.process(event) }
     add(event)
   }
 }

@@ -13,9 +13,9 @@ final class RoleChangeLogger: Sendable {
 
   private let id: ServerID
   private let log: @Sendable (String) -> Void
-  private let last = Mutex(RoleState())
+  private let lastState = Mutex(RoleState())
 
-  init(of id: ServerID, _ log: @escaping @Sendable (String) -> Void) {
+  init(server id: ServerID, log: @escaping @Sendable (String) -> Void) {
     self.id = id
     self.log = log
   }
@@ -23,7 +23,7 @@ final class RoleChangeLogger: Sendable {
   /// Logs any role change. Call this method on the server's actor, so that changes arrive in order.
   func observe(_ report: ServerReport) {
     let current = RoleState(role: report.role, term: report.currentTerm, leader: report.leader)
-    let previous = last.withLock { exchange(&$0, with: current) }
+    let previous = lastState.withLock { exchange(&$0, with: current) }
     guard current != previous else { return }
     switch (current.role, current.leader) {
     case (.follower, let leader?): log("\(id) follows \(leader) in term \(current.term)")

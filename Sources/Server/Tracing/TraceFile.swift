@@ -9,7 +9,7 @@ internal import Tracing
 /// If the process is killed, the latest events are lost and the last line may be incomplete.
 final class TraceFile: @unchecked Sendable {
   private struct Queue {
-    var pending: [Trace.Event] = []
+    var pendingEvents: [Trace.Event] = []
     var isWriting = false
     var isClosed = false
   }
@@ -32,7 +32,7 @@ final class TraceFile: @unchecked Sendable {
   ///   - start: The `MonotonicClock` reading to use as time 0.
   ///   - maxPendingEvents: How many events may be waiting to be written.
   init(
-    _ url: URL, of id: ServerID, header: Trace.Header, since start: Int64,
+    _ url: URL, server id: ServerID, header: Trace.Header, startTime start: Int64,
     maxBytes: Int = 64 << 20, maxPendingEvents: Int = 50_000
   ) throws(StorageError) {
     self.id = id
@@ -54,24 +54,25 @@ final class TraceFile: @unchecked Sendable {
     let shouldStartWriter = queue.withLock { queue -> Bool in
       guard !queue.isClosed else { return false }
       let time = MonotonicClock.nanoseconds - start
-      if queue.pending.count < maxPendingEvents {
-        queue.pending.append(makeEvent(time))
+      if queue.pendingEvents.count < maxPendingEvents {
+        queue.pendingEvents.append(makeEvent(time))
       } else {
-        queue.pending.append(truncationEvent(time, "events arrive faster than they can be written"))
+        queue.pendingEvents.append(
+          truncationEvent(time, "events arrive faster than they can be written"))
         queue.isClosed = true
       }
       return !exchange(&queue.isWriting, with: true)
     }
-    if shouldStartWriter { worker.run { self.write() } }
+    if shouldStartWriter { worker.run { self.writePendingEvents() } }
   }
 
   private func truncationEvent(_ time: Int64, _ reason: String) -> Trace.Event {
-    var event = Trace.Event(at: time, .untold, id)
+    var event = Trace.Event(time: time, .untold, id)
     event.sentence = "\(id)'s trace ends here: \(reason)"
     return event
   }
 
-  private func write() {
+  private func writePendingEvents() {
     while let events = takePending() {
       var lines = Data()
       do {
@@ -103,9 +104,9 @@ final class TraceFile: @unchecked Sendable {
 
   private func takePending() -> [Trace.Event]? {
     queue.withLock { queue in
-      defer { queue.pending = [] }
-      queue.isWriting = !queue.pending.isEmpty
-      return queue.isWriting ? queue.pending : nil
+      defer { queue.pendingEvents = [] }
+      queue.isWriting = !queue.pendingEvents.isEmpty
+      return queue.isWriting ? queue.pendingEvents : nil
     }
   }
 

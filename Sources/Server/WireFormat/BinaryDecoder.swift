@@ -77,7 +77,7 @@ private struct UnkeyedContainer: UnkeyedDecodingContainer {
 
   init(_ decoder: BinaryDecoder) throws {
     self.decoder = decoder
-    let count = Int(try decoder.reader.readFixed())
+    let count = Int(try decoder.reader.readFixed32())
     guard count <= decoder.reader.count else {
       throw MalformedDataError("length exceeds the remaining data")
     }

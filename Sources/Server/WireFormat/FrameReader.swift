@@ -5,22 +5,22 @@ internal import Contracts
 /// To bound memory use, a message larger than `limit` is rejected as soon as its length is read.
 struct FrameReader {
   private var bytes: [UInt8] = []
-  private var start = 0
+  private var readOffset = 0
   /// The maximum size of subsequent messages.
   var limit: Int
 
   init(limit: Int = PeerMessage.maxSize) { self.limit = limit }
 
   /// The number of buffered bytes that haven't been parsed yet.
-  var count: Int { bytes.count - start }
+  var bufferedByteCount: Int { bytes.count - readOffset }
 
   mutating func add(_ newBytes: some Collection<UInt8>) {
-    if start == bytes.count {
+    if readOffset == bytes.count {
       bytes.removeAll(keepingCapacity: bytes.capacity < 1 << 20)
-      start = 0
-    } else if start > 1 << 16, start > bytes.count / 2 {
-      bytes.removeFirst(start)
-      start = 0
+      readOffset = 0
+    } else if readOffset > 1 << 16, readOffset > bytes.count / 2 {
+      bytes.removeFirst(readOffset)
+      readOffset = 0
     }
     bytes.append(contentsOf: newBytes)
   }
@@ -29,16 +29,16 @@ struct FrameReader {
   ///
   /// - Throws: If the input is malformed. The reader can't recover, so close the connection.
   mutating func next() throws(MalformedDataError) -> PeerMessage? {
-    guard count >= PeerMessage.lengthSize else { return nil }
-    var reader = ByteReader(bytes[start..<start + PeerMessage.lengthSize])
-    let length = Int(try reader.readFixed())
+    guard bufferedByteCount >= PeerMessage.lengthSize else { return nil }
+    var reader = ByteReader(bytes[readOffset..<readOffset + PeerMessage.lengthSize])
+    let length = Int(try reader.readFixed32())
     guard length <= limit else {
       throw MalformedDataError("a message of \(length) bytes exceeds the limit of \(limit)")
     }
-    guard count >= PeerMessage.lengthSize + length else { return nil }
-    let bodyStart = start + PeerMessage.lengthSize
+    guard bufferedByteCount >= PeerMessage.lengthSize + length else { return nil }
+    let bodyStart = readOffset + PeerMessage.lengthSize
     let message = try PeerMessage(bytes[bodyStart..<bodyStart + length])
-    start = bodyStart + length
+    readOffset = bodyStart + length
     return message
   }
 }

@@ -79,7 +79,7 @@ extension PeerMessage {
       }
       let requestID = try reader.readInt()
       let message = try reader.decode(AnyMessage.kinds[index].type)
-      self = .raft(number: requestID, AnyMessage(message))
+      self = .raft(requestID: requestID, AnyMessage(message))
     }
     try reader.expectEnd()
   }

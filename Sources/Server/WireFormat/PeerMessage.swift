@@ -12,7 +12,7 @@ enum PeerMessage: Hashable {
   /// Explains why the connection is about to be closed.
   case rejection(String)
   /// A Raft request or reply. A reply carries the same ID as its request.
-  case raft(number: Int, AnyMessage)
+  case raft(requestID: Int, AnyMessage)
 }
 
 /// The handshake that opens a connection.

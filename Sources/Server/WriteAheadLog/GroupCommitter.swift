@@ -22,9 +22,9 @@ final class GroupCommitter: @unchecked Sendable {
   typealias Completion = @Sendable ((any Error)?) -> Void
 
   private struct Queue {
-    var saved: PersistentState
-    var current: CommitBatch<Completion>?
-    var next: CommitBatch<Completion>?
+    var durableState: PersistentState
+    var currentBatch: CommitBatch<Completion>?
+    var nextBatch: CommitBatch<Completion>?
     var failure: (any Error)?
     var statistics = DiskStatistics()
   }
@@ -34,7 +34,7 @@ final class GroupCommitter: @unchecked Sendable {
   private let queue: Mutex<Queue>
 
   init(_ file: sending WriteAheadLog) {
-    queue = Mutex(Queue(saved: file.state))
+    queue = Mutex(Queue(durableState: file.state))
     self.file = file
   }
 
@@ -48,18 +48,18 @@ final class GroupCommitter: @unchecked Sendable {
     let (isComplete, failure, startsWorker) = queue.withLock {
       queue -> (Bool, (any Error)?, Bool) in
       if let failure = queue.failure { return (true, failure, false) }
-      if queue.next != nil {
-        queue.next?.add(completion, for: state)
-      } else if let current = queue.current {
+      if queue.nextBatch != nil {
+        queue.nextBatch?.add(completion, for: state)
+      } else if let current = queue.currentBatch {
         if current.state == state {
-          queue.current?.callbacks.append(completion)
+          queue.currentBatch?.callbacks.append(completion)
         } else {
-          queue.next = CommitBatch(state: state, callbacks: [completion])
+          queue.nextBatch = CommitBatch(state: state, callbacks: [completion])
         }
-      } else if queue.saved == state {
+      } else if queue.durableState == state {
         return (true, nil, false)
       } else {
-        queue.current = CommitBatch(state: state, callbacks: [completion])
+        queue.currentBatch = CommitBatch(state: state, callbacks: [completion])
         return (false, nil, true)
       }
       return (false, nil, false)
@@ -69,23 +69,23 @@ final class GroupCommitter: @unchecked Sendable {
   }
 
   private func writeBatches() {
-    while let state = queue.withLock({ $0.current?.state }) {
+    while let state = queue.withLock({ $0.currentBatch?.state }) {
       let start = MonotonicClock.nanoseconds
       do {
         try file.save(state)
       } catch {
         return fail(error)
       }
-      finish(state, after: MonotonicClock.nanoseconds - start)
+      finish(state, duration: MonotonicClock.nanoseconds - start)
     }
   }
 
-  private func finish(_ state: PersistentState, after duration: Int64) {
+  private func finish(_ state: PersistentState, duration: Int64) {
     let completions = queue.withLock { queue in
-      let completions = queue.current?.callbacks ?? []
-      queue.saved = state
-      queue.current = queue.next.take()
-      queue.statistics.add(duration, serving: completions.count)
+      let completions = queue.currentBatch?.callbacks ?? []
+      queue.durableState = state
+      queue.currentBatch = queue.nextBatch.take()
+      queue.statistics.recordSync(duration, batchSize: completions.count)
       return completions
     }
     for completion in completions { completion(nil) }
@@ -95,7 +95,8 @@ final class GroupCommitter: @unchecked Sendable {
   private func fail(_ error: any Error) {
     let completions = queue.withLock { queue in
       queue.failure = error
-      return (queue.current.take()?.callbacks ?? []) + (queue.next.take()?.callbacks ?? [])
+      return (queue.currentBatch.take()?.callbacks ?? [])
+        + (queue.nextBatch.take()?.callbacks ?? [])
     }
     for completion in completions { completion(error) }
   }

@@ -12,7 +12,7 @@ struct ParsedLog {
   let isWorthRewriting: Bool
 
   /// Returns the file header: "raft log", the version, the server ID, and their checksum.
-  static func header(of id: ServerID, version: UInt32 = WriteAheadLog.version) -> [UInt8] {
+  static func header(server id: ServerID, version: UInt32 = WriteAheadLog.version) -> [UInt8] {
     var writer = ByteWriter()
     for byte in Self.magic { writer.put(byte: byte) }
     writer.put(fixed: version)
@@ -25,13 +25,13 @@ struct ParsedLog {
   static let headerSize = 20
 
   /// - Throws: `StorageError` if the log is corrupt or belongs to another server.
-  init(_ bytes: [UInt8], of id: ServerID, path: String, after snapshot: Snapshot? = nil)
+  init(_ bytes: [UInt8], server id: ServerID, path: String, snapshot: Snapshot? = nil)
     throws(StorageError)
   {
-    let isNew = try Self.checkHeader(bytes, of: id, path: path)
+    let isNew = try Self.checkHeader(bytes, server: id, path: path)
     // The log is always created before the first snapshot, and only the log holds the vote.
     if isNew, snapshot != nil { throw .missing(file: path) }
-    var recoveredState = RecoveredState(after: snapshot)
+    var recoveredState = RecoveredState(snapshot: snapshot)
     var end = isNew ? 0 : Self.headerSize
     var notice: String?
     while end < bytes.count, !isNew {
@@ -59,16 +59,16 @@ struct ParsedLog {
 
   /// Validates the header. Returns true if the file is new or a crash interrupted its creation.
   private static func checkHeader(
-    _ bytes: [UInt8], of id: ServerID, path: String
+    _ bytes: [UInt8], server id: ServerID, path: String
   ) throws(StorageError) -> Bool {
-    let expectedHeader = header(of: id)
+    let expectedHeader = header(server: id)
     if bytes.starts(with: expectedHeader) { return false }
     if bytes.allSatisfy({ $0 == 0 }) && bytes.count <= headerSize { return true }
     if bytes.count < headerSize && expectedHeader.starts(with: bytes) { return true }
     guard bytes.starts(with: magic), bytes.count >= headerSize else { throw .notALog(file: path) }
     var reader = ByteReader(bytes[magic.count..<headerSize])
-    guard let version = try? reader.readFixed(), let number = try? reader.readFixed(),
-      let checksum = try? reader.readFixed(), checksum == Checksum.of(bytes[..<(headerSize - 4)])
+    guard let version = try? reader.readFixed32(), let number = try? reader.readFixed32(),
+      let checksum = try? reader.readFixed32(), checksum == Checksum.of(bytes[..<(headerSize - 4)])
     else { throw .corrupt(file: path, offset: 0, reason: "header checksum mismatch") }
     guard version == WriteAheadLog.version else {
       throw .unknownVersion(file: path, version: version)

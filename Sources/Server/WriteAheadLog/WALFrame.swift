@@ -25,11 +25,11 @@ enum WALFrame {
     let checksum = Checksum.of(writer.bytes[headerSize...])
     writer.set(fixed: length, at: 0)
     writer.set(fixed: checksum, at: 4)
-    writer.set(fixed: headerChecksum(writer.bytes[0..<8], at: offset), at: 8)
+    writer.set(fixed: headerChecksum(writer.bytes[0..<8], offset: offset), at: 8)
     return writer.bytes
   }
 
-  private static func headerChecksum(_ fields: ArraySlice<UInt8>, at offset: Int) -> UInt32 {
+  private static func headerChecksum(_ fields: ArraySlice<UInt8>, offset: Int) -> UInt32 {
     var checksum = Checksum()
     checksum.add(UInt64(offset))
     checksum.add(fields)
@@ -46,9 +46,9 @@ enum WALFrame {
   static func parse(at offset: Int, in bytes: [UInt8]) -> ParseResult {
     guard offset + headerSize <= bytes.count else { return .invalidHeader }
     var reader = ByteReader(bytes[offset..<offset + headerSize])
-    guard let length = try? reader.readFixed(), let checksum = try? reader.readFixed(),
-      let storedHeaderChecksum = try? reader.readFixed(), length <= maxSize,
-      storedHeaderChecksum == headerChecksum(bytes[offset..<offset + 8], at: offset)
+    guard let length = try? reader.readFixed32(), let checksum = try? reader.readFixed32(),
+      let storedHeaderChecksum = try? reader.readFixed32(), length <= maxSize,
+      storedHeaderChecksum == headerChecksum(bytes[offset..<offset + 8], offset: offset)
     else { return .invalidHeader }
     let start = offset + headerSize
     let end = start + Int(length)
@@ -77,13 +77,13 @@ enum WALFrame {
     case .invalidHeader: end = bytes.count
     }
     let isIncomplete = end > bytes.count || bytes.count - offset < headerSize
-    guard isIncomplete || hasZeroedSector(in: offset..<end, of: bytes) else { return false }
+    guard isIncomplete || hasZeroedSector(in: offset..<end, bytes: bytes) else { return false }
     return !(offset + 1..<max(offset + 1, bytes.count - headerSize)).contains { index in
       if case .valid = parse(at: index, in: bytes) { true } else { false }
     }
   }
 
-  private static func hasZeroedSector(in range: Range<Int>, of bytes: [UInt8]) -> Bool {
+  private static func hasZeroedSector(in range: Range<Int>, bytes: [UInt8]) -> Bool {
     var start = range.lowerBound
     while start < range.upperBound {
       let end = min((start / 512 + 1) * 512, range.upperBound)

@@ -28,19 +28,19 @@ final class WriteAheadLog {
   ///
   /// - Throws: `StorageError` if the log is corrupt or belongs to another server, or `SystemError`
   ///   for any other failure.
-  init(_ folder: URL, of id: ServerID) throws {
-    lock = try FileLock.lockingServerFolder(in: folder)
+  init(_ folder: URL, server id: ServerID) throws {
+    lock = try FileLock.lockServerFolder(folder)
     self.id = id
-    let snapshot = try Snapshot.stored(in: folder)
+    let snapshot = try Snapshot.load(from: folder)
     let url = folder.appendingPathComponent("log")
     let existingFile = try DurableFile(url)
     let bytes = try existingFile.contents()
-    let parsed = try ParsedLog(bytes, of: id, path: url.path, after: snapshot)
+    let parsed = try ParsedLog(bytes, server: id, path: url.path, snapshot: snapshot)
     state = parsed.state
     repairNotice = parsed.repairNotice
     // A snapshot may have invalidated old entries, and new entries must not be appended after them.
     if parsed.isWorthRewriting || snapshot != nil {
-      (file, size) = try Self.rewrite(state, of: id, in: folder)
+      (file, size) = try Self.rewrite(state, server: id, folder: folder)
     } else {
       (file, size) = (existingFile, parsed.validLength)
       if size < bytes.count {
@@ -52,7 +52,7 @@ final class WriteAheadLog {
 
   /// Wraps a file with known contents, so that tests can inject a full disk.
   init(
-    _ file: DurableFile, of id: ServerID = 1, size: Int, holding state: PersistentState,
+    _ file: DurableFile, server id: ServerID = 1, size: Int, state: PersistentState,
     lock: FileLock
   ) {
     self.file = file
@@ -77,7 +77,7 @@ final class WriteAheadLog {
       if let snapshot {
         let folder = URL(fileURLWithPath: file.path).deletingLastPathComponent()
         try snapshot.store(in: folder)
-        (file, size) = try Self.rewrite(newState, of: id, in: folder)
+        (file, size) = try Self.rewrite(newState, server: id, folder: folder)
       }
       for changes in frames {
         let frame = WALFrame.encode(changes, at: size)
@@ -96,9 +96,9 @@ final class WriteAheadLog {
 
   /// Atomically replaces the log with a file that holds only `state`.
   private static func rewrite(
-    _ state: PersistentState, of id: ServerID, in folder: URL
+    _ state: PersistentState, server id: ServerID, folder: URL
   ) throws -> (DurableFile, Int) {
-    let header = ParsedLog.header(of: id)
+    let header = ParsedLog.header(server: id)
     var size = header.count
     // Record the base index even if there are no entries, so a missing snapshot is detected.
     let baseFrames: [[Change]] =

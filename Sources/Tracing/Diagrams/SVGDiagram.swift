@@ -17,7 +17,7 @@ public struct SVGDiagram {
   private var xPositions: [Int64: Int] = [:]
   private var elements: [String] = []
   private var labelBoxes: [Box] = []
-  private var right = leftMargin
+  private var rightEdge = leftMargin
 
   public private(set) var svg = ""
 
@@ -26,7 +26,7 @@ public struct SVGDiagram {
     let x: ClosedRange<Int>
     let y: Int
 
-    init(_ text: String, from x: Int, y: Int) {
+    init(_ text: String, x: Int, y: Int) {
       self.x = x...(x + text.count * 13 / 2 + 6)
       self.y = y
     }
@@ -35,8 +35,8 @@ public struct SVGDiagram {
   }
 
   /// Draws the events within `span`, which is in nanoseconds since the start of the run.
-  public init(of trace: Trace, between span: ClosedRange<Int64>) {
-    model = SVGDiagramModel(of: trace, span: span)
+  public init(trace: Trace, span: ClosedRange<Int64>) {
+    model = SVGDiagramModel(trace: trace, span: span)
     layOutTimeAxis()
     for server in 1...model.segments.count { drawLane(server) }
     drawNetworkEvents()
@@ -48,7 +48,7 @@ public struct SVGDiagram {
 
   private func y(_ server: Int) -> Int { Self.topMargin + 30 + (server - 1) * Self.laneSpacing }
 
-  private var bottom: Int { y(model.segments.count) + 52 }
+  private var bottomEdge: Int { y(model.segments.count) + 52 }
 
   private func x(_ time: Int64) -> Int { xPositions[time] ?? Self.leftMargin }
 
@@ -64,7 +64,7 @@ public struct SVGDiagram {
       if drawnGap < gap {
         let middle = Int(x + drawnGap * Self.pixelsPerMillisecond / 2)
         drawVerticalLine(at: middle, "time-gap")
-        drawText("\(Int(gap.rounded())) ms later", middle, bottom + 14, "muted centered")
+        drawText("\(Int(gap.rounded())) ms later", middle, bottomEdge + 14, "muted centered")
       }
       x += drawnGap * Self.pixelsPerMillisecond
       xPositions[time] = Int(x.rounded())
@@ -76,8 +76,8 @@ public struct SVGDiagram {
       }
       previousTime = time
     }
-    let noteEnds = model.notes.map { Box($0.text, from: self.x($0.time), y: 0).x.upperBound + 8 }
-    right = max(Int(x) + 90, noteEnds.max() ?? 0)
+    let noteEnds = model.notes.map { Box($0.text, x: self.x($0.time), y: 0).x.upperBound + 8 }
+    rightEdge = max(Int(x) + 90, noteEnds.max() ?? 0)
   }
 
   // MARK: Lanes
@@ -91,7 +91,7 @@ public struct SVGDiagram {
       let segment = segments[index]
       let start = index == first ? Self.leftMargin : x(segment.time)
       let nextTime = index + 1 < segments.count ? segments[index + 1].time : .max
-      let end = nextTime <= model.span.upperBound ? x(nextTime) : right - 24
+      let end = nextTime <= model.span.upperBound ? x(nextTime) : rightEdge - 24
       guard end > start else { continue }
       if segment.lane != .down {
         let bounds = "x='\(start)' y='\(y - 9)' width='\(end - start)' height='18'"
@@ -109,7 +109,7 @@ public struct SVGDiagram {
     for (time, text) in model.networkEvents {
       drawVerticalLine(at: x(time), "partition")
       drawText(text, x(time) + 4, 32, "fault")
-      labelBoxes.append(Box(text, from: x(time) + 4, y: 32))
+      labelBoxes.append(Box(text, x: x(time) + 4, y: 32))
     }
   }
 
@@ -119,7 +119,7 @@ public struct SVGDiagram {
       if note.text == "crashes" { drawCross(start, y(note.server)) }
       // Use the first row below the lane that has room.
       for row in 0..<3 {
-        let box = Box(note.text, from: start, y: y(note.server) + 23 + row * 13)
+        let box = Box(note.text, x: start, y: y(note.server) + 23 + row * 13)
         guard !labelBoxes.contains(where: box.overlaps) else { continue }
         labelBoxes.append(box)
         drawText(note.text, start, box.y, note.text == "crashes" ? "fault" : "note")
@@ -130,7 +130,7 @@ public struct SVGDiagram {
 
   // MARK: Messages
 
-  private func line(of arrow: SVGDiagramModel.Arrow) -> (x1: Int, y1: Int, x2: Int, y2: Int) {
+  private func endpoints(of arrow: SVGDiagramModel.Arrow) -> (x1: Int, y1: Int, x2: Int, y2: Int) {
     let (x1, y1, x2, y2) = (x(arrow.start), y(arrow.from), x(arrow.end), y(arrow.to))
     // A lost message's arrow ends early. Even an immediately lost message gets a short arrow.
     guard arrow.isLost else { return (x1, y1, x2, y2) }
@@ -144,7 +144,7 @@ public struct SVGDiagram {
   }
 
   private mutating func draw(_ arrow: SVGDiagramModel.Arrow) {
-    let (x1, y1, x2, y2) = line(of: arrow)
+    let (x1, y1, x2, y2) = endpoints(of: arrow)
     let style = style(of: arrow)
     add(
       "line", style + (arrow.isReply ? " reply" : ""),
@@ -158,11 +158,11 @@ public struct SVGDiagram {
   private mutating func drawLabel(_ arrow: SVGDiagramModel.Arrow) {
     let labels = arrow.message.labels
     let text = labels.count > 3 ? labels[2] : labels[1]
-    let (x1, y1, x2, y2) = line(of: arrow)
+    let (x1, y1, x2, y2) = endpoints(of: arrow)
     for percent in [50, 35, 65, 25, 75] {
       let middle = x1 + (x2 - x1) * percent / 100
       let labelY = y1 + (y2 - y1) * percent / 100 + 4
-      let box = Box(text, from: middle - text.count * 3, y: labelY)
+      let box = Box(text, x: middle - text.count * 3, y: labelY)
       let isOnLane = (1...model.segments.count).contains { abs(y($0) + 4 - labelY) < 16 }
       guard !isOnLane, !labelBoxes.contains(where: box.overlaps) else { continue }
       labelBoxes.append(box)
@@ -173,7 +173,7 @@ public struct SVGDiagram {
   // MARK: Elements
 
   private mutating func drawVerticalLine(at x: Int, _ style: String) {
-    add("line", style, "x1='\(x)' y1='22' x2='\(x)' y2='\(bottom)'")
+    add("line", style, "x1='\(x)' y1='22' x2='\(x)' y2='\(bottomEdge)'")
   }
 
   private mutating func drawCross(_ x: Int, _ y: Int) {
@@ -196,7 +196,7 @@ public struct SVGDiagram {
     let title =
       "Chapter \(header.chapter), \(header.servers) servers, faults: \(header.scenario)"
       + (header.seed.map { ", seed \($0)" } ?? "")
-    let height = bottom + 44
+    let height = bottomEdge + 44
     let markers = ["vote", "append", "heartbeat"].map {
       "<marker id='\($0)' viewBox='0 0 10 10' refX='9' refY='5' markerWidth='8' markerHeight='8' "
         + "markerUnits='userSpaceOnUse' orient='auto'>"
@@ -207,11 +207,11 @@ public struct SVGDiagram {
       + "gray = heartbeat, ✗ = lost"
       + (model.arrows.contains { $0.message.base is InstallSnapshot } ? ", thick = snapshot." : ".")
     let head = [
-      "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 \(right) \(height)' role='img'>",
+      "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 \(rightEdge) \(height)' role='img'>",
       "<title>\(Self.escape(title))</title>", "<style>\(Self.stylesheet)</style>", "<defs>",
     ]
     let background = [
-      "</defs>", "<rect class='background' width='\(right)' height='\(height)' rx='6'/>",
+      "</defs>", "<rect class='background' width='\(rightEdge)' height='\(height)' rx='6'/>",
     ]
     let footer = ["<text class='muted' x='8' y='\(height - 8)'>\(legend)</text>", "</svg>", ""]
     return (head + markers + background + elements + footer).joined(separator: "\n")

@@ -31,9 +31,10 @@ struct SVGDiagramModel {
   private(set) var segments: [[Segment]]
   private(set) var notes: [Note] = []
   private(set) var networkEvents: [(time: Int64, text: String)] = []
-  private var sent: [Int: (event: Trace.Event, message: Trace.Message, isHeartbeat: Bool)] = [:]
+  private var sentMessages: [Int: (event: Trace.Event, message: Trace.Message, isHeartbeat: Bool)] =
+    [:]
 
-  init(of trace: Trace, span: ClosedRange<Int64>) {
+  init(trace: Trace, span: ClosedRange<Int64>) {
     self.span = span
     segments = Array(
       repeating: [Segment(time: 0, lane: .down, term: 0)], count: trace.header.servers)
@@ -71,12 +72,12 @@ struct SVGDiagramModel {
 
   private mutating func recordSend(_ event: Trace.Event) {
     guard let number = event.number, let message = event.message else { return }
-    let request = event.inReplyTo.flatMap { sent[$0] }
-    sent[number] = (event, message, message.isHeartbeat || request?.isHeartbeat == true)
+    let request = event.inReplyTo.flatMap { sentMessages[$0] }
+    sentMessages[number] = (event, message, message.isHeartbeat || request?.isHeartbeat == true)
   }
 
   private mutating func addArrow(_ event: Trace.Event) {
-    guard let number = event.number, let (start, message, isHeartbeat) = sent[number],
+    guard let number = event.number, let (start, message, isHeartbeat) = sentMessages[number],
       let from = start.server?.number, let to = start.peer?.number,
       span.contains(start.time), span.contains(event.time)
     else { return }

@@ -19,41 +19,41 @@ extension SequenceDiagram {
 
 private struct TextLayout {
   private let width: Int
-  private let lanes: [Int]
+  private let laneColumns: [Int]
   /// The width of the time column, such as "  1.204 s  ".
   private static let margin = 11
 
   init(width: Int, servers: Int) {
     self.width = max(width, 40)
     let spacing = max(4, min(26, (self.width - Self.margin - 1) / max(servers, 1)))
-    lanes = (0..<servers).map { Self.margin + 1 + $0 * spacing }
+    laneColumns = (0..<servers).map { Self.margin + 1 + $0 * spacing }
   }
 
   var header: String {
     var line = [Character](repeating: " ", count: width)
     line.overwrite("time", at: 4)
-    for (index, lane) in lanes.enumerated() { line.overwrite("S\(index + 1)", at: lane) }
+    for (index, lane) in laneColumns.enumerated() { line.overwrite("S\(index + 1)", at: lane) }
     return line.trimmedString
   }
 
   func line(_ row: SequenceDiagram.Row) -> String {
     var line = [Character](repeating: " ", count: width)
-    for (lane, column) in zip(row.lanes, lanes) {
+    for (lane, column) in zip(row.lanes, laneColumns) {
       line.overwrite(Self.symbol(for: lane), at: column)
     }
     if case .omitted(let count) = row.content {
       line.overwrite("⋮", at: 6)
-      line.overwrite(" \(count) heartbeats and replies ", at: lanes[0] + 2)
+      line.overwrite(" \(count) heartbeats and replies ", at: laneColumns[0] + 2)
       return line.trimmedString
     }
     let time = Trace.formatTime(row.time)
     line.overwrite(time, at: 9 - time.count)
     switch row.content {
     case .message(let from, let to, let labels, let isLost):
-      drawArrow(&line, lanes[from.number - 1], lanes[to.number - 1], labels, isLost)
-    case .event(let id, let text): drawLabel(&line, "●", text, at: lanes[id.number - 1])
-    case .violation(let id, let text): drawLabel(&line, "✗", text, at: lanes[id.number - 1])
-    case .network(let text): line.overwrite("~ \(text) ", at: lanes[0] + 2)
+      drawArrow(&line, laneColumns[from.number - 1], laneColumns[to.number - 1], labels, isLost)
+    case .event(let id, let text): drawLabel(&line, "●", text, at: laneColumns[id.number - 1])
+    case .violation(let id, let text): drawLabel(&line, "✗", text, at: laneColumns[id.number - 1])
+    case .network(let text): line.overwrite("~ \(text) ", at: laneColumns[0] + 2)
     case .omitted: break
     }
     return line.trimmedString

@@ -15,15 +15,15 @@ public struct Timeline: Sendable {
     public let client: String
     /// The operation and its result, such as "get x → 1".
     public let text: String
-    public let called: Int64
+    public let callTime: Int64
     /// Nil if there was no response. Such an operation may take effect at any later time, or never.
-    public let returned: Int64?
+    public let returnTime: Int64?
 
-    public init(client: String, _ text: String, called: Int64, returned: Int64?) {
+    public init(client: String, _ text: String, callTime: Int64, returnTime: Int64?) {
       self.client = client
       self.text = text
-      self.called = called
-      self.returned = returned
+      self.callTime = callTime
+      self.returnTime = returnTime
     }
   }
 
@@ -34,19 +34,19 @@ public struct Timeline: Sendable {
 
   public init(_ operations: [Operation]) {
     self.operations = operations.enumerated()
-      .sorted { ($0.element.called, $0.offset) < ($1.element.called, $1.offset) }
+      .sorted { ($0.element.callTime, $0.offset) < ($1.element.callTime, $1.offset) }
       .map(\.element)
     let endpoints = Set(
-      operations.map { Endpoint(time: $0.called) }
-        + operations.compactMap { $0.returned.map { Endpoint(time: $0, isReturn: true) } }
+      operations.map { Endpoint(time: $0.callTime) }
+        + operations.compactMap { $0.returnTime.map { Endpoint(time: $0, isReturn: true) } }
     ).sorted()
     let columns = Dictionary(uniqueKeysWithValues: zip(endpoints, endpoints.indices.map { 2 * $0 }))
     // An operation with no response extends past every other endpoint.
-    let hasPendingOperation = operations.contains { $0.returned == nil }
+    let hasPendingOperation = operations.contains { $0.returnTime == nil }
     let length = 2 * endpoints.count + (hasPendingOperation ? 1 : -1)
     bars = self.operations.map { operation in
-      let start = columns[Endpoint(time: operation.called)] ?? 0
-      let end = operation.returned.flatMap { columns[Endpoint(time: $0, isReturn: true)] }
+      let start = columns[Endpoint(time: operation.callTime)] ?? 0
+      let end = operation.returnTime.flatMap { columns[Endpoint(time: $0, isReturn: true)] }
       let line = String(
         repeating: end == nil ? "┄" : "─", count: max((end ?? length) - start - 1, 0))
       let bar = String(repeating: " ", count: start) + "├" + line + (end == nil ? "" : "┤")

@@ -50,7 +50,7 @@ import Testing
     /// Feeds the parser. Returns the request, if complete, and whether to send "100 Continue".
     func feed(_ text: String) throws -> (HTTPRequest?, Bool) {
       parser.add(Array(text.utf8))
-      return (try parser.next(), parser.takeContinue())
+      return (try parser.next(), parser.takeContinueExpectation())
     }
     let head = "PUT /kv/x HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 3\r\n\r\n"
     #expect(try feed(head) == (nil, true))
@@ -113,24 +113,24 @@ import Testing
     var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var parser = HTTPParser()
-      for _ in 0...rng.pick(from: 3) {
+      for _ in 0...rng.nextIndex(below: 3) {
         parser.add(Self.fuzz(&rng))
         while let request = try? parser.next() { #expect(!request.method.isEmpty) }
-        _ = parser.takeContinue()
+        _ = parser.takeContinueExpectation()
       }
-      #expect(parser.count <= HTTPParser.maxHeadSize + HTTPParser.maxBodySize)
+      #expect(parser.bufferedByteCount <= HTTPParser.maxHeadSize + HTTPParser.maxBodySize)
     }
   }
 
   static func fuzz(_ rng: inout SeededGenerator) -> [UInt8] {
     var bytes = Array(threeRequests.utf8)
-    switch rng.pick(from: 4) {
-    case 0: bytes = (0..<rng.pick(from: 200)).map { _ in UInt8(rng.pick(from: 256)) }
-    case 1: bytes.removeLast(rng.pick(from: bytes.count))
-    case 2: bytes.insert(UInt8(rng.pick(from: 256)), at: rng.pick(from: bytes.count))
+    switch rng.nextIndex(below: 4) {
+    case 0: bytes = (0..<rng.nextIndex(below: 200)).map { _ in UInt8(rng.nextIndex(below: 256)) }
+    case 1: bytes.removeLast(rng.nextIndex(below: bytes.count))
+    case 2: bytes.insert(UInt8(rng.nextIndex(below: 256)), at: rng.nextIndex(below: bytes.count))
     default:
-      for _ in 0...rng.pick(from: 6) {
-        bytes[rng.pick(from: bytes.count)] ^= 1 << rng.pick(from: 8)
+      for _ in 0...rng.nextIndex(below: 6) {
+        bytes[rng.nextIndex(below: bytes.count)] ^= 1 << rng.nextIndex(below: 8)
       }
     }
     return bytes

@@ -77,7 +77,7 @@ import Testing
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send("GET /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
-    #expect(try await client.nextResponse().object["lastIndex"] as? Int == 1)
+    #expect(try await client.nextResponse().jsonObject["lastIndex"] as? Int == 1)
     #expect(await client.readToEnd().isEmpty)
   }
 

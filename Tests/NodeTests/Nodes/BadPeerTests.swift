@@ -14,10 +14,10 @@ import Testing
   ) {
     let cluster = try TestCluster.replication(2, limits)
     try cluster.start([1])
-    return (cluster, try await client(of: cluster))
+    return (cluster, try await connect(to: cluster))
   }
 
-  private func client(of cluster: TestCluster) async throws -> RawClient {
+  private func connect(to cluster: TestCluster) async throws -> RawClient {
     try await RawClient(cluster.settings[1]!.servers[1]!.peer)
   }
 
@@ -26,7 +26,7 @@ import Testing
   private func expectHealthy(_ cluster: TestCluster) async throws {
     #expect(try await cluster.status(1)["server"] as? Int == 1)
     try await eventually("a welcome message") {
-      let validPeer = try await client(of: cluster)
+      let validPeer = try await connect(to: cluster)
       validPeer.send(Self.hello)
       return try await validPeer.messages(1) == [.welcome] ? true : nil
     }
@@ -53,14 +53,14 @@ import Testing
     try await expectHealthy(cluster)
   }
 
-  private static let vote = PeerMessage.raft(
-    number: 1, AnyMessage(RequestVote(term: 1, candidateID: 2))
+  private static let voteRequest = PeerMessage.raft(
+    requestID: 1, AnyMessage(RequestVote(term: 1, candidateID: 2))
   ).frame!
   private static let invalidHandshakes: [(String, [UInt8])] = [
     ("random bytes", (0..<200).map { UInt8($0 * 73 % 251) }),
     ("HTTP", Array("GET / HTTP/1.1\r\nHost: a\r\n\r\n".utf8)),
     ("a frame that is too long for a hello", [0, 2, 0, 0, 1]),
-    ("a request before the hello", vote),
+    ("a request before the hello", voteRequest),
     ("a welcome", PeerMessage.welcome.frame!),
     ("an empty frame", [0, 0, 0, 0]),
   ]
@@ -81,11 +81,11 @@ import Testing
     ),
     ([1, 0, 0, 0, 99], "unknown message kind."),
     (
-      PeerMessage.raft(number: 1, AnyMessage(RequestVote(term: 1, candidateID: 1))).frame!,
+      PeerMessage.raft(requestID: 1, AnyMessage(RequestVote(term: 1, candidateID: 1))).frame!,
       "received a message that claims to be from S1."
     ),
     (
-      PeerMessage.raft(number: 1, AnyMessage(AppendEntries(term: 1, leaderID: 5))).frame!,
+      PeerMessage.raft(requestID: 1, AnyMessage(AppendEntries(term: 1, leaderID: 5))).frame!,
       "received a message that claims to be from S5."
     ),
   ]
@@ -98,16 +98,16 @@ import Testing
     let response = await peer.readToEnd()
     #expect(response == PeerMessage.welcome.frame! + PeerMessage.rejection(reason).frame!)
     #expect(
-      cluster.notices.withLock { $0 } == ["Closed the connection from S2: \(reason)"])
+      cluster.logMessages.withLock { $0 } == ["Closed the connection from S2: \(reason)"])
     try await expectHealthy(cluster)
   }
 
   @Test func `a reply carries its request's ID`() async throws {
     let (cluster, peer) = try await connectToPeerPort()
-    peer.send(Self.hello + Self.vote)
+    peer.send(Self.hello + Self.voteRequest)
     let messages = try await peer.messages(2)
     try #require(messages.count == 2)
-    guard case .raft(number: 1, let reply) = messages[1], reply.base is RequestVote.Reply else {
+    guard case .raft(requestID: 1, let reply) = messages[1], reply.base is RequestVote.Reply else {
       return #expect(Bool(false), "\(messages[1])")
     }
     #expect(reply.term >= 1)
@@ -120,7 +120,7 @@ import Testing
     let request = AppendEntries(
       term: 0, leaderID: 2, prevLogIndex: LogIndex(maxValue), prevLogTerm: Term(maxValue),
       leaderCommit: LogIndex(maxValue))
-    peer.send(Self.hello + PeerMessage.raft(number: maxValue, AnyMessage(request)).frame!)
+    peer.send(Self.hello + PeerMessage.raft(requestID: maxValue, AnyMessage(request)).frame!)
     #expect(try await peer.messages(2).count == 2)
     try await expectHealthy(cluster)
   }
@@ -131,7 +131,7 @@ import Testing
     var limits = NodeLimits.relaxed
     limits.handshakeTimeout = 300_000_000
     let (cluster, silentClient) = try await connectToPeerPort(limits)
-    let partialHelloClient = try await client(of: cluster)
+    let partialHelloClient = try await connect(to: cluster)
     partialHelloClient.send(Array(Self.hello.prefix(6)))
     #expect(await silentClient.readToEnd().isEmpty)
     #expect(await partialHelloClient.readToEnd().isEmpty)
@@ -142,14 +142,14 @@ import Testing
     var limits = NodeLimits.relaxed
     limits.maxPendingHandshakes = 3
     let (cluster, first) = try await connectToPeerPort(limits)
-    let others = [try await client(of: cluster), try await client(of: cluster)]
-    let excessClient = try await client(of: cluster)
+    let others = [try await connect(to: cluster), try await connect(to: cluster)]
+    let excessClient = try await connect(to: cluster)
     #expect(await excessClient.readToEnd().isEmpty)
     first.send(Self.hello)
     #expect(try await first.messages(1) == [.welcome])
     for other in others { other.close() }
     try await eventually("a free handshake slot") {
-      let validPeer = try await client(of: cluster)
+      let validPeer = try await connect(to: cluster)
       validPeer.send(Self.hello)
       return try await validPeer.messages(1) == [.welcome] ? true : nil
     }
@@ -174,10 +174,10 @@ import Testing
     #expect(try await peer.messages(1) == [.welcome])
     peer.stopReading()
     // Each reply is at least 11 bytes, so the replies overflow the socket and the server's buffer.
-    let requests = Array(repeating: Self.vote, count: 5_000).flatMap { $0 }
+    let requests = Array(repeating: Self.voteRequest, count: 5_000).flatMap { $0 }
     for _ in 0..<400 { peer.send(requests) }
     try await eventually("the connection to close") {
-      cluster.notices.withLock { $0.contains { $0.contains("stopped reading its replies") } }
+      cluster.logMessages.withLock { $0.contains { $0.contains("stopped reading its replies") } }
         ? true : nil
     }
     try await expectHealthy(cluster)

@@ -11,7 +11,7 @@ import Testing
     _ body: @escaping @Sendable (EventLoop, @escaping @Sendable () -> Void) -> Void
   ) async throws {
     let loop = try EventLoop()
-    loop.start("test loop")
+    loop.start(threadName: "test loop")
     await withCheckedContinuation { continuation in
       loop.execute { body(loop) { continuation.resume() } }
     }
@@ -32,7 +32,7 @@ import Testing
 
   @Test func `work from another thread wakes the loop and runs in order`() async throws {
     let loop = try EventLoop()
-    loop.start("test loop")
+    loop.start(threadName: "test loop")
     let order = Mutex<[Int]>([])
     for number in 0..<1_000 {
       loop.execute { order.withLock { $0.append(number) } }
@@ -74,7 +74,7 @@ import Testing
 
   @Test func `tasks and actors that prefer the loop run on its thread`() async throws {
     let loop = try EventLoop()
-    loop.start("test loop")
+    loop.start(threadName: "test loop")
     let counter = Counter()
     let ranOnLoop = await withTaskGroup { group in
       for _ in 0..<100 {
@@ -108,8 +108,10 @@ import Testing
 
   @Test func `binding a port that's in use reports a clear error`() throws {
     let loop = try EventLoop()
-    let first = try Listener(at: SocketAddress("127.0.0.1:0")!, on: loop)
-    let error = #expect(throws: SystemError.self) { try Listener(at: first.address, on: loop) }
+    let first = try Listener(address: SocketAddress("127.0.0.1:0")!, loop: loop)
+    let error = #expect(throws: SystemError.self) {
+      try Listener(address: first.address, loop: loop)
+    }
     #expect(error?.isAddressInUse == true)
     #expect(error?.description == "The port is already in use (listening on \(first.address)).")
   }

@@ -67,7 +67,7 @@ import Testing
     for id in cluster.ids { try await cluster.partition(id, from: cluster.ids.filter { $0 != id }) }
     let client = try await RawClient(cluster.address(1))
     try await eventually("the redirects to stop") {
-      try await client.execute("GET", "x").code == "CLUSTERDOWN" ? true : nil
+      try await client.execute("GET", "x").errorCode == "CLUSTERDOWN" ? true : nil
     }
   }
 
@@ -98,7 +98,7 @@ import Testing
       let address = cluster.address(1)
       async let write = RawClient(address).execute("SET", "x", "lost?")
       async let read = RawClient(address).execute("GET", "x")
-      let codes = (try await write.code, try await read.code)
+      let codes = (try await write.errorCode, try await read.errorCode)
       // On a busy machine, the leader may notice the partition before a command arrives.
       guard try await cluster.status(1)["lastIndex"] as? Int == lastIndex + 2 else { return nil }
       #expect(codes.0 == "UNKNOWN")

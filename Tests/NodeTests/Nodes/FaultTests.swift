@@ -18,7 +18,7 @@ import Testing
     #expect(
       status["peers"] as? [String: String]
         == Dictionary(uniqueKeysWithValues: others.map { ("\($0.number)", "cut") }))
-    #expect(try await cluster.execute(oldLeader, "SET", "x", "lost").code == "UNKNOWN")
+    #expect(try await cluster.execute(oldLeader, "SET", "x", "lost").errorCode == "UNKNOWN")
     #expect(try await cluster.elect(others[0]).status == 200)
     try await cluster.put("x", "after", among: others)
     #expect(try await cluster.get("x", among: others) == "after")

@@ -21,20 +21,20 @@ final class NodeProcess: Sendable {
 
   private let child = Locked<RunningChild?>(nil)
   private let lines = Locked<[String]>([])
-  private let hasEnded = Locked(false)
-  private let running: Task<ProcessExit, any Error>
+  private let hasExited = Locked(false)
+  private let runTask: Task<ProcessExit, any Error>
 
   /// - Parameter fileSize: The file size limit, in the blocks that `ulimit -f` uses.
-  init(_ arguments: [String], fileSize: Int? = nil) {
+  init(_ arguments: [String], fileSizeLimit: Int? = nil) {
     let runner = Self.runner(for: arguments)
     let program =
-      fileSize.map { blocks in
+      fileSizeLimit.map { blocks in
         ChildProcess(
           executable: URL(fileURLWithPath: "/bin/sh"),
           arguments: ["-c", "ulimit -f \(blocks); exec \"$@\"", "sh", runner.path] + arguments)
       } ?? ChildProcess(executable: runner, arguments: arguments)
-    running = Task { [child, lines, hasEnded] in
-      defer { hasEnded.withLock { $0 = true } }
+    runTask = Task { [child, lines, hasExited] in
+      defer { hasExited.withLock { $0 = true } }
       return try await program.run { runningChild in
         child.withLock { $0 = runningChild }
       } onLine: { line in
@@ -43,7 +43,7 @@ final class NodeProcess: Sendable {
     }
   }
 
-  deinit { running.cancel() }
+  deinit { runTask.cancel() }
 
   /// The lines written to standard output and standard error.
   var output: [String] { lines.withLock { $0 } }
@@ -51,7 +51,7 @@ final class NodeProcess: Sendable {
   func waitUntilReady() async throws {
     try await eventually("the node to be ready") {
       if output.contains(where: { $0.hasPrefix(#"{"ready":1,"#) }) { return true }
-      if hasEnded.withLock({ $0 }) {
+      if hasExited.withLock({ $0 }) {
         throw TestFailure(description: "the node exited with output \(output)")
       }
       return nil
@@ -61,7 +61,7 @@ final class NodeProcess: Sendable {
   /// Sends SIGKILL and waits for the process to exit.
   func kill() async throws {
     child.withLock { $0 }?.kill()
-    _ = try await running.value
+    _ = try await runTask.value
   }
 
   /// Sends SIGTERM and waits for the process to exit.
@@ -70,11 +70,11 @@ final class NodeProcess: Sendable {
     _ = try await ChildProcess(
       executable: URL(fileURLWithPath: "/bin/kill"), arguments: ["-TERM", "\(pid)"]
     ).run { _ in }
-    return try await running.value
+    return try await runTask.value
   }
 
   var exitStatus: ProcessExit {
-    get async throws { try await running.value }
+    get async throws { try await runTask.value }
   }
 }
 

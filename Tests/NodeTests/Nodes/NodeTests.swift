@@ -49,7 +49,7 @@ import Testing
     try cluster.start()
     for number in 1...12 { try await cluster.put("k", "\(number)") }
     func log(_ query: String) async throws -> [String] {
-      let entries = try await cluster.request(1, "GET /status\(query)").object["log"]
+      let entries = try await cluster.request(1, "GET /status\(query)").jsonObject["log"]
       return (entries as? [[String: Any]] ?? []).compactMap { $0["command"] as? String }
     }
     #expect(try await log("") == (3...12).map { "put k \($0)" })

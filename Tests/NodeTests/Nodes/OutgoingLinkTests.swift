@@ -14,17 +14,17 @@ import Testing
   {
     let scratch = try ScratchFolder()
     let loop = try EventLoop()
-    let listener = try Listener(at: SocketAddress("127.0.0.1:0")!, on: loop)
+    let listener = try Listener(address: SocketAddress("127.0.0.1:0")!, loop: loop)
     let peer = SlowPeer(listener)
     let link = try makeLink(to: listener.address, loop, scratch)
     loop.perform {
       listener.start()
       link.connect()
     }
-    loop.start("S1 and S2")
+    loop.start(threadName: "S1 and S2")
     defer { loop.stop() }
     func send(_ request: some RaftRequest) {
-      loop.perform { link.sendRPC(PendingRPC(AnyMessage(request), to: 2)) }
+      loop.perform { link.sendRPC(PendingRPC(AnyMessage(request), peer: 2)) }
     }
     func snapshot(upTo lastIndex: LogIndex) -> InstallSnapshot {
       let snapshot = Snapshot(
@@ -51,9 +51,9 @@ import Testing
     var limits = NodeLimits.relaxed
     limits.replyTimeout = 300_000_000_000
     let environment = try HostEnvironment(
-      settings, limits, on: loop, chapter: 9, rng: SeededGenerator(seed: 1), log: { _ in },
-      fail: { _ in })
-    return OutgoingLink(to: 2, at: address, environment)
+      settings, limits, loop: loop, chapter: 9, rng: SeededGenerator(seed: 1), log: { _ in },
+      onFailure: { _ in })
+    return OutgoingLink(peer: 2, address: address, environment: environment)
   }
 }
 
@@ -88,6 +88,6 @@ private final class SlowPeer: @unchecked Sendable {
   func replyToSnapshot() {
     guard let requestID = requests.withLock({ $0.first?.number }) else { return }
     let reply = AnyMessage(InstallSnapshot.Reply(term: 1))
-    connection?.send(PeerMessage.raft(number: requestID, reply).frame ?? [])
+    connection?.send(PeerMessage.raft(requestID: requestID, reply).frame ?? [])
   }
 }

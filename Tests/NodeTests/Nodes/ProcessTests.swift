@@ -180,7 +180,7 @@ import Testing
     async throws
   {
     let cluster = try TestCluster.replication(1)
-    let node = NodeProcess(cluster.arguments(for: 1), fileSize: 40)
+    let node = NodeProcess(cluster.arguments(for: 1), fileSizeLimit: 40)
     try await node.waitUntilReady()
     try await cluster.put("k0", "value")
     var acknowledgedCount = 0

@@ -8,21 +8,21 @@ import Networking
 final class RawClient: @unchecked Sendable {
   private static let loop: EventLoop = {
     guard let loop = try? EventLoop() else { fatalError("out of file descriptors") }
-    loop.start("test clients")
+    loop.start(threadName: "test clients")
     return loop
   }()
 
   private let address: SocketAddress
   private let connection: Connection
-  private let arrivals: AsyncStream<[UInt8]>
-  private var reader = HTTPResponseReader()
+  private let receivedChunks: AsyncStream<[UInt8]>
+  private var httpReader = HTTPResponseReader()
   private var redisReader = RedisReader()
 
   /// Connects to `address`. The connection closes after five minutes, so no test can hang on it.
   init(_ address: SocketAddress) async throws {
     self.address = address
     let (arrivals, sink) = AsyncStream<[UInt8]>.makeStream()
-    self.arrivals = arrivals
+    self.receivedChunks = arrivals
     connection = try await withCheckedThrowingContinuation { continuation in
       Self.loop.execute {
         Connection.connect(to: address, on: Self.loop) { result in
@@ -62,16 +62,16 @@ final class RawClient: @unchecked Sendable {
   /// Reads until the connection closes.
   func readToEnd() async -> [UInt8] {
     var bytes: [UInt8] = []
-    for await chunk in arrivals { bytes += chunk }
+    for await chunk in receivedChunks { bytes += chunk }
     return bytes
   }
 
   /// Reads the next HTTP response, or throws if the connection closes first.
   func nextResponse() async throws -> ReceivedResponse {
-    if let response = try reader.next() { return response }
-    for await chunk in arrivals {
-      reader.add(chunk)
-      if let response = try reader.next() { return response }
+    if let response = try httpReader.next() { return response }
+    for await chunk in receivedChunks {
+      httpReader.add(chunk)
+      if let response = try httpReader.next() { return response }
     }
     throw TestFailure(description: "\(address) closed the connection")
   }
@@ -89,7 +89,7 @@ final class RawClient: @unchecked Sendable {
   /// Reads the next Redis response, or throws if the connection closes first.
   func nextValue() async throws -> RedisValue {
     if let value = try redisReader.next() { return value }
-    for await chunk in arrivals {
+    for await chunk in receivedChunks {
       redisReader.add(chunk)
       if let value = try redisReader.next() { return value }
     }
@@ -106,7 +106,7 @@ final class RawClient: @unchecked Sendable {
   func messages(_ count: Int) async throws -> [PeerMessage] {
     var reader = FrameReader()
     var messages: [PeerMessage] = []
-    for await chunk in arrivals {
+    for await chunk in receivedChunks {
       reader.add(chunk)
       while let message = try reader.next() { messages.append(message) }
       if messages.count >= count { break }

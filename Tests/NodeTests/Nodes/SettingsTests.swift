@@ -9,13 +9,13 @@ import Testing
 /// Tests the parsing of a server's command-line arguments.
 @Suite(.concurrent) struct SettingsTests {
   private static let peers = "1=127.0.0.1:7101/127.0.0.1:8101,2=127.0.0.1:7102"
-  private static let required = [
+  private static let requiredArguments = [
     "--id", "1", "--data", "/tmp/x", "--peers", peers, "--client", "127.0.0.1:0",
   ]
 
   /// Returns the required arguments with one option added or replaced.
   private func arguments(_ name: String, _ value: String) -> [String] {
-    var arguments = Self.required
+    var arguments = Self.requiredArguments
     if let offset = arguments.firstIndex(of: name) {
       arguments[offset + 1] = value
     } else {
@@ -26,15 +26,16 @@ import Testing
 
   @Test func `valid arguments are parsed`() throws {
     let settings = try NodeSettings(
-      arguments: Self.required + [
+      arguments: Self.requiredArguments + [
         "--heartbeat", "20", "--election-timeout", "100-200", "--faults",
       ])
     #expect(settings.id == 1 && settings.peers == [2])
     #expect(settings.servers[1]?.client?.description == "127.0.0.1:8101")
     #expect(settings.servers[2]?.client == nil)
-    #expect(settings.client.port == 0 && settings.folder.path == "/tmp/x")
+    #expect(settings.clientListenAddress.port == 0 && settings.folder.path == "/tmp/x")
     #expect(settings.heartbeatInterval == 20 && settings.electionTimeout == 100...200)
-    #expect(settings.allowsFaultInjection && !settings.isOpen && settings.warning == nil)
+    #expect(
+      settings.allowsFaultInjection && !settings.allowsRemoteAccess && settings.warning == nil)
   }
 
   private static let invalidOptions: [(String, String, String)] = [
@@ -74,7 +75,7 @@ import Testing
 
   @Test func `a trace has a file and an optional start time`() throws {
     let file = URL(fileURLWithPath: "/tmp/trace")
-    #expect(try NodeSettings(arguments: Self.required).trace == nil)
+    #expect(try NodeSettings(arguments: Self.requiredArguments).trace == nil)
     let withoutStart = try NodeSettings(arguments: arguments("--trace", file.path)).trace
     #expect(withoutStart?.file == file && withoutStart?.start == nil)
     let withStart = try NodeSettings(
@@ -91,10 +92,10 @@ import Testing
   }
 
   @Test func `a missing option or value is named in the error`() {
-    for offset in stride(from: 0, to: Self.required.count, by: 2) {
-      var arguments = Self.required
+    for offset in stride(from: 0, to: Self.requiredArguments.count, by: 2) {
+      var arguments = Self.requiredArguments
       arguments.removeSubrange(offset...offset + 1)
-      #expect(throws: WorkbookError("\(Self.required[offset]) is required.")) {
+      #expect(throws: WorkbookError("\(Self.requiredArguments[offset]) is required.")) {
         try NodeSettings(arguments: arguments)
       }
     }

@@ -47,8 +47,8 @@ final class TestCluster {
   let ids: [ServerID]
   private(set) var settings: [ServerID: NodeSettings] = [:]
   /// The messages that the servers have logged.
-  let notices = Locked<[String]>([])
-  private var running: [ServerID: (node: RaftNode, loop: EventLoop)] = [:]
+  let logMessages = Locked<[String]>([])
+  private var runningNodes: [ServerID: (node: RaftNode, loop: EventLoop)] = [:]
   private let chapter: Int
 
   /// Creates a cluster of chapter 4 servers.
@@ -116,7 +116,7 @@ final class TestCluster {
       var freeAddresses: [SocketAddress] = []
       while freeAddresses.count < count {
         let address = SocketAddress("127.0.0.1:\(next)")!
-        if (try? Listener(at: address, on: loop)) != nil { freeAddresses.append(address) }
+        if (try? Listener(address: address, loop: loop)) != nil { freeAddresses.append(address) }
         next = next < 19_999 ? next + 1 : 10_000
       }
       return freeAddresses
@@ -127,24 +127,27 @@ final class TestCluster {
   func enableRoleLogging() { for id in ids { settings[id]?.logsRoleChanges = true } }
 
   func start(_ ids: [ServerID]? = nil) throws {
-    for id in ids ?? self.ids where running[id] == nil {
+    for id in ids ?? self.ids where runningNodes[id] == nil {
       let loop = try EventLoop()
-      let log = { @Sendable [notices] (line: String) in notices.withLock { $0.append(line) } }
-      let environment = try HostEnvironment(
-        settings[id]!, limits, on: loop, chapter: chapter,
-        rng: SeededGenerator(seed: UInt64(id.number)),
-        log: log, fail: { log("\($0)") })
-      let commands: Commands<ModelNode>? = chapter > 3 ? Commands() : nil
-      let node = try RaftNode(ModelNode.self, of: chapter, commands, nil, in: environment) { _, _ in
+      let log = { @Sendable [logMessages] (line: String) in logMessages.withLock { $0.append(line) }
       }
-      running[id] = (node, loop)
-      loop.start("\(id)")
+      let environment = try HostEnvironment(
+        settings[id]!, limits, loop: loop, chapter: chapter,
+        rng: SeededGenerator(seed: UInt64(id.number)),
+        log: log, onFailure: { log("\($0)") })
+      let commands: Commands<ModelNode>? = chapter > 3 ? Commands() : nil
+      let node = try RaftNode(
+        ModelNode.self, chapter: chapter, commands, nil, environment: environment
+      ) { _, _ in
+      }
+      runningNodes[id] = (node, loop)
+      loop.start(threadName: "\(id)")
     }
   }
 
   /// Stops a server's event loop, which is the closest in-process equivalent of a crash.
   func stop(_ id: ServerID) {
-    guard let (node, loop) = running.removeValue(forKey: id) else { return }
+    guard let (node, loop) = runningNodes.removeValue(forKey: id) else { return }
     node.stop()
     loop.stop()
   }
@@ -155,7 +158,7 @@ final class TestCluster {
     try await eventually("\(id) to restart") { try? start([id]) }
   }
 
-  func address(_ id: ServerID) -> SocketAddress { settings[id]!.client }
+  func address(_ id: ServerID) -> SocketAddress { settings[id]!.clientListenAddress }
 
   func request(_ id: ServerID, _ head: String, _ body: String = "") async throws -> ReceivedResponse
   {
@@ -173,7 +176,7 @@ final class TestCluster {
   }
 
   func status(_ id: ServerID) async throws -> [String: Any] {
-    try await request(id, "GET /status").object
+    try await request(id, "GET /status").jsonObject
   }
 
   /// Waits until these servers agree on a leader, and returns the leader's ID.
@@ -206,7 +209,7 @@ final class TestCluster {
     let response = try await eventually("a read of \(key)") {
       for id in ids ?? self.ids {
         let response = try? await execute(id, "GET", key)
-        if let response, response.code == nil { return response }
+        if let response, response.errorCode == nil { return response }
       }
       return nil as RedisValue?
     }
@@ -234,7 +237,7 @@ extension RedisValue {
   }
 
   /// The error code if this is an error, or nil otherwise.
-  var code: String? {
+  var errorCode: String? {
     if case .error(let text) = self { String(text.prefix { $0 != " " }) } else { nil }
   }
 }
@@ -242,9 +245,9 @@ extension RedisValue {
 extension ReceivedResponse {
   var text: String { String(decoding: body, as: UTF8.self) }
 
-  var object: [String: Any] {
+  var jsonObject: [String: Any] {
     (try? JSONSerialization.jsonObject(with: Data(body))) as? [String: Any] ?? [:]
   }
 
-  var error: String? { object["error"] as? String }
+  var error: String? { jsonObject["error"] as? String }
 }

@@ -8,35 +8,38 @@ import Tracing
 
 /// Tests the message and timer information that a server reports to the dashboard.
 @Suite(.concurrent) struct TrafficTests {
-  private static let vote = AnyMessage(RequestVote(term: 3, candidateID: 1))
+  private static let voteRequest = AnyMessage(RequestVote(term: 3, candidateID: 1))
 
   @Test(arguments: [0, 123_456_789, 86_400_000_000_000])
   func `the most recent messages are kept in order`(_ start: Int64) {
-    let traffic = TrafficRecorder(of: 1, since: start)
+    let traffic = TrafficRecorder(server: 1, startTime: start)
     let base = traffic.lastSequence
-    for _ in 1...150 { traffic.recordSent(Self.vote, traffic.nextRequestID(), to: 2, nil) }
+    for _ in 1...150 { traffic.recordSent(Self.voteRequest, traffic.nextRequestID(), to: 2, nil) }
     #expect(traffic.lastSequence == base + 150)
     let retainedMessages = traffic.messages(after: 0)
     #expect(retainedMessages.map(\.sequence) == Array(base + 87...base + 150))
-    #expect(Set(retainedMessages.map(\.number)).count == TrafficRecorder.capacity)
+    #expect(Set(retainedMessages.map(\.messageID)).count == TrafficRecorder.capacity)
     #expect(traffic.messages(after: base + 148).map(\.sequence) == [base + 149, base + 150])
     #expect(traffic.messages(after: base + 150).isEmpty)
   }
 
   @Test func `both ends compute the same message ID, and a reply has a distinct ID`() {
     let (requester, responder) = (
-      TrafficRecorder(of: 1, since: 0), TrafficRecorder(of: 2, since: 0)
+      TrafficRecorder(server: 1, startTime: 0), TrafficRecorder(server: 2, startTime: 0)
     )
-    requester.recordSent(Self.vote, 7, to: 2, .cut)
+    requester.recordSent(Self.voteRequest, 7, to: 2, .cut)
     let reply = AnyMessage(RequestVote.Reply(term: 3, voteGranted: true))
     responder.recordSent(reply, 7, to: 1, nil)
     let sentRequest = requester.messages(after: 0)[0]
-    #expect(sentRequest.number == TrafficRecorder.messageID(7, from: 1, isReply: false))
+    #expect(
+      sentRequest.messageID == TrafficRecorder.messageID(requestID: 7, requester: 1, isReply: false)
+    )
     #expect(sentRequest.loss == .cut && !sentRequest.kind.isReply)
     let sentReply = responder.messages(after: 0)[0]
-    #expect(sentReply.number == TrafficRecorder.messageID(7, from: 1, isReply: true))
+    #expect(
+      sentReply.messageID == TrafficRecorder.messageID(requestID: 7, requester: 1, isReply: true))
     #expect(sentReply.loss == nil && sentReply.kind.isReply && sentReply.term == 3)
-    let restartedRecorder = TrafficRecorder(of: 1, since: 1_000_000_000)
+    let restartedRecorder = TrafficRecorder(server: 1, startTime: 1_000_000_000)
     #expect(restartedRecorder.nextRequestID() > 7)
   }
 
@@ -45,7 +48,7 @@ import Tracing
     let leader = try await cluster.leader()
     let others = cluster.ids.filter { $0 != leader }
     func messages(_ query: String) async throws -> [[String: Any]] {
-      try await cluster.request(leader, "GET /status\(query)").object["messages"]
+      try await cluster.request(leader, "GET /status\(query)").jsonObject["messages"]
         as? [[String: Any]]
         ?? []
     }

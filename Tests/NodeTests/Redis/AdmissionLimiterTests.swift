@@ -9,7 +9,7 @@ import Testing
 @Suite(.concurrent) struct AdmissionLimiterTests {
   @Test func `other clients wait while a large value is in flight`() async throws {
     let loop = try EventLoop()
-    let listener = try Listener(at: #require(SocketAddress("127.0.0.1:0")), on: loop)
+    let listener = try Listener(address: #require(SocketAddress("127.0.0.1:0")), loop: loop)
     let limiter = AdmissionLimiter(maxCount: 1_000)
     let acceptedClients = Locked<[(Connection, RedisClient)]>([])
     let pendingResponses = Locked<[RedisClient.ResponseHandler]>([])
@@ -22,7 +22,7 @@ import Testing
       client.start()
     }
     listener.start()
-    loop.start("Redis port")
+    loop.start(threadName: "Redis port")
     defer { loop.stop() }
     let command = RedisValue.command([[1], [UInt8](repeating: 0, count: 1 << 20)]).bytes
     let first = try await RawClient(listener.address)

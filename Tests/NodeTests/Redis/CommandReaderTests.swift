@@ -18,10 +18,10 @@ import Testing
     var outcome = Outcome()
     var start = 0
     while start < bytes.count, outcome.error == nil {
-      let maxChunkSize = rng?.pick(from: 4) == 0 ? 5_000 : 20
+      let maxChunkSize = rng?.nextIndex(below: 4) == 0 ? 5_000 : 20
       let end = min(
         bytes.count,
-        start + (rng.map { _ in 1 + (rng?.pick(from: maxChunkSize) ?? 0) } ?? .max >> 1))
+        start + (rng.map { _ in 1 + (rng?.nextIndex(below: maxChunkSize) ?? 0) } ?? .max >> 1))
       reader.add(bytes[start..<end])
       start = end
       do throws(MalformedDataError) {
@@ -34,9 +34,9 @@ import Testing
   }
 
   private static func randomArgument(_ rng: inout SeededGenerator) -> [UInt8] {
-    let size = rng.pick(from: 50) == 0 ? 3_000 : rng.pick(from: 12)
+    let size = rng.nextIndex(below: 50) == 0 ? 3_000 : rng.nextIndex(below: 12)
     let alphabet = Array(#"ab "'\x4n$*"#.utf8) + [0, 9, 10, 13, 200]
-    return (0..<size).map { _ in alphabet[rng.pick(from: alphabet.count)] }
+    return (0..<size).map { _ in alphabet[rng.nextIndex(below: alphabet.count)] }
   }
 
   /// Returns an argument as it would be typed in an inline command.
@@ -45,10 +45,10 @@ import Testing
     // A leading asterisk would start an array.
     let isPlain =
       !argument.isEmpty && argument[0] != 42 && !argument.contains(where: specialBytes.contains)
-    if isPlain, rng.pick(from: 2) == 0 { return argument }
+    if isPlain, rng.nextIndex(below: 2) == 0 { return argument }
     var text = Array("\"".utf8)
     for byte in argument {
-      if byte == 10 || specialBytes.contains(byte) || rng.pick(from: 8) == 0 {
+      if byte == 10 || specialBytes.contains(byte) || rng.nextIndex(below: 8) == 0 {
         let digits = String(byte, radix: 16)
         text += Array("\\x\(digits.count == 1 ? "0" : "")\(digits)".utf8)
       } else {
@@ -66,16 +66,17 @@ import Testing
     for _ in 0..<Fuzz.inputs / 400 {
       var bytes: [UInt8] = []
       var commands: [[[UInt8]]] = []
-      for _ in 0...rng.pick(from: 8) {
-        let arguments = (0...rng.pick(from: 5)).map { _ in Self.randomArgument(&rng) }
-        switch rng.pick(from: 5) {
+      for _ in 0...rng.nextIndex(below: 8) {
+        let arguments = (0...rng.nextIndex(below: 5)).map { _ in Self.randomArgument(&rng) }
+        switch rng.nextIndex(below: 5) {
         case 0:
-          bytes += Array(["\r\n", "\n", " \t\r\n", "*0\r\n", "*-1\r\n"][rng.pick(from: 5)].utf8)
+          bytes += Array(
+            ["\r\n", "\n", " \t\r\n", "*0\r\n", "*-1\r\n"][rng.nextIndex(below: 5)].utf8)
         case 1, 2:
           for argument in arguments {
-            bytes += Self.inlineForm(argument, &rng) + [[32, 9][rng.pick(from: 2)]]
+            bytes += Self.inlineForm(argument, &rng) + [[32, 9][rng.nextIndex(below: 2)]]
           }
-          bytes += rng.pick(from: 2) == 0 ? [13, 10] : [10]
+          bytes += rng.nextIndex(below: 2) == 0 ? [13, 10] : [10]
           commands.append(arguments)
         default:
           bytes += RedisValue.command(arguments).bytes
@@ -102,16 +103,16 @@ import Testing
     }
   }
 
-  private static let typed: [(String, [String])] = [
+  private static let inlineCommands: [(String, [String])] = [
     ("set a b", ["set", "a", "b"]), ("  set\t a  b ", ["set", "a", "b"]),
     (#"set a "b c""#, ["set", "a", "b c"]), (#"'it\'s' '\n'"#, ["it's", #"\n"#]),
     (#""\x41\n\r\t\a\b\"\\\q\xg""#, ["A\n\r\t\u{7}\u{8}\"\\qxg"]), (#"a"b c" """#, ["ab c", ""]),
     ("GET /x?HTTP/1.1", ["GET", "/x?HTTP/1.1"]),
   ]
 
-  @Test(arguments: typed.indices)
+  @Test(arguments: inlineCommands.indices)
   func `an inline command is split as Redis splits it`(_ index: Int) throws {
-    let (line, arguments) = Self.typed[index]
+    let (line, arguments) = Self.inlineCommands[index]
     #expect(
       try RedisReader.inlineArguments(in: Array(line.utf8)[...]) == arguments.map { Array($0.utf8) }
     )
@@ -148,12 +149,12 @@ import Testing
     var reader = RedisReader()
     reader.add(RedisValue.command([[1], largeValue, largeValue]).bytes)
     #expect(try reader.nextCommand() == [[1], largeValue, largeValue])
-    #expect(reader.count == 0)
+    #expect(reader.bufferedByteCount == 0)
     // The third value is rejected as soon as its header is read.
     reader.add(RedisValue.command([largeValue, largeValue]).bytes)
     reader.add(Array("*3\r\n$1048576\r\n".utf8) + largeValue + [13, 10])
     reader.add(Array("$1048576\r\n".utf8) + largeValue + Array("\r\n$1048576\r\n".utf8))
     #expect(try reader.nextCommand() == [largeValue, largeValue])
-    #expect(throws: RedisReader.tooLong) { try reader.nextCommand() }
+    #expect(throws: RedisReader.tooLongError) { try reader.nextCommand() }
   }
 }

@@ -50,11 +50,11 @@ import Testing
       #expect(try await client.nextValue() == response, "\(line.prefix(40))")
     }
     let rejection = try await client.execute("INCR", "x")
-    guard case .error(let text) = rejection else { return #expect(rejection.code != nil) }
+    guard case .error(let text) = rejection else { return #expect(rejection.errorCode != nil) }
     #expect(text.hasPrefix("ERR unknown command 'INCR': this server supports GET, SET, DEL, "))
   }
 
-  private static let expired = RedisValue.error(
+  private static let expiredError = RedisValue.error(
     "EXPIRED The session or command number has expired. This request had no effect.")
 
   /// Commands to run in order against a chapter 7 server.
@@ -63,8 +63,8 @@ import Testing
     ("SET x 2", .ok), ("once 1 1 1 set x 1", .ok), ("GET x", .text("2")),
     ("ONCE 1 2 1 SET x 3 IFEQ 2", .ok), ("ONCE 1 2 1 SET x 3 IFEQ 2", .ok),
     ("SET x 3 IFEQ 2", .null), ("ONCE 1 3 3 EXISTS x", .integer(1)),
-    ("ONCE 1 4 4 GET x", .text("3")), ("ONCE 1 2 2 SET x 4", expired),
-    ("ONCE 9 1 1 DEL x", expired), ("ONCE 1 5 5 DEL x", .integer(1)),
+    ("ONCE 1 4 4 GET x", .text("3")), ("ONCE 1 2 2 SET x 4", expiredError),
+    ("ONCE 9 1 1 DEL x", expiredError), ("ONCE 1 5 5 DEL x", .integer(1)),
     ("ONCE 1 5 5 DEL x", .integer(1)), ("DEL x", .integer(0)), ("REGISTER", .integer(3)),
     (
       "ONCE 1 x 1 SET x 1",
@@ -168,7 +168,7 @@ import Testing
         // A busy machine may trigger an election in the meantime.
         let response = try await eventually("a response from \(id)") {
           let response = try await cluster.execute(id, "GET", "n")
-          return response.code == nil ? response : nil
+          return response.errorCode == nil ? response : nil
         }
         #expect(response == .text("\(number)"))
       }
@@ -180,7 +180,7 @@ import Testing
     var limits = NodeLimits.relaxed
     limits.maxUnsentBytes = 10_000
     let loop = try EventLoop()
-    let listener = try Listener(at: #require(SocketAddress("127.0.0.1:0")), on: loop)
+    let listener = try Listener(address: #require(SocketAddress("127.0.0.1:0")), loop: loop)
     let (clients, isReading) = (Locked<[RedisClient]>([]), Locked<Bool?>(nil))
     listener.onConnection = { [limits] connection in
       let client = RedisClient(connection, limits, AdmissionLimiter(maxCount: 1_000)) {
@@ -198,7 +198,7 @@ import Testing
       client.start()
     }
     listener.start()
-    loop.start("Redis port")
+    loop.start(threadName: "Redis port")
     defer { loop.stop() }
     let client = try await RawClient(listener.address)
     let command = Self.bytes("ECHO " + String(repeating: "x", count: 1_000))

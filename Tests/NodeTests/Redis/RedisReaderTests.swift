@@ -22,7 +22,7 @@ import Testing
       while let value = try reader.next() { values.append(value) }
     }
     #expect(values == Self.values)
-    #expect(reader.count == 0)
+    #expect(reader.bufferedByteCount == 0)
   }
 
   private static let invalidInputs: [(String, String)] = [
@@ -75,7 +75,7 @@ import Testing
     var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var reader = RedisReader()
-      for _ in 0...rng.pick(from: 3) {
+      for _ in 0...rng.nextIndex(below: 3) {
         reader.add(FuzzTests.mutate(Self.stream, &rng))
         while let value = try? reader.next() { #expect(value.bytes.count > 2) }
       }
@@ -138,8 +138,9 @@ import Testing
   func `random bytes survive a round trip`(_ seed: UInt64) {
     var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 80 {
-      let prefix = Self.distinctKeys[rng.pick(from: Self.distinctKeys.count)]
-      let bytes = prefix + (0..<rng.pick(from: 6)).map { _ in UInt8(rng.pick(from: 256)) }
+      let prefix = Self.distinctKeys[rng.nextIndex(below: Self.distinctKeys.count)]
+      let bytes =
+        prefix + (0..<rng.nextIndex(below: 6)).map { _ in UInt8(rng.nextIndex(below: 256)) }
       #expect(BinarySafeString.decode(BinarySafeString.encode(bytes)) == bytes)
     }
   }

@@ -10,10 +10,10 @@ import Testing
 
   init() throws { scratch = try ScratchFolder() }
 
-  private func open() throws -> WriteAheadLog { try WriteAheadLog(scratch.folder, of: 1) }
+  private func open() throws -> WriteAheadLog { try WriteAheadLog(scratch.folder, server: 1) }
 
   /// Returns a state with one entry per term. If `base` isn't 0, a term 2 snapshot precedes them.
-  private func state(after base: LogIndex, _ terms: [Term]) -> PersistentState {
+  private func state(baseIndex base: LogIndex, _ terms: [Term]) -> PersistentState {
     let entries = terms.map { LogEntry(term: $0, command: "put x 1") }
     let snapshot = Snapshot(
       lastIncludedIndex: base, lastIncludedTerm: 2, servers: [1, 2, 3], contents: [7])
@@ -24,8 +24,8 @@ import Testing
 
   @Test(arguments: 1...5) func `the saved state is recovered`(saves: Int) throws {
     let states = [
-      state(after: 0, [1, 2, 2]), state(after: 2, [2]), state(after: 2, [3, 3]),
-      state(after: 100, []), state(after: 100, [4]),
+      state(baseIndex: 0, [1, 2, 2]), state(baseIndex: 2, [2]), state(baseIndex: 2, [3, 3]),
+      state(baseIndex: 100, []), state(baseIndex: 100, [4]),
     ].prefix(saves)
     do {
       let file = try open()
@@ -38,16 +38,16 @@ import Testing
   func `a crash before the log is rewritten leaves only entries that match the snapshot`(
     oldTerms: [Term], left remainingTerms: [Term]
   ) throws {
-    try open().save(state(after: 0, oldTerms))
-    try state(after: 2, []).snapshot?.store(in: scratch.folder)
-    #expect(try open().state == state(after: 2, remainingTerms))
-    try open().save(state(after: 2, remainingTerms + [4]))
-    #expect(try open().state == state(after: 2, remainingTerms + [4]))
+    try open().save(state(baseIndex: 0, oldTerms))
+    try state(baseIndex: 2, []).snapshot?.store(in: scratch.folder)
+    #expect(try open().state == state(baseIndex: 2, remainingTerms))
+    try open().save(state(baseIndex: 2, remainingTerms + [4]))
+    #expect(try open().state == state(baseIndex: 2, remainingTerms + [4]))
   }
 
   @Test(arguments: ["snapshot", "log"], [true, false])
   func `a missing or corrupt file is an error`(name: String, isLost: Bool) throws {
-    try open().save(state(after: 100, []))
+    try open().save(state(baseIndex: 100, []))
     let file = scratch.folder.appendingPathComponent(name)
     var bytes = try Data(contentsOf: file)
     bytes[5] ^= 1

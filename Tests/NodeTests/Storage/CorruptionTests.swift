@@ -11,47 +11,47 @@ import Testing
   private let scratch: ScratchFolder
   private let bytes: [UInt8]
   /// The file's size after each save.
-  private let ends: [Int]
+  private let saveEndOffsets: [Int]
   private let history = StateHistory.small
 
   init() throws {
     scratch = try ScratchFolder()
-    ends = try history.save(in: scratch.folder)
+    saveEndOffsets = try history.save(in: scratch.folder)
     bytes = try scratch.bytes()
-    #expect(bytes.count == ends.last)
+    #expect(bytes.count == saveEndOffsets.last)
   }
 
   /// Returns the state that was durable when the file had this size.
-  private func state(at size: Int) -> PersistentState {
-    let saveCount = ends.prefix { $0 <= size }.count
+  private func state(fileSize size: Int) -> PersistentState {
+    let saveCount = saveEndOffsets.prefix { $0 <= size }.count
     return saveCount == 0 ? PersistentState() : history.states[saveCount - 1]
   }
 
   @Test func `a file truncated at any byte keeps every completed save`() throws {
     for size in 0...bytes.count {
       try scratch.write(bytes[..<size])
-      let file = try WriteAheadLog(scratch.folder, of: 1)
-      #expect(file.state == state(at: size), "truncated at \(size)")
-      let isComplete = size <= ParsedLog.headerSize || ends.contains(size)
+      let file = try WriteAheadLog(scratch.folder, server: 1)
+      #expect(file.state == state(fileSize: size), "truncated at \(size)")
+      let isComplete = size <= ParsedLog.headerSize || saveEndOffsets.contains(size)
       #expect((file.repairNotice == nil) == isComplete, "truncated at \(size)")
     }
   }
 
   @Test func `a repaired log accepts new saves, and the repair is reported once`() throws {
-    let end = ends[4]
-    for size in [end - 1, end - 20, ends[3] + 1] {
+    let end = saveEndOffsets[4]
+    for size in [end - 1, end - 20, saveEndOffsets[3] + 1] {
       try scratch.write(bytes[..<size])
-      var state = self.state(at: size)
+      var state = self.state(fileSize: size)
       do {
-        let file = try WriteAheadLog(scratch.folder, of: 1)
+        let file = try WriteAheadLog(scratch.folder, server: 1)
         #expect(
           file.repairNotice
-            == "Discarded a torn write of \(size - ends[3]) bytes at the end of "
+            == "Discarded a torn write of \(size - saveEndOffsets[3]) bytes at the end of "
             + "\(scratch.log.path). The server never sent a message that depended on it.")
         state.log.append(contentsOf: entries(9, "after the repair"))
         try file.save(state)
       }
-      let file = try WriteAheadLog(scratch.folder, of: 1)
+      let file = try WriteAheadLog(scratch.folder, server: 1)
       #expect(file.state == state)
       #expect(file.repairNotice == nil)
     }
@@ -64,7 +64,7 @@ import Testing
     let (sizeBefore, bytesAfter): (Int, [UInt8])
     do {
       let scratch = try ScratchFolder()
-      let file = try WriteAheadLog(scratch.folder, of: 1)
+      let file = try WriteAheadLog(scratch.folder, server: 1)
       try file.save(state)
       sizeBefore = file.size
       var next = state
@@ -77,7 +77,7 @@ import Testing
       var torn = bytesAfter
       for offset in range { torn[offset] = 0 }
       try scratch.write(torn)
-      let file = try WriteAheadLog(scratch.folder, of: 1)
+      let file = try WriteAheadLog(scratch.folder, server: 1)
       #expect(file.state == state, "sector \(sector)")
       #expect(file.repairNotice != nil)
     }
@@ -89,7 +89,7 @@ import Testing
         var flipped = bytes
         flipped[offset] ^= 1 << UInt8(bit)
         #expect(throws: StorageError.self, "byte \(offset), bit \(bit)") {
-          try ParsedLog(flipped, of: 1, path: "log")
+          try ParsedLog(flipped, server: 1, path: "log")
         }
       }
     }
@@ -98,32 +98,34 @@ import Testing
   @Test func `corruption is reported with the path and offset, and the file is left unchanged`()
     throws
   {
-    let offset = ends[2] + 3
+    let offset = saveEndOffsets[2] + 3
     var corrupted = bytes
     corrupted[offset] ^= 0x10
     try scratch.write(corrupted)
     #expect(
       throws: StorageError.corrupt(
-        file: scratch.log.path, offset: ends[2], reason: "checksum mismatch")
-    ) { try WriteAheadLog(scratch.folder, of: 1) }
+        file: scratch.log.path, offset: saveEndOffsets[2], reason: "checksum mismatch")
+    ) { try WriteAheadLog(scratch.folder, server: 1) }
     #expect(try scratch.bytes() == corrupted)
   }
 
   @Test func `a frame at the wrong offset counts as corruption`() throws {
-    let swapped = bytes[..<ends[0]] + bytes[ends[1]..<ends[2]] + bytes[ends[0]..<ends[1]]
+    let swapped =
+      bytes[..<saveEndOffsets[0]] + bytes[saveEndOffsets[1]..<saveEndOffsets[2]]
+      + bytes[saveEndOffsets[0]..<saveEndOffsets[1]]
     #expect(throws: StorageError.self) {
-      try ParsedLog(Array(swapped), of: 1, path: "log")
+      try ParsedLog(Array(swapped), server: 1, path: "log")
     }
   }
 
   @Test func `invalid changes are rejected even if their checksums match`() throws {
-    let header = ParsedLog.header(of: 1)
+    let header = ParsedLog.header(server: 1)
     let invalidFrames: [[Change]] = [
       [.entries([], after: 1)], [.entries([], after: -1)], [.entries(entries(1, "a"), after: 1)],
     ]
     for changes in invalidFrames {
       let bytes = header + WALFrame.encode(changes, at: header.count)
-      #expect(throws: StorageError.self) { try ParsedLog(bytes, of: 1, path: "log") }
+      #expect(throws: StorageError.self) { try ParsedLog(bytes, server: 1, path: "log") }
     }
   }
 
@@ -147,20 +149,21 @@ import Testing
     var rng = SeededGenerator(seed: seed)
     for _ in 0..<2_000 {
       var file = bytes
-      switch rng.pick(from: 3) {
-      case 0: file = ParsedLog.header(of: 1)
-      case 1: file.removeLast(rng.pick(from: file.count))
+      switch rng.nextIndex(below: 3) {
+      case 0: file = ParsedLog.header(server: 1)
+      case 1: file.removeLast(rng.nextIndex(below: file.count))
       default: break
       }
-      for _ in 0...rng.pick(from: 8) where !file.isEmpty {
-        switch rng.pick(from: 3) {
-        case 0: file[rng.pick(from: file.count)] = UInt8(rng.pick(from: 256))
-        case 1: file.insert(UInt8(rng.pick(from: 256)), at: rng.pick(from: file.count))
-        default: file += (0..<rng.pick(from: 40)).map { _ in UInt8(rng.pick(from: 256)) }
+      for _ in 0...rng.nextIndex(below: 8) where !file.isEmpty {
+        switch rng.nextIndex(below: 3) {
+        case 0: file[rng.nextIndex(below: file.count)] = UInt8(rng.nextIndex(below: 256))
+        case 1: file.insert(UInt8(rng.nextIndex(below: 256)), at: rng.nextIndex(below: file.count))
+        default:
+          file += (0..<rng.nextIndex(below: 40)).map { _ in UInt8(rng.nextIndex(below: 256)) }
         }
       }
       // The file must either be rejected or yield one of the saved states.
-      guard let parsed = try? ParsedLog(file, of: 1, path: "log") else { continue }
+      guard let parsed = try? ParsedLog(file, server: 1, path: "log") else { continue }
       #expect(([PersistentState()] + history.states).contains(parsed.state))
     }
   }

@@ -16,7 +16,7 @@ import Testing
 
   private func open(_ owner: String = "S1", losesPower: Bool = false) throws -> DiskFolder {
     let onDataLoss = { [losses] (message: String) in losses.withLock { $0.append(message) } }
-    return try DiskFolder(scratch.folder, of: owner, onDataLoss: losesPower ? onDataLoss : nil) {
+    return try DiskFolder(scratch.folder, owner: owner, onDataLoss: losesPower ? onDataLoss : nil) {
       [failures] error in failures.withLock { $0.append("\(error)") }
     }
   }
@@ -65,18 +65,18 @@ import Testing
     try await folder.append([7], to: "log")
     #expect(try await folder.read("log") == [6, 7])
     #expect(try await folder.read("new") == nil)
-    #expect(folder.statistics.fsyncs == 1)
+    #expect(folder.statistics.fsyncCount == 1)
   }
 
   /// Issues appends without waiting for earlier appends to finish, as a server might.
   private actor Caller {
-    var calls: UInt8 = 0
+    var callCount: UInt8 = 0
 
     func append(_ count: Int, to folder: DiskFolder) async throws {
       let tasks = (0..<count).map { _ in
         Task {
-          calls += 1
-          try await folder.append([calls], to: "log")
+          callCount += 1
+          try await folder.append([callCount], to: "log")
         }
       }
       for task in tasks { try await task.value }
@@ -135,10 +135,10 @@ import Testing
       throws: StorageError.wrongOwner(path: scratch.folder.path, owner: "S1", opener: "S2")
     ) { try await reopen("S2") }
     let otherScratch = try ScratchFolder()
-    _ = try WriteAheadLog(otherScratch.folder, of: 1)
+    _ = try WriteAheadLog(otherScratch.folder, server: 1)
     let bytes = try otherScratch.bytes()
     #expect(throws: StorageError.foreignFile(file: otherScratch.log.path, opener: "S1")) {
-      try DiskFolder(otherScratch.folder, of: "S1") { _ in }
+      try DiskFolder(otherScratch.folder, owner: "S1") { _ in }
     }
     #expect(try otherScratch.bytes() == bytes)
   }

@@ -12,12 +12,12 @@ import Testing
   init() throws { scratch = try ScratchFolder() }
 
   private func makeCommitter() throws -> GroupCommitter {
-    GroupCommitter(try WriteAheadLog(scratch.folder, of: 1))
+    GroupCommitter(try WriteAheadLog(scratch.folder, server: 1))
   }
 
   /// Returns the state that's currently in the file.
   private func read() throws -> PersistentState {
-    try ParsedLog(scratch.bytes(), of: 1, path: "log").state
+    try ParsedLog(scratch.bytes(), server: 1, path: "log").state
   }
 
   @Test func `a save completes only after it's written to the file`() async throws {
@@ -32,9 +32,9 @@ import Testing
     let committer = try makeCommitter()
     let state = StateHistory.small.states[3]
     try await committer.save(state)
-    #expect(committer.statistics.fsyncs == 1)
+    #expect(committer.statistics.fsyncCount == 1)
     try await committer.save(state)
-    #expect(committer.statistics.fsyncs == 1)
+    #expect(committer.statistics.fsyncCount == 1)
     let isDone = Locked(false)
     committer.save(state) { _ in isDone.withLock { $0 = true } }
     #expect(isDone.withLock { $0 })
@@ -57,7 +57,8 @@ import Testing
                 #expect(error == nil)
                 if number % 200 == 0 {
                   let bytes = FileManager.default.contents(atPath: path).map(Array.init) ?? []
-                  let persistedIndex = try? ParsedLog(bytes, of: 1, path: path).state.log.lastIndex
+                  let persistedIndex = try? ParsedLog(bytes, server: 1, path: path).state.log
+                    .lastIndex
                   #expect(persistedIndex ?? 0 >= lastIndex)
                 }
                 continuation.resume()
@@ -68,15 +69,15 @@ import Testing
       }
     }
     #expect(try read().log.lastIndex == LogIndex(count))
-    #expect(committer.statistics.fsyncs < count)
-    #expect(committer.statistics.saves == count)
+    #expect(committer.statistics.fsyncCount < count)
+    #expect(committer.statistics.saveCount == count)
   }
 
   #if os(Linux)
     private func logOnFullDisk() throws -> sending WriteAheadLog {
       let lock = try #require(try FileLock(scratch.folder.appendingPathComponent("lock")))
       let disk = try DurableFile(URL(fileURLWithPath: "/dev/full"))
-      return WriteAheadLog(disk, size: 20, holding: PersistentState(), lock: lock)
+      return WriteAheadLog(disk, size: 20, state: PersistentState(), lock: lock)
     }
 
     @Test func `a full disk fails every save with a clear message`() async throws {
@@ -85,14 +86,14 @@ import Testing
         let error = await #expect(throws: SystemError.self) { try await committer.save(state) }
         #expect("\(error!)" == "The disk is full (writing /dev/full).")
       }
-      #expect(committer.statistics.fsyncs == 0)
+      #expect(committer.statistics.fsyncCount == 0)
     }
 
     @Test func `a log can't be created on a full disk`() throws {
       try FileManager.default.createSymbolicLink(
         atPath: scratch.folder.appendingPathComponent("log.new").path,
         withDestinationPath: "/dev/full")
-      let error = #expect(throws: SystemError.self) { try WriteAheadLog(scratch.folder, of: 1) }
+      let error = #expect(throws: SystemError.self) { try WriteAheadLog(scratch.folder, server: 1) }
       #expect(error?.code == ENOSPC)
     }
   #endif

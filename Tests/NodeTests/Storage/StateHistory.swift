@@ -46,15 +46,16 @@ struct StateHistory {
     var history = StateHistory()
     var state = PersistentState()
     for _ in 0..<saves {
-      switch rng.pick(from: 6) {
+      switch rng.nextIndex(below: 6) {
       case 0:
-        state.currentTerm = Term(state.currentTerm.number + 1 + rng.pick(from: 3))
-        state.votedFor = rng.pick(from: 2) == 0 ? nil : ServerID(1 + rng.pick(from: 5))
+        state.currentTerm = Term(state.currentTerm.number + 1 + rng.nextIndex(below: 3))
+        state.votedFor = rng.nextIndex(below: 2) == 0 ? nil : ServerID(1 + rng.nextIndex(below: 5))
       case 1:
-        state.log.truncate(after: LogIndex(rng.pick(from: state.log.lastIndex.number + 1)))
+        state.log.truncate(after: LogIndex(rng.nextIndex(below: state.log.lastIndex.number + 1)))
       default:
-        for _ in 0...rng.pick(from: 5) {
-          let text = String(repeating: "\(rng.pick(from: 10))", count: rng.pick(from: 60))
+        for _ in 0...rng.nextIndex(below: 5) {
+          let text = String(
+            repeating: "\(rng.nextIndex(below: 10))", count: rng.nextIndex(below: 60))
           state.log.append(LogEntry(term: state.currentTerm, command: Command(text)))
         }
       }
@@ -65,7 +66,7 @@ struct StateHistory {
 
   /// Saves every state in `folder` and returns the file's size after each save.
   func save(in folder: URL) throws -> [Int] {
-    let file = try WriteAheadLog(folder, of: 1)
+    let file = try WriteAheadLog(folder, server: 1)
     return try states.map { state in
       try file.save(state)
       return file.size

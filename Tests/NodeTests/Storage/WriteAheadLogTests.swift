@@ -10,13 +10,13 @@ import Testing
   init() throws { scratch = try ScratchFolder() }
 
   private func open(_ id: ServerID = 1) throws -> WriteAheadLog {
-    try WriteAheadLog(scratch.folder, of: id)
+    try WriteAheadLog(scratch.folder, server: id)
   }
 
   @Test func `a new folder yields the initial state`() throws {
     let folder = scratch.folder.appendingPathComponent("a/b")
-    #expect(try WriteAheadLog(folder, of: 1).state == PersistentState())
-    #expect(try WriteAheadLog(folder, of: 1).state == PersistentState())
+    #expect(try WriteAheadLog(folder, server: 1).state == PersistentState())
+    #expect(try WriteAheadLog(folder, server: 1).state == PersistentState())
   }
 
   @Test func `the state can be recovered after every save`() throws {
@@ -60,7 +60,7 @@ import Testing
 
   /// Parses the file directly, since the folder is locked.
   private func read() throws -> PersistentState {
-    try ParsedLog(scratch.bytes(), of: 1, path: "log").state
+    try ParsedLog(scratch.bytes(), server: 1, path: "log").state
   }
 
   @Test func `a large save is split into several frames`() throws {
@@ -109,7 +109,7 @@ import Testing
   }
 
   @Test func `a log with an unknown version is rejected and left unchanged`() throws {
-    let bytes = ParsedLog.header(of: 1, version: 7) + [1, 2, 3]
+    let bytes = ParsedLog.header(server: 1, version: 7) + [1, 2, 3]
     try scratch.write(bytes)
     #expect(throws: StorageError.unknownVersion(file: scratch.log.path, version: 7)) { try open() }
     #expect(try scratch.bytes() == bytes)
@@ -125,7 +125,7 @@ import Testing
   @Test func `failing to create the folder produces a clear error`() throws {
     try scratch.write([])
     let folder = scratch.log.appendingPathComponent("below")
-    let error = #expect(throws: (any Error).self) { try WriteAheadLog(folder, of: 1) }
+    let error = #expect(throws: (any Error).self) { try WriteAheadLog(folder, server: 1) }
     #expect("\(error!)" == "Not a directory (creating directory \(folder.path)).")
   }
 

@@ -8,7 +8,7 @@ import Testing
 @Suite(.concurrent) struct RoleChangeLoggerTests {
   @Test func `each change is logged once`() {
     let output = Locked<[String]>([])
-    let logger = RoleChangeLogger(of: 1) { message in output.withLock { $0.append(message) } }
+    let logger = RoleChangeLogger(server: 1) { message in output.withLock { $0.append(message) } }
     func observe(_ role: Role, _ term: Term, votes: Set<ServerID> = [], leader: ServerID? = nil) {
       for _ in 1...3 {
         logger.observe(
@@ -43,7 +43,7 @@ import Testing
     try await cluster.put("x", "1")
     let loggedLines = try await eventually("a leader and two followers") {
       let leader = try await cluster.leader()
-      let loggedLines = cluster.notices.withLock { $0 }
+      let loggedLines = cluster.logMessages.withLock { $0 }
       let others = cluster.ids.filter { $0 != leader }
       let isComplete =
         loggedLines.contains { $0.hasPrefix("\(leader) wins term ") }

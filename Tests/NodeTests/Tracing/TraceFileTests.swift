@@ -14,7 +14,7 @@ import Tracing
   init() throws { scratch = try ScratchFolder() }
 
   /// Waits until the file holds at least `count` events, and returns the trace.
-  private func trace(_ url: URL, of count: Int) async throws -> Trace {
+  private func trace(_ url: URL, eventCount count: Int) async throws -> Trace {
     try await eventually("\(count) events") {
       let trace = try Trace(jsonLines: try Data(contentsOf: url))
       return trace.events.count >= count ? trace : nil
@@ -22,9 +22,9 @@ import Tracing
   }
 
   @Test func `events are written in time order`() async throws {
-    let file = try TraceFile(url, of: 2, header: header, since: 0)
-    for number in 1...500 { file.add { Trace.Event(at: $0, .sent, 2, peer: 1, number: number) } }
-    let trace = try await trace(url, of: 500)
+    let file = try TraceFile(url, server: 2, header: header, startTime: 0)
+    for number in 1...500 { file.add { Trace.Event(time: $0, .sent, 2, peer: 1, number: number) } }
+    let trace = try await trace(url, eventCount: 500)
     #expect(trace.header == header)
     #expect(trace.events.map(\.number) == Array(1...500))
     let times = trace.events.map(\.time)
@@ -32,8 +32,8 @@ import Tracing
   }
 
   @Test func `a trace that reaches its size limit ends with a notice`() async throws {
-    let file = try TraceFile(url, of: 2, header: header, since: 0, maxBytes: 1_000)
-    for _ in 1...100 { file.add { Trace.Event(at: $0, .crashed, 2) } }
+    let file = try TraceFile(url, server: 2, header: header, startTime: 0, maxBytes: 1_000)
+    for _ in 1...100 { file.add { Trace.Event(time: $0, .crashed, 2) } }
     let finalEvent = try await eventually("the final event") {
       let trace = try Trace(jsonLines: try Data(contentsOf: url))
       return trace.events.last.flatMap { $0.kind == .untold ? $0 : nil }
@@ -43,9 +43,9 @@ import Tracing
   }
 
   @Test func `a trace ends if the disk can't keep up`() async throws {
-    let file = try TraceFile(url, of: 2, header: header, since: 0, maxPendingEvents: 0)
-    for _ in 1...3 { file.add { Trace.Event(at: $0, .crashed, 2) } }
-    let trace = try await trace(url, of: 1)
+    let file = try TraceFile(url, server: 2, header: header, startTime: 0, maxPendingEvents: 0)
+    for _ in 1...3 { file.add { Trace.Event(time: $0, .crashed, 2) } }
+    let trace = try await trace(url, eventCount: 1)
     #expect(trace.events.map(\.kind) == [.untold])
     #expect(
       trace.events[0].sentence
@@ -59,6 +59,6 @@ import Tracing
         "Couldn't write the trace /nowhere/trace. "
           + "The folder may be missing or the disk may be full."
       )
-    ) { try TraceFile(unwritableURL, of: 2, header: header, since: 0) }
+    ) { try TraceFile(unwritableURL, server: 2, header: header, startTime: 0) }
   }
 }

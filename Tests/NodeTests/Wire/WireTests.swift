@@ -11,30 +11,30 @@ import Testing
   static let messages: [PeerMessage] = [
     .hello(Hello(from: 1, to: 2, serverCount: 3)), .welcome, .rejection("S2 is not S3."),
     .raft(
-      number: 7,
+      requestID: 7,
       AnyMessage(RequestVote(term: 3, candidateID: 2, lastLogIndex: 900, lastLogTerm: 2))),
-    .raft(number: 7, AnyMessage(RequestVote.Reply(term: 3, voteGranted: true))),
-    .raft(number: 8, AnyMessage(AppendEntries(term: 3, leaderID: 2))),
+    .raft(requestID: 7, AnyMessage(RequestVote.Reply(term: 3, voteGranted: true))),
+    .raft(requestID: 8, AnyMessage(AppendEntries(term: 3, leaderID: 2))),
     .raft(
-      number: 123_456_789,
+      requestID: 123_456_789,
       AnyMessage(
         AppendEntries(
           term: 3, leaderID: 2, prevLogIndex: -1, prevLogTerm: 2,
           entries: entries(2, "put x 1", "", "zwölf 日本語") + entries(3, "delete x"),
           leaderCommit: 1_000_000_000_000))),
-    .raft(number: 9, AnyMessage(AppendEntries.Reply(term: 4, success: true))),
+    .raft(requestID: 9, AnyMessage(AppendEntries.Reply(term: 4, success: true))),
     .raft(
-      number: 9,
+      requestID: 9,
       AnyMessage(
         AppendEntries.Reply(
           term: 4, success: false, conflict: AppendEntries.Conflict(term: nil, firstIndex: 5)))),
     .raft(
-      number: 9,
+      requestID: 9,
       AnyMessage(
         AppendEntries.Reply(
           term: 4, success: false, conflict: AppendEntries.Conflict(term: 2, firstIndex: 5)))),
-    .raft(number: 10, snapshot(Array(0...255))), .raft(number: 10, snapshot([])),
-    .raft(number: 10, AnyMessage(InstallSnapshot.Reply(term: 4))),
+    .raft(requestID: 10, snapshot(Array(0...255))), .raft(requestID: 10, snapshot([])),
+    .raft(requestID: 10, AnyMessage(InstallSnapshot.Reply(term: 4))),
   ]
 
   private static func snapshot(_ contents: [UInt8]) -> AnyMessage {
@@ -57,7 +57,7 @@ import Testing
       while let message = try reader.next() { parsedMessages.append(message) }
     }
     #expect(parsedMessages == Self.messages)
-    #expect(reader.count == 0)
+    #expect(reader.bufferedByteCount == 0)
   }
 
   /// A message with the kinds of fields that future messages might use.
@@ -90,9 +90,9 @@ import Testing
   @Test func `heartbeats and their replies are compact`() {
     let heartbeat = AppendEntries(
       term: 3, leaderID: 2, prevLogIndex: 40, prevLogTerm: 3, leaderCommit: 40)
-    #expect(PeerMessage.raft(number: 60, AnyMessage(heartbeat)).frame?.count == 12)
+    #expect(PeerMessage.raft(requestID: 60, AnyMessage(heartbeat)).frame?.count == 12)
     let reply = AppendEntries.Reply(term: 3, success: true)
-    #expect(PeerMessage.raft(number: 60, AnyMessage(reply)).frame?.count == 9)
+    #expect(PeerMessage.raft(requestID: 60, AnyMessage(reply)).frame?.count == 9)
   }
 
   @Test func `a truncated or padded message is rejected`() {
@@ -118,12 +118,12 @@ import Testing
 
   @Test func `an oversized message can't be encoded`() {
     let oversizedMessage = Self.snapshot([UInt8](repeating: 7, count: PeerMessage.maxSize))
-    #expect(PeerMessage.raft(number: 1, oversizedMessage).frame == nil)
+    #expect(PeerMessage.raft(requestID: 1, oversizedMessage).frame == nil)
   }
 
   @Test func `a snapshot adds only a few bytes of overhead`() throws {
     let message = PeerMessage.raft(
-      number: 1, Self.snapshot([UInt8](repeating: 200, count: 10_000_000)))
+      requestID: 1, Self.snapshot([UInt8](repeating: 200, count: 10_000_000)))
     let frame = try #require(message.frame)
     #expect(frame.count < 10_000_100)
     var reader = FrameReader()
@@ -158,11 +158,11 @@ import Testing
     var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var reader = FrameReader()
-      for _ in 0...rng.pick(from: 3) {
+      for _ in 0...rng.nextIndex(below: 3) {
         reader.add(Fuzz.frame(Self.messages, &rng))
         while let message = try? reader.next() { #expect(message.frame != nil) }
       }
-      #expect(reader.count <= 2_000)
+      #expect(reader.bufferedByteCount <= 2_000)
     }
   }
 }
@@ -174,15 +174,15 @@ enum Fuzz {
     ProcessInfo.processInfo.environment["FUZZ"].flatMap(Int.init) ?? 50_000
 
   static func frame(_ messages: [PeerMessage], _ rng: inout SeededGenerator) -> [UInt8] {
-    var bytes = messages[rng.pick(from: messages.count)].frame ?? []
-    switch rng.pick(from: 5) {
-    case 0: bytes = (0..<rng.pick(from: 64)).map { _ in UInt8(rng.pick(from: 256)) }
-    case 1: bytes.removeLast(rng.pick(from: bytes.count))
-    case 2: bytes[rng.pick(from: 4)] = UInt8(rng.pick(from: 256))
-    case 3: bytes.insert(UInt8(rng.pick(from: 256)), at: rng.pick(from: bytes.count))
+    var bytes = messages[rng.nextIndex(below: messages.count)].frame ?? []
+    switch rng.nextIndex(below: 5) {
+    case 0: bytes = (0..<rng.nextIndex(below: 64)).map { _ in UInt8(rng.nextIndex(below: 256)) }
+    case 1: bytes.removeLast(rng.nextIndex(below: bytes.count))
+    case 2: bytes[rng.nextIndex(below: 4)] = UInt8(rng.nextIndex(below: 256))
+    case 3: bytes.insert(UInt8(rng.nextIndex(below: 256)), at: rng.nextIndex(below: bytes.count))
     default:
-      for _ in 0...rng.pick(from: 4) {
-        bytes[rng.pick(from: bytes.count)] ^= 1 << rng.pick(from: 8)
+      for _ in 0...rng.nextIndex(below: 4) {
+        bytes[rng.nextIndex(below: bytes.count)] ^= 1 << rng.nextIndex(below: 8)
       }
     }
     return bytes

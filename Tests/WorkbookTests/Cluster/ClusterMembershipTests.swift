@@ -21,7 +21,7 @@ import Testing
     }
   }
 
-  private func send(_ arguments: String..., at server: Int, of cluster: LocalCluster) throws
+  private func send(_ arguments: String..., to server: Int, in cluster: LocalCluster) throws
     -> RedisValue
   {
     var reader = RedisReader()
@@ -43,7 +43,7 @@ import Testing
     var response: RedisValue
     repeat {
       try await Task.sleep(for: .milliseconds(50))
-      response = try send("GET", "x", at: server, of: cluster)
+      response = try send("GET", "x", to: server, in: cluster)
       if StoreClient.redirectPort(in: response).map(ports.contains) == true { return }
     } while ContinuousClock.now < deadline
     Issue.record("S\(server) keeps responding with \(response).")
@@ -63,8 +63,8 @@ import Testing
       try await cluster.kill(followers[1])
       let client = StoreClient(ports: cluster.clientPorts)
       let end = ContinuousClock.now + .milliseconds(1_500)
-      repeat { helper.put("1", at: "x", client) } while ContinuousClock.now < end
-      helper.put("2", at: "x", client)
+      repeat { helper.put("1", forKey: "x", client) } while ContinuousClock.now < end
+      helper.put("2", forKey: "x", client)
     }
   }
 
@@ -72,14 +72,14 @@ import Testing
     async throws
   {
     try await run(1) { cluster in
-      for _ in 2...4 { _ = try await cluster.add() }
+      for _ in 2...4 { _ = try await cluster.addServer() }
       try await cluster.remove(1)
       let leader = try await helper.leader(of: cluster).server
       let isolatedServer = try #require(cluster.members.first { $0 != leader })
       let otherServers = cluster.members.filter { $0 != isolatedServer }
       try cluster.partition([[isolatedServer]])
       try await waitForRedirect(from: isolatedServer, to: otherServers, in: cluster)
-      guard case .bytes(let nodes) = try send("CLUSTER", "NODES", at: isolatedServer, of: cluster)
+      guard case .bytes(let nodes) = try send("CLUSTER", "NODES", to: isolatedServer, in: cluster)
       else {
         throw WorkbookError("CLUSTER NODES didn't return a string.")
       }
@@ -94,9 +94,9 @@ import Testing
       let counter = SoakCounter(ports: cluster.clientPorts, readsWithoutSession: true)
       counter.start()
       defer { counter.stop() }
-      try #require(try await counter.longestPause(within: .seconds(60), while: {}) != nil)
+      try #require(try await counter.longestPause(timeout: .seconds(60), during: {}) != nil)
       let server = try await cluster.startSpare()
-      try cluster.slow(server, by: 100)
+      try cluster.slow(server, milliseconds: 100)
       try await cluster.addToConfiguration(server)
       _ = try await counter.verify(cluster)
       #expect(try await helper.leader(of: cluster).servers == [1, 2, 3, 4])
@@ -105,7 +105,7 @@ import Testing
 
   @Test func `the console doesn't pass a value's escape codes to the terminal`() async throws {
     try await run(1) { cluster in
-      helper.put("\u{1B}[2Ja\u{9B}b", at: "x", StoreClient(ports: cluster.clientPorts))
+      helper.put("\u{1B}[2Ja\u{9B}b", forKey: "x", StoreClient(ports: cluster.clientPorts))
       let session = ClusterSession(cluster: cluster, style: .plain)
       func enter(_ line: String) async throws -> String {
         let command = try #require(try ClusterCommand(line, servers: cluster.servers))

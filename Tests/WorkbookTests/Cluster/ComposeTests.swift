@@ -64,7 +64,7 @@ import Testing
       try #require(arguments.prefix(4) == ["node", "4", "--subject", "learner"])
       let settings = try NodeSettings(arguments: Array(arguments.dropFirst(4)))
       #expect(settings.id.number == index + 1)
-      #expect(settings.isOpen)
+      #expect(settings.allowsRemoteAccess)
       #expect(!settings.allowsFaultInjection)
       #expect(settings.servers[settings.id]?.peer.description == "node\(index + 1):7100")
       #expect(settings.servers.count == 3)

@@ -18,7 +18,7 @@ import Testing
   func plan(_ servers: Int, chapter: Int = 4) throws -> LocalCluster.Plan {
     let chapter = try #require(Curriculum.chapter(chapter))
     var plan = LocalCluster.Plan(
-      chapter: chapter, target: .solution, servers: servers, folder: folder,
+      chapter: chapter, target: .solution, serverCount: servers, folder: folder,
       root: TestWorkbook.repositoryRoot)
     plan.startTimeout = Self.timeout
     return plan
@@ -33,7 +33,7 @@ import Testing
     try await cluster.run { try await body(cluster, StoreClient(ports: cluster.clientPorts)) }
     for port in cluster.clientPorts {
       #expect(throws: LoopbackConnection.Failure.refused) {
-        _ = try LoopbackConnection(port: port, until: MonotonicClock.nanoseconds + 5_000_000_000)
+        _ = try LoopbackConnection(port: port, deadline: MonotonicClock.nanoseconds + 5_000_000_000)
       }
     }
   }
@@ -42,11 +42,11 @@ import Testing
     try #require(try await cluster.waitForLeader(timeout: Self.timeout))
   }
 
-  private func expect(_ value: String?, at key: String, _ client: StoreClient) {
+  private func expect(_ value: String?, forKey key: String, _ client: StoreClient) {
     #expect(send(.get(key: key), client) == .answered(.value(value)))
   }
 
-  func put(_ value: String, at key: String, _ client: StoreClient) {
+  func put(_ value: String, forKey key: String, _ client: StoreClient) {
     #expect(send(.put(key: key, value: value), client) == .answered(.done))
   }
 
@@ -69,22 +69,22 @@ import Testing
   {
     defer { try? FileManager.default.removeItem(at: folder) }
     try await run(3) { cluster, client in
-      put("1", at: "a", client)
+      put("1", forKey: "a", client)
       let oldLeader = try await leader(of: cluster)
       try await cluster.kill(oldLeader.server)
       #expect(
         cluster.view(of: oldLeader.server) == ServerView(server: oldLeader.server, state: "killed"))
       let newLeader = try await leader(of: cluster)
       #expect(newLeader.term > oldLeader.term)
-      expect("1", at: "a", client)
-      put("2", at: "a", client)
+      expect("1", forKey: "a", client)
+      put("2", forKey: "a", client)
       try await cluster.restart(oldLeader.server)
       try await cluster.kill(Array(cluster.servers))
       for server in cluster.servers { try await cluster.restart(server) }
-      expect("2", at: "a", client)
+      expect("2", forKey: "a", client)
     }
-    try await run(3, keepingData: true) { _, client in expect("2", at: "a", client) }
-    try await run(3) { _, client in expect(nil, at: "a", client) }
+    try await run(3, keepingData: true) { _, client in expect("2", forKey: "a", client) }
+    try await run(3) { _, client in expect(nil, forKey: "a", client) }
   }
 
   @Test func `an acknowledged write survives a power failure during an fsync`() async throws {
@@ -95,15 +95,15 @@ import Testing
     try await cluster.run {
       let client = StoreClient(ports: cluster.clientPorts)
       for value in ["1", "2", "3"] {
-        put(value, at: "a", client)
-        try await cluster.failPower(Array(cluster.servers)) {
+        put(value, forKey: "a", client)
+        try await cluster.simulatePowerFailure(Array(cluster.servers)) {
           // No fsync completes, so no server may acknowledge the write.
           let response = client.run(.put(key: "b", value: value), timeout: .seconds(1))
           #expect(response != .answered(.done))
         }
-        #expect(cluster.running.isEmpty)
+        #expect(cluster.runningServers.isEmpty)
         for server in cluster.servers { try await cluster.restart(server) }
-        expect(value, at: "a", client)
+        expect(value, forKey: "a", client)
       }
     }
   }
@@ -115,21 +115,21 @@ import Testing
     try await run(3) { cluster, _ in
       // Start at the new leader, because a request to the old leader would hang.
       func client(of leader: ServerStatus) -> StoreClient {
-        StoreClient(ports: cluster.clientPorts, startingAt: leader.server - 1)
+        StoreClient(ports: cluster.clientPorts, firstServerIndex: leader.server - 1)
       }
       let firstLeader = try await leader(of: cluster)
       try cluster.partition([[firstLeader.server]])
       let secondLeader = try await leader(of: cluster)
       #expect(secondLeader.server != firstLeader.server)
-      put("1", at: "a", client(of: secondLeader))
+      put("1", forKey: "a", client(of: secondLeader))
       try cluster.heal()
-      try await cluster.expect(firstLeader.server, toFollow: secondLeader.term)
+      try await cluster.waitUntilFollower(firstLeader.server, term: secondLeader.term)
       try cluster.pause(secondLeader.server)
       let thirdLeader = try await leader(of: cluster)
       #expect(thirdLeader.server != secondLeader.server)
-      expect("1", at: "a", client(of: thirdLeader))
+      expect("1", forKey: "a", client(of: thirdLeader))
       try cluster.resume(secondLeader.server)
-      try await cluster.expect(secondLeader.server, toFollow: thirdLeader.term)
+      try await cluster.waitUntilFollower(secondLeader.server, term: thirdLeader.term)
     }
   }
 
@@ -138,12 +138,12 @@ import Testing
     try await run(3) { cluster, client in
       try cluster.partition([[3]])
       try await cluster.kill(3)
-      put("1", at: "a", client)
+      put("1", forKey: "a", client)
       try await cluster.restart(3)
-      put("2", at: "a", client)
+      put("2", forKey: "a", client)
       #expect(try #require(cluster.status(of: 3)).lastIndex == 0)
       try cluster.heal()
-      expect("2", at: "a", client)
+      expect("2", forKey: "a", client)
     }
   }
 
@@ -154,20 +154,20 @@ import Testing
     try await run(3) { cluster, client in
       let firstLeader = try await leader(of: cluster)
       // The delay is longer than any election timeout, and affects all followers at once.
-      try cluster.slow(firstLeader.server, by: 5_000)
+      try cluster.slow(firstLeader.server, milliseconds: 5_000)
       #expect(cluster.view(of: firstLeader.server).delay == 5_000)
       let secondLeader = try await cluster.leader(after: firstLeader)
       #expect(secondLeader.server != firstLeader.server)
       try cluster.heal()
       #expect(cluster.view(of: firstLeader.server).delay == 0)
-      try await cluster.expect(firstLeader.server, toFollow: secondLeader.term)
+      try await cluster.waitUntilFollower(firstLeader.server, term: secondLeader.term)
       // The leader has no election timer, so pick a follower.
       let thirdLeader = try await leader(of: cluster)
       let follower = try #require(cluster.servers.first { $0 != thirdLeader.server })
-      try cluster.elect(follower)
+      try cluster.fireElectionTimer(follower)
       _ = try await cluster.leader(after: thirdLeader)
-      put("1", at: "a", client)
-      expect("1", at: "a", client)
+      put("1", forKey: "a", client)
+      expect("1", forKey: "a", client)
     }
   }
 
@@ -179,11 +179,11 @@ import Testing
       let noTimerMessage =
         "S1's election timer isn't running. A leader doesn't have one; only the other servers do "
         + "(§5.2)."
-      #expect(throws: WorkbookError(noTimerMessage)) { try cluster.elect(1) }
+      #expect(throws: WorkbookError(noTimerMessage)) { try cluster.fireElectionTimer(1) }
       try cluster.pause(1)
       let pausedError = WorkbookError("S1 is paused. Use `resume 1` first.")
-      #expect(throws: pausedError) { try cluster.slow(1, by: 100) }
-      #expect(throws: pausedError) { try cluster.elect(1) }
+      #expect(throws: pausedError) { try cluster.slow(1, milliseconds: 100) }
+      #expect(throws: pausedError) { try cluster.fireElectionTimer(1) }
       try cluster.resume(1)
       await #expect(throws: WorkbookError("S1 is already running. Use `kill 1` first.")) {
         try await cluster.restart(1)
@@ -191,8 +191,8 @@ import Testing
       try await cluster.kill(1)
       #expect(throws: WorkbookError("S1 isn't running.")) { try cluster.pause(1) }
       let notRunningError = WorkbookError("S1 isn't running. Use `restart 1` to start it.")
-      #expect(throws: notRunningError) { try cluster.slow(1, by: 100) }
-      #expect(throws: notRunningError) { try cluster.elect(1) }
+      #expect(throws: notRunningError) { try cluster.slow(1, milliseconds: 100) }
+      #expect(throws: notRunningError) { try cluster.fireElectionTimer(1) }
       await #expect(throws: notRunningError) { try await cluster.kill(1) }
       #expect(throws: WorkbookError.self) { try LocalCluster(plan(1)) }
     }
@@ -202,7 +202,7 @@ import Testing
   @Test func `a server that can't start reports the reason`() async throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     try await run(1) { _, client in
-      for number in 1...20 { put("\(number)", at: "a", client) }
+      for number in 1...20 { put("\(number)", forKey: "a", client) }
     }
     let log = folder.appendingPathComponent("S1/log")
     var bytes = try Data(contentsOf: log)
@@ -217,7 +217,8 @@ import Testing
 
 /// Locates the build products.
 private final class Anchor {
-  static let runner = StepRunner.forTests(of: Curriculum.chapters[3], anchor: Anchor.self).runner
+  static let runner = StepRunner.forTests(chapter: Curriculum.chapters[3], anchor: Anchor.self)
+    .executableURL
 }
 
 extension LocalCluster {
@@ -240,7 +241,7 @@ extension LocalCluster {
   }
 
   /// Waits until a server has reached at least the given term and isn't the leader.
-  fileprivate func expect(_ server: Int, toFollow term: Int) async throws {
+  fileprivate func waitUntilFollower(_ server: Int, term: Int) async throws {
     let deadline = ContinuousClock.now + LocalClusterTests.timeout
     while ContinuousClock.now < deadline {
       if let status = status(of: server), status.term >= term, !status.isLeader { return }

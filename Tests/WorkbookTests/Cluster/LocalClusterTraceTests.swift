@@ -17,13 +17,13 @@ import Tracing
   private let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "test")
 
   private func write(_ events: [Trace.Event], for server: Int, to trace: LocalClusterTrace) throws {
-    try Trace(header: header, events: events).jsonLines.write(to: trace.file(for: server))
+    try Trace(header: header, events: events).jsonLines.write(to: trace.makeFile(for: server))
   }
 
   private let vote = Trace.Message(RequestVote(term: 1, candidateID: 1))
 
   private func sent(_ number: Int, at time: Int64, from: ServerID, to: ServerID) -> Trace.Event {
-    var event = Trace.Event(at: time, .sent, from, peer: to, number: number)
+    var event = Trace.Event(time: time, .sent, from, peer: to, number: number)
     event.message = vote
     return event
   }
@@ -31,7 +31,7 @@ import Tracing
   private func delivered(
     _ number: Int, at time: Int64, from: ServerID, to: ServerID
   ) -> Trace.Event {
-    var event = Trace.Event(at: time, .delivered, to, peer: from, number: number)
+    var event = Trace.Event(time: time, .delivered, to, peer: from, number: number)
     event.message = vote
     return event
   }
@@ -63,7 +63,7 @@ import Tracing
     try write([], for: 1, to: trace)
     try write([delivered(1, at: 12, from: 1, to: 2)], for: 2, to: trace)
     // This message arrived too late, so its contents are unknown.
-    try write([Trace.Event(at: 13, .lost, 3, peer: 1, number: 2)], for: 3, to: trace)
+    try write([Trace.Event(time: 13, .lost, 3, peer: 1, number: 2)], for: 3, to: trace)
     let merged = try trace.merged(header)
     #expect(summaries(merged) == ["sent S1 S2 1", "delivered S2 S1 1"])
     #expect(merged.events[0].message == vote && merged.events[0].time == 12)
@@ -92,10 +92,10 @@ import Tracing
   @Test func `missing and incomplete files are skipped, but a malformed file is reported`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
-    _ = trace.file(for: 1)
-    try Data("{\"chapter\":4".utf8).write(to: trace.file(for: 2))
+    _ = trace.makeFile(for: 1)
+    try Data("{\"chapter\":4".utf8).write(to: trace.makeFile(for: 2))
     #expect(try trace.merged(header).events.isEmpty)
-    let file = trace.file(for: 3)
+    let file = trace.makeFile(for: 3)
     try Data("nonsense\n".utf8).write(to: file)
     let message = "Invalid trace: line 1 isn't a trace header."
     #expect(throws: WorkbookError("\(file.path): \(message)")) { try trace.merged(header) }
@@ -117,16 +117,16 @@ extension LocalClusterTests {
     let cluster = try LocalCluster(plan)
     try await cluster.run {
       let client = StoreClient(ports: cluster.clientPorts)
-      put("1", at: "a", client)
+      put("1", forKey: "a", client)
       let oldLeader = try await leader(of: cluster)
       try await cluster.kill(oldLeader.server)
-      put("2", at: "a", client)
+      put("2", forKey: "a", client)
       try await cluster.restart(oldLeader.server)
       let currentLeader = try await leader(of: cluster).server
       let follower = try #require(cluster.servers.first { $0 != currentLeader })
-      try cluster.slow(follower, by: 20)
+      try cluster.slow(follower, milliseconds: 20)
       try cluster.partition([[follower]])
-      put("3", at: "a", client)
+      put("3", forKey: "a", client)
       try cluster.heal()
       try cluster.pause(follower)
       try cluster.resume(follower)
@@ -138,7 +138,7 @@ extension LocalClusterTests {
     let times = trace.events.map(\.time)
     #expect(times == times.sorted())
     expectOrder(trace)
-    let page = TracePage(of: trace.tail(1_000)).html
+    let page = TracePage(trace: trace.tail(1_000)).html
     #expect(String(decoding: page, as: UTF8.self).contains("\"scenario\":\"test\""))
   }
 
@@ -148,7 +148,7 @@ extension LocalClusterTests {
     defer { workbook.remove() }
     let file = workbook.url.appendingPathComponent("trace.jsonl")
     let recorder = try LocalClusterRecorder(
-      Arguments(["--trace", file.path], for: .cluster), in: workbook.context)
+      Arguments(["--trace", file.path], command: .cluster), context: workbook.context)
     var plan = try plan(3)
     plan.isTraced = true
     let cluster = try LocalCluster(plan)
@@ -161,7 +161,7 @@ extension LocalClusterTests {
       }
     }
     await #expect(throws: CancellationError.self) { try await run.value }
-    #expect(cluster.running.isEmpty && Interrupts.takeInterceptor() == nil)
+    #expect(cluster.runningServers.isEmpty && Interrupts.takeInterceptor() == nil)
     let trace = try Trace(jsonLines: Data(contentsOf: file))
     #expect(trace.events.contains { $0.detail == "leader" })
     // The final shutdown must not appear as a crash.

@@ -39,7 +39,7 @@ import Testing
   {
     try LocalCluster(
       LocalCluster.Plan(
-        chapter: try #require(Curriculum.chapter(4)), target: target, servers: 3,
+        chapter: try #require(Curriculum.chapter(4)), target: target, serverCount: 3,
         folder: folder.url.appendingPathComponent(".workbook/finale"), root: root), runner: root)
   }
 

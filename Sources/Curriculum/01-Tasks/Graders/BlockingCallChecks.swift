@@ -5,7 +5,7 @@ internal import Simulator
 /// Step 1.4: running a blocking call off the cooperative thread pool.
 extension TasksChecks {
   @Checks static var blockingCallChecks: [Check] {
-    Checks.defaults(calling: #"load("a")"#, section: "chapter 1, Wrapping blocking calls")
+    Checks.defaults(call: #"load("a")"#, section: "chapter 1, Wrapping blocking calls")
 
     Check("1.4.pool", "A load never blocks the cooperative pool, so other tasks keep running.") {
       check in
@@ -22,7 +22,7 @@ extension TasksChecks {
         }
         try await env.clock.sleep(for: .milliseconds(50))
         _ = await env.outcome { try await env.makeState(State.self).load("a") }
-        await env.settle()
+        await env.waitUntilIdle()
         heartbeat.cancel()
         for (previous, next) in zip(heartbeats.times, heartbeats.times.dropFirst())
         where next - previous > period {
@@ -69,7 +69,7 @@ extension TasksChecks {
 
     Check(
       "1.4.side-by-side", "Loads don't wait for each other. Each load runs on its own thread.",
-      calling: "load(name), called many times concurrently,"
+      call: "load(name), called many times concurrently,"
     ) { check in
       // Three loads give a readable trace, and forty expose any concurrency limit.
       for names in [["a", "b", "c"], (1...40).map { "\($0)" }] {

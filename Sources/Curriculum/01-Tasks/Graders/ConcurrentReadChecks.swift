@@ -4,11 +4,11 @@ internal import Grading
 /// Step 1.2: reading three files concurrently.
 extension TasksChecks {
   @Checks static var concurrentReadChecks: [Check] {
-    Checks.defaults(calling: #"readAtOnce("a", "b", "c")"#, section: "chapter 1, Concurrent reads")
+    Checks.defaults(call: #"readAtOnce("a", "b", "c")"#, section: "chapter 1, Concurrent reads")
 
     Check(
       "1.2.contents", "Each of the three files is read once, and its contents are returned.",
-      calling: #"readAtOnce("a", "b", "c") or readAtOnce("a", "b", "a")"#
+      call: #"readAtOnce("a", "b", "c") or readAtOnce("a", "b", "a")"#
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let result = try await state.readAtOnce("a", "b", "c")
@@ -32,7 +32,7 @@ extension TasksChecks {
       try runScenario(seeds: 5, durations: ["a": .seconds(1), "b": .seconds(3), "c": .seconds(2)]) {
         state, env in
         _ = try await state.readAtOnce("a", "b", "c")
-        try expectConcurrentReads(in: env, taking: .seconds(3), check)
+        try expectConcurrentReads(env: env, duration: .seconds(3), check)
       }
     }
 
@@ -63,7 +63,7 @@ extension TasksChecks {
       try runScenario(seeds: 5, durations: ["c": .seconds(5)], missing: ["b"]) { state, env in
         let outcome = await env.outcome { try await state.readAtOnce("a", "b", "c") }
         env.record("caller", "catches the error")
-        await env.settle()
+        await env.waitUntilIdle()
         try check.expect(
           env.readsInFlight.isEmpty,
           "The call failed at \(format(outcome.time)), but it left another read running.",
@@ -81,7 +81,7 @@ extension TasksChecks {
 
   /// Checks that every read started at 0 s, and that the call ended when the slowest read did.
   static func expectConcurrentReads(
-    in env: TasksEnvironment, taking slowest: Duration, _ check: CheckContext
+    env: TasksEnvironment, duration slowest: Duration, _ check: CheckContext
   ) throws {
     if let lateRead = env.reads.first(where: { $0.start > .zero }) {
       throw check.violation(
@@ -117,10 +117,10 @@ extension TasksChecks {
     _ check: CheckContext, _ read: @escaping @Sendable (State) async throws -> [String]
   ) throws {
     try runScenario(seeds: 5) { state, env in
-      let outcome = try await env.cancel(after: .milliseconds(500)) {
+      let outcome = try await env.runAndCancel(after: .milliseconds(500)) {
         await env.outcome { try await read(state) }
       }
-      await env.settle()
+      await env.waitUntilIdle()
       if let running = env.reads.first(where: { !$0.wasCanceled }) {
         throw check.violation(
           "The caller was canceled at 500 ms, but the read of file \(running.name) kept running.",

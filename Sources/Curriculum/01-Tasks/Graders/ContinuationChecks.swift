@@ -8,7 +8,7 @@ extension TasksChecks {
 
     Check(
       "1.6.set-before", "Once the value is set, value() returns it immediately.",
-      calling: "value(), called after the value was set,"
+      call: "value(), called after the value was set,"
     ) { check in
       // These values catch code that uses 0 or -1 to mean "not set."
       for number in [7, 0, -1] {
@@ -30,10 +30,10 @@ extension TasksChecks {
 
     Check(
       "1.6.set-after", "A task that's waiting for the value resumes as soon as the value is set.",
-      calling: "value()"
+      call: "value()"
     ) { check in
       try runScenario(seeds: 3) { state, env in
-        let received = startWaiters(1, on: state, in: env)
+        let received = startWaiters(1, state: state, env: env)
         // Use an irregular time, so that code that polls every millisecond can't pass by luck.
         try await env.clock.sleep(for: .microseconds(1_234_567))
         let setTime = env.now
@@ -51,10 +51,10 @@ extension TasksChecks {
 
     Check(
       "1.6.all", "Every task that's waiting for the value resumes exactly once.",
-      calling: "value(), called by three tasks,"
+      call: "value(), called by three tasks,"
     ) { check in
       try runScenario(seeds: 5) { state, env in
-        let received = startWaiters(3, on: state, in: env)
+        let received = startWaiters(3, state: state, env: env)
         try await env.clock.sleep(for: .seconds(1))
         env.record("setter", "fulfill(with: 7)")
         _ = await state.fulfill(with: 7)
@@ -67,10 +67,10 @@ extension TasksChecks {
 
     Check(
       "1.6.once", "Only the first call sets the value and returns true. Later calls do nothing.",
-      calling: "fulfill(with:), called repeatedly,"
+      call: "fulfill(with:), called repeatedly,"
     ) { check in
       try runScenario(seeds: 3) { state, env in
-        _ = startWaiters(1, on: state, in: env)
+        _ = startWaiters(1, state: state, env: env)
         try await env.clock.sleep(for: .seconds(1))
         for (number, isFirst) in [(7, true), (7, false), (8, false)] {
           env.record("setter", "fulfill(with: \(number))")
@@ -87,7 +87,7 @@ extension TasksChecks {
 
     Check(
       "1.6.not-cancelled", "A canceled task keeps waiting until the value is set.",
-      calling: "value(), canceled at 1 s,"
+      call: "value(), canceled at 1 s,"
     ) { check in
       // The task is canceled either while it's waiting or before it calls value().
       for callTime in [Duration.zero, .milliseconds(1500)] {
@@ -115,11 +115,11 @@ extension TasksChecks {
 
     Check(
       "1.6.any-order", "In every interleaving, all tasks receive the value that was set first.",
-      calling: "value(), racing with fulfill(with:),"
+      call: "value(), racing with fulfill(with:),"
     ) { check in
       for (waiters, setters) in [(2, [7]), (1, [7, 8])] {
         try check.runEverySchedule {
-          try await checkRace(waiters: waiters, setters: setters, in: TasksEnvironment($0), check)
+          try await checkRace(waiters: waiters, setters: setters, env: TasksEnvironment($0), check)
         }
       }
     }
@@ -131,10 +131,10 @@ extension TasksChecks {
 
   /// Starts waiters and setters at the same time, and checks that they all agree on the value.
   private static func checkRace(
-    waiters: Int, setters: [Int], in env: TasksEnvironment, _ check: CheckContext
+    waiters: Int, setters: [Int], env: TasksEnvironment, _ check: CheckContext
   ) async throws {
     let state = env.makeState(State.self)
-    let received = startWaiters(waiters, on: state, in: env)
+    let received = startWaiters(waiters, state: state, env: env)
     let winners = TimedValues<Int>(env)
     for number in setters {
       Task {
@@ -159,7 +159,7 @@ extension TasksChecks {
 
   /// Starts tasks that wait for the value, and returns a record of what they receive.
   private static func startWaiters(
-    _ count: Int, on state: State, in env: TasksEnvironment
+    _ count: Int, state: State, env: TasksEnvironment
   ) -> TimedValues<Int> {
     let received = TimedValues<Int>(env)
     for number in 1...count {

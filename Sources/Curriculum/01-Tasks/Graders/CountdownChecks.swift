@@ -9,13 +9,13 @@ extension TasksChecks {
 
     Check(
       "1.7.values", "The stream yields start, start - 1, and so on down to 0.",
-      calling: "countdown(from: 3, every: .seconds(1))"
+      call: "countdown(from: 3, every: .seconds(1))"
     ) { check in
       for start in [3, 0] {
         try runScenario(seeds: 3) { state, env in
           let numbers = TimedValues<Int>(env)
           let stream = await state.countdown(from: start, every: .seconds(1))
-          let consumer = consume(stream, in: env, numbers)
+          let consumer = consume(stream, env: env, into: numbers)
           try await env.clock.sleep(for: .seconds(20))
           consumer.cancel()
           let expected = Array((0...start).reversed())
@@ -28,12 +28,12 @@ extension TasksChecks {
 
     Check(
       "1.7.times", "The first number arrives at once. The rest arrive one interval apart.",
-      calling: "countdown(from: 3, every: .milliseconds(250))"
+      call: "countdown(from: 3, every: .milliseconds(250))"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let numbers = TimedValues<Int>(env)
         let consumer = consume(
-          await state.countdown(from: 3, every: .milliseconds(250)), in: env, numbers)
+          await state.countdown(from: 3, every: .milliseconds(250)), env: env, into: numbers)
         try await env.clock.sleep(for: .seconds(20))
         consumer.cancel()
         let expected = (0...3).map { Duration.milliseconds($0 * 250) }
@@ -46,7 +46,7 @@ extension TasksChecks {
 
     Check(
       "1.7.finishes", "The stream finishes after yielding 0, so loops over the stream end.",
-      calling: "countdown(from: 2, every: .seconds(1))"
+      call: "countdown(from: 2, every: .seconds(1))"
     ) { check in
       for start in [2, 0] {
         try runScenario(seeds: 3) { state, env in
@@ -54,7 +54,7 @@ extension TasksChecks {
           let hasFinished = SharedVariable(false)
           let stream = await state.countdown(from: start, every: .seconds(1))
           let consumer = Task {
-            await consume(stream, in: env, numbers).value
+            await consume(stream, env: env, into: numbers).value
             hasFinished.value = true
           }
           try await env.clock.sleep(for: .seconds(20))
@@ -70,7 +70,7 @@ extension TasksChecks {
 
     Check(
       "1.7.slow-consumer", "A consumer that's slower than the countdown still gets every number.",
-      calling: "countdown(from: 5, every: .milliseconds(100))"
+      call: "countdown(from: 5, every: .milliseconds(100))"
     ) { check in
       // Six numbers give a readable trace, and a thousand overflow any bounded buffer.
       for start in [5, 1000] {
@@ -94,7 +94,7 @@ extension TasksChecks {
 
     Check(
       "1.7.stops", "When the consumer stops, the countdown stops within one interval.",
-      calling: "countdown(from: 100, every: .seconds(1))"
+      call: "countdown(from: 100, every: .seconds(1))"
     ) { check in
       for isCancelled in [true, false] {
         try runWithSeeds(3) { simulation in
@@ -102,7 +102,7 @@ extension TasksChecks {
           let clock = CountingClock(clock: simulation.clock)
           let state = env.makeState(State.self, clock: clock)
           if isCancelled {
-            let consumer = consume(await state.countdown(from: 100, every: .seconds(1)), in: env)
+            let consumer = consume(await state.countdown(from: 100, every: .seconds(1)), env: env)
             try await env.clock.sleep(for: .milliseconds(2500))
             env.record("consumer", "is canceled")
             consumer.cancel()
@@ -129,19 +129,22 @@ extension TasksChecks {
 
     Check(
       "1.7.independent", "Each call returns an independent countdown.",
-      calling: "countdown(from: 3, every: .seconds(1)), called twice,"
+      call: "countdown(from: 3, every: .seconds(1)), called twice,"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let first = TimedValues<Int>(env)
         let second = TimedValues<Int>(env)
         let tasks = [
-          consume(await state.countdown(from: 3, every: .seconds(1)), in: env, first, as: "first"),
           consume(
-            await state.countdown(from: 3, every: .seconds(2)), in: env, second, as: "second"),
+            await state.countdown(from: 3, every: .seconds(1)), env: env, into: first, lane: "first"
+          ),
+          consume(
+            await state.countdown(from: 3, every: .seconds(2)), env: env, into: second,
+            lane: "second"),
         ]
         // A third countdown loses its consumer while the other two are running.
         let third = consume(
-          await state.countdown(from: 9, every: .seconds(1)), in: env, as: "third")
+          await state.countdown(from: 9, every: .seconds(1)), env: env, lane: "third")
         try await env.clock.sleep(for: .milliseconds(1_500))
         third.cancel()
         try await env.clock.sleep(for: .seconds(20))
@@ -160,7 +163,7 @@ extension TasksChecks {
 
     Check(
       "1.7.negative", "A countdown from a negative number finishes without yielding anything.",
-      calling: "countdown(from: -1, every: .seconds(1))"
+      call: "countdown(from: -1, every: .seconds(1))"
     ) { check in
       for start in [-1, -5] {
         try runScenario(seeds: 1) { state, _ in
@@ -176,8 +179,8 @@ extension TasksChecks {
 
   /// Starts a task that reads each number from the stream as soon as it arrives.
   private static func consume(
-    _ stream: AsyncStream<Int>, in env: TasksEnvironment, _ numbers: TimedValues<Int>? = nil,
-    as name: String = "consumer"
+    _ stream: AsyncStream<Int>, env: TasksEnvironment, into numbers: TimedValues<Int>? = nil,
+    lane name: String = "consumer"
   ) -> Task<Void, Never> {
     Task {
       for await number in stream {

@@ -10,12 +10,12 @@ extension TasksChecks {
 
     Check(
       "1.8.in-time", "A value produced before the deadline is returned immediately.",
-      calling: "withDeadline(.milliseconds(1_500)) { 7, after 1.2 s }"
+      call: "withDeadline(.milliseconds(1_500)) { 7, after 1.2 s }"
     ) { check in
       // Even a very long limit must be honored.
       try runScenario(seeds: 1) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(300 * 86_400))
-        let outcome = await operation.outcome(within: .seconds(365 * 86_400), on: state)
+        let outcome = await operation.runWithDeadline(.seconds(365 * 86_400), state: state)
         try check.expect(
           outcome, returns: 7,
           "The operation took 300 days of a one-year limit, but its value wasn't returned.")
@@ -23,7 +23,7 @@ extension TasksChecks {
       try runScenario(seeds: 5) { state, env in
         // Fractional times catch code that truncates to whole seconds.
         let operation = SimulatedOperation(env: env, duration: .milliseconds(1_200))
-        let outcome = await operation.outcome(within: .milliseconds(1_500), on: state)
+        let outcome = await operation.runWithDeadline(.milliseconds(1_500), state: state)
         guard case .success(7) = outcome.result, outcome.time == .milliseconds(1_200) else {
           throw check.violation(
             "The operation returned 7 at 1.2 s, but the caller didn't get that value then.",
@@ -34,7 +34,7 @@ extension TasksChecks {
 
     Check(
       "1.8.own-error", "If the operation fails before the deadline, its own error propagates.",
-      calling: "withDeadline(.seconds(3)) { throws NoSuchFile, after 1 s }"
+      call: "withDeadline(.seconds(3)) { throws NoSuchFile, after 1 s }"
     ) { check in
       // An operation can throw CancellationError on its own, with no cancellation or timeout.
       for error in [WorkbookError.noSuchFile("a") as any Error, CancellationError()] {
@@ -55,12 +55,12 @@ extension TasksChecks {
 
     Check(
       "1.8.exceeded", "If the deadline passes first, the call throws DeadlineExceeded.",
-      calling: "withDeadline(.seconds(1)) { 7, after 3 s }"
+      call: "withDeadline(.seconds(1)) { 7, after 3 s }"
     ) { check in
       for behavior in SimulatedOperation.CancellationBehavior.allCases {
         try runScenario(seeds: 5) { state, env in
           let operation = SimulatedOperation(env: env, duration: .seconds(3), onCancel: behavior)
-          let outcome = await operation.outcome(within: .seconds(1), on: state)
+          let outcome = await operation.runWithDeadline(.seconds(1), state: state)
           let detail =
             switch behavior {
             case .throwsCancellationError: ""
@@ -75,7 +75,7 @@ extension TasksChecks {
       }
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(3))
-        let outcome = await operation.outcome(within: .zero, on: state)
+        let outcome = await operation.runWithDeadline(.zero, state: state)
         try check.expect(
           outcome.error is DeadlineExceeded, "The call didn't time out with a limit of 0 s.",
           expected: "throws DeadlineExceeded() at 0 s", actual: outcome.timedSummary)
@@ -84,13 +84,13 @@ extension TasksChecks {
 
     Check(
       "1.8.cancels-loser", "At the deadline, the operation is canceled and the caller resumes.",
-      calling: "withDeadline(.seconds(1)) { 7, after 9 s }"
+      call: "withDeadline(.seconds(1)) { 7, after 9 s }"
     ) { check in
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(9))
-        let outcome = await operation.outcome(within: .seconds(1), on: state)
+        let outcome = await operation.runWithDeadline(.seconds(1), state: state)
         env.record("caller", "resumes")
-        await env.settle()
+        await env.waitUntilIdle()
         try check.expect(
           operation.cancellationTime.value == .seconds(1),
           "The deadline passed at 1 s, but the operation wasn't canceled then.",
@@ -104,7 +104,7 @@ extension TasksChecks {
 
     Check(
       "1.8.awaits-loser", "The operation finishes before withDeadline returns or throws.",
-      calling: "withDeadline(.seconds(1)) { 7, after 9 s; 500 ms to clean up if canceled }"
+      call: "withDeadline(.seconds(1)) { 7, after 9 s; 500 ms to clean up if canceled }"
     ) { check in
       for limit in [1, 3] {
         try runScenario(seeds: 5) { try await checkAwaitsOperation(limit: limit, $0, $1, check) }
@@ -113,12 +113,12 @@ extension TasksChecks {
 
     Check(
       "1.8.leaves-nothing", "Once the call returns or throws, no task is waiting for the deadline.",
-      calling: "withDeadline(.seconds(60)) { 7, after 1 s }"
+      call: "withDeadline(.seconds(60)) { 7, after 1 s }"
     ) { check in
       try runWithSeeds(5) { simulation in
         let env = TasksEnvironment(simulation)
         let operation = SimulatedOperation(env: env, duration: .seconds(1))
-        _ = await operation.outcome(within: .seconds(60), on: env.makeState(State.self))
+        _ = await operation.runWithDeadline(.seconds(60), state: env.makeState(State.self))
         env.record("caller", "receives 7")
         try await checkNoTaskSleeps(after: "The operation returned at 1 s", env, check)
       }
@@ -135,8 +135,8 @@ extension TasksChecks {
       try runWithSeeds(5) { simulation in
         let env = TasksEnvironment(simulation)
         let operation = SimulatedOperation(env: env, duration: .seconds(9))
-        _ = try await env.cancel(after: .seconds(1)) {
-          await operation.outcome(within: .seconds(60), on: env.makeState(State.self))
+        _ = try await env.runAndCancel(after: .seconds(1)) {
+          await operation.runWithDeadline(.seconds(60), state: env.makeState(State.self))
         }
         try await checkNoTaskSleeps(after: "The caller was canceled at 1 s", env, check)
       }
@@ -144,16 +144,16 @@ extension TasksChecks {
 
     Check(
       "1.8.cancelled", "Canceling the caller cancels the operation. It doesn't count as a timeout.",
-      calling: "withDeadline(.seconds(3)) { 7, after 2 s }, canceled at 1 s,"
+      call: "withDeadline(.seconds(3)) { 7, after 2 s }, canceled at 1 s,"
     ) { check in
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(2))
-        let outcome = try await env.cancel(after: .seconds(1)) {
+        let outcome = try await env.runAndCancel(after: .seconds(1)) {
           await env.outcome {
             try await state.withDeadline(.seconds(3)) { try await operation.run() }
           }
         }
-        await env.settle()
+        await env.waitUntilIdle()
         try check.expect(
           operation.cancellationTime.value == .seconds(1),
           "The caller was canceled at 1 s, but the operation kept running.", [outcome.fact],
@@ -167,7 +167,7 @@ extension TasksChecks {
 
     Check(
       "1.8.independent", "Each call has its own deadline.",
-      calling: "withDeadline(_:_:), called three times concurrently,"
+      call: "withDeadline(_:_:), called three times concurrently,"
     ) { check in
       try runScenario(seeds: 5) { state, env in
         let calls = [1, 2, 3].map { limit in
@@ -222,7 +222,7 @@ extension TasksChecks {
   private static func checkNoTaskSleeps(
     after event: String, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {
-    await env.settle()
+    await env.waitUntilIdle()
     try check.expect(
       "\(event), but a task was still waiting for the 60 s deadline.",
       equal: ComparedValue("sleeping tasks", expected: 0, actual: env.simulation.sleepingTaskCount))

@@ -5,7 +5,7 @@ internal import Grading
 extension TasksChecks {
   @Checks static var sequentialReadChecks: [Check] {
     Checks.defaults(
-      calling: #"readInTurn(["a", "b", "c"])"#, section: "chapter 1, Sequential awaits")
+      call: #"readInTurn(["a", "b", "c"])"#, section: "chapter 1, Sequential awaits")
 
     Check("1.1.one-at-a-time", "Each read starts when the previous read finishes.") { check in
       try runScenario(seeds: 3, durations: ["b": .seconds(2)]) { state, env in
@@ -27,7 +27,7 @@ extension TasksChecks {
 
     Check(
       "1.1.order", "The files are read in the order that they appear in the array.",
-      calling: #"readInTurn(["c", "a", "b"])"#
+      call: #"readInTurn(["c", "a", "b"])"#
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let names = ["c", "a", "b"]
@@ -42,7 +42,7 @@ extension TasksChecks {
 
     Check(
       "1.1.contents", "Each requested file is read once, and its contents are returned.",
-      calling: #"readInTurn(["c", "a", "b"])"#
+      call: #"readInTurn(["c", "a", "b"])"#
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let names = ["c", "a", "b"]
@@ -77,7 +77,7 @@ extension TasksChecks {
       try runScenario(seeds: 3) { try await checkStopsAfterCanceledRead($0, $1, check) }
     }
 
-    Check("1.1.none", "An empty array causes no reads and returns [].", calling: "readInTurn([])") {
+    Check("1.1.none", "An empty array causes no reads and returns [].", call: "readInTurn([])") {
       check in
       try runScenario(seeds: 1) { state, env in
         let result = try await state.readInTurn([])
@@ -114,7 +114,7 @@ extension TasksChecks {
   private static func checkStopsAfterCanceledRead(
     _ state: State, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {
-    let outcome = try await env.cancel(after: .milliseconds(1500)) {
+    let outcome = try await env.runAndCancel(after: .milliseconds(1500)) {
       await env.outcome { try await state.readInTurn(["a", "b", "c"]) }
     }
     guard let canceledRead = env.reads.first(where: \.wasCanceled) else { return }

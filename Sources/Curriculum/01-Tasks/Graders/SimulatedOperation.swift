@@ -22,7 +22,7 @@ struct SimulatedOperation: Sendable {
     cancellationTime.value.map { "canceled at \(ResultFormatter.describe($0))" } ?? "not canceled"
   }
 
-  func outcome(within limit: Duration, on state: some TasksChapter) async -> CallOutcome<Int> {
+  func runWithDeadline(_ limit: Duration, state: some TasksChapter) async -> CallOutcome<Int> {
     await env.outcome { try await state.withDeadline(limit) { try await run() } }
   }
 

@@ -7,11 +7,11 @@ internal import Simulator
 extension TasksChecks {
   @Checks static var speedupChecks: [Check] {
     Checks.defaults(
-      calling: "measuredSpeedup(of: job, workers: 3)", section: "chapter 1, Amdahl's law")
+      call: "measuredSpeedup(of: job, workers: 3)", section: "chapter 1, Amdahl's law")
 
     Check(
       "1.10.formula", "The speedup is 1 / ((1 - P) + P / N) for parallel fraction P and N workers.",
-      calling: "speedup(parallel: 0.5, workers: 2)"
+      call: "speedup(parallel: 0.5, workers: 2)"
     ) { check in
       try runScenario(seeds: 1) { state, _ in
         for fraction in [0.5, 0, 1, 0.25, 0.95] {
@@ -29,17 +29,17 @@ extension TasksChecks {
 
     Check(
       "1.10.each-once", "The job runs twice: once with one worker, and once with all the workers.",
-      calling: "measuredSpeedup(of: job, workers: 3), with 7, 2, or 0 pieces,"
+      call: "measuredSpeedup(of: job, workers: 3), with 7, 2, or 0 pieces,"
     ) { check in
       for pieces in [7, 2, 0] {
         try measureJob(pieces: pieces) { job, _ in
-          if let invalidPiece = job.work.compactMap(\.piece).first(where: { $0 >= pieces }) {
+          if let invalidPiece = job.parts.compactMap(\.piece).first(where: { $0 >= pieces }) {
             throw check.violation(
               "The job has \(pieces) pieces, but measuredSpeedup ran a nonexistent piece.",
               expected: "a piece in 0..<\(pieces)", actual: "piece \(invalidPiece)")
           }
           for part in [nil] + (0..<pieces).map(Int?.some) {
-            let count = job.work.count { $0.piece == part }
+            let count = job.parts.count { $0.piece == part }
             let name = part.map { "Piece \($0) of \(pieces)" } ?? "The serial part"
             try check.expect(
               count == 2, "\(name) didn't run once per measurement.", expected: "runs twice",
@@ -52,8 +52,8 @@ extension TasksChecks {
     Check("1.10.serial-first", "The serial part runs first, and nothing runs alongside it.") {
       check in
       try measureJob(pieces: 7) { job, _ in
-        let serial = job.work.filter { $0.piece == nil }
-        for work in job.work {
+        let serial = job.parts.filter { $0.piece == nil }
+        for work in job.parts {
           guard let piece = work.piece else { continue }
           guard let serialPart = serial.last(where: { $0.start <= work.start }) else {
             throw check.violation(
@@ -137,7 +137,7 @@ extension TasksChecks {
           let outcome = await env.outcome { try await state.measuredSpeedup(of: job, workers: 3) }
           let name = part.map { "Piece \($0)" } ?? "The serial part"
           try check.expect(
-            outcome, throws: SimulatedJob.failure(of: part),
+            outcome, throws: SimulatedJob.error(forPiece: part),
             "\(name) failed in run \(run) of 2, but the caller didn't get the error.")
         }
       }
@@ -158,7 +158,7 @@ extension TasksChecks {
 
 /// A job that records when its parts run. It has a 500 ms serial part and 250 ms pieces.
 private struct SimulatedJob: Job {
-  struct Work: Sendable {
+  struct Part: Sendable {
     /// The piece number, or nil for the serial part.
     let piece: Int?
     let start: Duration
@@ -169,10 +169,10 @@ private struct SimulatedJob: Job {
   let pieces: Int
   /// The part that fails, and whether it fails in the first or second run.
   var failing: (piece: Int?, run: Int)?
-  let log = SharedVariable<[Work]>([])
+  let log = SharedVariable<[Part]>([])
 
   /// Every part that has run, in order of start time.
-  var work: [Work] { log.value }
+  var parts: [Part] { log.value }
 
   /// The duration of each run, longest first.
   var runDurations: [Duration] {
@@ -189,14 +189,14 @@ private struct SimulatedJob: Job {
   }
 
   /// The work grouped into runs, each starting with a serial part.
-  private var runs: [[Work]] {
-    work.reduce(into: []) { runs, work in
+  private var runs: [[Part]] {
+    parts.reduce(into: []) { runs, work in
       if work.piece == nil || runs.isEmpty { runs.append([]) }
       runs[runs.count - 1].append(work)
     }
   }
 
-  static func failure(of piece: Int?) -> WorkbookError {
+  static func error(forPiece piece: Int?) -> WorkbookError {
     WorkbookError(piece.map { "PieceFailed(\($0))" } ?? "SerialPartFailed()")
   }
 
@@ -205,12 +205,12 @@ private struct SimulatedJob: Job {
   func piece(_ number: Int) async throws { try await perform(number, for: .milliseconds(250)) }
 
   private func perform(_ piece: Int?, for duration: Duration) async throws {
-    let index = work.count
-    log.value.append(Work(piece: piece, start: env.now, end: env.now + duration))
+    let index = parts.count
+    log.value.append(Part(piece: piece, start: env.now, end: env.now + duration))
     env.record("job", piece.map { "piece \($0)" } ?? "serial part")
     try await env.clock.sleep(for: duration)
     log.value[index].end = env.now
-    let run = work[...index].count { $0.piece == piece }
-    if let failing, failing == (piece, run) { throw Self.failure(of: piece) }
+    let run = parts[...index].count { $0.piece == piece }
+    if let failing, failing == (piece, run) { throw Self.error(forPiece: piece) }
   }
 }

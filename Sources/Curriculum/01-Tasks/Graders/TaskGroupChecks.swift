@@ -5,24 +5,24 @@ internal import Platform
 /// Step 1.3: reading any number of files concurrently.
 extension TasksChecks {
   @Checks static var taskGroupChecks: [Check] {
-    Checks.defaults(calling: #"readAll(["a", "b", "c"])"#, section: "chapter 1, Task groups")
+    Checks.defaults(call: #"readAll(["a", "b", "c"])"#, section: "chapter 1, Task groups")
 
     Check(
       "1.3.at-once", "All the reads overlap, so the call takes as long as the slowest read.",
-      calling: #"readAll(["a", "b", "c", "d", "e"])"#
+      call: #"readAll(["a", "b", "c", "d", "e"])"#
     ) { check in
       // Five files give a readable trace, and forty expose any concurrency limit.
       for names in [["a", "b", "c", "d", "e"], (1...40).map { "\($0)" }] {
         try runScenario(seeds: 3, durations: ["b": .seconds(2), "2": .seconds(2)]) { state, env in
           _ = try await state.readAll(names)
-          try expectConcurrentReads(in: env, taking: .seconds(2), check)
+          try expectConcurrentReads(env: env, duration: .seconds(2), check)
         }
       }
     }
 
     Check(
       "1.3.order", "The contents are in array order, no matter which read finishes first.",
-      calling: #"readAll(["c", "a", "b"])"#
+      call: #"readAll(["c", "a", "b"])"#
     ) { check in
       let names = ["c", "a", "b"]
       for order in [
@@ -40,7 +40,7 @@ extension TasksChecks {
 
     Check(
       "1.3.every-place", "The result has one element for each name, even if a name appears twice.",
-      calling: #"readAll(["a", "b", "a"])"#
+      call: #"readAll(["a", "b", "a"])"#
     ) { check in
       try runScenario(seeds: 5) { state, _ in
         try check.expectReturned(
@@ -75,7 +75,7 @@ extension TasksChecks {
       try runScenario(seeds: 5, durations: ["a": .seconds(5), "c": .seconds(9)], missing: ["b"]) {
         state, env in
         let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
-        await env.settle()
+        await env.waitUntilIdle()
         for read in env.reads where read.name != "b" {
           try check.expect(
             read.wasCanceled && read.end.map({ $0 <= .seconds(1) + .nanoseconds(1) }) ?? false,
@@ -93,7 +93,7 @@ extension TasksChecks {
         try await $0.readAll(["a", "b", "c"])
       }
       try runScenario(seeds: 5, cleanupTime: .milliseconds(500)) { state, env in
-        let (outcome, pending) = try await env.cancel(after: .milliseconds(500)) {
+        let (outcome, pending) = try await env.runAndCancel(after: .milliseconds(500)) {
           let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
           return (outcome, env.readsInFlight)
         }
@@ -109,7 +109,7 @@ extension TasksChecks {
       try checkCancellationPropagates(check) { try await $0.readAll(["a", "b", "c"]) }
     }
 
-    Check("1.3.none", "An empty array causes no reads and returns [].", calling: "readAll([])") {
+    Check("1.3.none", "An empty array causes no reads and returns [].", call: "readAll([])") {
       check in
       try runScenario(seeds: 1) { state, _ in
         try check.expectReturned(await state.readAll([]), [], "readAll([]) returned something.")

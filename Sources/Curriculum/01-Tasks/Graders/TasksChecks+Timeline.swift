@@ -18,12 +18,16 @@ extension TasksChecks {
   static func lines(part: String, width: Int) throws -> [String] {
     let names = ["a", "b", "c", "d"]
     return switch part {
-    case "readInTurn": timeline("readInTurn(\(names))", width) { try await $0.readInTurn(names) }
+    case "readInTurn":
+      timeline(title: "readInTurn(\(names))", width: width) { try await $0.readInTurn(names) }
     case "readAtOnce":
-      timeline(#"readAtOnce("a", "b", "c")"#, width) { try await $0.readAtOnce("a", "b", "c") }
-    case "readAll": timeline("readAll(\(names))", width) { try await $0.readAll(names) }
+      timeline(title: #"readAtOnce("a", "b", "c")"#, width: width) {
+        try await $0.readAtOnce("a", "b", "c")
+      }
+    case "readAll":
+      timeline(title: "readAll(\(names))", width: width) { try await $0.readAll(names) }
     case "readAll, c missing":
-      timeline("readAll(\(names)) with c missing", width, missing: ["c"]) {
+      timeline(title: "readAll(\(names)) with c missing", width: width, missing: ["c"]) {
         try await $0.readAll(names)
       }
     default: throw WorkbookError("unknown part '\(part)'")
@@ -31,7 +35,7 @@ extension TasksChecks {
   }
 
   private static func timeline(
-    _ title: String, _ width: Int, missing: Set<String> = [],
+    title: String, width: Int, missing: Set<String> = [],
     _ call: @escaping @Sendable (State) async throws -> [String]
   ) -> [String] {
     // These durations make the reads finish out of alphabetical order.
@@ -50,12 +54,12 @@ extension TasksChecks {
       summary = "\(error)"
     }
     let span = durations.values.reduce(.zero, +)
-    return [title] + bars(of: env.reads, over: span, width: width) + ["  " + summary]
+    return [title] + bars(reads: env.reads, span: span, width: width) + ["  " + summary]
   }
 
   /// Returns one bar per read. The full width represents `span`, so all the parts share one scale.
   private static func bars(
-    of reads: [TasksEnvironment.FileRead], over span: Duration, width: Int
+    reads: [TasksEnvironment.FileRead], span: Duration, width: Int
   ) -> [String] {
     let nameWidth = reads.map(\.name.count).max() ?? 0
     let columns = max(20, min(60, width - nameWidth - 34))

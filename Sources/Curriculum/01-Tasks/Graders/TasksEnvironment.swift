@@ -7,7 +7,7 @@ internal import Simulator
 final class TasksEnvironment: Sendable {
   let simulation: Simulation
   private let durations: [String: Duration]
-  private let missing: SharedVariable<Set<String>>
+  private let missingFiles: SharedVariable<Set<String>>
   private let cleanupTime: Duration
   private let throwsCustomError: Bool
   private let log = SharedVariable<[FileRead]>([])
@@ -25,7 +25,7 @@ final class TasksEnvironment: Sendable {
   ) {
     self.simulation = simulation
     self.durations = durations
-    self.missing = SharedVariable(missing)
+    self.missingFiles = SharedVariable(missing)
     self.cleanupTime = cleanupTime
     self.throwsCustomError = throwsCustomError
   }
@@ -67,7 +67,7 @@ extension TasksEnvironment: Files {
       }
       throw throwsCustomError ? WorkbookError.interrupted : error
     }
-    let isMissing = missing.value.contains(name)
+    let isMissing = missingFiles.value.contains(name)
     log.value[index].wasMissing = isMissing
     record(name, isMissing ? "not found" : "read finishes")
     if isMissing { throw WorkbookError.noSuchFile(name) }
@@ -82,11 +82,11 @@ extension TasksEnvironment: Disk {
     record("disk", "reads \(name)")
     let isOnThread = block(for: durations[name] ?? .seconds(1))
     if !isOnThread { record("disk", "returns \(name)") }
-    if missing.value.contains(name) { throw WorkbookError.noSuchFile(name) }
+    if missingFiles.value.contains(name) { throw WorkbookError.noSuchFile(name) }
     return Self.diskContents(name)
   }
 
-  func createFile(_ name: String) { missing.value.remove(name) }
+  func createFile(_ name: String) { missingFiles.value.remove(name) }
 
   /// Returns contents that differ from `fileContents`, to catch code that reads from `Files`.
   static func diskContents(_ name: String) -> String { "\(name) from the disk" }
@@ -137,7 +137,7 @@ extension TasksEnvironment {
   func record(_ lane: String, _ text: String) { simulation.record(lane, text) }
 
   /// Waits until all ready tasks have run, including any tasks that they wake.
-  func settle() async { try? await clock.sleep(for: .nanoseconds(1)) }
+  func waitUntilIdle() async { try? await clock.sleep(for: .nanoseconds(1)) }
 
   /// Sleeps even if the task is canceled, like an operation that can't be interrupted.
   func sleepIgnoringCancellation(_ duration: Duration) async {
@@ -154,7 +154,7 @@ extension TasksEnvironment {
   }
 
   /// Runs `body` in a new task, cancels that task after `delay`, and waits for it to finish.
-  func cancel<Value: Sendable>(
+  func runAndCancel<Value: Sendable>(
     after delay: Duration, _ body: @escaping @Sendable () async -> Value
   ) async throws -> Value {
     let caller = Task(operation: body)

@@ -6,7 +6,7 @@ internal import Simulator
 extension TasksChecks {
   @Checks static var timerChecks: [Check] {
     Checks.defaults(
-      calling: "startTimer(.seconds(3)) { … }", section: "chapter 1, A restartable timer")
+      call: "startTimer(.seconds(3)) { … }", section: "chapter 1, A restartable timer")
 
     Check("1.9.fires-once", "The action runs once, one period after the timer starts.") { check in
       try runScenario(seeds: 3) { state, env in
@@ -31,7 +31,7 @@ extension TasksChecks {
     Check(
       "1.9.reset",
       "A reset restarts the timer, so the action runs one period after the last reset.",
-      calling: "resetTimer()"
+      call: "resetTimer()"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
@@ -48,7 +48,7 @@ extension TasksChecks {
       }
     }
 
-    Check("1.9.stop", "The action never runs after stopTimer() returns.", calling: "stopTimer()") {
+    Check("1.9.stop", "The action never runs after stopTimer() returns.", call: "stopTimer()") {
       check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
@@ -68,7 +68,7 @@ extension TasksChecks {
     Check(
       "1.9.start-anew",
       "A new timer replaces the previous timer, even if that timer has stopped or fired.",
-      calling: "startTimer(.seconds(3)) { … }, called again,"
+      call: "startTimer(.seconds(3)) { … }, called again,"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let old = ActionRecorder(env, lane: "old action")
@@ -119,12 +119,14 @@ extension TasksChecks {
     Check(
       "1.9.stop-wins",
       "The action never runs after stopTimer() returns, even if the period has just ended.",
-      calling: "stopTimer(), called just as the timer fires,"
+      call: "stopTimer(), called just as the timer fires,"
     ) { check in
       try check.runEverySchedule { simulation in
         let env = TasksEnvironment(simulation)
         let recorder = ActionRecorder(env)
-        let initialCount = try await firingCount(of: recorder, before: "stopTimer()", in: env) {
+        let initialCount = try await raceWithTimer(
+          recorder: recorder, callName: "stopTimer()", env: env
+        ) {
           $0.stopTimer()
         }
         try check.expect(
@@ -138,11 +140,13 @@ extension TasksChecks {
     Check(
       "1.9.reset-wins",
       "After resetTimer() returns, the action doesn't run until a full period has passed.",
-      calling: "resetTimer(), called just as the timer fires,"
+      call: "resetTimer(), called just as the timer fires,"
     ) { check in
       @Sendable func verify(_ env: TasksEnvironment, resets: Int) async throws {
         let recorder = ActionRecorder(env)
-        let initialCount = try await firingCount(of: recorder, before: "resetTimer()", in: env) {
+        let initialCount = try await raceWithTimer(
+          recorder: recorder, callName: "resetTimer()", env: env
+        ) {
           for _ in 1...resets { $0.resetTimer() }
         }
         let later = recorder.times.dropFirst(initialCount)
@@ -160,13 +164,15 @@ extension TasksChecks {
     Check(
       "1.9.start-wins",
       "After startTimer() returns, only the new action runs, and only after the new period.",
-      calling: "startTimer(.seconds(2)) { … }, called just as another timer fires,"
+      call: "startTimer(.seconds(2)) { … }, called just as another timer fires,"
     ) { check in
       try check.runEverySchedule { simulation in
         let env = TasksEnvironment(simulation)
         let old = ActionRecorder(env, lane: "old action")
         let new = ActionRecorder(env)
-        let initialCount = try await firingCount(of: old, before: "startTimer(2 s)", in: env) {
+        let initialCount = try await raceWithTimer(
+          recorder: old, callName: "startTimer(2 s)", env: env
+        ) {
           $0.startTimer(.seconds(2), new.action)
         }
         let context = "A 2 s timer was started just as a 3 s timer was about to fire."
@@ -181,7 +187,7 @@ extension TasksChecks {
     Check(
       "1.9.from-the-action",
       "The action can start the timer again, and the new timer behaves like any other.",
-      calling: "startTimer(.seconds(3)) { startTimer(.seconds(2)) { … } }"
+      call: "startTimer(.seconds(3)) { startTimer(.seconds(2)) { … } }"
     ) { check in
       for isStopped in [false, true] {
         try runScenario(seeds: 3) { state, env in
@@ -209,8 +215,8 @@ extension TasksChecks {
   /// Starts a 3 s timer, runs `call` just as the timer is about to fire, and waits another 10 s.
   ///
   /// - Returns: The number of times the action had run when `call` returned.
-  private static func firingCount(
-    of recorder: ActionRecorder, before name: String, in env: TasksEnvironment,
+  private static func raceWithTimer(
+    recorder: ActionRecorder, callName name: String, env: TasksEnvironment,
     _ call: @Sendable (isolated State) -> Void
   ) async throws -> Int {
     let state = env.makeState(State.self)

@@ -7,7 +7,7 @@ extension TasksChecks {
   @Checks static var yieldingChecks: [Check] {
     Checks.defaults(section: "chapter 1, Yielding")
 
-    Check("1.5.total", "The result is the sum of all the chunks.", calling: "sum(of 23 chunks)") {
+    Check("1.5.total", "The result is the sum of all the chunks.", call: "sum(of 23 chunks)") {
       check in
       try runScenario(seeds: 3) { state, env in
         let total = try await state.sum(ChunkRecorder(env: env).chunks(23))
@@ -34,12 +34,12 @@ extension TasksChecks {
     Check(
       "1.5.gives-way",
       "The task suspends at least every \(maxChunksPerTurn) chunks so that other tasks can run.",
-      calling: "sum(of 40 chunks)"
+      call: "sum(of 40 chunks)"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ChunkRecorder(env: env)
         _ = try await state.sum(recorder.chunks(40))
-        let stretch = recorder.longestStretch
+        let stretch = recorder.longestUninterruptedRange
         try check.expect(
           stretch.count <= maxChunksPerTurn,
           "sum didn't suspend during chunks \(stretch.lowerBound) through \(stretch.upperBound).",
@@ -52,7 +52,7 @@ extension TasksChecks {
     // after each chunk, but the next task in the queue computes another chunk.
     Check(
       "1.5.between", "Other tasks run between the chunks, not after all of them.",
-      calling: "sum(of 100 chunks)"
+      call: "sum(of 100 chunks)"
     ) { check in
       // Use only the in-order schedule. A random schedule could starve the other task by chance.
       try runScenario(seeds: 1) { state, env in
@@ -71,7 +71,7 @@ extension TasksChecks {
 
     Check(
       "1.5.stops", "A canceled sum throws CancellationError within \(maxChunksPerTurn) chunks.",
-      calling: "sum(of 40 chunks), canceled partway through,"
+      call: "sum(of 40 chunks), canceled partway through,"
     ) { check in
       // Cancel at many points, or code that checks only every tenth chunk could pass by luck.
       for number in [10] + Array(1...30) {
@@ -81,7 +81,7 @@ extension TasksChecks {
       }
     }
 
-    Check("1.5.none", "The sum of an empty array is 0.", calling: "sum([])") { check in
+    Check("1.5.none", "The sum of an empty array is 0.", call: "sum([])") { check in
       try runScenario(seeds: 1) { state, _ in
         try check.expectReturned(await state.sum([]), 0, "sum([]) didn't return 0.")
       }
@@ -113,7 +113,7 @@ extension TasksChecks {
 private struct ChunkRecorder: Sendable {
   let env: TasksEnvironment
   /// The simulation job that computed each chunk, or nil if it ran on a dedicated thread.
-  let jobs = SharedVariable<[Int?]>([])
+  let jobNumbers = SharedVariable<[Int?]>([])
   /// Callbacks keyed by chunk count. Each callback runs once that many chunks have been computed.
   let onChunk = SharedVariable<[Int: @Sendable () -> Void]>([:])
 
@@ -122,12 +122,12 @@ private struct ChunkRecorder: Sendable {
     (1...count).map { RecordedChunk(recorder: self, value: $0) }
   }
 
-  var computedCount: Int { jobs.value.count }
-  var computedOnPoolCount: Int { jobs.value.count { $0 != nil } }
+  var computedCount: Int { jobNumbers.value.count }
+  var computedOnPoolCount: Int { jobNumbers.value.count { $0 != nil } }
 
   /// The longest sequence of chunks computed without a suspension, numbered from 1.
-  var longestStretch: ClosedRange<Int> {
-    let jobs = jobs.value
+  var longestUninterruptedRange: ClosedRange<Int> {
+    let jobs = jobNumbers.value
     var longest = 1...1
     var start = 0
     for end in jobs.indices {
@@ -139,7 +139,7 @@ private struct ChunkRecorder: Sendable {
 
   func compute(_ value: Int) -> Int {
     let isOnThread = env.block(for: .milliseconds(10))
-    jobs.value.append(isOnThread ? nil : env.simulation.steps)
+    jobNumbers.value.append(isOnThread ? nil : env.simulation.steps)
     onChunk.value[computedCount]?()
     return value
   }

@@ -4,12 +4,12 @@ internal import Simulator
 /// Step 2.4: an async lock that is exclusive, fair, and free of deadlocks.
 extension CounterChecks {
   @Checks static var asyncLockChecks: [Check] {
-    Checks.defaults(calling: lockCall, section: "chapter 2, An async lock")
+    Checks.defaults(call: lockCall, section: "chapter 2, An async lock")
 
     Check("2.4.free", "A task acquires a free lock immediately.") { check in
       let summary = "acquire() never returned, even though no task held the lock."
       try check.runOnce(onDeadlock: .violatesRuleBecause(summary)) { simulation in
-        let monitor = LockMonitor(makeState(), in: simulation)
+        let monitor = LockMonitor(makeState(), simulation: simulation)
         for _ in 1...3 { await monitor.state.holdLock(task: 1, monitor: monitor) }
         try expectNoErrors(check, monitor)
       }
@@ -19,7 +19,7 @@ extension CounterChecks {
       let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
         "The lock was released, but a task waiting for it never resumed.")
       try check.runOnce(onDeadlock: policy) {
-        try expectNoErrors(check, await contend($0, tasks: 3, holding: 1))
+        try expectNoErrors(check, await contend($0, tasks: 3, holdingFor: 1))
       }
       try check.runEverySchedule(onDeadlock: policy) {
         try expectNoErrors(check, await contend($0, tasks: 2))
@@ -42,20 +42,21 @@ extension CounterChecks {
 
     Check("2.4.fair", "The lock goes to the task that has waited longest.") { check in
       try check.runOnce { simulation in
-        let monitor = LockMonitor(makeState(), in: simulation)
-        await simulation.runScheduled((1...4).map { monitor.task($0, at: $0 - 1, holding: 5) })
-        try expectOrder(check, [1, 2, 3, 4], actual: monitor.order.value)
+        let monitor = LockMonitor(makeState(), simulation: simulation)
+        await simulation.runScheduled(
+          (1...4).map { monitor.task($0, startingAt: $0 - 1, holdingFor: 5) })
+        try expectOrder(check, [1, 2, 3, 4], actual: monitor.acquisitionOrder.value)
       }
       // Just as task 2's turn comes, task 1 asks for the lock again and task 3 arrives.
       try check.runEverySchedule { simulation in
-        let monitor = LockMonitor(makeState(), in: simulation)
+        let monitor = LockMonitor(makeState(), simulation: simulation)
         await simulation.runScheduled([
-          ScheduledTask(0) { [state = monitor.state] in
+          ScheduledTask(atSecond: 0) { [state = monitor.state] in
             await state.holdLockTwice(task: 1, for: 5, monitor: monitor)
           },
-          monitor.task(2, at: 1), monitor.task(3, at: 5),
+          monitor.task(2, startingAt: 1), monitor.task(3, startingAt: 5),
         ])
-        try expectOrder(check, [1, 2], actual: Array(monitor.order.value.prefix(2)))
+        try expectOrder(check, [1, 2], actual: Array(monitor.acquisitionOrder.value.prefix(2)))
       }
     }
 
@@ -66,9 +67,9 @@ extension CounterChecks {
 
   /// Runs the given number of tasks, which all try to acquire the lock at the same time.
   private static func contend(
-    _ simulation: Simulation, tasks: Int, holding seconds: Int = 0
+    _ simulation: Simulation, tasks: Int, holdingFor seconds: Int = 0
   ) async -> LockMonitor<State> {
-    let monitor = LockMonitor(makeState(), in: simulation)
+    let monitor = LockMonitor(makeState(), simulation: simulation)
     await runConcurrently(tasks) { number in
       { [state = monitor.state] in
         await state.holdLock(task: number, for: seconds, monitor: monitor)
@@ -92,7 +93,7 @@ extension CounterChecks {
       "Task \(overlap.second) acquired the lock while task \(overlap.first) still held it.",
       expected: "held by task \(overlap.first) only",
       actual: "held by tasks \(overlap.first) and \(overlap.second)",
-      in: overlap.wasWoken ? "release" : nil)
+      function: overlap.wasWoken ? "release" : nil)
   }
 
   private static func expectOrder(_ check: CheckContext, _ expected: [Int], actual: [Int]) throws {

@@ -19,27 +19,27 @@ extension CounterChapter {
 /// The outcome of several tasks incrementing one counter concurrently.
 struct IncrementRun: Sendable {
   let value: Int
-  let returned: [Int]
+  let returnValues: [Int]
   /// A value that a call returned even though the counter didn't reach it during that call.
-  let foreignValue: Int?
+  let impossibleValue: Int?
   let pauseCounts: [Int]
   let duration: Duration
 
   init<State: CounterChapter>(
-    of state: State, in simulation: Simulation, tasks: Int, pause duration: Duration = .zero,
-    first: Duration? = nil
+    state: State, simulation: Simulation, tasks: Int, pause duration: Duration = .zero,
+    firstPause: Duration? = nil
   ) async {
     let pauses = (1...tasks).map {
       SimulatedWait(
-        simulation: simulation, task: $0, duration: $0 == 1 ? first ?? duration : duration)
+        simulation: simulation, task: $0, duration: $0 == 1 ? firstPause ?? duration : duration)
     }
     let start = simulation.now
     let results = TaskResults<Int>()
     await runConcurrently(tasks) { number in
       { await state.recordIncrement(pausing: pauses[number - 1], into: results) }
     }
-    foreignValue = results.inOrder.count > tasks ? results.inOrder[0] : nil
-    returned = results.inOrder.suffix(tasks)
+    impossibleValue = results.inOrder.count > tasks ? results.inOrder[0] : nil
+    returnValues = results.inOrder.suffix(tasks)
     value = await state.value
     self.duration = simulation.now - start
     pauseCounts = pauses.map(\.callCount.value)
@@ -52,17 +52,18 @@ struct IncrementRun: Sendable {
 /// Step 2.2: an increment with no suspension point between its read and its write.
 extension CounterChecks {
   @Checks static var atomicUpdateChecks: [Check] {
-    Checks.defaults(calling: "increment(pausing: pause)", section: "chapter 2, Atomic updates")
+    Checks.defaults(call: "increment(pausing: pause)", section: "chapter 2, Atomic updates")
 
     Check("2.2.pauses", "Each increment awaits its pause exactly once.") { check in
       try check.runOnce { simulation in
-        let run = await IncrementRun(of: makeState(), in: simulation, tasks: 1)
+        let run = await IncrementRun(state: makeState(), simulation: simulation, tasks: 1)
         try check.expect(
           run.pauseCounts == [1], "A single increment called pause() \(run.pauseCounts[0]) times.",
           expected: "1 call to pause()", actual: "\(run.pauseCounts[0]) calls to pause()")
       }
       try check.runOnce { simulation in
-        let run = await IncrementRun(of: makeState(), in: simulation, tasks: 3, pause: .seconds(1))
+        let run = await IncrementRun(
+          state: makeState(), simulation: simulation, tasks: 3, pause: .seconds(1))
         if let task = run.pauseCounts.firstIndex(where: { $0 != 1 }) {
           throw check.violation(
             "With three concurrent increments, task \(task + 1) didn't pause exactly once.",
@@ -79,10 +80,11 @@ extension CounterChecks {
       @Sendable func verify(_ simulation: Simulation, _ tasks: Int, pause: Duration = .zero)
         async throws
       {
-        let run = await IncrementRun(of: makeState(), in: simulation, tasks: tasks, pause: pause)
+        let run = await IncrementRun(
+          state: makeState(), simulation: simulation, tasks: tasks, pause: pause)
         try check.expect(
           "\(tasks) tasks each incremented the counter once, but it ended at \(run.value).",
-          [Fact("returned", list(run.returned))],
+          [Fact("returned", list(run.returnValues))],
           equal: ComparedValue("value", expected: tasks, actual: run.value))
       }
       try check.runSeeds(20, replay: exploreCommand) {
@@ -96,13 +98,14 @@ extension CounterChecks {
       @Sendable func verify(
         _ simulation: Simulation, _ tasks: Int, pause: Duration = .zero
       ) async throws {
-        let run = await IncrementRun(of: makeState(), in: simulation, tasks: tasks, pause: pause)
+        let run = await IncrementRun(
+          state: makeState(), simulation: simulation, tasks: tasks, pause: pause)
         try check.expect(
-          run.returned.sorted() == Array(1...tasks),
+          run.returnValues.sorted() == Array(1...tasks),
           "\(tasks) calls didn't return each of the values 1 through \(tasks).",
           expected: "returns \(list(Array(1...tasks))) in any order",
-          actual: "returns \(list(run.returned))")
-        if let value = run.foreignValue {
+          actual: "returns \(list(run.returnValues))")
+        if let value = run.impossibleValue {
           throw check.violation(
             "A call returned \(value), but the counter didn't reach \(value) during that call.",
             expected: "returns the value it produced", actual: "returns \(value)")
@@ -117,7 +120,8 @@ extension CounterChecks {
 
     Check("2.2.together", "No task waits for another task's pause.") { check in
       try check.runOnce { simulation in
-        let run = await IncrementRun(of: makeState(), in: simulation, tasks: 10, pause: .seconds(1))
+        let run = await IncrementRun(
+          state: makeState(), simulation: simulation, tasks: 10, pause: .seconds(1))
         try check.expect(
           run.duration <= .seconds(1),
           "Ten concurrent increments with 1 s pauses ran one at a time.", expected: "takes 1 s",
@@ -128,7 +132,8 @@ extension CounterChecks {
         let finishedCount = await withDiscardingTaskGroup { group in
           group.addTask {
             _ = await IncrementRun(
-              of: state, in: simulation, tasks: 3, pause: .seconds(1), first: .seconds(3))
+              state: state, simulation: simulation, tasks: 3, pause: .seconds(1),
+              firstPause: .seconds(3))
           }
           await simulation.sleep(untilSecond: 2)
           return simulation.trace.count { $0.text.hasPrefix("returns") }

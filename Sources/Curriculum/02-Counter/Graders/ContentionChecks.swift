@@ -5,7 +5,7 @@ internal import Simulator
 
 /// A slow sample that records whether its task held the total's lock during the evaluation.
 struct SimulatedSample: Sample {
-  static let unreadable = WorkbookError("Unreadable()")
+  static let evaluationError = WorkbookError("Unreadable()")
 
   let task: Int
   let ledger: Ledger
@@ -20,7 +20,7 @@ struct SimulatedSample: Sample {
     if ledger.holders.value[1] == task { wasUnderLock.value = true }
     ledger.record(task, "starts evaluating")
     try await ledger.simulation.clock.sleep(for: duration)
-    if fails { throw Self.unreadable }
+    if fails { throw Self.evaluationError }
     ledger.record(task, "evaluates to \(value)")
     return value
   }
@@ -29,7 +29,7 @@ struct SimulatedSample: Sample {
 /// Step 2.8: keeping slow work outside the critical section.
 extension CounterChecks {
   @Checks static var contentionChecks: [Check] {
-    Checks.defaults(calling: "add(sample, to: total)", section: "chapter 2, Lock contention")
+    Checks.defaults(call: "add(sample, to: total)", section: "chapter 2, Lock contention")
 
     Check("2.8.adds", "The sample's result is added to the total.") { check in
       try check.runOnce { simulation in
@@ -69,7 +69,7 @@ extension CounterChecks {
           let context = fails ? "The evaluation failed" : "The evaluation succeeded"
           try ledger.expectNoLocksHeld(check, "\(context), but add never released the lock.")
           try expectTotal(check, ledger, fails ? 10 : 11, "\(context), but the total is wrong.")
-          let expected = fails ? ["\(SimulatedSample.unreadable)"] : []
+          let expected = fails ? ["\(SimulatedSample.evaluationError)"] : []
           var problem =
             errors.value.isEmpty ? "didn't propagate the error" : "threw a different error"
           if !fails { problem = "threw an error" }
@@ -101,7 +101,7 @@ extension CounterChecks {
         let earlyTotal = await withDiscardingTaskGroup { group in
           group.addTask {
             samples.value = await addSamples(
-              3, to: ledger, slow: [1: .seconds(3)], taking: .seconds(1))
+              3, to: ledger, overrides: [1: .seconds(3)], duration: .seconds(1))
           }
           try? await simulation.clock.sleep(for: .milliseconds(1500))
           return ledger.balances[1] ?? 0
@@ -127,10 +127,10 @@ extension CounterChecks {
         let errors = SharedVariable<[String]>([])
         let state = makeState()
         await simulation.runScheduled([
-          ledger.hold(1, by: 2),
-          ScheduledTask(1) {
-            await simulation.cancel(atSecond: 2, onCancel: ledger.recordCancellation) {
-              await addSamples(1, on: state, to: ledger, errors: errors)
+          ledger.holdLock(account: 1, task: 2),
+          ScheduledTask(atSecond: 1) {
+            await simulation.runAndCancel(atSecond: 2, onCancel: ledger.recordCancellation) {
+              await addSamples(1, state: state, to: ledger, errors: errors)
             }
           },
         ])
@@ -141,7 +141,7 @@ extension CounterChecks {
         try check.expect(
           !errors.value.isEmpty, "\(context), but add didn't throw.",
           expected: "throws CancellationError()", actual: "throws nothing")
-        await addSamples(1, on: state, to: ledger)
+        await addSamples(1, state: state, to: ledger)
         try expectTotal(check, ledger, 11, "\(context), and the next add gave the wrong total.")
       }
       // The read and the write take 2 s each. Cancel the task during each operation.
@@ -149,7 +149,7 @@ extension CounterChecks {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10], accessTime: .seconds(2))
           let errors = SharedVariable<[String]>([])
-          await simulation.cancel(atSecond: second, onCancel: ledger.recordCancellation) {
+          await simulation.runAndCancel(atSecond: second, onCancel: ledger.recordCancellation) {
             await addSamples(1, to: ledger, errors: errors)
           }
           let didThrow = !errors.value.isEmpty
@@ -166,17 +166,17 @@ extension CounterChecks {
   /// Adds one sample per task, concurrently. Task 1 adds 1, task 2 adds 2, and so on.
   @discardableResult
   private static func addSamples(
-    _ tasks: Int, on state: State = makeState(), to ledger: Ledger, slow: [Int: Duration] = [:],
-    taking duration: Duration = .zero, fails: Bool = false,
+    _ tasks: Int, state: State = makeState(), to ledger: Ledger, overrides: [Int: Duration] = [:],
+    duration: Duration = .zero, fails: Bool = false,
     errors: SharedVariable<[String]> = SharedVariable([])
   ) async -> [SimulatedSample] {
     let samples = (1...tasks).map {
       SimulatedSample(
-        task: $0, ledger: ledger, value: $0, duration: slow[$0] ?? duration, fails: fails)
+        task: $0, ledger: ledger, value: $0, duration: overrides[$0] ?? duration, fails: fails)
     }
     await runConcurrently(tasks) { number in
       {
-        do { try await state.add(samples[number - 1], to: ledger.account(1, for: number)) } catch {
+        do { try await state.add(samples[number - 1], to: ledger.account(1, task: number)) } catch {
           errors.value.append("\(error)")
         }
       }

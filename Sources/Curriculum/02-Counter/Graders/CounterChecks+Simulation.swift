@@ -10,11 +10,12 @@ extension CounterChecks {
     let title =
       "\(tasks) tasks call your increment(pausing:) concurrently, scheduled by seed \(seed):"
     return try render(title, seed: seed, width: options.width, command: exploreCommand) {
-      await IncrementRun(of: makeState(), in: $0, tasks: tasks, pause: IncrementRun.displayPause)
+      await IncrementRun(
+        state: makeState(), simulation: $0, tasks: tasks, pause: IncrementRun.displayPause)
     } summary: { run, style in
-      let isCorrect = run.value == tasks && run.returned.sorted() == Array(1...max(tasks, 1))
+      let isCorrect = run.value == tasks && run.returnValues.sorted() == Array(1...max(tasks, 1))
       return style.wrapped(
-        "The value is \(run.value), and the calls returned \(list(run.returned)). "
+        "The value is \(run.value), and the calls returned \(list(run.returnValues)). "
           + (isCorrect
             ? "No updates were lost in this run."
             : "\(tasks) increments should leave the counter at \(tasks), with distinct results."),
@@ -31,7 +32,7 @@ extension CounterChecks {
       + "loses, delays, duplicates, and reorders messages, then one exchange without faults. "
       + "Seed \(seed):"
     return try render(title, seed: seed, width: options.width, command: simulateCommand) {
-      await CounterCluster<State>(servers: servers, in: $0)
+      await CounterCluster<State>(servers: servers, simulation: $0)
     } summary: { cluster, style in
       let conclusion =
         cluster.hasConverged

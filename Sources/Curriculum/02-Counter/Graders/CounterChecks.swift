@@ -36,7 +36,7 @@ enum CounterChecks<State: CounterChapter>: SimulationProvider, ExplorationProvid
 extension CheckContext {
   /// Returns a violation attributed to `function`, or to the function under test if that's nil.
   func violation(
-    _ summary: String, _ facts: [Fact] = [], expected: String, actual: String, in function: String?
+    _ summary: String, _ facts: [Fact] = [], expected: String, actual: String, function: String?
   ) -> RuleViolation {
     var violation = violation(summary, facts, expected: expected, actual: actual)
     if let function { violation.functions = [function] }

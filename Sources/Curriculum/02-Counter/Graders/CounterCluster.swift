@@ -22,14 +22,14 @@ final class CounterCluster<State: CounterChapter>: Sendable {
   private let simulation: Simulation
   private let servers = SharedVariable<[ServerID: State]>([:])
   private let hasFaults = SharedVariable(true)
-  private let known = SharedVariable<[ServerID: [ServerID: Int]]>([:])
-  private let lastSent = SharedVariable<[ServerID: Int]>([:])
+  private let lastSeenCounters = SharedVariable<[ServerID: [ServerID: Int]]>([:])
+  private let lastSentCounts = SharedVariable<[ServerID: Int]>([:])
   /// Each server's counters at the end of the run, in order of server ID.
   let counters = SharedVariable<[[ServerID: Int]]>([])
   let firstViolation = SharedVariable<Violation?>(nil)
 
   /// Runs `count` servers for several rounds with network faults, and then one fault-free round.
-  init(servers count: Int, in simulation: Simulation) async {
+  init(servers count: Int, simulation: Simulation) async {
     self.simulation = simulation
     let ids = (1...count).map { ServerID($0) }
     let states = ids.map { id in
@@ -106,9 +106,9 @@ extension CounterCluster {
     record(sender, "sends \(request.value) to \(peer)")
     guard let server = servers.value[peer], peer != sender else { throw Unreachable(peer) }
     let (requestDelay, replyDelay) = (randomDelay(), randomDelay())
-    let isLost = shouldInjectFault(20)
-    let isReplyLost = shouldInjectFault(20)
-    let isDuplicated = shouldInjectFault(20)
+    let isLost = shouldInjectFault(percent: 20)
+    let isReplyLost = shouldInjectFault(percent: 20)
+    let isDuplicated = shouldInjectFault(percent: 20)
     if isDuplicated { deliver(request, to: server, peer, after: randomDelay(), isDuplicate: true) }
     let delivery = isLost ? nil : deliver(request, to: server, peer, after: requestDelay)
     guard let delivery, !isReplyLost, requestDelay + replyDelay <= Self.replyTimeout else {
@@ -141,11 +141,11 @@ extension CounterCluster {
 
   /// Returns a network delay. Some exceed the timeout, so later messages can overtake earlier ones.
   private func randomDelay() -> Duration {
-    let milliseconds = shouldInjectFault(25) ? 100...600 : 1...50
+    let milliseconds = shouldInjectFault(percent: 25) ? 100...600 : 1...50
     return .milliseconds(Int.random(in: milliseconds, using: &simulation.rng))
   }
 
-  private func shouldInjectFault(_ percent: Int) -> Bool {
+  private func shouldInjectFault(percent: Int) -> Bool {
     Int.random(in: 0..<100, using: &simulation.rng) < percent && hasFaults.value
   }
 
@@ -160,16 +160,16 @@ extension CounterCluster {
   }
 
   private func validate(_ id: ServerID, counters: [ServerID: Int]) {
-    for (other, oldCount) in known.value[id] ?? [:] {
+    for (other, oldCount) in lastSeenCounters.value[id] ?? [:] {
       let newCount = counters[other] ?? 0
       guard newCount < oldCount else { continue }
       report(
         "\(id)'s count for \(other) decreased from \(oldCount) to \(newCount).",
         expected: "\(other): at least \(oldCount)", actual: "\(other): \(newCount)")
     }
-    known.value[id] = counters
+    lastSeenCounters.value[id] = counters
     for (other, count) in counters where other != id {
-      let trueCount = known.value[other]?[other] ?? 0
+      let trueCount = lastSeenCounters.value[other]?[other] ?? 0
       guard count > trueCount else { continue }
       report(
         "\(id)'s count for \(other) is \(count), but \(other) has only reached \(trueCount).",
@@ -183,13 +183,13 @@ extension CounterCluster {
         "\(sender) sent a count that names \(request.sender) as its sender.",
         expected: "sender \(sender)", actual: "sender \(request.sender)")
     }
-    let previousCount = lastSent.value[sender] ?? 0
+    let previousCount = lastSentCounts.value[sender] ?? 0
     if request.value < previousCount {
       report(
         "\(sender) sent \(request.value) after it had already sent \(previousCount).",
         expected: "sends at least \(previousCount)", actual: "sends \(request.value)")
     }
-    lastSent.value[sender] = request.value
+    lastSentCounts.value[sender] = request.value
   }
 
   private func report(_ summary: String, expected: String, actual: String) {

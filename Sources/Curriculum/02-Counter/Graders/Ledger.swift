@@ -35,7 +35,7 @@ final class Ledger: Sendable {
   var deadlock: [Fact] { cycle.value }
 
   /// Returns a handle to an account that attributes every access to `task`.
-  func account(_ number: Int, for task: Int) -> any Account {
+  func account(_ number: Int, task: Int) -> any Account {
     LedgerAccount(id: number, task: task, ledger: self)
   }
 
@@ -48,9 +48,9 @@ final class Ledger: Sendable {
   func recordCancellation() { record(1, "is canceled") }
 
   /// Returns a task that holds an account's lock for the first ten seconds.
-  func hold(_ number: Int, by task: Int) -> ScheduledTask {
-    ScheduledTask(0) { [self] in
-      let account = account(number, for: task)
+  func holdLock(account number: Int, task: Int) -> ScheduledTask {
+    ScheduledTask(atSecond: 0) { [self] in
+      let account = account(number, task: task)
       try? await account.acquire()
       await simulation.sleep(untilSecond: 10)
       account.release()

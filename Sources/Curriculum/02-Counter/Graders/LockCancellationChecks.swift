@@ -5,7 +5,7 @@ internal import Simulator
 /// Step 2.4, continued: canceling a task that's waiting for the lock.
 extension CounterChecks {
   @Checks static var lockCancellationChecks: [Check] {
-    Checks.defaults(calling: lockCall, section: "chapter 2, An async lock")
+    Checks.defaults(call: lockCall, section: "chapter 2, An async lock")
 
     Check("2.4.cancelled", "A task canceled while waiting throws CancellationError immediately.") {
       check in
@@ -24,41 +24,41 @@ extension CounterChecks {
       let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
         "The lock went to a task that had left the queue, so the tasks behind it wait forever.")
       try check.runOnce(onDeadlock: policy) { simulation in
-        let monitor = LockMonitor(makeState(), in: simulation)
+        let monitor = LockMonitor(makeState(), simulation: simulation)
         await simulation.runScheduled([
-          monitor.task(1, at: 0, holding: 10),
-          monitor.task(2, at: 1),
-          monitor.task(3, at: 2, canceledAt: 5),
-          monitor.task(4, at: 3),
-          monitor.task(5, at: 4),
-          monitor.task(6, at: 20),
+          monitor.task(1, startingAt: 0, holdingFor: 10),
+          monitor.task(2, startingAt: 1),
+          monitor.task(3, startingAt: 2, canceledAt: 5),
+          monitor.task(4, startingAt: 3),
+          monitor.task(5, startingAt: 4),
+          monitor.task(6, startingAt: 20),
         ])
         try expectMutualExclusion(check, monitor)
-        try expectOrder(check, monitor, canceling: 3, order: [1, 2, 4, 5, 6])
+        try expectOrder(check, monitor, canceledTask: 3, order: [1, 2, 4, 5, 6])
       }
       // Task 5 arrives after task 2 leaves the queue, so tasks 4 and 5 see the same queue length.
       try check.runOnce(onDeadlock: policy) { simulation in
-        let monitor = LockMonitor(makeState(), in: simulation)
+        let monitor = LockMonitor(makeState(), simulation: simulation)
         await simulation.runScheduled([
-          monitor.task(1, at: 0, holding: 4),
-          monitor.task(2, at: 1, holding: 10),
-          monitor.task(3, at: 2),
-          monitor.task(4, at: 3),
-          monitor.task(5, at: 6, canceledAt: 8),
+          monitor.task(1, startingAt: 0, holdingFor: 4),
+          monitor.task(2, startingAt: 1, holdingFor: 10),
+          monitor.task(3, startingAt: 2),
+          monitor.task(4, startingAt: 3),
+          monitor.task(5, startingAt: 6, canceledAt: 8),
         ])
-        try expectOrder(check, monitor, canceling: 5, order: [1, 2, 3, 4])
+        try expectOrder(check, monitor, canceledTask: 5, order: [1, 2, 3, 4])
       }
       // Every waiter is canceled in turn while task 1 still holds the lock.
       try check.runOnce(onDeadlock: policy) { simulation in
-        let monitor = LockMonitor(makeState(), in: simulation)
+        let monitor = LockMonitor(makeState(), simulation: simulation)
         await simulation.runScheduled([
-          monitor.task(1, at: 0, holding: 10),
-          monitor.task(2, at: 1, canceledAt: 5),
-          monitor.task(3, at: 2, canceledAt: 6),
-          monitor.task(4, at: 7),
+          monitor.task(1, startingAt: 0, holdingFor: 10),
+          monitor.task(2, startingAt: 1, canceledAt: 5),
+          monitor.task(3, startingAt: 2, canceledAt: 6),
+          monitor.task(4, startingAt: 7),
         ])
         try expectMutualExclusion(check, monitor)
-        try expectOrder(check, monitor, canceling: 3, order: [1, 4])
+        try expectOrder(check, monitor, canceledTask: 3, order: [1, 4])
       }
     }
 
@@ -80,12 +80,12 @@ extension CounterChecks {
       // the last case, task 2 also calls acquire() at that same instant.
       for (arrival, nextArrival) in [(1, nil), (1, 3), (1, 5), (5, nil)] as [(Int, Int?)] {
         try check.runEverySchedule(onDeadlock: policy) { simulation in
-          let monitor = LockMonitor(makeState(), in: simulation)
+          let monitor = LockMonitor(makeState(), simulation: simulation)
           var tasks = [
-            monitor.task(1, at: 0, holding: 5),
-            monitor.task(2, at: 1, acquiringAt: arrival, canceledAt: 5),
+            monitor.task(1, startingAt: 0, holdingFor: 5),
+            monitor.task(2, startingAt: 1, acquiringAt: arrival, canceledAt: 5),
           ]
-          if let nextArrival { tasks.append(monitor.task(3, at: nextArrival)) }
+          if let nextArrival { tasks.append(monitor.task(3, startingAt: nextArrival)) }
           await simulation.runScheduled(tasks)
           await monitor.state.holdLock(task: 4, monitor: monitor)
           try verifyOtherTasks(monitor)
@@ -93,12 +93,12 @@ extension CounterChecks {
       }
       // The cancellation takes effect only after the lock is freed and other tasks queue up again.
       try check.runSeeds(300, onDeadlock: policy) { simulation in
-        let monitor = LockMonitor(makeState(), in: simulation)
+        let monitor = LockMonitor(makeState(), simulation: simulation)
         await simulation.runScheduled([
-          monitor.task(1, at: 0, holding: 5),
-          monitor.task(2, at: 1, canceledAt: 5),
-          monitor.task(3, at: 5, holding: 1),
-          monitor.task(4, at: 5, holding: 1),
+          monitor.task(1, startingAt: 0, holdingFor: 5),
+          monitor.task(2, startingAt: 1, canceledAt: 5),
+          monitor.task(3, startingAt: 5, holdingFor: 1),
+          monitor.task(4, startingAt: 5, holdingFor: 1),
         ])
         try verifyOtherTasks(monitor)
       }
@@ -117,13 +117,13 @@ extension CounterChecks {
       let moment = arrival < 2 ? "while waiting for the lock" : "before it called acquire()"
       let context = "Task 2 was canceled \(moment)"
       try check.runOnce(onDeadlock: policy(context)) { simulation in
-        let monitor = LockMonitor(makeState(), in: simulation)
+        let monitor = LockMonitor(makeState(), simulation: simulation)
         await simulation.runScheduled([
-          ScheduledTask(0) { [state = monitor.state] in
-            await state.takeLock(task: 1, monitor: monitor)
+          ScheduledTask(atSecond: 0) { [state = monitor.state] in
+            await state.holdLockForever(task: 1, monitor: monitor)
           },
-          monitor.task(2, at: 0, acquiringAt: arrival, canceledAt: 2),
-          ScheduledTask(10) { [state = monitor.state] in
+          monitor.task(2, startingAt: 0, acquiringAt: arrival, canceledAt: 2),
+          ScheduledTask(atSecond: 10) { [state = monitor.state] in
             guard monitor.failures.value[2] == nil else { return }
             monitor.willRelease(1)
             await state.release()
@@ -151,15 +151,15 @@ extension CounterChecks {
   }
 
   private static func expectOrder(
-    _ check: CheckContext, _ monitor: LockMonitor<State>, canceling number: Int, order: [Int]
+    _ check: CheckContext, _ monitor: LockMonitor<State>, canceledTask number: Int, order: [Int]
   ) throws {
-    if monitor.order.value == order { return }
+    if monitor.acquisitionOrder.value == order { return }
     let otherTask = monitor.failures.value.keys.sorted().first { $0 != number }
     let problem =
       otherTask.map { "task \($0) also left the queue" } ?? "the others got the lock out of order"
     throw check.violation(
       "Task \(number) was canceled while waiting, but \(problem).",
-      expected: "order \(list(order))", actual: "order \(list(monitor.order.value))",
-      in: "leaveQueue")
+      expected: "order \(list(order))", actual: "order \(list(monitor.acquisitionOrder.value))",
+      function: "leaveQueue")
   }
 }

@@ -20,7 +20,7 @@ final class LockMonitor<State: CounterChapter>: Sendable {
   let state: State
   let simulation: Simulation
   /// The tasks that have acquired the lock, in order.
-  let order = SharedVariable<[Int]>([])
+  let acquisitionOrder = SharedVariable<[Int]>([])
   let overlap = SharedVariable<Overlap?>(nil)
   /// The failed calls to `acquire()`, keyed by task.
   let failures = SharedVariable<[Int: FailedAcquire]>([:])
@@ -28,24 +28,26 @@ final class LockMonitor<State: CounterChapter>: Sendable {
   /// The task that just called `acquire()`, if nothing else has happened since.
   private let lastRequester = SharedVariable<Int?>(nil)
 
-  init(_ state: State, in simulation: Simulation) {
+  init(_ state: State, simulation: Simulation) {
     self.state = state
     self.simulation = simulation
   }
 
   /// Returns a task that starts at `second`, acquires the lock, holds it, and releases it.
-  func task(_ number: Int, at second: Int, holding seconds: Int = 0) -> ScheduledTask {
-    ScheduledTask(second) { [state] in
+  func task(_ number: Int, startingAt second: Int, holdingFor seconds: Int = 0) -> ScheduledTask {
+    ScheduledTask(atSecond: second) { [state] in
       await state.holdLock(task: number, for: seconds, monitor: self)
     }
   }
 
   /// Returns a task that gets canceled. It calls `acquire()` at `acquiringAt`, or else at once.
-  func task(_ number: Int, at second: Int, acquiringAt: Int? = nil, canceledAt: Int)
+  func task(_ number: Int, startingAt second: Int, acquiringAt: Int? = nil, canceledAt: Int)
     -> ScheduledTask
   {
-    ScheduledTask(second) { [self, state] in
-      await simulation.cancel(atSecond: canceledAt, onCancel: { record(number, "is canceled") }) {
+    ScheduledTask(atSecond: second) { [self, state] in
+      await simulation.runAndCancel(
+        atSecond: canceledAt, onCancel: { record(number, "is canceled") }
+      ) {
         if let acquiringAt { await self.simulation.sleep(untilSecond: acquiringAt) }
         await state.holdLock(task: number, monitor: self)
       }
@@ -64,7 +66,7 @@ final class LockMonitor<State: CounterChapter>: Sendable {
     }
     lastRequester.value = nil
     holder.value = number
-    order.value.append(number)
+    acquisitionOrder.value.append(number)
   }
 
   func willRelease(_ number: Int) {
@@ -94,7 +96,7 @@ extension CounterChapter {
     release()
   }
 
-  func takeLock(task number: Int, monitor: LockMonitor<Self>) async {
+  func holdLockForever(task number: Int, monitor: LockMonitor<Self>) async {
     monitor.willAcquire(number)
     do { try await acquire() } catch { return monitor.didFail(number, error) }
     monitor.didAcquire(number)
@@ -115,7 +117,7 @@ struct ScheduledTask: Sendable {
   let second: Int
   let body: @Sendable () async -> Void
 
-  init(_ second: Int, _ body: @escaping @Sendable () async -> Void) {
+  init(atSecond second: Int, _ body: @escaping @Sendable () async -> Void) {
     self.second = second
     self.body = body
   }
@@ -138,7 +140,7 @@ extension Simulation {
   }
 
   /// Runs `task`, cancels it at the given second, and waits for it to finish.
-  func cancel(
+  func runAndCancel(
     atSecond second: Int, onCancel: () -> Void, _ task: @escaping @Sendable () async -> Void
   ) async {
     await withDiscardingTaskGroup { group in

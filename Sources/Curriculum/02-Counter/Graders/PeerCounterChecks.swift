@@ -6,9 +6,9 @@ internal import Simulator
 /// Step 2.7: a counter per peer. Three methods are synchronous, and the fourth sends RPCs.
 extension CounterChecks {
   @Checks static var peerCounterChecks: [Check] {
-    Checks.defaults(calling: "exchange()", section: "chapter 2, A counter per peer")
+    Checks.defaults(call: "exchange()", section: "chapter 2, A counter per peer")
 
-    Check("2.7.tick", "A tick produces one more than the highest known count.", calling: "tick()") {
+    Check("2.7.tick", "A tick produces one more than the highest known count.", call: "tick()") {
       check in
       try check.runOnce { _ in
         let state = makeState(id: 1, peers: [2, 3])
@@ -36,7 +36,7 @@ extension CounterChecks {
     Check(
       "2.7.receive",
       "A message updates only its sender's count. A server's own count changes only in tick().",
-      calling: "receive(request)"
+      call: "receive(request)"
     ) { check in
       try check.runOnce { _ in
         let state = makeState(id: 1, peers: [2, 3])
@@ -67,14 +67,14 @@ extension CounterChecks {
             "S1's counters are wrong after a reply from S3.",
             [Fact("received", "Count.Reply(\(value)) from S3")],
             expected: "S1: \(ownCount), S2: 20, S3: \(value)", actual: list(counters),
-            in: replyHandler)
+            function: replyHandler)
         }
       }
     }
 
     Check(
       "2.7.never-falls", "A late or duplicate message never lowers a count.",
-      calling: "receive(request)"
+      call: "receive(request)"
     ) { check in
       try check.runOnce { _ in
         let state = makeState(id: 1, peers: [2, 3])
@@ -87,7 +87,7 @@ extension CounterChecks {
             throw check.violation(
               "S1's count for \(peer) was 5, but a stale message changed it.",
               [Fact("received", message)], expected: "\(peer): 5",
-              actual: "\(peer): \(counters[peer] ?? 0)", in: peer == 3 ? replyHandler : nil)
+              actual: "\(peer): \(counters[peer] ?? 0)", function: peer == 3 ? replyHandler : nil)
           }
         }
       }
@@ -179,7 +179,7 @@ extension CounterChecks {
 
     Check(
       "2.7.own-count", "Each exchange sends the count that its own call to tick() returned.",
-      calling: "exchange(), called twice concurrently,"
+      call: "exchange(), called twice concurrently,"
     ) { check in
       try check.runSeeds(50) { simulation in
         let script = ScriptedNetwork.PeerScript(delay: .milliseconds(10), reply: 0)

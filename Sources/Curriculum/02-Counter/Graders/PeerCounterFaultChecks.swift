@@ -6,7 +6,7 @@ internal import Simulator
 /// Step 2.7, continued: message loss, and simulations of a whole cluster.
 extension CounterChecks {
   @Checks static var peerCounterFaultChecks: [Check] {
-    Checks.defaults(calling: "exchange()", section: "chapter 2, A counter per peer")
+    Checks.defaults(call: "exchange()", section: "chapter 2, A counter per peer")
 
     Check("2.7.lost", "A lost message doesn't affect any other message.") { check in
       try check.runSeeds(20) { simulation in
@@ -35,7 +35,7 @@ extension CounterChecks {
       "A server's count for a peer never decreases and never exceeds the peer's own count."
     ) { check in
       try check.runSeeds(60, replay: simulateCommand) { simulation in
-        let cluster = await CounterCluster<State>(servers: 3, in: simulation)
+        let cluster = await CounterCluster<State>(servers: 3, simulation: simulation)
         if let problem = cluster.firstViolation.value {
           var violation = check.violation(
             problem.summary, [Fact("network", "loses, delays, duplicates, and reorders messages")],

@@ -9,16 +9,16 @@ internal import Simulator
 /// interleavings of its reads and writes, so they're the same for every `State`.
 extension CounterChecks {
   @Checks static var racePredictionChecks: [Check] {
-    boundCheck("2.1.least", "lower bound", \.lowerBound, after: "worst") {
+    boundCheck("2.1.least", "lower bound", \.lowerBound, adjective: "worst") {
       $0.min { $0.value < $1.value }
     }
-    boundCheck("2.1.greatest", "upper bound", \.upperBound, after: "best") {
+    boundCheck("2.1.greatest", "upper bound", \.upperBound, adjective: "best") {
       $0.max { $0.value < $1.value }
     }
 
     Check(
       "2.1.no-task", "With no tasks, the counter stays at 0.",
-      section: "chapter 2, Predicting a race", calling: "finalValues(tasks: 0)"
+      section: "chapter 2, Predicting a race", call: "finalValues(tasks: 0)"
     ) { check in
       let range = try predictedRange(tasks: 0)
       try check.expect(
@@ -49,11 +49,11 @@ extension CounterChecks {
   /// Returns a check that compares a predicted bound with the best or worst run's final value.
   private static func boundCheck(
     _ id: String, _ name: String, _ bound: @escaping @Sendable (ClosedRange<Int>) -> Int,
-    after adjective: String, _ mostExtreme: @escaping @Sendable ([ReplayedRun]) -> ReplayedRun?
+    adjective: String, _ mostExtreme: @escaping @Sendable ([ReplayedRun]) -> ReplayedRun?
   ) -> Check {
     Check(
       id, "The \(name) is the final value after the \(adjective) interleaving.",
-      section: "chapter 2, Predicting a race", calling: "finalValues(tasks: n)"
+      section: "chapter 2, Predicting a race", call: "finalValues(tasks: n)"
     ) { check in
       for tasks in [1, 2, 3, 10] {
         let range = try predictedRange(tasks: tasks)
@@ -92,7 +92,7 @@ extension CounterChecks {
   }
 
   @Checks private static var losingScheduleChecks: [Check] {
-    Checks.defaults(calling: "losingSchedule()", section: "chapter 2, Predicting a race")
+    Checks.defaults(call: "losingSchedule()", section: "chapter 2, Predicting a race")
 
     Check("2.1.legal", "Each task reads once and then writes once.") { check in
       let order = try losingSchedule()

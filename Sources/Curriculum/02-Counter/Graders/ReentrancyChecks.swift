@@ -15,21 +15,21 @@ extension CounterChapter {
 }
 
 /// The outcome of several tasks concurrently incrementing one counter up to a limit.
-struct LimitedRun: Sendable {
+struct BoundedIncrementRun: Sendable {
   let limit: Int
   let answers: [Bool]
-  let returned: [Bool]
-  let askCounts: [Int]
+  let returnValues: [Bool]
+  let requestCounts: [Int]
   let value: Int
   let duration: Duration
 
   init<State: CounterChapter>(
-    of state: State, in simulation: Simulation, limit: Int, answers: [Bool],
-    asking duration: Duration = .zero, first: Duration? = nil
+    state: State, simulation: Simulation, limit: Int, answers: [Bool],
+    delay duration: Duration = .zero, firstDelay: Duration? = nil
   ) async {
     let permissions = answers.enumerated().map {
       SimulatedWait(
-        simulation: simulation, task: $0 + 1, duration: $0 == 0 ? first ?? duration : duration,
+        simulation: simulation, task: $0 + 1, duration: $0 == 0 ? firstDelay ?? duration : duration,
         answer: $1)
     }
     let start = simulation.now
@@ -37,39 +37,40 @@ struct LimitedRun: Sendable {
     await runConcurrently(answers.count) { number in
       { await state.recordIncrement(upTo: limit, asking: permissions[number - 1], into: results) }
     }
-    returned = results.inOrder
+    returnValues = results.inOrder
     value = await state.value
     self.duration = simulation.now - start
     self.limit = limit
     self.answers = answers
-    askCounts = permissions.map(\.callCount.value)
+    requestCounts = permissions.map(\.callCount.value)
   }
 
-  var successCount: Int { returned.count { $0 } }
+  var successCount: Int { returnValues.count { $0 } }
 }
 
 /// Step 2.3: checking the limit after an `await`, because the counter can change in the meantime.
 extension CounterChecks {
   @Checks static var reentrancyChecks: [Check] {
     Checks.defaults(
-      calling: "increment(upTo: limit, asking: permission)", section: "chapter 2, Reentrancy")
+      call: "increment(upTo: limit, asking: permission)", section: "chapter 2, Reentrancy")
 
     Check("2.3.asks", "Each call asks for permission exactly once before incrementing.") { check in
       try check.runOnce { simulation in
-        let run = await LimitedRun(of: makeState(), in: simulation, limit: 3, answers: [true])
+        let run = await BoundedIncrementRun(
+          state: makeState(), simulation: simulation, limit: 3, answers: [true])
         try check.expect(
-          run.askCounts == [1], "A single increment didn't ask for permission exactly once.",
-          expected: "asks once", actual: "asks \(run.askCounts[0]) times")
+          run.requestCounts == [1], "A single increment didn't ask for permission exactly once.",
+          expected: "asks once", actual: "asks \(run.requestCounts[0]) times")
         try check.expect(
           "The counter was below its limit and permission was granted, but the increment failed.",
-          equal: ComparedValue("returns", expected: true, actual: run.returned[0]),
+          equal: ComparedValue("returns", expected: true, actual: run.returnValues[0]),
           ComparedValue("value", expected: 1, actual: run.value))
       }
-      try forEachLimitedRun(check) { run in
-        if let task = run.askCounts.firstIndex(where: { $0 > 1 }) {
+      try forEachBoundedRun(check) { run in
+        if let task = run.requestCounts.firstIndex(where: { $0 > 1 }) {
           throw check.violation(
             "With \(run.answers.count) concurrent increments, task \(task + 1) asked repeatedly.",
-            expected: "asks at most once", actual: "asks \(run.askCounts[task]) times")
+            expected: "asks at most once", actual: "asks \(run.requestCounts[task]) times")
         }
       }
     }
@@ -79,12 +80,14 @@ extension CounterChecks {
         try check.runOnce { simulation in
           let state = makeState()
           for _ in 0..<initialValue {
-            _ = await LimitedRun(of: state, in: simulation, limit: 3, answers: [true])
+            _ = await BoundedIncrementRun(
+              state: state, simulation: simulation, limit: 3, answers: [true])
           }
-          let run = await LimitedRun(of: state, in: simulation, limit: 3, answers: [false])
+          let run = await BoundedIncrementRun(
+            state: state, simulation: simulation, limit: 3, answers: [false])
           try check.expect(
             "Permission was denied, but the increment went ahead anyway.",
-            equal: ComparedValue("returns", expected: false, actual: run.returned[0]),
+            equal: ComparedValue("returns", expected: false, actual: run.returnValues[0]),
             ComparedValue("value", expected: initialValue, actual: run.value))
         }
       }
@@ -92,21 +95,23 @@ extension CounterChecks {
 
     Check("2.3.limit", "The limit must be checked after permission arrives, not only before.") {
       check in
-      @Sendable func verify(_ run: LimitedRun) throws {
+      @Sendable func verify(_ run: BoundedIncrementRun) throws {
         try check.expect(
           run.value <= run.limit,
           "\(run.answers.count) concurrent tasks pushed the counter past its limit.",
           expected: "value at most \(run.limit)", actual: "value \(run.value)")
       }
-      try forEachLimitedRun(check, verify)
+      try forEachBoundedRun(check, verify)
       try check.runEverySchedule { simulation in
         try verify(
-          await LimitedRun(of: makeState(), in: simulation, limit: 2, answers: [true, true, true]))
+          await BoundedIncrementRun(
+            state: makeState(), simulation: simulation, limit: 2, answers: [true, true, true]))
       }
       try check.runOnce { simulation in
         let state = makeState()
         for (limit, value) in [(2, 1), (2, 2), (1, 2), (3, 3)] {
-          let run = await LimitedRun(of: state, in: simulation, limit: limit, answers: [true])
+          let run = await BoundedIncrementRun(
+            state: state, simulation: simulation, limit: limit, answers: [true])
           try check.expect(
             "Four calls had limits of 2, 2, 1, and 3. One call ignored its limit of \(limit).",
             equal: ComparedValue("value", expected: value, actual: run.value))
@@ -115,17 +120,17 @@ extension CounterChecks {
     }
 
     Check("2.3.counts", "A call returns true if and only if it incremented the counter.") { check in
-      try forEachLimitedRun(check) { run in
+      try forEachBoundedRun(check) { run in
         try check.expect(
           "\(run.successCount) calls returned true, but the counter ended at \(run.value).",
-          [Fact("returned", run.returned.map { "\($0)" }.joined(separator: ", "))],
+          [Fact("returned", run.returnValues.map { "\($0)" }.joined(separator: ", "))],
           equal: ComparedValue("value", expected: run.successCount, actual: run.value))
       }
     }
 
     Check("2.3.room", "If the counter is below the limit, a task with permission increments it.") {
       check in
-      try forEachLimitedRun(check) { run in
+      try forEachBoundedRun(check) { run in
         let expected = min(run.limit, run.answers.count { $0 })
         try check.expect(
           run.value >= expected,
@@ -136,9 +141,10 @@ extension CounterChecks {
 
     Check("2.3.together", "No task waits for another task's permission.") { check in
       try check.runOnce { simulation in
-        let run = await LimitedRun(
-          of: makeState(), in: simulation, limit: 10, answers: Array(repeating: true, count: 10),
-          asking: .seconds(1))
+        let run = await BoundedIncrementRun(
+          state: makeState(), simulation: simulation, limit: 10,
+          answers: Array(repeating: true, count: 10),
+          delay: .seconds(1))
         try check.expect(
           run.duration <= .seconds(1),
           "Ten concurrent tasks asked for permission one at a time, taking 1 s each.",
@@ -148,9 +154,9 @@ extension CounterChecks {
         let state = makeState()
         let earlyValue = await withDiscardingTaskGroup { group in
           group.addTask {
-            _ = await LimitedRun(
-              of: state, in: simulation, limit: 3, answers: [true, true, true],
-              asking: .seconds(1), first: .seconds(3))
+            _ = await BoundedIncrementRun(
+              state: state, simulation: simulation, limit: 3, answers: [true, true, true],
+              delay: .seconds(1), firstDelay: .seconds(3))
           }
           await simulation.sleep(untilSecond: 2)
           return await state.value
@@ -168,8 +174,9 @@ extension CounterChecks {
         var results: [String] = []
         for limit in [nil, 2, nil, 3] {
           if let limit {
-            let run = await LimitedRun(of: state, in: simulation, limit: limit, answers: [true])
-            results.append("\(run.returned[0])")
+            let run = await BoundedIncrementRun(
+              state: state, simulation: simulation, limit: limit, answers: [true])
+            results.append("\(run.returnValues[0])")
           } else {
             let pause = SimulatedWait(simulation: simulation, task: 1)
             results.append("\(await state.increment(pausing: pause))")
@@ -187,8 +194,8 @@ extension CounterChecks {
   }
 
   /// Calls `verify` for each interesting combination of tasks, limit, and answers.
-  private static func forEachLimitedRun(
-    _ check: CheckContext, _ verify: @escaping @Sendable (LimitedRun) throws -> Void
+  private static func forEachBoundedRun(
+    _ check: CheckContext, _ verify: @escaping @Sendable (BoundedIncrementRun) throws -> Void
   ) throws {
     let cases: [(limit: Int, answers: [Bool])] = [
       (1, [true, true]), (2, [true, true]), (1, [false, true]), (0, [true, true]),
@@ -196,12 +203,15 @@ extension CounterChecks {
     for (limit, answers) in cases {
       try check.runEverySchedule { simulation in
         try verify(
-          await LimitedRun(of: makeState(), in: simulation, limit: limit, answers: answers))
+          await BoundedIncrementRun(
+            state: makeState(), simulation: simulation, limit: limit, answers: answers))
       }
     }
     try check.runSeeds(50) { simulation in
       let answers = (1...10).map { $0 % 3 != 0 }
-      try verify(await LimitedRun(of: makeState(), in: simulation, limit: 4, answers: answers))
+      try verify(
+        await BoundedIncrementRun(
+          state: makeState(), simulation: simulation, limit: 4, answers: answers))
     }
   }
 }

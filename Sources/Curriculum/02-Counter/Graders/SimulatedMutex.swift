@@ -13,7 +13,7 @@ final class SimulatedMutex: Guarded {
   /// Called each time thread 1 unlocks the mutex.
   let onUnlock = SharedVariable<@Sendable () -> Void>({})
   private let number = SharedVariable(0)
-  private let thread = SharedVariable(1)
+  private let currentThread = SharedVariable(1)
   private let isHeld = SharedVariable(false)
   private let trace = SharedVariable<[TaskEvent]>([])
 
@@ -33,14 +33,14 @@ final class SimulatedMutex: Guarded {
     number.value = newValue
     isHeld.value = false
     record("unlocks")
-    if thread.value == 1 { onUnlock.value() }
+    if currentThread.value == 1 { onUnlock.value() }
     return result
   }
 
   func run(asThread other: Int, _ call: () -> Int) -> Int {
-    let previousThread = thread.value
-    thread.value = other
-    defer { thread.value = previousThread }
+    let previousThread = currentThread.value
+    currentThread.value = other
+    defer { currentThread.value = previousThread }
     record("calls nextTicket()")
     let ticket = call()
     record("gets ticket \(ticket)")
@@ -58,6 +58,6 @@ final class SimulatedMutex: Guarded {
   }
 
   private func record(_ text: String) {
-    trace.value.append(TaskEvent(time: .zero, lane: "thread \(thread.value)", text: text))
+    trace.value.append(TaskEvent(time: .zero, lane: "thread \(currentThread.value)", text: text))
   }
 }

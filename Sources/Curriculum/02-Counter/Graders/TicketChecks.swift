@@ -6,7 +6,7 @@ internal import Simulator
 /// Step 2.5: a counter for real threads, which an actor can't protect.
 extension CounterChecks {
   @Checks static var ticketChecks: [Check] {
-    Checks.defaults(calling: "nextTicket()", section: "chapter 2, A thread-safe counter")
+    Checks.defaults(call: "nextTicket()", section: "chapter 2, A thread-safe counter")
 
     Check("2.5.nested", "A thread never locks a mutex that it already holds.") { check in
       try check.runOnce { _ in

@@ -7,7 +7,7 @@ extension CounterChecks {
     Check(
       "2.6.cancelled",
       "A transfer that's canceled while waiting for a lock throws and releases the other lock.",
-      section: "chapter 2, Lock ordering", calling: transferCall
+      section: "chapter 2, Lock ordering", call: transferCall
     ) { check in
       for (source, target) in [(1, 2), (2, 1), (1, 1)] {
         for lockedAccount in Set([source, target]).sorted() {
@@ -23,8 +23,8 @@ extension CounterChecks {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0], accessTime: .seconds(2))
           let results = SharedVariable<[TransferResult]>([])
-          await simulation.cancel(atSecond: second, onCancel: ledger.recordCancellation) {
-            results.value = await runTransfers([TransferRequest(4, from: 1, to: 2)], in: ledger)
+          await simulation.runAndCancel(atSecond: second, onCancel: ledger.recordCancellation) {
+            results.value = await runTransfers([TransferRequest(4, from: 1, to: 2)], ledger: ledger)
           }
           let didSucceed = results.value == [.returned(true)]
           try check.expect(
@@ -46,14 +46,15 @@ extension CounterChecks {
     let state = makeState()
     let results = TaskResults<TransferResult>()
     await simulation.runScheduled([
-      ledger.hold(2, by: 3),
-      ScheduledTask(1) {
-        await simulation.cancel(atSecond: 3, onCancel: ledger.recordCancellation) {
-          await runTransfer(.init(6, from: 1, to: 2), task: 1, on: state, in: ledger, results)
+      ledger.holdLock(account: 2, task: 3),
+      ScheduledTask(atSecond: 1) {
+        await simulation.runAndCancel(atSecond: 3, onCancel: ledger.recordCancellation) {
+          await runTransfer(
+            .init(6, from: 1, to: 2), task: 1, state: state, ledger: ledger, results)
         }
       },
-      ScheduledTask(2) {
-        await runTransfer(.init(6, from: 1, to: 3), task: 2, on: state, in: ledger, results)
+      ScheduledTask(atSecond: 2) {
+        await runTransfer(.init(6, from: 1, to: 3), task: 2, state: state, ledger: ledger, results)
       },
     ])
     try check.expect(
@@ -72,10 +73,10 @@ extension CounterChecks {
     let state = makeState()
     let results = TaskResults<TransferResult>()
     await simulation.runScheduled([
-      ledger.hold(lockedAccount, by: 2),
-      ScheduledTask(1) {
-        await simulation.cancel(atSecond: 2, onCancel: ledger.recordCancellation) {
-          await runTransfer(request, task: 1, on: state, in: ledger, results)
+      ledger.holdLock(account: lockedAccount, task: 2),
+      ScheduledTask(atSecond: 1) {
+        await simulation.runAndCancel(atSecond: 2, onCancel: ledger.recordCancellation) {
+          await runTransfer(request, task: 1, state: state, ledger: ledger, results)
         }
       },
     ])

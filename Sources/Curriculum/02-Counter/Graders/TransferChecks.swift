@@ -28,16 +28,16 @@ enum TransferResult: Hashable, Sendable, CustomStringConvertible {
 /// Step 2.6: acquiring two locks without deadlock.
 extension CounterChecks {
   @Checks static var transferChecks: [Check] {
-    Checks.defaults(calling: transferCall, section: "chapter 2, Lock ordering")
+    Checks.defaults(call: transferCall, section: "chapter 2, Lock ordering")
 
     Check("2.6.moves", "A transfer debits the source and credits the target.") { check in
-      try checkSingleTransfer(check, 4, returns: true, leaving: [1: 6, 2: 4])
-      try checkSingleTransfer(check, 10, returns: true, leaving: [1: 0, 2: 10])
+      try checkSingleTransfer(check, amount: 4, returns: true, balances: [1: 6, 2: 4])
+      try checkSingleTransfer(check, amount: 10, returns: true, balances: [1: 0, 2: 10])
     }
 
     Check("2.6.too-little", "A transfer that would overdraw returns false and moves nothing.") {
       check in
-      try checkSingleTransfer(check, 11, returns: false, leaving: [1: 10, 2: 0])
+      try checkSingleTransfer(check, amount: 11, returns: false, balances: [1: 10, 2: 0])
     }
 
     Check("2.6.holds", "A task must hold an account's lock to read or write the account.") {
@@ -45,7 +45,7 @@ extension CounterChecks {
       for amount in [4, 11] {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10, 2: 0])
-          await runTransfers([TransferRequest(amount, from: 1, to: 2)], in: ledger)
+          await runTransfers([TransferRequest(amount, from: 1, to: 2)], ledger: ledger)
           try ledger.expectNoMisuse(check)
         }
       }
@@ -57,7 +57,7 @@ extension CounterChecks {
         for amount in [4, 11] {
           try check.runOnce { simulation in
             let ledger = Ledger(simulation, balances: [source: 10, target: 0])
-            await runTransfers([TransferRequest(amount, from: source, to: target)], in: ledger)
+            await runTransfers([TransferRequest(amount, from: source, to: target)], ledger: ledger)
             try ledger.expectNoLocksHeld(
               check, "A lock was still held after transferring \(amount) from a balance of 10.")
           }
@@ -75,12 +75,12 @@ extension CounterChecks {
       for (requests, finalBalances) in [(opposing, [1: 12, 3: 8]), (cycle, [1: 12, 2: 9, 3: 9])] {
         try check.runEverySchedule { simulation in
           let ledger = Ledger(simulation, balances: finalBalances.mapValues { _ in 10 })
-          let results = await runTransfers(requests, in: ledger)
+          let results = await runTransfers(requests, ledger: ledger)
           try ledger.expectNoDeadlock(
             check, "Deadlock: \(requests.count) tasks are waiting for each other's locks.")
           try ledger.expectNoMisuse(check)
           try expectOutcome(
-            results, requests.map { _ in .returned(true) }, in: ledger, balances: finalBalances,
+            results, requests.map { _ in .returned(true) }, ledger: ledger, balances: finalBalances,
             check, "\(requests.count) concurrent transfers with enough funds gave the wrong result."
           )
         }
@@ -89,18 +89,19 @@ extension CounterChecks {
 
     Check(
       "2.6.same-account", "A transfer to the same account takes the lock once and moves nothing.",
-      calling: "transfer(amount, from: source, to: source)"
+      call: "transfer(amount, from: source, to: source)"
     ) { check in
       for (amount, succeeds) in [(4, true), (10, true), (11, false)] {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10])
-          let results = await runTransfers([TransferRequest(amount, from: 1, to: 1)], in: ledger)
+          let results = await runTransfers(
+            [TransferRequest(amount, from: 1, to: 1)], ledger: ledger)
           try ledger.expectNoDeadlock(
             check, "Deadlock: the task is waiting for a lock that it already holds.")
           try ledger.expectNoMisuse(check)
           try ledger.expectNoLocksHeld(check, "The lock was still held after the transfer.")
           try expectOutcome(
-            results, [.returned(succeeds)], in: ledger, balances: [1: 10], check,
+            results, [.returned(succeeds)], ledger: ledger, balances: [1: 10], check,
             "Transferring \(amount) from an account to itself (balance 10) gave the wrong result.")
         }
       }
@@ -110,7 +111,7 @@ extension CounterChecks {
       try check.runEverySchedule { simulation in
         let ledger = Ledger(simulation, balances: [1: 10, 2: 0, 3: 0])
         let results = await runTransfers(
-          [TransferRequest(6, from: 1, to: 2), TransferRequest(6, from: 1, to: 3)], in: ledger)
+          [TransferRequest(6, from: 1, to: 2), TransferRequest(6, from: 1, to: 3)], ledger: ledger)
         try ledger.expectNoMisuse(check)
         let amounts = results.map { $0 == .returned(true) ? 6 : 0 }
         let summary = "Two concurrent transfers of 6 from a balance of 10 gave the wrong result."
@@ -130,26 +131,28 @@ extension CounterChecks {
 
   /// Runs each transfer in its own task, concurrently, and returns the results in order.
   @discardableResult
-  static func runTransfers(_ requests: [TransferRequest], in ledger: Ledger) async
+  static func runTransfers(_ requests: [TransferRequest], ledger: Ledger) async
     -> [TransferResult]
   {
     let state = makeState()
     let results = TaskResults<TransferResult>()
     await runConcurrently(requests.count) { number in
-      { await runTransfer(requests[number - 1], task: number, on: state, in: ledger, results) }
+      {
+        await runTransfer(requests[number - 1], task: number, state: state, ledger: ledger, results)
+      }
     }
     return results.inOrder
   }
 
   static func runTransfer(
-    _ request: TransferRequest, task: Int, on state: State, in ledger: Ledger,
+    _ request: TransferRequest, task: Int, state: State, ledger: Ledger,
     _ results: TaskResults<TransferResult>
   ) async {
     ledger.record(task, "moves \(request.amount) from \(request.source) to \(request.target)")
     do {
       let succeeds = try await state.transfer(
-        request.amount, from: ledger.account(request.source, for: task),
-        to: ledger.account(request.target, for: task))
+        request.amount, from: ledger.account(request.source, task: task),
+        to: ledger.account(request.target, task: task))
       ledger.record(task, "returns \(succeeds)")
       results[task] = .returned(succeeds)
     } catch {
@@ -160,19 +163,19 @@ extension CounterChecks {
 
   /// Checks a transfer from an account with a balance of 10 to an empty account.
   private static func checkSingleTransfer(
-    _ check: CheckContext, _ amount: Int, returns succeeds: Bool, leaving balances: [Int: Int]
+    _ check: CheckContext, amount: Int, returns succeeds: Bool, balances: [Int: Int]
   ) throws {
     try check.runOnce { simulation in
       let ledger = Ledger(simulation, balances: [1: 10, 2: 0])
-      let results = await runTransfers([TransferRequest(amount, from: 1, to: 2)], in: ledger)
+      let results = await runTransfers([TransferRequest(amount, from: 1, to: 2)], ledger: ledger)
       try expectOutcome(
-        results, [.returned(succeeds)], in: ledger, balances: balances, check,
+        results, [.returned(succeeds)], ledger: ledger, balances: balances, check,
         "A transfer of \(amount) from an account with a balance of 10 gave the wrong result.")
     }
   }
 
   private static func expectOutcome(
-    _ results: [TransferResult], _ expected: [TransferResult], in ledger: Ledger,
+    _ results: [TransferResult], _ expected: [TransferResult], ledger: Ledger,
     balances expectedBalances: [Int: Int], _ check: CheckContext,
     _ summary: @autoclosure () -> String
   ) throws {

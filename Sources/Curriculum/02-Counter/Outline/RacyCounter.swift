@@ -9,14 +9,16 @@ public enum RacyCounter {
   /// seed's schedule, even if no update is lost.
   public static func lines(seed: UInt64?, tasks: Int, width: Int) throws -> [String] {
     let style = TextStyle(width: width, usesColor: false)
-    let found = try seed.map { try run(under: $0, tasks: tasks) } ?? search(tasks: tasks)
+    let found = try seed.map { try run(seed: $0, tasks: tasks) } ?? search(tasks: tasks)
     var lines = style.wrapped(
-      "A counter starts at 0, with \(count(tasks, "task")) incrementing it. Each task reads the "
-        + "counter, waits, and writes the value it read plus one. \(found.origin)", indent: 0)
+      "A counter starts at 0, with \(pluralize(tasks, "task")) incrementing it. Each task reads the "
+        + "counter, waits, and writes the value it read plus one. \(found.caption)", indent: 0)
     lines +=
       [""] + TraceTable(found.trace, width: width - 2, maxRows: .max).lines.map { "  " + $0 } + [""]
     lines += style.wrapped(summary(of: found, tasks: tasks), indent: 0)
-    if let note = try describeOdds(tasks: tasks) { lines += style.wrapped(note, indent: 0) }
+    if let note = try describeInterleavings(tasks: tasks) {
+      lines += style.wrapped(note, indent: 0)
+    }
     let tasksFlag = tasks == 2 ? "" : " --tasks \(tasks)"
     let command = "swift run workbook explore 2 --seed \((seed ?? 6) &+ 1)\(tasksFlag)"
     return lines + ["", "Another run: \(command)"]
@@ -25,10 +27,10 @@ public enum RacyCounter {
   private struct Run {
     let value: Int
     let trace: [TaskEvent]
-    let origin: String
+    let caption: String
   }
 
-  @Sendable private static func body(_ simulation: Simulation, _ tasks: Int) async -> Int {
+  @Sendable private static func runIncrements(_ simulation: Simulation, tasks: Int) async -> Int {
     let counter = ReadWaitWriteCounter(simulation)
     await runConcurrently(tasks) { number in
       { await counter.increment(task: number) { _ = simulation.now } }
@@ -36,10 +38,10 @@ public enum RacyCounter {
     return await counter.value
   }
 
-  private static func run(under seed: UInt64, tasks: Int) throws -> Run {
+  private static func run(seed: UInt64, tasks: Int) throws -> Run {
     let simulation = Simulation(schedule: .seeded(seed), seed: seed)
-    let value = try simulation.run { await body($0, tasks) }
-    return Run(value: value, trace: simulation.trace, origin: "Seed \(seed) chose this schedule:")
+    let value = try simulation.run { await runIncrements($0, tasks: tasks) }
+    return Run(value: value, trace: simulation.trace, caption: "Seed \(seed) chose this schedule:")
   }
 
   /// Returns the first schedule in an exhaustive search that loses an update.
@@ -47,25 +49,25 @@ public enum RacyCounter {
     var lastRun: Run?
     var scheduleCount = 0
     _ = try Simulation.explore(maxSchedules: 10_000) {
-      await body($0, tasks)
+      await runIncrements($0, tasks: tasks)
     } shouldContinue: { simulation, result in
       let value = try result.get()
       scheduleCount += 1
       let origin =
         value < tasks
         ? "This is schedule \(scheduleCount) in an exhaustive search:"
-        : "No update was lost in \(count(scheduleCount, "schedule")). This is the last schedule:"
-      lastRun = Run(value: value, trace: simulation.trace, origin: origin)
+        : "No update was lost in \(pluralize(scheduleCount, "schedule")). This is the last schedule:"
+      lastRun = Run(value: value, trace: simulation.trace, caption: origin)
       return value == tasks
     }
-    return lastRun ?? Run(value: 0, trace: [], origin: "")
+    return lastRun ?? Run(value: 0, trace: [], caption: "")
   }
 
   private static func summary(of run: Run, tasks: Int) -> String {
-    let total = "After \(count(tasks, "increment")), the counter ends at \(run.value)"
+    let total = "After \(pluralize(tasks, "increment")), the counter ends at \(run.value)"
     let lost = tasks - run.value
     guard lost > 0 else { return "\(total). No updates were lost in this run." }
-    return "\(total): \(count(lost, "update")) lost.\(describeLostUpdate(in: run.trace))"
+    return "\(total): \(pluralize(lost, "update")) lost.\(describeLostUpdate(in: run.trace))"
   }
 
   /// Describes the first write that fails to raise the counter, and the write that it clobbers.
@@ -85,15 +87,15 @@ public enum RacyCounter {
   }
 
   /// Describes how many interleavings lose an update, or returns nil if the search is too large.
-  private static func describeOdds(tasks: Int) throws -> String? {
+  private static func describeInterleavings(tasks: Int) throws -> String? {
     guard (1...3).contains(tasks) else { return nil }
     let orders = ReadWaitWriteCounter.interleavings(tasks: tasks)
     let losingCount = try orders.count { try ReadWaitWriteCounter.replay($0).value < tasks }
-    return "These reads and writes have \(count(orders.count, "possible interleaving")), and "
+    return "These reads and writes have \(pluralize(orders.count, "possible interleaving")), and "
       + "\(losingCount) \(losingCount == 1 ? "loses" : "lose") an update."
   }
 
-  private static func count(_ number: Int, _ noun: String) -> String {
+  private static func pluralize(_ number: Int, _ noun: String) -> String {
     "\(number) \(noun)\(number == 1 ? "" : "s")"
   }
 }

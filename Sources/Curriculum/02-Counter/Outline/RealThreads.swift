@@ -20,7 +20,7 @@ public enum RealThreads {
     let lockedTotal = locked.withLock { $0 }
     let expected = threadCount * incrementsPerThread
     return [
-      "\(threadCount) real threads each increment a counter \(grouped(incrementsPerThread)) times.",
+      "\(threadCount) real threads each increment a counter \(formatted(incrementsPerThread)) times.",
       "",
       line("load, then store", unlockedTotal, expected),
       line("Mutex.withLock", lockedTotal, expected),
@@ -34,8 +34,8 @@ public enum RealThreads {
 
   private static func line(_ name: String, _ total: Int, _ expected: Int) -> String {
     let lost = expected - total
-    return "  \(name.padded(to: 18)) \(grouped(total)) of \(grouped(expected)), "
-      + (lost == 0 ? "none lost" : "\(grouped(lost)) lost")
+    return "  \(name.padded(to: 18)) \(formatted(total)) of \(formatted(expected)), "
+      + (lost == 0 ? "none lost" : "\(formatted(lost)) lost")
   }
 
   /// Calls `increment` repeatedly on each thread, and waits for them all.
@@ -58,7 +58,7 @@ public enum RealThreads {
   }
 
   /// Formats a number with thousands separators, as in "400,000".
-  private static func grouped(_ number: Int) -> String {
+  private static func formatted(_ number: Int) -> String {
     var digits = Array(String(number))
     for index in stride(from: digits.count - 3, to: 0, by: -3) { digits.insert(",", at: index) }
     return String(digits)

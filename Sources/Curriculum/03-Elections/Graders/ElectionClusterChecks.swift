@@ -4,36 +4,37 @@ internal import RaftTesting
 
 /// Step 3.8: the complete server, in clusters of one to five servers.
 extension ElectionsChecks {
-  @Checks static var cluster: [Check] {
-    check(.elects, [.none], servers: 1...5, seeds: 5)
-    check(.stays, [.none], servers: 1...5, seeds: 2)
-    check(.elects, [.splitVotes], servers: 2...5, seeds: 4)
-    check(.elects, [.minorityDown], servers: 3...5, seeds: 3)
-    check(.reelects, [.leaderLost, .leaderKilled, .manyElections], servers: 3...5, seeds: 3)
-    check(.elects, [.partlyCut], servers: 4...5, seeds: 4)
-    check(.waits, [.noMajority], servers: 2...5, seeds: 3)
-    check(.returns, [.followerReturns, .allApart], servers: 3...5, seeds: 3)
+  @Checks static var clusterChecks: [Check] {
+    check(.electsLeader, [.none], servers: 1...5, seeds: 5)
+    check(.keepsLeader, [.none], servers: 1...5, seeds: 2)
+    check(.electsLeader, [.splitVotes], servers: 2...5, seeds: 4)
+    check(.electsLeader, [.minorityDown], servers: 3...5, seeds: 3)
+    check(
+      .replacesLeader, [.leaderIsolated, .leaderKilled, .manyElections], servers: 3...5, seeds: 3)
+    check(.electsLeader, [.partialPartition], servers: 4...5, seeds: 4)
+    check(.requiresQuorum, [.noQuorum], servers: 2...5, seeds: 3)
+    check(.converges, [.followerRejoins, .allIsolated], servers: 3...5, seeds: 3)
     modelCheck(SearchSetup.elections, handlers: .elections, maxStates: 2_000)
-    check(.safe, [.random], servers: 2...5, seeds: 25)
-    mixedCluster([(.leaderLost, servers: 3...5), (.random, servers: 2...5)])
+    check(.safety, [.random], servers: 2...5, seeds: 25)
+    mixedCluster([(.leaderIsolated, servers: 3...5), (.random, servers: 2...5)])
   }
 }
 
 /// The safety and liveness properties of leader election.
 extension Rule {
-  static let elects = Rule(
+  static let electsLeader = Rule(
     "3.8.elects", "If a quorum can communicate, a leader is soon elected.", section: "§5.2")
-  static let stays = Rule(
+  static let keepsLeader = Rule(
     "3.8.stays", "A leader that can reach every server remains the leader.", section: "§5.2")
-  static let reelects = Rule(
+  static let replacesLeader = Rule(
     "3.8.reelects", "When the leader fails, the other servers elect a new one in a higher term.",
     section: "§5.2")
-  static let waits = Rule(
+  static let requiresQuorum = Rule(
     "3.8.waits", "No server is elected without votes from a quorum.", section: "§5.2")
-  static let returns = Rule(
+  static let converges = Rule(
     "3.8.returns", "Once the network heals, all servers agree on one leader and one term.",
     section: "§5.2")
-  static let safe = Rule(
+  static let safety = Rule(
     "3.8.safe", "No fault can produce two leaders in one term or break any other safety invariant.",
     section: "Figure 3, §5.2")
 }

@@ -5,7 +5,8 @@ internal import RaftTesting
 
 extension ElectionScenario: ClusterScenario {
   static let properties = ClusterProperties(
-    step: "3.8", election: .elects, recovery: .returns, safety: .safe, quorum: .waits)
+    step: "3.8", election: .electsLeader, recovery: .converges, safety: .safety,
+    quorum: .requiresQuorum)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     if self == .splitVotes {
@@ -17,7 +18,7 @@ extension ElectionScenario: ClusterScenario {
   func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan {
     guard self == .random else { return .none }
     let downCount = seed.isMultiple(of: 2) ? (count - 1) / 2 : 0
-    return FaultPlan.seeded(seed, servers: count, until: .seconds(4), leavingDown: downCount)
+    return FaultPlan.seeded(seed, servers: count, until: .seconds(4), downCount: downCount)
   }
 
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
@@ -30,16 +31,16 @@ extension ElectionScenario: ClusterScenario {
     switch self {
     // A leader must remain the leader even if a minority of servers never replies.
     case .none, .splitVotes, .minorityDown: try await harness.expectStableLeader()
-    case .leaderLost: try await harness.replaceLeader(leader, byCrashing: false)
+    case .leaderIsolated: try await harness.replaceLeader(leader, byCrashing: false)
     case .leaderKilled: try await harness.replaceLeader(leader, byCrashing: true)
-    case .followerReturns: try await harness.isolateFollower(of: leader)
-    case .noMajority: try await harness.loseQuorum(leader: leader)
-    case .allApart: try await harness.isolateAll()
+    case .followerRejoins: try await harness.isolateFollower(of: leader)
+    case .noQuorum: try await harness.loseQuorum(leader: leader)
+    case .allIsolated: try await harness.isolateAll()
     case .manyElections:
       for _ in 1...4 {
         try await harness.replaceLeader(try await harness.waitForLeader("later"), byCrashing: false)
       }
-    case .partlyCut: try await harness.partitionPartially(leader)
+    case .partialPartition: try await harness.partitionPartially(leader)
     case .random: break
     }
     return []
@@ -56,19 +57,19 @@ extension ClusterHarness {
   fileprivate func replaceLeader(_ leader: ServerID, byCrashing: Bool) async throws {
     cluster.apply(byCrashing ? .crash(leader) : .isolate(leader))
     let fault = byCrashing ? "crashed" : "was isolated"
-    try await waitForLeader("after \(leader) \(fault)", excluding: leader, rule: .reelects)
+    try await waitForLeader("after \(leader) \(fault)", excluding: leader, rule: .replacesLeader)
     cluster.apply(byCrashing ? .restart(leader) : .heal)
-    try await waitForLeader("after \(leader) rejoined", rule: .returns)
+    try await waitForLeader("after \(leader) rejoined", rule: .converges)
   }
 
   fileprivate func isolateFollower(of leader: ServerID) async throws {
-    guard let follower = others(than: leader).first else { return }
+    guard let follower = otherServers(excluding: leader).first else { return }
     cluster.apply(.isolate(follower))
     try await healAfterTwoSeconds("after \(follower) rejoined from 2 s of isolation")
   }
 
   fileprivate func loseQuorum(leader: ServerID) async throws {
-    for id in [leader] + others(than: leader).prefix((servers.count - 1) / 2) {
+    for id in [leader] + otherServers(excluding: leader).prefix((servers.count - 1) / 2) {
       cluster.apply(.isolate(id))
     }
     // The invariants verify that nobody is elected in the meantime.
@@ -83,15 +84,15 @@ extension ClusterHarness {
   private func healAfterTwoSeconds(_ context: String) async throws {
     await cluster.run(for: .seconds(2))
     cluster.apply(.heal)
-    try await waitForLeader(context, rule: .returns)
+    try await waitForLeader(context, rule: .converges)
   }
 
   fileprivate func runRandomFaults(_ plan: FaultPlan) async throws {
     cluster.schedule(plan)
-    await cluster.run(for: plan.end)
+    await cluster.run(for: plan.endTime)
     // Messages that are still in flight when the faults end can raise a term.
     await cluster.run(for: .seconds(1))
-    try await waitForLeader("after the faults ended", rule: .returns)
+    try await waitForLeader("after the faults ended", rule: .converges)
     try await expectStableLeader()
   }
 
@@ -100,9 +101,9 @@ extension ClusterHarness {
     // The leader's own term may have started at this very instant.
     let start = cluster.now + .nanoseconds(1)
     await cluster.run(for: .seconds(10))
-    let newTermCount = cluster.liveness.termChanges(since: start)
+    let newTermCount = cluster.liveness.termChangeCount(since: start)
     guard newTermCount > 0 else { return }
-    throw Rule.stays.violation(
+    throw Rule.keepsLeader.violation(
       "The cluster had a leader and no faults, but it held another election within 10 s.",
       serverFacts, expected: "no new terms",
       actual: "\(newTermCount) new \(newTermCount == 1 ? "term" : "terms")")

@@ -50,7 +50,7 @@ extension ElectionTransitions {
       TransitionRule(
         "3.4.no-heartbeat-yet", "§5.2", "A candidate doesn't start heartbeats until it wins."
       )
-      .leavesHeartbeatTimerAlone()
+      .leavesHeartbeatTimerUnchanged()
     }
     // The special case comes last, as it does in the chapter.
     TransitionRule(
@@ -74,7 +74,7 @@ extension ElectionTransitions {
       "3.5.later-term", "§5.1", "A candidate steps down when a reply has a higher term."
     )
     .when(\.hasHigherTerm)
-    .becomesFollower(in: \.call.reply.term)
+    .becomesFollower(inTerm: \.call.reply.term)
 
     given({ !$0.hasHigherTerm }) {
       TransitionRule(
@@ -145,8 +145,8 @@ extension ElectionTransitions {
       TransitionRule(
         "3.5.keeps-timer", "§5.2", "Counting a vote leaves the candidate's election timer alone."
       )
-      .leavesElectionTimerAlone()
-      .then(where: { !$0.winsElection }) { $0.leavesHeartbeatTimerAlone() }
+      .leavesElectionTimerUnchanged()
+      .then(where: { !$0.winsElection }) { $0.leavesHeartbeatTimerUnchanged() }
     }
   }
 
@@ -161,7 +161,7 @@ extension ElectionTransitions {
       "A heartbeat reply makes a leader step down if and only if the reply has a higher term."
     )
     .then(where: { $0.call.reply.term > $0.before.currentTerm }) {
-      $0.becomesFollower(in: \.call.reply.term)
+      $0.becomesFollower(inTerm: \.call.reply.term)
     }
     .then(where: { $0.call.reply.term <= $0.before.currentTerm }) { $0.changesNothing() }
   }
@@ -177,14 +177,18 @@ extension Transition<VoteReplyCall> {
 
   /// The candidate's votes, including the vote in this reply.
   var expectedVotes: Set<ServerID> { before.votes.union([call.peer]) }
-  package var winsElection: Bool { isValidVote && Quorum(of: servers).isReached(by: expectedVotes) }
+  package var winsElection: Bool {
+    isValidVote && Quorum(of: clusterSize).isReached(by: expectedVotes)
+  }
 
   /// Whether the candidate stepped down because it has too many rejections to win.
   var concedesElection: Bool {
     let replies = history.elections[call.request.term]?.replies ?? [:]
     let rejections = replies.values.count { !$0.voteGranted }
-    return !call.reply.voteGranted && !Quorum(of: servers).isReached(by: servers - rejections)
+    return !call.reply.voteGranted
+      && !Quorum(of: clusterSize).isReached(by: clusterSize - rejections)
       && after.role == .follower && after.currentTerm == before.currentTerm
-      && after.votedFor == before.votedFor && keepsElectionTimerRunning && leavesHeartbeatTimerAlone
+      && after.votedFor == before.votedFor && keepsElectionTimerRunning
+      && leavesHeartbeatTimerUnchanged
   }
 }

@@ -34,7 +34,7 @@ package enum ElectionTransitions {
       "3.1.waits-again", "§5.2", "Every server except the leader keeps its election timer running."
     )
     .keepsElectionTimerRunning()
-    .leavesHeartbeatTimerAlone()
+    .leavesHeartbeatTimerUnchanged()
   }
 
   // MARK: - 3.2 Granting votes
@@ -127,9 +127,9 @@ package enum ElectionTransitions {
     TransitionRule(
       "3.2.refusal-keeps-timer", "§5.2", "Rejecting a request leaves the election timer alone."
     )
-    .then(where: { !$0.output.voteGranted }) { $0.leavesElectionTimerAlone() }
+    .then(where: { !$0.output.voteGranted }) { $0.leavesElectionTimerUnchanged() }
     .keepsElectionTimerRunning()
-    .leavesHeartbeatTimerAlone()
+    .leavesHeartbeatTimerUnchanged()
   }
 
   // MARK: - 3.3 Receiving heartbeats
@@ -141,7 +141,7 @@ package enum ElectionTransitions {
   }
 
   static let acceptingLeader: [TransitionRule<AppendEntries>] = transitionRules {
-    staleTerm("3.3").then(.success, is: false)
+    staleTermRule("3.3").then(.success, is: false)
     TransitionRule(
       "3.3.accepts", "§5.2", "A follower accepts a heartbeat from the leader of its current term."
     )
@@ -164,7 +164,7 @@ package enum ElectionTransitions {
     .when { $0.call.term > $0.before.currentTerm && $0.before.role != .follower }
     .then(.role, is: .follower)
     .then(.success, is: true)
-    higherTerm("3.3").then(.role, is: .follower).then(.success, is: true)
+    higherTermRule("3.3").then(.role, is: .follower).then(.success, is: true)
   }
 }
 
@@ -173,7 +173,7 @@ package enum ElectionTransitions {
 /// Each chapter puts its own rules between `leadingHeartbeatRules` and `trailingHeartbeatRules`.
 extension ElectionTransitions {
   /// Returns the rule for a request from a stale leader. The caller adds the requirements.
-  package static func staleTerm(_ step: String) -> TransitionRule<AppendEntries> {
+  package static func staleTermRule(_ step: String) -> TransitionRule<AppendEntries> {
     TransitionRule(
       "\(step).stale-term", "§5.1",
       "A server rejects a request from a stale leader, and changes nothing."
@@ -182,7 +182,7 @@ extension ElectionTransitions {
   }
 
   /// Returns the rule for a request with a higher term. The caller adds the requirements.
-  private static func higherTerm(_ step: String) -> TransitionRule<AppendEntries> {
+  private static func higherTermRule(_ step: String) -> TransitionRule<AppendEntries> {
     TransitionRule(
       "\(step).later-term", "§5.1", "A server adopts the term of a leader that's ahead of it."
     )
@@ -192,21 +192,21 @@ extension ElectionTransitions {
   /// - Parameter step: The prefix of the rule IDs, such as "4.4".
   @ListBuilder<TransitionRule<AppendEntries>>
   package static func leadingHeartbeatRules(_ step: String) -> [TransitionRule<AppendEntries>] {
-    staleTerm(step).keepsState().keepsLeader()
+    staleTermRule(step).keepsState().keepsLeader()
     TransitionRule(
       "\(step).stale-keeps-timer", "§5.2",
       "A request from a stale leader doesn't restart the election timer."
     )
     .when { $0.call.term < $0.before.currentTerm }
-    .leavesElectionTimerAlone()
-    .leavesHeartbeatTimerAlone()
-    higherTerm(step).then(.currentTerm) { $0.call.term }
+    .leavesElectionTimerUnchanged()
+    .leavesHeartbeatTimerUnchanged()
+    higherTermRule(step).then(.currentTerm) { $0.call.term }
   }
 
   @ListBuilder<TransitionRule<AppendEntries>>
   package static func trailingHeartbeatRules(_ step: String) -> [TransitionRule<AppendEntries>] {
     // A follower may record the leader as its vote.
-    higherTerm(step).then(.votedFor, isOneOf: { [nil, $0.call.leaderID] })
+    higherTermRule(step).then(.votedFor, isOneOf: { [nil, $0.call.leaderID] })
     TransitionRule(
       "\(step).keeps-vote", "Figure 2",
       "A request from the leader doesn't change a vote cast in this term."
@@ -224,7 +224,7 @@ extension ElectionTransitions {
     )
     .when { $0.call.term >= $0.before.currentTerm }
     .then(.electionTimer, is: .restarted)
-    .leavesHeartbeatTimerAlone()
+    .leavesHeartbeatTimerUnchanged()
   }
 }
 

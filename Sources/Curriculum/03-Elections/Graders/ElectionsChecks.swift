@@ -24,7 +24,7 @@ enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
         + [quorumInLargeClusters]
     case "3.6": voteRequestChecks
     case "3.7": heartbeatRoundChecks
-    case "3.8": cluster + extraRuns(runs, of: [(.random, servers: 1...5)])
+    case "3.8": clusterChecks + extraRuns(runs, matrix: [(.random, servers: 1...5)])
     default: []
     }
   }
@@ -32,7 +32,7 @@ enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
   private static var restoresPersistedState: Check {
     Check(
       "3.1.starts-as-saved", "A server starts as a follower, with its persisted term and vote.",
-      section: "Figure 2", calling: "init(setup)"
+      section: "Figure 2", call: "init(setup)"
     ) { check in
       for saved in [PersistentState(currentTerm: 3), .init(currentTerm: 3, votedFor: 1)] {
         try check.withServer(State.self, saved: saved) { harness in
@@ -53,7 +53,7 @@ enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
   private static var quorumInLargeClusters: Check {
     Check(
       "3.5.any-size", "In a cluster of any size, a quorum is more than half of the servers.",
-      section: "§5.2", calling: "receive(reply, from: peer, to: request)"
+      section: "§5.2", call: "receive(reply, from: peer, to: request)"
     ) { check in
       for servers in 6...9 {
         try check.withServer(State.self, servers: servers) { harness in

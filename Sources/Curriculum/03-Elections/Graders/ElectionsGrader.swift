@@ -20,7 +20,7 @@ extension ElectionsChecks: BenchmarkProvider, ModelCheckProvider {
         duration: .seconds(options.number(.seconds, default: 10)), options: clusterOptions,
         limits: SimulationLimits(maxSteps: .max))
       if let violation = try run.outcome().violations.first {
-        throw Rule.safe.violation(
+        throw Rule.safety.violation(
           violation.summary, expected: violation.expected, actual: violation.actual)
       }
     }

@@ -16,7 +16,7 @@ extension CheckContext {
 
   /// Throws a violation unless the server has the given role and term.
   package func expect(
-    _ report: ServerReport, is role: Role, in term: Term, _ summary: @autoclosure () -> String
+    _ report: ServerReport, role: Role, term: Term, _ summary: @autoclosure () -> String
   ) throws {
     try expect(
       report.role == role && report.currentTerm == term, summary(),

@@ -8,9 +8,9 @@ internal import Simulator
 extension ElectionsChecks {
   @Checks static var heartbeatRoundChecks: [Check] {
     let shared = HeartbeatChecks<State>(step: "3.7", reply: .heartbeat(success: true))
-    Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§5.2")
+    Checks.defaults(call: "heartbeatIntervalElapsed()", section: "§5.2")
 
-    shared.leaderOnly
+    shared.sendsOnlyAsLeader
     shared.sendsToPeersOnly
     shared.sendsToEveryPeer
     shared.sendsConcurrently
@@ -18,8 +18,8 @@ extension ElectionsChecks {
     shared.slowPeer
     shared.unreachablePeer
     shared.silentPeer
-    shared.slowReplies
-    shared.everyReply
+    shared.waitsForSlowReplies
+    shared.handlesEveryReply
 
     Check("3.7.now-and-then", "An occasional lost message doesn't make a leader step down.") {
       check in
@@ -61,7 +61,7 @@ extension ElectionsChecks {
       }
     }
 
-    shared.ownTerm
+    shared.sendsOwnTerm
 
     // Catches a leader that steps down because of a heartbeat round from an earlier term.
     Check("3.7.leads-on", "A healthy leader keeps leading until it sees a higher term.") { check in
@@ -88,7 +88,7 @@ extension ElectionsChecks {
           expected: "last heartbeat at 120 s or later",
           actual: "last heartbeat at \(ResultFormatter.describe(lastSendTime))")
         try check.expect(
-          report, is: .follower, in: 7,
+          report, role: .follower, term: 7,
           "S1's peers replied with term 7 after 120 s, but it didn't step down and adopt that term."
         )
       }

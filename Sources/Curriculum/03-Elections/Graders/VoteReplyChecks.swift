@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 3.6: lost, late, and stale replies, and terms that change while RPCs are in flight.
 extension ElectionsChecks {
   @Checks static var voteReplyChecks: [Check] {
-    Checks.defaults(calling: "electionTimeoutElapsed()", section: "§5.2")
+    Checks.defaults(call: "electionTimeoutElapsed()", section: "§5.2")
 
     Check("3.6.unreachable", "An unreachable peer doesn't keep other votes from counting.") {
       check in
@@ -45,7 +45,7 @@ extension ElectionsChecks {
           }
           await harness.wait(until: .milliseconds(30))
           try check.expect(
-            await harness.server.report, is: .follower, in: max(7, observedTerm),
+            await harness.server.report, role: .follower, term: max(7, observedTerm),
             observedTerm > 7
               ? "S1 was a follower in term 9, but S2's late rejection (term 7) changed its state."
               : "S2 rejected S1's request with term 7, but S1 didn't step down and adopt that term."
@@ -90,7 +90,7 @@ extension ElectionsChecks {
         }
         for time in [200, 340] { await harness.runElection(until: .milliseconds(time)) }
         try check.expect(
-          await harness.server.report, is: .leader, in: 2,
+          await harness.server.report, role: .leader, term: 2,
           "S1 had three votes out of five in term 2, but didn't end up as the leader. Its RPCs "
             + "from term 1 finished during that election.")
       }
@@ -100,7 +100,7 @@ extension ElectionsChecks {
       "3.6.one-election", "Each timeout requests votes only for the election that it started.",
       section: "chapter 3, Requesting votes"
     ) { check in
-      try check.everySchedule(of: 3, andSeedsOf: 5) { simulation, servers in
+      try check.exploreSchedules(exhaustiveSize: 3, randomSize: 5) { simulation, servers in
         let harness = ServerHarness<State>(simulation, servers: servers) { _, _ in
           .vote(granted: true, after: .milliseconds(1))
         }
@@ -117,7 +117,7 @@ extension ElectionsChecks {
         let report = await harness.server.report
         let ranInTerm6 = sent == [validRequests[1]]
         try check.expect(
-          report, is: ranInTerm6 ? .leader : .follower, in: ranInTerm6 ? 6 : 5,
+          report, role: ranInTerm6 ? .leader : .follower, term: ranInTerm6 ? 6 : 5,
           ranInTerm6
             ? "S1 saw term 5 and then received every vote in term 6, but isn't that term's leader."
             : "S1 saw term 5 while requesting votes, but didn't become a follower in term 5.")
@@ -137,7 +137,7 @@ extension ElectionsChecks {
             expected: "requests for term 1 only", actual: request.shortDescription)
         }
         try check.expect(
-          await harness.server.report, is: .follower, in: 5,
+          await harness.server.report, role: .follower, term: 5,
           "S1 won term 1 and then saw term 5, but didn't end up as a follower in that term.")
       }
     }
@@ -221,10 +221,10 @@ extension ElectionsChecks {
   static var voteCreditedToSender: Check {
     Check(
       "3.6.its-peer", "Each reply reaches the handler with the peer that sent it.",
-      section: "chapter 3, Requesting votes", calling: "electionTimeoutElapsed()"
+      section: "chapter 3, Requesting votes", call: "electionTimeoutElapsed()"
     ) { check in
-      try forEachServer(inClustersOf: 5...5) { servers, id in
-        for voter in RaftTesting.peers(of: id, in: servers) {
+      try forEachServer(clusterSizes: 5...5) { servers, id in
+        for voter in RaftTesting.peers(of: id, clusterSize: servers) {
           try check.runOnce { simulation in
             let harness = ServerHarness<State>(simulation, servers: servers, id: id) { _, peer in
               peer == voter

@@ -7,11 +7,11 @@ internal import Simulator
 /// Step 3.6: sending vote requests and passing each reply to its handler.
 extension ElectionsChecks {
   @Checks static var voteRequestChecks: [Check] {
-    Checks.defaults(calling: "electionTimeoutElapsed()", section: "§5.2")
+    Checks.defaults(call: "electionTimeoutElapsed()", section: "§5.2")
 
     Check("3.6.stands", "A follower or candidate starts one election each time its timer fires.") {
       check in
-      try forEachServer(inClustersOf: 3...3) { servers, id in
+      try forEachServer(clusterSizes: 3...3) { servers, id in
         // S1 also starts with a persisted vote.
         let saved = id == 1 ? PersistentState(currentTerm: 3, votedFor: 2) : PersistentState()
         try check.withServer(
@@ -46,7 +46,7 @@ extension ElectionsChecks {
       "3.6.peers-only", "A server sends requests only to its peers, and never to itself.",
       section: "chapter 3, Requesting votes"
     ) { check in
-      try forEachServer(inClustersOf: 1...5) { servers, id in
+      try forEachServer(clusterSizes: 1...5) { servers, id in
         try check.withServer(State.self, servers: servers, id: id, reply: .vote(granted: false)) {
           harness in
           // S9 has sent this server a message, but isn't one of its peers.
@@ -65,7 +65,7 @@ extension ElectionsChecks {
     }
 
     Check("3.6.every-peer", "A candidate asks every peer for its vote exactly once.") { check in
-      try forEachServer(inClustersOf: 2...5) { servers, id in
+      try forEachServer(clusterSizes: 2...5) { servers, id in
         try check.withServer(
           State.self, servers: servers, id: id, saved: PersistentState(currentTerm: 3),
           reply: .vote(granted: false, after: .milliseconds(10))

@@ -11,24 +11,24 @@ public enum ElectionScenario: String, Hashable, Sendable, CaseIterable {
   case minorityDown = "minority-down"
   /// The leader is isolated and then rejoins (ReElection; LeaderDisconnect,
   /// LeaderDisconnectThenReconnect).
-  case leaderLost = "leader-lost"
+  case leaderIsolated = "leader-lost"
   /// The leader crashes and restarts from its persisted state.
   case leaderKilled = "leader-killed"
   /// A follower is isolated, starts one election after another, and then rejoins.
-  case followerReturns = "follower-returns"
+  case followerRejoins = "follower-returns"
   /// The leader and other servers are isolated until no quorum is left
   /// (LeaderAndAnotherDisconnect).
-  case noMajority = "no-majority"
+  case noQuorum = "no-majority"
   /// Every server is isolated for a while (DisconnectAllThenRestore).
-  case allApart = "all-apart"
+  case allIsolated = "all-apart"
   /// One leader after another is isolated (ManyElections; DisconnectLoop).
   case manyElections = "many-elections"
   /// The leader loses its quorum but can still reach one follower. The partition never heals.
-  case partlyCut = "partly-cut"
+  case partialPartition = "partly-cut"
   /// Random crashes, pauses, and partitions, with dropped, duplicated, and delayed messages.
   case random
 
   /// The supported cluster sizes. `partialPartition` needs at least four servers, because in a
   /// cluster of three, the leader and one follower are still a quorum.
-  public var sizes: ClosedRange<Int> { self == .partlyCut ? 4...5 : 1...5 }
+  public var clusterSizes: ClosedRange<Int> { self == .partialPartition ? 4...5 : 1...5 }
 }

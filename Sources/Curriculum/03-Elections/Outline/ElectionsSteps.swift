@@ -18,9 +18,9 @@ extension Chapter {
       Step("3.7", "Sending heartbeats", ["heartbeatIntervalElapsed"]),
       Step("3.8", "The cluster", []),
     ],
-    features: [.cluster, .ownServer],
+    features: [.cluster, .learnerImplementsServer],
     simulation: .init(
-      .clusters(ElectionScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
+      .clusters(ElectionScenario.allCases.map { .init($0.rawValue, servers: $0.clusterSizes) }),
       "your chapter 3 cluster, showing each election, vote, and leader"),
     suggestions: [
       .init("simulate 3 --servers 5 --faults random", "run your cluster under random faults")

@@ -11,7 +11,7 @@ internal import RaftTesting
 extension ReplicationChecks {
   @Checks static var appendReplyChecks: [Check] {
     let shared = HeartbeatChecks<State>(step: "4.5", reply: .heartbeat(success: true))
-    Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§5.3")
+    Checks.defaults(call: "heartbeatIntervalElapsed()", section: "§5.3")
 
     Check("4.5.its-peer", "Each reply reaches the handler with the peer that sent it.") { check in
       for (id, responder, succeeds) in [
@@ -73,7 +73,7 @@ extension ReplicationChecks {
       }
     }
 
-    shared.everyReply
+    shared.handlesEveryReply
     shared.upToDatePeer
     noRedundantEntries
 
@@ -109,7 +109,7 @@ extension ReplicationChecks {
 
     catchUpChecks
     shared.silentPeer
-    longAbsentPeer
+    longOutageCheck
   }
 
   /// Checks that each peer's `matchIndex` covers only entries it acknowledged in the current term.
@@ -118,7 +118,7 @@ extension ReplicationChecks {
   ) async throws {
     let report = await harness.server.report
     for peer in harness.peers {
-      let ackedIndex = harness.lastIndexAcknowledged(by: peer, in: report.persistent.currentTerm)
+      let ackedIndex = harness.lastIndexAcknowledged(by: peer, term: report.persistent.currentTerm)
       let matchIndex = report.matchIndex[peer] ?? 0
       try check.expect(
         matchIndex <= ackedIndex,
@@ -132,7 +132,7 @@ extension ReplicationChecks {
 
 extension ServerHarness {
   /// Returns the highest index that `peer` has acknowledged, optionally in just one term.
-  func lastIndexAcknowledged(by peer: ServerID, in term: Term? = nil) -> LogIndex {
+  func lastIndexAcknowledged(by peer: ServerID, term: Term? = nil) -> LogIndex {
     network.sentRPCs.filter { $0.peer == peer && (term == nil || $0.message.term == term) }
       .compactMap(\.acknowledgedIndex).max() ?? 0
   }

@@ -8,7 +8,7 @@ internal import Simulator
 /// Step 4.5: rejections, peers that are far behind, and interleaved replies.
 extension ReplicationChecks {
   @Checks static var catchUpChecks: [Check] {
-    Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§5.3")
+    Checks.defaults(call: "heartbeatIntervalElapsed()", section: "§5.3")
 
     Check("4.5.earlier-term", "A leader ignores acknowledgments from an earlier term.") {
       check in
@@ -61,7 +61,7 @@ extension ReplicationChecks {
             Fact("prevLogIndex sent", harness.prevLogIndexes(sentTo: 2)),
           ]
           guard let repeatedIndex else {
-            throw check.notCaughtUp(
+            throw check.catchUpViolation(
               2, followers, log, "S2 rejected S1's request, and S1 never repaired its log.", facts)
           }
           throw check.violation(
@@ -104,7 +104,7 @@ extension ReplicationChecks {
         await harness.run(until: .seconds(5))
         let log = await harness.log
         guard let peer = followers.peers(differingFrom: log).first else { return }
-        throw check.notCaughtUp(
+        throw check.catchUpViolation(
           peer, followers, log,
           "The network had been reliable for 3 s, but \(peer) still hadn't caught up.")
       }
@@ -138,7 +138,7 @@ extension ReplicationChecks {
   static var noRedundantEntries: Check {
     Check(
       "4.5.nothing-twice", "A leader sends only the entries that a peer is missing.",
-      section: "§5.3", calling: "heartbeatIntervalElapsed()"
+      section: "§5.3", call: "heartbeatIntervalElapsed()"
     ) { check in
       for (count, delay) in [(300, 2), (10, 120)] {
         try check.runOnce { simulation in
@@ -199,7 +199,8 @@ extension ReplicationChecks {
     }
     if isDeposed {
       return try check.expect(
-        report, is: .follower, in: 5, "S1 saw term 5, but didn't step down and adopt that term.")
+        report, role: .follower, term: 5, "S1 saw term 5, but didn't step down and adopt that term."
+      )
     }
     try await expectValidMatchIndexes(harness, check, "Every peer acknowledged every request.")
     let start = harness.simulation.now

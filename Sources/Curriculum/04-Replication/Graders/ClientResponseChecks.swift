@@ -8,7 +8,7 @@ internal import Simulator
 /// Step 4.9: every client gets exactly one response, and results are sent only after a commit.
 extension ReplicationChecks {
   @Checks static var clientResponseChecks: [Check] {
-    Checks.defaults(calling: "submit(command)", section: "§8")
+    Checks.defaults(call: "submit(command)", section: "§8")
 
     Check(
       "4.9.refused",
@@ -137,7 +137,7 @@ extension ReplicationChecks {
     Check("4.9.its-own", "Each concurrent client gets exactly one answer, for its own command.") {
       check in
       try check.runSeeds(6) { simulation in
-        let followers = ModelFollowers(RaftTesting.peers(of: 1, in: 5))
+        let followers = ModelFollowers(RaftTesting.peers(of: 1, clusterSize: 5))
         let harness = ServerHarness<State>(simulation, servers: 5) { message, peer in
           let reply = followers.reply(
             message, peer, after: .milliseconds(1 + simulation.randomInt(below: 80)))
@@ -249,7 +249,7 @@ extension ReplicationChecks {
     }
 
     clientRaceChecks
-    manyClients
+    manyClientsCheck
   }
 
   /// Checks that each client got the store's answer to its command.

@@ -2,7 +2,7 @@ internal import Raft
 internal import RaftTesting
 
 extension ClusterHarness {
-  func unreliable() async throws -> [String] {
+  func runUnreliableNetwork() async throws -> [String] {
     try await withClients {
       await cluster.run(for: .milliseconds(1_500))
       cluster.apply(.conditions(.reliable))
@@ -12,10 +12,10 @@ extension ClusterHarness {
     }
   }
 
-  func churn(_ plan: FaultPlan) async throws -> [String] {
+  func runChurn(_ plan: FaultPlan) async throws -> [String] {
     try await withClients {
       cluster.schedule(plan)
-      await cluster.run(for: plan.end)
+      await cluster.run(for: plan.endTime)
       // Messages that are still in flight when the faults end can raise a term.
       await cluster.run(for: .milliseconds(700))
     } then: {
@@ -37,7 +37,7 @@ extension ClusterHarness {
   }
 
   /// Returns `count` distinct commands.
-  func makeCommands(_ count: Int, named prefix: String) -> [Command] {
+  func makeCommands(_ count: Int, prefix: String) -> [Command] {
     (1...max(count, 1)).map { Command("\(prefix) \($0)") }
   }
 }

@@ -6,27 +6,27 @@ internal import Tracing
 
 // Scenarios that vary the content and timing of commands.
 extension ClusterHarness {
-  func noFaults() async throws -> [String] {
+  func runWithoutFaults() async throws -> [String] {
     let leader = try await waitForLeader("after the cluster started")
     try await expectFollowersToReject(leader: leader)
-    for command in makeCommands(3, named: "one by one") { try await replicate(command) }
-    try await replicate(makeCommands(10, named: "at once"))
+    for command in makeCommands(3, prefix: "one by one") { try await replicate(command) }
+    try await replicate(makeCommands(10, prefix: "at once"))
     return try await withClients { await cluster.run(for: .seconds(1)) }
   }
 
   /// Checks that every server except the leader rejects a command and doesn't append it.
   private func expectFollowersToReject(leader: ServerID) async throws {
-    for follower in others(than: leader) {
+    for follower in otherServers(excluding: leader) {
       let command = Command("for \(follower)")
       func violation(expected: String, actual: String) -> RuleViolation {
         Rule.linearizable.violation(
           "\(follower) didn't reject \(command.quoted), although \(leader) is the leader.",
           expected: expected, actual: actual)
       }
-      if case .accepted? = await cluster.propose(command, at: follower) {
+      if case .accepted? = await cluster.propose(command, to: follower) {
         throw violation(expected: "rejected", actual: "accepted")
       }
-      let response = await cluster.submit(command, at: follower, timeout: .milliseconds(500))
+      let response = await cluster.submit(command, to: follower, timeout: .milliseconds(500))
       let entries = cluster.state(of: follower)?.log.entries ?? []
       guard case .answered(.refused) = response else {
         throw violation(expected: "rejected", actual: response.responseDescription)
@@ -37,23 +37,23 @@ extension ClusterHarness {
     }
   }
 
-  func minorityDown() async throws {
+  func runMinorityDown() async throws {
     let downServers = servers.suffix((servers.count - 1) / 2)
     for id in downServers { cluster.apply(.crash(id)) }
     try await waitForLeader("after starting with \(downServers.listed) down")
-    for command in makeCommands(2, named: "with a minority down") { try await replicate(command) }
-    try await replicate(makeCommands(5, named: "at once"))
+    for command in makeCommands(2, prefix: "with a minority down") { try await replicate(command) }
+    try await replicate(makeCommands(5, prefix: "at once"))
   }
 
-  func concurrentStarts() async throws {
+  func runConcurrentProposals() async throws {
     let leader = try await waitForLeader("after the cluster started")
-    let commands = makeCommands(12, named: "together")
+    let commands = makeCommands(12, prefix: "together")
     let accepted = try await withThrowingTaskGroup(of: AcceptedCommand.self) { group in
-      for command in commands { group.addTask { try await propose(command, at: leader) } }
+      for command in commands { group.addTask { try await propose(command, to: leader) } }
       return try await group.reduce(into: []) { $0.append($1) }
     }
     guard Set(accepted.map(\.index)).count == accepted.count else {
-      throw Rule.agrees.violation(
+      throw Rule.agreement.violation(
         "\(leader) assigned the same index to more than one command.",
         expected: "12 distinct indexes",
         actual: "\(Set(accepted.map(\.index)).count) distinct indexes")
@@ -62,7 +62,7 @@ extension ClusterHarness {
     let puts = (1...6).map { KeyValue.Operation.put(key: "x", value: "\($0)").command }
     let responses = await withTaskGroup(of: SubmitResult.self) { group in
       for put in puts {
-        group.addTask { await cluster.submit(put, at: leader, timeout: .seconds(2)) }
+        group.addTask { await cluster.submit(put, to: leader, timeout: .seconds(2)) }
       }
       return await group.reduce(into: []) { $0.append($1) }
     }
@@ -74,11 +74,11 @@ extension ClusterHarness {
   }
 
   /// Proposes more commands while earlier commands are still in flight.
-  func unacknowledged() async throws {
+  func runPipelinedCommands() async throws {
     let leader = try await waitForLeader("after the cluster started")
     var accepted: [AcceptedCommand] = []
-    for command in makeCommands(15, named: "overlap") {
-      accepted.append(try await propose(command, at: leader))
+    for command in makeCommands(15, prefix: "overlap") {
+      accepted.append(try await propose(command, to: leader))
       await cluster.run(for: .milliseconds(1 + Int(seed) % 3))
     }
     try await waitUntilApplied(accepted, on: runningServers)
@@ -87,15 +87,15 @@ extension ClusterHarness {
       // The count is 0 if the entry has been compacted into a snapshot.
       let count = entries.count { $0.command == entry.command }
       guard count > 1 else { continue }
-      throw Rule.agrees.violation(
+      throw Rule.agreement.violation(
         "\(entry.command.quoted) was proposed once, but appears in \(leader)'s log more than once.",
         expected: "1 entry", actual: "\(count) entries")
     }
   }
 
-  func everyServer() async throws {
+  func runProposalsEverywhere() async throws {
     for round in 1...12 {
-      for id in servers { await cluster.propose(Command("to \(id), \(round)"), at: id) }
+      for id in servers { await cluster.propose(Command("to \(id), \(round)"), to: id) }
       // The first rounds run before a leader is elected. Later, the leader is isolated.
       await cluster.run(for: .milliseconds(30 + round * 5))
       if round == 6, let leader = cluster.liveness.agreement?.leader {
@@ -105,46 +105,46 @@ extension ClusterHarness {
     try await recover("after the partition healed")
   }
 
-  func oddCommands() async throws {
+  func runUnusualCommands() async throws {
     try await waitForLeader("after the cluster started")
     let megabyte = String(repeating: "0123456789abcdef", count: 1 << 16)
     let odd = ["", " ", "\n", "\0", "%", "%zz", "a\u{301}", "á", "👩‍👩‍👧‍👦 🇨🇭", "עברית", "\u{FEFF}x"]
     try await replicate(odd.map { Command($0) })
     for key in ["", "two words", "% %20", "á", "a\u{301}", "👩‍👩‍👧‍👦", "\u{1F}\u{7F}"] {
-      try await expectRoundTrip(of: "\(key)\n\(key)", key: key)
+      try await expectRoundTrip(value: "\(key)\n\(key)", key: key)
     }
     try await replicate(Command(megabyte))
   }
 
   /// Checks that a get returns exactly the bytes that were put.
-  private func expectRoundTrip(of value: String, key: String) async throws {
+  private func expectRoundTrip(value: String, key: String) async throws {
     let leader = try await waitForLeader("later")
     let put = KeyValue.Operation.put(key: key, value: value)
-    _ = await cluster.submit(put.command, at: leader, timeout: .seconds(2))
+    _ = await cluster.submit(put.command, to: leader, timeout: .seconds(2))
     let get = KeyValue.Operation.get(key: key)
-    let response = await cluster.submit(get.command, at: leader, timeout: .seconds(2))
+    let response = await cluster.submit(get.command, to: leader, timeout: .seconds(2))
     guard case .answered(.applied(.value(let found))) = response,
       found.map({ Array($0.utf8) }) == Array(value.utf8)
     else {
-      throw Rule.agrees.violation(
+      throw Rule.agreement.violation(
         "A get of \(String(reflecting: key)) didn't return the bytes that were just written.",
         expected: "the \(value.utf8.count) bytes of \(String(reflecting: value))",
         actual: response.responseDescription)
     }
   }
 
-  func blockedConsumer() async throws {
+  func runBlockedConsumer() async throws {
     let leader = try await waitForLeader("after the cluster started")
     let start = cluster.now + .nanoseconds(1)
-    let blockedServers = [leader] + others(than: leader).suffix(1)
+    let blockedServers = [leader] + otherServers(excluding: leader).suffix(1)
     for id in blockedServers { cluster.apply(.blockConsumer(id)) }
-    let accepted = try await propose(makeCommands(40, named: "unread"), at: leader)
-    try await waitUntilApplied(accepted, on: others(than: leader).dropLast())
+    let accepted = try await propose(makeCommands(40, prefix: "unread"), to: leader)
+    try await waitUntilApplied(accepted, on: otherServers(excluding: leader).dropLast())
     let put = KeyValue.Operation.put(key: "x", value: "1").command
-    let response = await cluster.submit(put, at: leader, timeout: .seconds(1))
-    let newTerms = cluster.liveness.termChanges(since: start)
+    let response = await cluster.submit(put, to: leader, timeout: .seconds(1))
+    let newTerms = cluster.liveness.termChangeCount(since: start)
     guard response == .answered(.applied(.done)), newTerms == 0 else {
-      throw Rule.agrees.violation(
+      throw Rule.agreement.violation(
         "The cluster stalled while nobody was reading commits from \(blockedServers.listed).",
         expected: newTerms == 0 ? "applied: done" : "no new terms",
         actual: newTerms == 0 ? response.responseDescription : "new terms: \(newTerms)")
@@ -157,29 +157,29 @@ extension ClusterHarness {
 // MARK: - Message counts
 
 extension ClusterHarness {
-  func rpcBytes() async throws {
+  func checkRPCBytes() async throws {
     let leader = try await waitForLeader("after the cluster started")
     try await replicate("first")
     let firstEventIndex = cluster.events.count
-    let commands = makeCommands(10, named: String(repeating: "5", count: 5_000))
+    let commands = makeCommands(10, prefix: String(repeating: "5", count: 5_000))
     for command in commands { try await replicate(command) }
     let copies = cluster.events[firstEventIndex...].compactMap(\.message?.count).reduce(0, +)
     let minCopies = commands.count * (servers.count - 1)
     guard copies <= minCopies * 2 else {
-      throw Rule.frugal.violation(
+      throw Rule.efficiency.violation(
         "\(leader) resent too many entries. Its 10 sequential commands need \(minCopies) copies.",
         expected: "at most \(minCopies * 2) entries sent", actual: "\(copies) entries sent")
     }
   }
 
-  func rpcCount() async throws {
+  func checkRPCCount() async throws {
     let leader = try await waitForLeader("after the cluster started")
     try await replicate("first")
     await cluster.run(for: applyTimeLimit())
     let peerCount = servers.count - 1
     let busyStartCount = cluster.liveness.messageCount
     try await waitUntilApplied(
-      try await propose(makeCommands(10, named: "counted"), at: leader), on: runningServers)
+      try await propose(makeCommands(10, prefix: "counted"), to: leader), on: runningServers)
     let busyCount = cluster.liveness.messageCount - busyStartCount
     // Allow a request and a reply per peer for each command and each heartbeat in the meantime.
     let busyLimit = (10 + 4 + 14) * peerCount * 2
@@ -190,7 +190,7 @@ extension ClusterHarness {
     let idleLimit = 25 * peerCount * 2
     guard busyCount <= busyLimit, idleCount <= idleLimit else {
       let (count, limit) = busyCount > busyLimit ? (busyCount, busyLimit) : (idleCount, idleLimit)
-      throw Rule.frugal.violation(
+      throw Rule.efficiency.violation(
         "The cluster sent too many messages "
           + (busyCount > busyLimit ? "for 10 commands." : "in one idle second."),
         expected: "at most \(limit) messages", actual: "\(count) messages")

@@ -4,39 +4,39 @@ internal import Simulator
 
 // Scenarios in which servers crash and restart from their persisted state.
 extension ClusterHarness {
-  func followerCrashes() async throws {
+  func runFollowerCrash() async throws {
     let leader = try await waitForLeader("after the cluster started")
-    try await replicate(makeCommands(3, named: "all"))
-    let follower = others(than: leader)[Int(seed) % (servers.count - 1)]
+    try await replicate(makeCommands(3, prefix: "all"))
+    let follower = otherServers(excluding: leader)[Int(seed) % (servers.count - 1)]
     cluster.apply(.crash(follower))
-    try await replicate(makeCommands(5, named: "without \(follower)"))
+    try await replicate(makeCommands(5, prefix: "without \(follower)"))
     await cluster.run(for: .milliseconds(300))
     try await recover("after \(follower) restarted")
   }
 
-  func leaderCrashes() async throws {
+  func runLeaderCrashes() async throws {
     for round in 1...2 {
       let oldLeader = try await waitForLeader("later")
-      try await replicate(makeCommands(2, named: "all, \(round)"))
-      await cluster.propose(Command("unfinished, \(round)"), at: oldLeader)
+      try await replicate(makeCommands(2, prefix: "all, \(round)"))
+      await cluster.propose(Command("unfinished, \(round)"), to: oldLeader)
       // The seed determines whether the entry reaches another server before the crash.
       await cluster.run(for: .milliseconds(Int(seed) * round % 5 * 3))
       cluster.apply(.crash(oldLeader))
       let newLeader = try await waitForLeader("after \(oldLeader) crashed", excluding: oldLeader)
       try await waitUntilApplied(
-        [try await propose(Command("after the crash, \(round)"), at: newLeader)],
-        on: others(than: oldLeader), within: catchUpTimeLimit(entries: 2))
+        [try await propose(Command("after the crash, \(round)"), to: newLeader)],
+        on: otherServers(excluding: oldLeader), within: catchUpTimeLimit(entries: 2))
       try await recover("after \(oldLeader) restarted")
     }
   }
 
-  func allCrash() async throws {
+  func runClusterCrash() async throws {
     for round in 1...2 {
       let leader = try await waitForLeader("later")
       let committed = try await propose(
-        makeCommands(3, named: "before the crash, \(round)"), at: leader)
+        makeCommands(3, prefix: "before the crash, \(round)"), to: leader)
       try await waitUntilApplied(committed, on: servers)
-      await cluster.propose(Command("unfinished, \(round)"), at: leader)
+      await cluster.propose(Command("unfinished, \(round)"), to: leader)
       await cluster.run(for: .milliseconds(Int(seed) * 4 % 12))
       for id in servers { cluster.apply(.crash(id)) }
       await cluster.run(for: .milliseconds(100))
@@ -48,12 +48,12 @@ extension ClusterHarness {
 
   /// Pauses one of three servers while the other two elect a leader, then restarts the voter and
   /// isolates the leader. The paused server resumes and asks for the voter's vote in the same term.
-  func voterCrashes() async throws {
+  func runVoterCrash() async throws {
     let pausedServer = servers[Int(seed) % servers.count]
     cluster.apply(.isolate(pausedServer))
     cluster.apply(.pause(pausedServer))
     let leader = try await waitForLeader("after \(pausedServer) was paused")
-    let voter = others(than: leader, pausedServer)[0]
+    let voter = otherServers(excluding: leader, pausedServer)[0]
     cluster.apply(.crash(voter))
     cluster.apply(.heal)
     cluster.apply(.isolate(leader))
@@ -65,14 +65,14 @@ extension ClusterHarness {
   }
 
   /// Alternately crashes the leader and a follower: after one message, then after two, and so on.
-  func crashEveryMessage() async throws {
+  func runCrashAfterSending() async throws {
     for messages in 1...5 {
       let leader = try await waitForLeader("later")
-      let follower = others(than: leader)[messages % (servers.count - 1)]
+      let follower = otherServers(excluding: leader)[messages % (servers.count - 1)]
       let victim = messages.isMultiple(of: 2) == seed.isMultiple(of: 2) ? leader : follower
       cluster.apply(.crashAfterSending(victim, messages: messages))
-      for command in makeCommands(2, named: "before message \(messages)") {
-        await cluster.propose(command, at: leader)
+      for command in makeCommands(2, prefix: "before message \(messages)") {
+        await cluster.propose(command, to: leader)
       }
       await cluster.wait(atMost: .milliseconds(400)) { $0.state(of: victim) == nil }
       cluster.apply(.restart(victim))
@@ -81,10 +81,10 @@ extension ClusterHarness {
   }
 
   /// MIT's Figure8 test: leaders crash before or while their entries are replicated.
-  func figure8Crashes() async throws {
+  func runFigure8Crashes() async throws {
     var rng = SeededGenerator(seed: seed ^ 0xF16)
     for round in 1...14 {
-      for id in servers { await cluster.propose(Command("\(round) at \(id)"), at: id) }
+      for id in servers { await cluster.propose(Command("\(round) at \(id)"), to: id) }
       let isLong = Int.random(in: 0..<4, using: &rng) == 0
       await cluster.run(for: .milliseconds(Int.random(in: 1...(isLong ? 250 : 13), using: &rng)))
       if let leader = servers.first(where: { cluster.state(of: $0)?.role == .leader }) {
@@ -102,11 +102,11 @@ extension ClusterHarness {
   }
 
   /// MIT's Figure8Unreliable test: like `figure8Crashes`, but with partitions and message loss.
-  func figure8Unreliable() async throws {
+  func runFigure8Unreliable() async throws {
     var rng = SeededGenerator(seed: seed ^ 0xF168)
     var connected = servers
     for round in 1...14 {
-      for id in servers { await cluster.propose(Command("\(round) at \(id)"), at: id) }
+      for id in servers { await cluster.propose(Command("\(round) at \(id)"), to: id) }
       await cluster.run(for: .milliseconds(Int.random(in: 1...120, using: &rng)))
       let leader = connected.first { cluster.state(of: $0)?.role == .leader }
       if let leader, Bool.random(using: &rng) { connected.removeAll { $0 == leader } }

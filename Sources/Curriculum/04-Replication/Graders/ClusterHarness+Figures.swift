@@ -5,40 +5,47 @@ internal import RaftTesting
 /// The logs in the paper's figures, as persisted state.
 enum PaperLogs {
   /// Returns a state whose log has the given terms. Entries with the same index and term are equal.
-  static func disk(_ terms: Term..., term: Term) -> PersistentState {
-    let entries = terms.enumerated().map { offset, term in
-      LogEntry(term: term, command: Command("\(term).\(offset + 1)"))
+  static func disk(_ terms: Term..., currentTerm: Term) -> PersistentState {
+    let entries = terms.enumerated().map { offset, currentTerm in
+      LogEntry(term: currentTerm, command: Command("\(currentTerm).\(offset + 1)"))
     }
-    return PersistentState(currentTerm: term, log: Log(entries))
+    return PersistentState(currentTerm: currentTerm, log: Log(entries))
   }
 
   /// Returns the states for Figure 7: the future leader of term 8, then four of its six followers.
   /// They're (e), (f), and either (a) and (c) or (b) and (d), depending on the seed.
   static func figure7(seed: UInt64) -> [PersistentState] {
-    let leader = disk(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, term: 7)
+    let leader = disk(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, currentTerm: 7)
     let followers =
       seed.isMultiple(of: 2)
-      ? [disk(1, 1, 1, 4, 4, 5, 5, 6, 6, term: 6), disk(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6, term: 6)]
-      : [disk(1, 1, 1, 4, term: 4), disk(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7, term: 7)]
+      ? [
+        disk(1, 1, 1, 4, 4, 5, 5, 6, 6, currentTerm: 6),
+        disk(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6, currentTerm: 6),
+      ]
+      : [
+        disk(1, 1, 1, 4, currentTerm: 4), disk(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7, currentTerm: 7),
+      ]
     return [leader] + followers + [
-      disk(1, 1, 1, 4, 4, 4, 4, term: 4), disk(1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3, term: 3),
+      disk(1, 1, 1, 4, 4, 4, 4, currentTerm: 4),
+      disk(1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3, currentTerm: 3),
     ]
   }
 
   /// Figure 8, just before (c): index 2 is from term 2 on S1 and S2, and from term 3 on S5.
-  static let figure8 = [
-    disk(1, 2, term: 3), disk(1, 2, term: 3), disk(1, term: 3), disk(1, term: 3),
-    disk(1, 3, term: 3),
+  static let runFigure8 = [
+    disk(1, 2, currentTerm: 3), disk(1, 2, currentTerm: 3), disk(1, currentTerm: 3),
+    disk(1, currentTerm: 3),
+    disk(1, 3, currentTerm: 3),
   ]
 }
 
 extension ClusterHarness {
-  func figure7() async throws {
+  func runFigure7() async throws {
     // Of S1, S4, and S5, only S1 can win, because its log is the most up to date.
     for id in [ServerID(2), 3] { cluster.apply(.crash(id)) }
     let leader = try await waitForLeader("after starting with S2 and S3 down")
     guard leader == 1 else {
-      throw Rule.elects.violation(
+      throw Rule.electsLeader.violation(
         "\(leader) was elected, although its log is less up to date than S1's.", serverFacts,
         expected: "leader S1", actual: "leader \(leader)")
     }
@@ -62,7 +69,7 @@ extension ClusterHarness {
     }
   }
 
-  func figure8() async throws {
+  func runFigure8() async throws {
     // (c): Of S1, S3, and S4, only S1 can win. It replicates its entry from term 2 to S3, which
     // puts that entry on a quorum but doesn't commit it.
     for id in [ServerID(2), 5] { cluster.apply(.crash(id)) }
@@ -72,7 +79,7 @@ extension ClusterHarness {
     cluster.apply(.restart(2))
     let isReplicated = await cluster.wait(atMost: catchUpTimeLimit(entries: 2)) { cluster in
       // If S1 appended a no-op, the entry is committed and may already be in a snapshot.
-      cluster.hasCommitted(2, of: 2)
+      cluster.hasCommitted(2, term: 2)
         || [ServerID(2), 3].allSatisfy { cluster.state(of: $0)?.log.term(at: 2) == 2 }
     }
     guard isReplicated else {

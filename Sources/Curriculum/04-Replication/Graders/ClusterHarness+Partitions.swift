@@ -5,21 +5,21 @@ internal import RaftTesting
 
 // Scenarios with network partitions and pauses.
 extension ClusterHarness {
-  func followerFailure() async throws {
+  func runFollowerFailure() async throws {
     let leader = try await electLeaderAndCommit()
     var connected = servers
-    for follower in others(than: leader) {
+    for follower in otherServers(excluding: leader) {
       connected.removeAll { $0 == follower }
       cluster.apply(.isolate(follower))
       guard cluster.quorum.isReached(by: connected.count) else { break }
       try await replicate(Command("without \(follower)"), on: connected)
     }
     // There's no quorum now, and the invariants verify that nothing is committed.
-    _ = try await propose(makeCommands(2, named: "pending"), at: leader)
+    _ = try await propose(makeCommands(2, prefix: "pending"), to: leader)
     await cluster.run(for: .seconds(1))
   }
 
-  func leaderFailure() async throws {
+  func runLeaderFailure() async throws {
     let firstLeader = try await electLeaderAndCommit()
     if servers.count > 3 {
       try await partitionPartially(firstLeader)
@@ -34,37 +34,38 @@ extension ClusterHarness {
       try await waitForLeader("after \(oldLeader) was isolated", excluding: oldLeader)
       try await replicate(Command("without \(oldLeader)"), on: connected)
     }
-    for id in servers { await cluster.propose(Command("pending at \(id)"), at: id) }
+    for id in servers { await cluster.propose(Command("pending at \(id)"), to: id) }
     await cluster.run(for: .seconds(1))
   }
 
-  func failAgree() async throws {
+  func runFollowerRejoin() async throws {
     let leader = try await electLeaderAndCommit()
-    let follower = others(than: leader)[Int(seed) % (servers.count - 1)]
+    let follower = otherServers(excluding: leader)[Int(seed) % (servers.count - 1)]
     cluster.apply(.isolate(follower))
-    try await replicate("without one", "and again", on: others(than: follower))
+    try await replicate("without one", "and again", on: otherServers(excluding: follower))
     await cluster.run(for: cluster.options.maxElectionTimeout)
-    try await replicate(makeCommands(5, named: "still without"), on: others(than: follower))
+    try await replicate(
+      makeCommands(5, prefix: "still without"), on: otherServers(excluding: follower))
     try await recover("after \(follower) rejoined")
   }
 
-  func failNoAgree() async throws {
+  func runQuorumLoss() async throws {
     let leader = try await electLeaderAndCommit()
-    let isolated = others(than: leader).prefix(servers.count / 2 + servers.count % 2)
+    let isolated = otherServers(excluding: leader).prefix(servers.count / 2 + servers.count % 2)
     for id in isolated { cluster.apply(.isolate(id)) }
-    _ = try await propose(makeCommands(2, named: "pending"), at: leader)
+    _ = try await propose(makeCommands(2, prefix: "pending"), to: leader)
     await cluster.run(for: .milliseconds(1_500))
     try await recover("after \(isolated.listed) rejoined")
   }
 
-  func rejoin() async throws {
+  func runLeaderRejoin() async throws {
     let leader1 = try await electLeaderAndCommit()
-    connect(only: others(than: leader1))
-    let lost = try await propose(makeCommands(3, named: "lost"), at: leader1)
+    connect(only: otherServers(excluding: leader1))
+    let lost = try await propose(makeCommands(3, prefix: "lost"), to: leader1)
     let leader2 = try await waitForLeader("after \(leader1) was isolated", excluding: leader1)
-    try await replicate("by the second leader", on: others(than: leader1))
+    try await replicate("by the second leader", on: otherServers(excluding: leader1))
     // Isolate the second leader, and reconnect the first leader, whose entries nobody else has.
-    connect(only: others(than: leader2))
+    connect(only: otherServers(excluding: leader2))
     try await waitForLeader("after \(leader2) was isolated", excluding: leader2)
     try await replicate(excluding: leader2, command: "by the third leader")
     try await recover("after every server rejoined")
@@ -82,9 +83,9 @@ extension ClusterHarness {
   /// with a newly elected leader one entry at a time.
   private func replicate(excluding id: ServerID, command name: String) async throws {
     let leader = try await waitForLeader("later")
-    let accepted = try await propose(Command(name), at: leader)
+    let accepted = try await propose(Command(name), to: leader)
     try await waitUntilApplied(
-      [accepted], on: others(than: id), within: catchUpTimeLimit(entries: 5))
+      [accepted], on: otherServers(excluding: id), within: catchUpTimeLimit(entries: 5))
   }
 
   /// Checks that a deposed leader's uncommitted commands have disappeared from every log.
@@ -104,20 +105,20 @@ extension ClusterHarness {
       actual: "old entries on \(servers.filter(hasLostEntries).listed)")
   }
 
-  func isolatedLeader() async throws {
+  func runIsolatedLeader() async throws {
     let oldLeader = try await waitForLeader("after the cluster started")
-    try await replicate(makeCommands(3, named: "all"))
+    try await replicate(makeCommands(3, prefix: "all"))
     cluster.apply(.isolate(oldLeader))
-    let lost = try await propose(makeCommands(20, named: "lost"), at: oldLeader)
+    let lost = try await propose(makeCommands(20, prefix: "lost"), to: oldLeader)
     try await waitForLeader("after \(oldLeader) was isolated", excluding: oldLeader)
-    try await replicate(makeCommands(5, named: "kept"), on: others(than: oldLeader))
+    try await replicate(makeCommands(5, prefix: "kept"), on: otherServers(excluding: oldLeader))
     await cluster.run(for: .milliseconds(100))
-    async let response = cluster.submit("via submit", at: oldLeader, timeout: .seconds(10))
+    async let response = cluster.submit("via submit", to: oldLeader, timeout: .seconds(10))
     await cluster.run(for: .milliseconds(10))
     try await recover("after \(oldLeader) rejoined")
     try await expectOverwritten(lost)
     // A server may delay its response until another entry is applied at the client's index.
-    try await replicate(makeCommands(25, named: "after that"), on: servers)
+    try await replicate(makeCommands(25, prefix: "after that"), on: servers)
     try await expectUnknownOutcome(await response, from: oldLeader)
   }
 
@@ -129,21 +130,21 @@ extension ClusterHarness {
         + "outcome is unknown.", expected: "unknown", actual: response.responseDescription)
   }
 
-  func shortLog() async throws {
+  func runShortLog() async throws {
     let leader = try await electLeaderAndCommit()
-    let follower = others(than: leader)[Int(seed) % (servers.count - 1)]
+    let follower = otherServers(excluding: leader)[Int(seed) % (servers.count - 1)]
     cluster.apply(.isolate(follower))
-    try await replicate(makeCommands(10, named: "missed"), on: others(than: follower))
+    try await replicate(makeCommands(10, prefix: "missed"), on: otherServers(excluding: follower))
     await cluster.run(for: .milliseconds(1_500))
     try await recover("after \(follower) rejoined with a short log")
   }
 
-  func callDrops() async throws {
+  func runDroppedRPCs() async throws {
     let leader = try await electLeaderAndCommit()
     blockLinks(from: [leader], to: servers)
     cluster.schedule(FaultPlan([(.milliseconds(30), .heal)]))
     let put = KeyValue.Operation.put(key: "x", value: "1").command
-    let response = await cluster.submit(put, at: leader, timeout: catchUpTimeLimit(entries: 1))
+    let response = await cluster.submit(put, to: leader, timeout: catchUpTimeLimit(entries: 1))
     let hasLeaderChanged = cluster.liveness.agreement?.leader != leader
     if response == .answered(.applied(.done)) || hasLeaderChanged { return }
     throw Rule.linearizable.violation(
@@ -152,10 +153,10 @@ extension ClusterHarness {
       expected: "applied: done", actual: response.responseDescription)
   }
 
-  func leaderBriefly() async throws {
+  func runBriefIsolation() async throws {
     let leader = try await electLeaderAndCommit()
     cluster.apply(.isolate(leader))
-    let accepted = try await propose(makeCommands(2, named: "briefly alone"), at: leader)
+    let accepted = try await propose(makeCommands(2, prefix: "briefly alone"), to: leader)
     await cluster.run(for: .milliseconds(50))
     cluster.apply(.heal)
     if cluster.state(of: leader)?.currentTerm == cluster.liveness.highestTerm {
@@ -164,12 +165,12 @@ extension ClusterHarness {
     try await recover("after \(leader) was isolated for 50 ms")
   }
 
-  func oneWay() async throws {
+  func runOneWayLinks() async throws {
     let leader = try await electLeaderAndCommit()
-    let follower = others(than: leader)[Int(seed) % (servers.count - 1)]
+    let follower = otherServers(excluding: leader)[Int(seed) % (servers.count - 1)]
     // The leader can send but not receive, so nothing can be committed.
-    blockLinks(from: others(than: leader), to: [leader])
-    _ = try await propose(makeCommands(2, named: "unheard"), at: leader)
+    blockLinks(from: otherServers(excluding: leader), to: [leader])
+    _ = try await propose(makeCommands(2, prefix: "unheard"), to: leader)
     await cluster.run(for: .milliseconds(400))
     try await recover("after \(leader) could receive again")
     // A follower can receive but not send.
@@ -179,46 +180,48 @@ extension ClusterHarness {
     // The leader can receive but not send.
     let finalLeader = try await waitForLeader("later")
     blockLinks(from: [finalLeader], to: servers)
-    await cluster.propose("by a mute leader", at: finalLeader)
+    await cluster.propose("by a mute leader", to: finalLeader)
     await cluster.run(for: .milliseconds(600))
     try await recover("after \(finalLeader) could send again")
   }
 
-  func pausedLeader() async throws {
+  func runPausedLeader() async throws {
     let oldLeader = try await electLeaderAndCommit()
-    let pending = try await propose(makeCommands(2, named: "before the pause"), at: oldLeader)
+    let pending = try await propose(makeCommands(2, prefix: "before the pause"), to: oldLeader)
     await cluster.run(for: .milliseconds(Int(seed) % 3 * 4))
     cluster.apply(.pause(oldLeader))
     try await waitForLeader("after \(oldLeader) was paused", excluding: oldLeader)
     let newLeader = try await waitForLeader("later")
     try await waitUntilApplied(
-      [try await propose("during the pause", at: newLeader)], on: others(than: oldLeader),
+      [try await propose("during the pause", to: newLeader)],
+      on: otherServers(excluding: oldLeader),
       within: catchUpTimeLimit(entries: pending.count))
     try await recover("after \(oldLeader) resumed")
   }
 
   /// MIT's Backup test: leaders in minority partitions take turns collecting uncommitted entries.
-  func backup() async throws {
+  func runLogBacktracking() async throws {
     let batchSize = 10
     let leader1 = try await electLeaderAndCommit()
-    let peers = others(than: leader1)
+    let peers = otherServers(excluding: leader1)
     let minority = [leader1, peers[0]]
     let majority = Array(peers.dropFirst())
     connect(only: minority)
-    let lost = try await propose(makeCommands(batchSize, named: "lost with the first"), at: leader1)
+    let lost = try await propose(
+      makeCommands(batchSize, prefix: "lost with the first"), to: leader1)
     await cluster.run(for: .milliseconds(40))
     connect(only: majority)
     let leader2 = try await waitForLeader("after \(leader1) was isolated", excluding: leader1)
-    try await replicate(makeCommands(batchSize, named: "kept"), on: majority)
+    try await replicate(makeCommands(batchSize, prefix: "kept"), on: majority)
     let upToDateFollower = majority.first { $0 != leader2 } ?? leader2
     connect(only: majority.filter { $0 != upToDateFollower })
-    _ = try await propose(makeCommands(batchSize, named: "lost with the second"), at: leader2)
+    _ = try await propose(makeCommands(batchSize, prefix: "lost with the second"), to: leader2)
     await cluster.run(for: .milliseconds(40))
     let quorum = minority + [upToDateFollower]
     connect(only: quorum)
     let finalLeader = try await waitForLeader(
       "after \(leader1), \(peers[0]), and \(upToDateFollower) were connected", excluding: leader2)
-    let kept = try await propose(makeCommands(batchSize, named: "kept too"), at: finalLeader)
+    let kept = try await propose(makeCommands(batchSize, prefix: "kept too"), to: finalLeader)
     try await waitUntilApplied(kept, on: quorum, within: catchUpTimeLimit(entries: 3 * batchSize))
     try await recover("after every server rejoined")
     try await expectOverwritten(lost)

@@ -9,7 +9,7 @@ internal import Synchronization
 /// Step 4.7: consumers of `commits` that are slow, start late, or are canceled.
 extension ReplicationChecks {
   @Checks static var commitConsumerChecks: [Check] {
-    Checks.defaults(calling: "commits", section: "§5.3, Figure 2")
+    Checks.defaults(call: "commits", section: "§5.3, Figure 2")
 
     Check("4.7.slow-consumer", "A slow or late consumer doesn't miss commits or block handlers.") {
       check in
@@ -74,7 +74,7 @@ extension ReplicationChecks {
     // The hang detector stops a server that copies or scans the log for each applied entry.
     Check(
       "4.7.thousands", "The cost of applying an entry doesn't depend on the log's length.",
-      calling: "receive(request)"
+      call: "receive(request)"
     ) { check in
       try check.withServer(State.self) { harness in
         let count = 40_000
@@ -102,7 +102,7 @@ extension ReplicationChecks {
     Check(
       "4.7.after-restart",
       "A restarted server has an empty store, so it reapplies its log from the first entry.",
-      section: "Figure 2", calling: "commits"
+      section: "Figure 2", call: "commits"
     ) { check in
       let log = Log((1...5).map { LogEntry(term: Term($0), command: Command("a\($0)")) })
       for isLeader in [true, false] {
@@ -141,7 +141,7 @@ extension ReplicationChecks {
 
 /// Collects a server's commits in a separate task.
 final class CommitReader: Sendable {
-  private let received = Mutex<[Commit]>([])
+  private let receivedCommits = Mutex<[Commit]>([])
   private let task = Mutex<Task<Void, Never>?>(nil)
 
   /// - Parameters:
@@ -157,7 +157,7 @@ final class CommitReader: Sendable {
       $0 = Task {
         if start > .zero { try? await simulation.clock.sleep(for: start) }
         for await commit in stream {
-          received.withLock { $0.append(commit) }
+          receivedCommits.withLock { $0.append(commit) }
           if pause > .zero {
             simulation.record("consumer", "processes \(commit.shortDescription)")
             try? await simulation.clock.sleep(for: pause)
@@ -167,7 +167,7 @@ final class CommitReader: Sendable {
     }
   }
 
-  var commits: [Commit] { received.withLock { $0 } }
+  var commits: [Commit] { receivedCommits.withLock { $0 } }
 
   func stop() { task.withLock { $0?.cancel() } }
 }

@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 4.6: larger clusters, and a leader that's elected a second time.
 extension ReplicationChecks {
   @Checks static var commitQuorumChecks: [Check] {
-    Checks.defaults(calling: "advanceCommitIndex()", section: "§5.3, §5.4.2")
+    Checks.defaults(call: "advanceCommitIndex()", section: "§5.3, §5.4.2")
 
     // Catches a quorum calculation that works only for five or fewer servers.
     Check(
@@ -18,7 +18,7 @@ extension ReplicationChecks {
           await harness.makeLeader()
           guard let index = await harness.proposeAndGetIndex("x") else { return }
           for (offset, peer) in harness.peers.enumerated() {
-            await harness.acknowledge(upTo: index, by: peer)
+            await harness.acknowledge(through: index, from: peer)
             let replicas = offset + 2
             let commitIndex = await harness.server.report.commitIndex
             let isCommitted = commitIndex >= index
@@ -41,7 +41,8 @@ extension ReplicationChecks {
         for peer in harness.peers {
           lastIndexes[0] = await harness.proposeAndGetIndex("x") ?? 0
           lastIndexes[peer.number - 1] = lastIndexes[0]
-          await harness.acknowledge(upTo: lastIndexes[0], by: peer, advancingCommitIndex: false)
+          await harness.acknowledge(
+            through: lastIndexes[0], from: peer, advancingCommitIndex: false)
           await harness.settle()
           let (index, expected) = (await harness.server.report.commitIndex, lastIndexes.sorted()[2])
           try check.expect(
@@ -59,14 +60,16 @@ extension ReplicationChecks {
         let harness = await makeReelectedLeader(simulation)
         let (log, limit) = (await harness.log, await harness.server.report.commitIndex)
         guard log.lastTerm < 6 else { return }
-        for peer in [ServerID(2), 3, 4] { await harness.acknowledge(upTo: log.lastIndex, by: peer) }
+        for peer in [ServerID(2), 3, 4] {
+          await harness.acknowledge(through: log.lastIndex, from: peer)
+        }
         try await expectCommitIndex(harness, atMost: limit, "S2, S3, and S4 acknowledged z.", check)
       }
       try check.runOnce { simulation in
         let harness = await makeReelectedLeader(simulation)
         let limit = await harness.server.report.commitIndex
         guard let index = await harness.proposeAndGetIndex("y") else { return }
-        await harness.acknowledge(upTo: index, by: 4)
+        await harness.acknowledge(through: index, from: 4)
         try await expectCommitIndex(
           harness, atMost: limit, "Then it appended y, which only S4 acknowledged.", check)
       }
@@ -79,11 +82,13 @@ extension ReplicationChecks {
     let harness = ServerHarness<State>(simulation, servers: 5)
     await harness.makeLeader()
     if let committedIndex = await harness.proposeAndGetIndex("x0") {
-      for peer in [ServerID(2), 3] { await harness.acknowledge(upTo: committedIndex, by: peer) }
+      for peer in [ServerID(2), 3] {
+        await harness.acknowledge(through: committedIndex, from: peer)
+      }
     }
     let firstIndex = await harness.proposeAndGetIndex("x1") ?? 1
     if let lastIndex = await harness.proposeAndGetIndex("x2") {
-      await harness.acknowledge(upTo: lastIndex, by: 2)
+      await harness.acknowledge(through: lastIndex, from: 2)
     }
     await harness.deliver(
       AppendEntries(
@@ -117,7 +122,7 @@ extension ServerHarness where State: ReplicationChapter {
   ///
   /// - Parameter advancingCommitIndex: Whether to call `advanceCommitIndex` afterward.
   fileprivate func acknowledge(
-    upTo index: LogIndex, by peer: ServerID, advancingCommitIndex: Bool = true
+    through index: LogIndex, from peer: ServerID, advancingCommitIndex: Bool = true
   ) async {
     await invoke(handler: "entries(for:) and an acknowledgment from \(peer)") { server in
       // A server that doesn't batch entries needs one request per entry.

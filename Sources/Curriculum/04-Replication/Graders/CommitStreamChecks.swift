@@ -9,12 +9,12 @@ internal import Synchronization
 /// Step 4.7: `commits` promptly yields each committed entry once, in order.
 extension ReplicationChecks {
   @Checks static var commitStreamChecks: [Check] {
-    Checks.defaults(calling: "commits", section: "§5.3, Figure 2")
+    Checks.defaults(call: "commits", section: "§5.3, Figure 2")
 
     Check("4.7.leader", "A leader yields every committed entry once, in order.") { check in
       for servers in 1...5 {
         try check.runSeeds(servers == 1 ? 1 : 4) { simulation in
-          let followers = ModelFollowers(RaftTesting.peers(of: 1, in: servers))
+          let followers = ModelFollowers(RaftTesting.peers(of: 1, clusterSize: servers))
           let harness = ServerHarness<State>(simulation, servers: servers) { message, peer in
             // A minority is unreachable.
             peer.number > 1 + servers / 2 + servers % 2
@@ -90,7 +90,7 @@ extension ReplicationChecks {
       }
       // A single request replaces some entries and commits the new entries.
       try check.runOnce { simulation in
-        let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntries)
+        let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntryState)
         let reader = CommitReader(harness)
         await harness.deliver(
           AppendEntries(
@@ -106,7 +106,7 @@ extension ReplicationChecks {
     Check("4.7.every-order", "Under any interleaving, each commit is yielded once, in order.") {
       check in
       try check.runEverySchedule { simulation in
-        let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntries)
+        let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntryState)
         for leaderCommit: LogIndex in [1, 3] {
           await harness.deliver(
             AppendEntries(
@@ -145,7 +145,7 @@ extension ReplicationChecks {
     commitConsumerChecks
   }
 
-  private static var threeEntries: PersistentState {
+  private static var threeEntryState: PersistentState {
     PersistentState(
       currentTerm: 1, log: Log(["a", "b", "c"].map { LogEntry(term: 1, command: $0) }))
   }

@@ -6,12 +6,12 @@ internal import Simulator
 /// Step 4.11: the conflict hints that let a leader backtrack a whole term at a time.
 extension ReplicationChecks {
   @Checks static var conflictHintChecks: [Check] {
-    Checks.defaults(calling: "receive(reply, from: peer, to: request)", section: "end of §5.3")
+    Checks.defaults(call: "receive(reply, from: peer, to: request)", section: "end of §5.3")
 
     Check(
       "4.11.hint",
       "A rejection's hint gives the conflicting term and that term's first index in the log.",
-      calling: "receive(request)"
+      call: "receive(request)"
     ) { check in
       try check.runOnce { simulation in
         for terms in allLogs(maxLength: 4, maxTerm: 3) {
@@ -23,7 +23,7 @@ extension ReplicationChecks {
               let request = AppendEntries(
                 term: 4, leaderID: 2, prevLogIndex: LogIndex(index), prevLogTerm: Term(term))
               let hint = await harness.deliver(request)?.conflict
-              let expected = expectedHint(for: terms, at: index)
+              let expected = expectedHint(logTerms: terms, prevLogIndex: index)
               try check.expect(
                 hint == expected,
                 "S1 failed the consistency check at index \(index), but didn't reply with the "
@@ -47,14 +47,14 @@ extension ReplicationChecks {
         ([1, 2, 3, 4], [1, 1, 1]), ([4, 4, 4], [1, 2, 3, 3, 3]),
         ([1, 2, 2, 6], [1, 2, 2, 2, 2, 3]),
       ] {
-        try checkRepair(of: peerTerms, from: leaderTerms, entriesPerTerm: 40, check)
+        try checkRepair(peerTerms: peerTerms, leaderTerms: leaderTerms, entriesPerTerm: 40, check)
       }
     }
 
     // The hang detector stops a server that copies the log for each entry that it skips.
     Check("4.11.any-hint", "A leader follows a hint quickly, no matter how far back it points.") {
       check in
-      try checkRepair(of: [1, 2], from: [1, 3], entriesPerTerm: 100_000, check)
+      try checkRepair(peerTerms: [1, 2], leaderTerms: [1, 3], entriesPerTerm: 100_000, check)
     }
   }
 
@@ -70,7 +70,9 @@ extension ReplicationChecks {
   }
 
   /// Returns the correct hint for a log with the given terms. See `AppendEntries.Conflict`.
-  private static func expectedHint(for terms: [Int], at index: Int) -> AppendEntries.Conflict {
+  private static func expectedHint(logTerms terms: [Int], prevLogIndex index: Int)
+    -> AppendEntries.Conflict
+  {
     guard index <= terms.count else {
       return AppendEntries.Conflict(term: nil, firstIndex: LogIndex(terms.count + 1))
     }
@@ -81,7 +83,7 @@ extension ReplicationChecks {
 
   /// Checks that S1 uses S2's hints to find where their logs match.
   private static func checkRepair(
-    of peerTerms: [Int], from leaderTerms: [Int], entriesPerTerm count: Int, _ check: CheckContext
+    peerTerms: [Int], leaderTerms: [Int], entriesPerTerm count: Int, _ check: CheckContext
   ) throws {
     try check.runOnce { simulation in
       func saved(_ terms: [Int]) -> PersistentState {

@@ -12,7 +12,7 @@ extension ReplicationChecks {
 
     Check(
       "4.11.at-once", "A leader sends a command immediately if no other command is in flight.",
-      calling: "propose(command)"
+      call: "propose(command)"
     ) { check in
       for servers in 2...5 {
         for olderEntries in [0, 2] {
@@ -43,7 +43,7 @@ extension ReplicationChecks {
 
     Check(
       "4.11.meanwhile", "Commands that arrive during a round trip are sent as soon as it ends.",
-      calling: "receive(reply, from: peer, to: request)"
+      call: "receive(reply, from: peer, to: request)"
     ) { check in
       for servers in 2...5 {
         try check.withServer(
@@ -66,11 +66,11 @@ extension ReplicationChecks {
 
     Check(
       "4.11.no-storm", "An eager leader sends each peer at most two requests per command.",
-      calling: "heartbeatIntervalElapsed()"
+      call: "heartbeatIntervalElapsed()"
     ) { check in
       for servers in 3...5 {
         try check.runSeeds(2) { simulation in
-          let followers = ModelFollowers(RaftTesting.peers(of: 1, in: servers))
+          let followers = ModelFollowers(RaftTesting.peers(of: 1, clusterSize: servers))
           let harness = ServerHarness<State>(simulation, servers: servers) {
             followers.reply(
               $0, $1, after: .microseconds(5_000 + simulation.randomInt(below: 10_000)))

@@ -12,16 +12,16 @@ internal import Simulator
 extension ReplicationChecks {
   @Checks static var entrySendingChecks: [Check] {
     let shared = HeartbeatChecks<State>(step: "4.3", reply: .unreachable(after: .milliseconds(250)))
-    Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§5.3")
+    Checks.defaults(call: "heartbeatIntervalElapsed()", section: "§5.3")
 
-    shared.leaderOnly
+    shared.sendsOnlyAsLeader
     shared.sendsToPeersOnly
     shared.sendsToEveryPeer
     shared.sendsConcurrently
     shared.restartsTimer
     shared.slowPeer
     shared.unreachablePeer
-    shared.slowReplies
+    shared.waitsForSlowReplies
 
     Check(
       "4.3.as-of-now", "Each request is built when it's sent, so it includes the latest commands."
@@ -63,12 +63,12 @@ extension ReplicationChecks {
       }
     }
 
-    shared.ownTerm
+    shared.sendsOwnTerm
 
     // This check needs the handler from step 4.5 so that the peers' progress can differ.
     Check(
       "4.3.its-own-part", "Each peer gets the entries that it's missing.",
-      preparing: { check in try check.runOnce { _ = await makeLeaderWithUnevenPeers($0) } },
+      preparation: { check in try check.runOnce { _ = await makeLeaderWithUnevenPeers($0) } },
       { check in
         try check.runSeeds(20) { simulation in
           let harness = await makeLeaderWithUnevenPeers(simulation)
@@ -99,7 +99,7 @@ extension ReplicationChecks {
     Check(
       "4.3.one-moment",
       "A request is built atomically, so all of its fields reflect the same moment.",
-      preparing: {
+      preparation: {
         try $0.runOnce { simulation in
           let harness = await deposeWhileSending(simulation, servers: 2).harness
           await harness.wait(until: .milliseconds(10))

@@ -70,7 +70,7 @@ extension ServerHarness where State: ReplicationChapter {
   }
 
   /// Replaces S1's log from `index` onward with another leader's entries, and commits them.
-  func overwriteLog(from index: LogIndex, by leader: ServerID = 3, term: Term = 5) async {
+  func overwriteLog(from index: LogIndex, leader: ServerID = 3, term: Term = 5) async {
     let log = await log
     let count = max(1, log.lastIndex.number - index.number + 1)
     let entries = (1...count).map { LogEntry(term: term, command: Command("z\($0)")) }

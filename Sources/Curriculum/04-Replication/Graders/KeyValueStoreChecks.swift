@@ -10,7 +10,7 @@ internal import Simulator
 /// sees two keys. Both designs are deterministic, so the checks accept either.
 extension ReplicationChecks {
   @Checks static var keyValueStoreChecks: [Check] {
-    Checks.defaults(calling: "apply(operation)", section: section)
+    Checks.defaults(call: "apply(operation)", section: section)
 
     scriptedCheck(
       "4.8.put", "A get returns the last value that was written to its key.",
@@ -66,7 +66,7 @@ extension ReplicationChecks {
           + trickyStrings.map { (.get(key: $0), .value(nil)) }, check)
     }
 
-    manyKeys
+    manyKeysCheck
 
     Check("4.8.independent", "Stores have value semantics, so each copy is independent.") {
       check in
@@ -149,18 +149,18 @@ extension ReplicationChecks {
       ])
   }
 
-  private typealias Exchange = (operation: KeyValue.Operation, answer: KeyValue.Answer)
+  private typealias ScriptStep = (operation: KeyValue.Operation, answer: KeyValue.Answer)
 
   private static func scriptedCheck(
-    _ id: String, _ statement: String, _ exchanges: [Exchange]
+    _ id: String, _ statement: String, _ exchanges: [ScriptStep]
   ) -> Check {
-    Check(id, statement, section: section, calling: "apply(operation)") { check in
+    Check(id, statement, section: section, call: "apply(operation)") { check in
       try runScript(exchanges, check)
     }
   }
 
   /// Applies the operations to an empty store and checks each answer.
-  private static func runScript(_ exchanges: [Exchange], _ check: CheckContext) throws {
+  private static func runScript(_ exchanges: [ScriptStep], _ check: CheckContext) throws {
     var store = State.Store()
     var earlierOperations: [KeyValue.Operation] = []
     for (operation, expected) in exchanges {
@@ -193,7 +193,7 @@ extension ReplicationChecks {
   }
 
   /// Catches a store that limits the number of keys or evicts old keys.
-  private static var manyKeys: Check {
+  private static var manyKeysCheck: Check {
     let keys = (1...5_000).map { "k\($0)" }
     return scriptedCheck(
       "4.8.many-keys", "A key keeps its value until it's deleted, even in a large store.",

@@ -10,11 +10,11 @@ internal import Simulator
 /// client's index. It may also respond "applied" if the command is committed after all. It must
 /// never leave a client waiting forever.
 extension ReplicationChecks {
-  private static var x: Command { KeyValue.Operation.put(key: "a", value: "x").command }
-  private static var y: Command { KeyValue.Operation.put(key: "a", value: "y").command }
+  private static var putX: Command { KeyValue.Operation.put(key: "a", value: "x").command }
+  private static var putY: Command { KeyValue.Operation.put(key: "a", value: "y").command }
 
   @Checks static var leadershipLossChecks: [Check] {
-    Checks.defaults(calling: "submit(command)", section: "§8")
+    Checks.defaults(call: "submit(command)", section: "§8")
 
     Check(
       "4.9.unknown", "If a leader is deposed before it sees the commit, the outcome is \"unknown\"."
@@ -31,7 +31,7 @@ extension ReplicationChecks {
             }
             await harness.makeLeader()
             let clients = HarnessClients(harness)
-            for command in [x, y] { clients.submit(command) }
+            for command in [putX, putY] { clients.submit(command) }
             await harness.settle()
             if sendsEntriesFirst || cause == "a reply" { harness.fireHeartbeatTimer() }
             if cause == "a candidate's request" { await harness.deliverTerm5VoteRequest() }
@@ -39,7 +39,7 @@ extension ReplicationChecks {
             await harness.overwriteLog(from: 1)
             await harness.settle()
             try await expectUnknownOrApplied(
-              clients, [x, y], check,
+              clients, [putX, putY], check,
               "S1 was deposed by \(cause). Then other entries replaced its commands.")
           }
         }
@@ -54,7 +54,7 @@ extension ReplicationChecks {
         try check.withServer(State.self) { harness in
           await harness.makeLeader()
           let clients = HarnessClients(harness)
-          for command in [x, y] { clients.submit(command) }
+          for command in [putX, putY] { clients.submit(command) }
           await harness.settle()
           let log = await harness.log
           // S3 has S1's log, possibly minus the last entry, and commits that log with a new entry.
@@ -65,7 +65,7 @@ extension ReplicationChecks {
               entries: [LogEntry(term: 5, command: "z")], leaderCommit: index.next))
           await harness.settle()
           try await expectUnknownOrApplied(
-            clients, [x, y], check,
+            clients, [putX, putY], check,
             "S3 took over and committed \(missingEntries == 0 ? "both" : "one") of S1's commands.")
         }
       }
@@ -85,7 +85,7 @@ extension ReplicationChecks {
         }
         let clients = HarnessClients(harness)
         await harness.makeLeader()
-        for command in [x, y] { clients.submit(command) }
+        for command in [putX, putY] { clients.submit(command) }
         await harness.settle()
         let index = await harness.log.lastIndex
         // S3 overwrites the first command with an entry that isn't committed yet.
@@ -100,7 +100,7 @@ extension ReplicationChecks {
         await harness.run(until: .seconds(1))
         try await expectApplied(clients, commands, check, "S1 was deposed by S3, then reelected.")
         try await expectUnknownOrApplied(
-          clients, [x, y], check,
+          clients, [putX, putY], check,
           "S1 accepted two commands, which S3 overwrote. Then S1 was reelected.")
       }
     }
@@ -127,7 +127,7 @@ extension ReplicationChecks {
   }
 
   @Checks static var clientRaceChecks: [Check] {
-    Checks.defaults(calling: "submit(command)", section: "§8")
+    Checks.defaults(call: "submit(command)", section: "§8")
 
     Check(
       "4.9.client-gone",
@@ -173,7 +173,7 @@ extension ReplicationChecks {
       try check.runEverySchedule { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3)
         await harness.makeLeader()
-        HarnessClients(harness).submit(x)
+        HarnessClients(harness).submit(putX)
         simulation.spawn { await harness.deliverTerm5VoteRequest() }
         await harness.settle()
         let log = await harness.log
@@ -188,7 +188,7 @@ extension ReplicationChecks {
       "4.9.every-order",
       "Each client gets one response, no matter how submissions and term changes interleave."
     ) { check in
-      for (servers, sendsHeartbeat, commands) in [(3, false, [x, y]), (2, true, [x])] {
+      for (servers, sendsHeartbeat, commands) in [(3, false, [putX, putY]), (2, true, [putX])] {
         try check.runEverySchedule { simulation in
           let harness = ServerHarness<State>(simulation, servers: servers) { _, _ in
             .heartbeat(success: true)

@@ -4,7 +4,7 @@ internal import RaftTesting
 
 extension CheckContext {
   /// Returns a violation that shows where a peer's log stops matching the leader's.
-  func notCaughtUp(
+  func catchUpViolation(
     _ peer: ServerID, _ followers: ModelFollowers, _ log: Log, _ summary: String,
     _ facts: [Fact] = []
   ) -> RuleViolation {

@@ -10,7 +10,7 @@ internal import Tracing
 extension ReplicationChecks {
   /// Simulates `runs` clusters for `seconds` virtual seconds each, with clients and faults,
   /// checking every invariant.
-  static func churn(_ runs: Int, servers: Int, seconds: Int) throws {
+  static func runChurn(runs: Int, servers: Int, seconds: Int) throws {
     for seed in 1...UInt64(max(runs, 1)) {
       let end = Duration.seconds(seconds)
       let run = ClusterRun(
@@ -18,7 +18,7 @@ extension ReplicationChecks {
         duration: end, limits: SimulationLimits(maxSteps: .max))
       try requireNoViolations(
         run.outcome { cluster in
-          let clients = ClientPool(of: cluster, seed: seed)
+          let clients = ClientPool(cluster: cluster, seed: seed)
           await cluster.run(for: end)
           await clients.stop()
         })
@@ -27,7 +27,7 @@ extension ReplicationChecks {
 
   /// Proposes the given number of commands, 50 per virtual millisecond, and runs until every server
   /// has applied them all.
-  static func replicate(_ commands: Int, servers: Int) throws {
+  static func replicate(commands: Int, servers: Int) throws {
     let isDone = Mutex(false)
     let run = ClusterRun(
       serverTypes(servers), seed: 1, duration: .zero, limits: SimulationLimits(maxSteps: .max))
@@ -37,7 +37,7 @@ extension ReplicationChecks {
         guard let leader = cluster.liveness.agreement?.leader else { return }
         for number in 1...max(commands, 1) {
           let put = KeyValue.Operation.put(key: "\(number % 100)", value: "\(number)")
-          await cluster.propose(put.command, at: leader)
+          await cluster.propose(put.command, to: leader)
           if number.isMultiple(of: 50) { await cluster.run(for: .milliseconds(1)) }
         }
         let lastIndex = LogIndex(commands)
@@ -52,14 +52,14 @@ extension ReplicationChecks {
   }
 
   /// Returns the first `count` events of a five-server run, to test the rendering of long traces.
-  static func trace(events count: Int) throws -> Trace {
+  static func trace(eventCount count: Int) throws -> Trace {
     var options = ClusterOptions()
     options.isTraced = true
     let run = ClusterRun(
       serverTypes(5), seed: 1, duration: .zero, options: options,
       limits: SimulationLimits(maxSteps: .max))
     let outcome = try run.outcome { cluster in
-      let clients = ClientPool(of: cluster, seed: 1)
+      let clients = ClientPool(cluster: cluster, seed: 1)
       // Five servers and their clients produce over 1,000 events per second.
       await cluster.run(for: .milliseconds(max(count, 1)))
       await clients.stop()

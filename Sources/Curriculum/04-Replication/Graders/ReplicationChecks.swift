@@ -23,10 +23,10 @@ enum ReplicationChecks<State: ReplicationChapter>: ClusterGrader {
   /// Returns a step's handler checks, followed by the checks for its `async` methods.
   private static func allChecks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
-    case "4.1": Rules.checks(forStep: 1, calling: "receive(request)") + [longLogs]
+    case "4.1": Rules.checks(forStep: 1, calling: "receive(request)") + [longLogCheck]
     case "4.2": Rules.checks(forStep: 2, calling: "propose(command)")
     case "4.3": Rules.checks(forStep: 3, calling: "entries(for: peer)") + entrySendingChecks
-    case "4.4": Rules.checks(forStep: 4, calling: "receive(request)") + [fullMessage]
+    case "4.4": Rules.checks(forStep: 4, calling: "receive(request)") + [largeRequestCheck]
     case "4.5":
       Rules.checks(forStep: 5, calling: "receive(reply, from: peer, to: request)")
         + appendReplyChecks
@@ -35,10 +35,10 @@ enum ReplicationChecks<State: ReplicationChapter>: ClusterGrader {
     case "4.8": keyValueStoreChecks
     case "4.9": clientResponseChecks
     case "4.10":
-      cluster
+      clusterChecks
         + extraRuns(
           runs,
-          of: [
+          matrix: [
             (.random, servers: 1...5), (.unreliable, servers: 3...5),
             (.figure8Unreliable, servers: 5...5),
           ])

@@ -12,12 +12,12 @@ extension ReplicationChecks: BenchmarkProvider, ModelCheckProvider {
   static func benchmark(_ options: RunOptions) throws -> RunOutput? {
     let servers = options.number(.servers, default: 5)
     if let commands = options[.commands].flatMap(Int.init) {
-      try replicate(commands, servers: servers)
+      try replicate(commands: commands, servers: servers)
     } else if let events = options[.events].flatMap(Int.init) {
-      return .trace(try trace(events: events))
+      return .trace(try trace(eventCount: events))
     } else {
-      try churn(
-        options.number(.runs, default: 1), servers: servers,
+      try runChurn(
+        runs: options.number(.runs, default: 1), servers: servers,
         seconds: options.number(.seconds, default: 10))
     }
     return .lines(["\(ProcessGuard.peakMemory)"])

@@ -26,17 +26,22 @@ extension SearchSetup {
 extension PaperLogs {
   /// A minimal version of Figure 8, just before (c): only S1 has an entry from term 2, and S3 has
   /// an entry from term 3.
-  static let smallFigure8 = [disk(1, 2, term: 3), disk(1, term: 3), disk(1, 3, term: 3)]
+  static let smallFigure8 = [
+    disk(1, 2, currentTerm: 3), disk(1, currentTerm: 3), disk(1, 3, currentTerm: 3),
+  ]
 
   /// A future leader, a follower that's behind, and a follower with uncommitted entries.
   static let smallFigure7 = [
-    disk(1, 1, 4, 4, term: 4), disk(1, term: 4), disk(1, 1, 2, 2, 2, term: 3),
+    disk(1, 1, 4, 4, currentTerm: 4), disk(1, currentTerm: 4), disk(1, 1, 2, 2, 2, currentTerm: 3),
   ]
 
-  static let emptyFollower = [disk(1, 1, term: 1), disk(1, 1, term: 1), disk(term: 0)]
+  static let emptyFollower = [
+    disk(1, 1, currentTerm: 1), disk(1, 1, currentTerm: 1), disk(currentTerm: 0),
+  ]
 
   /// S1 and S2 have the most up-to-date log, but two of four servers aren't a quorum.
   static let fourServers = [
-    disk(1, 2, term: 2), disk(1, 2, term: 2), disk(1, term: 2), disk(1, 1, term: 1),
+    disk(1, 2, currentTerm: 2), disk(1, 2, currentTerm: 2), disk(1, currentTerm: 2),
+    disk(1, 1, currentTerm: 1),
   ]
 }

@@ -4,15 +4,15 @@ internal import RaftTesting
 
 extension ReplicationScenario: ClusterScenario {
   static let properties = ClusterProperties(
-    step: "4.10", election: .elects, agreement: .agrees, recovery: .catchesUp,
-    linearizability: .linearizable, safety: .safe)
+    step: "4.10", election: .electsLeader, agreement: .agreement, recovery: .catchesUp,
+    linearizability: .linearizable, safety: .safety)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     switch self {
     case .rpcBytes: options.isTraced = true
     case .unreliable, .figure8Unreliable: options.conditions = .unreliable
     case .figure7: options.disks = PaperLogs.figure7(seed: seed)
-    case .figure8: options.disks = PaperLogs.figure8
+    case .figure8: options.disks = PaperLogs.runFigure8
     default: break
     }
   }
@@ -21,43 +21,43 @@ extension ReplicationScenario: ClusterScenario {
     guard self == .random else { return .none }
     let downCount = seed.isMultiple(of: 2) ? (count - 1) / 2 : 0
     return FaultPlan.seeded(
-      seed, servers: count, until: .seconds(2), kinds: [.all, .consumers], leavingDown: downCount)
+      seed, servers: count, until: .seconds(2), kinds: [.all, .consumers], downCount: downCount)
   }
 
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     switch self {
-    case .none: return try await harness.noFaults()
-    case .unreliable: return try await harness.unreliable()
-    case .random: return try await harness.churn(plan)
-    case .minorityDown: try await harness.minorityDown()
-    case .concurrentStarts: try await harness.concurrentStarts()
-    case .unacknowledged: try await harness.unacknowledged()
-    case .everyServer: try await harness.everyServer()
-    case .oddCommands: try await harness.oddCommands()
-    case .blockedConsumer: try await harness.blockedConsumer()
-    case .rpcBytes: try await harness.rpcBytes()
-    case .rpcCount: try await harness.rpcCount()
-    case .followerFailure: try await harness.followerFailure()
-    case .leaderFailure: try await harness.leaderFailure()
-    case .failAgree: try await harness.failAgree()
-    case .failNoAgree: try await harness.failNoAgree()
-    case .rejoin: try await harness.rejoin()
-    case .backup: try await harness.backup()
-    case .isolatedLeader: try await harness.isolatedLeader()
-    case .shortLog: try await harness.shortLog()
-    case .callDrops: try await harness.callDrops()
-    case .leaderBriefly: try await harness.leaderBriefly()
-    case .oneWay: try await harness.oneWay()
-    case .pausedLeader: try await harness.pausedLeader()
-    case .followerCrashes: try await harness.followerCrashes()
-    case .leaderCrashes: try await harness.leaderCrashes()
-    case .allCrash: try await harness.allCrash()
-    case .voterCrashes: try await harness.voterCrashes()
-    case .crashEveryMessage: try await harness.crashEveryMessage()
-    case .figure7: try await harness.figure7()
-    case .figure8: try await harness.figure8()
-    case .figure8Crashes: try await harness.figure8Crashes()
-    case .figure8Unreliable: try await harness.figure8Unreliable()
+    case .none: return try await harness.runWithoutFaults()
+    case .unreliable: return try await harness.runUnreliableNetwork()
+    case .random: return try await harness.runChurn(plan)
+    case .minorityDown: try await harness.runMinorityDown()
+    case .concurrentProposals: try await harness.runConcurrentProposals()
+    case .unacknowledged: try await harness.runPipelinedCommands()
+    case .proposalsEverywhere: try await harness.runProposalsEverywhere()
+    case .unusualCommands: try await harness.runUnusualCommands()
+    case .blockedConsumer: try await harness.runBlockedConsumer()
+    case .rpcBytes: try await harness.checkRPCBytes()
+    case .rpcCount: try await harness.checkRPCCount()
+    case .followerFailure: try await harness.runFollowerFailure()
+    case .leaderFailure: try await harness.runLeaderFailure()
+    case .followerRejoins: try await harness.runFollowerRejoin()
+    case .noQuorum: try await harness.runQuorumLoss()
+    case .rejoin: try await harness.runLeaderRejoin()
+    case .backup: try await harness.runLogBacktracking()
+    case .isolatedLeader: try await harness.runIsolatedLeader()
+    case .shortLog: try await harness.runShortLog()
+    case .droppedRPCs: try await harness.runDroppedRPCs()
+    case .briefIsolation: try await harness.runBriefIsolation()
+    case .oneWayLinks: try await harness.runOneWayLinks()
+    case .pausedLeader: try await harness.runPausedLeader()
+    case .followerCrashes: try await harness.runFollowerCrash()
+    case .leaderCrashes: try await harness.runLeaderCrashes()
+    case .allCrash: try await harness.runClusterCrash()
+    case .voterCrashes: try await harness.runVoterCrash()
+    case .crashAfterSending: try await harness.runCrashAfterSending()
+    case .figure7: try await harness.runFigure7()
+    case .figure8: try await harness.runFigure8()
+    case .figure8Crashes: try await harness.runFigure8Crashes()
+    case .figure8Unreliable: try await harness.runFigure8Unreliable()
     }
     return []
   }

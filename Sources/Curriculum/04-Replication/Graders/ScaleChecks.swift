@@ -9,10 +9,10 @@ internal import Synchronization
 /// Checks for bugs that appear only at scale: long logs, many clients, and long outages.
 extension ReplicationChecks {
   /// Catches a server that packs the term and index into one integer, where the index can overflow.
-  static var longLogs: Check {
+  static var longLogCheck: Check {
     Check(
       "4.1.long-logs", "A higher last term wins, even against a log of ten million entries.",
-      section: "§5.4.1", calling: "receive(request)"
+      section: "§5.4.1", call: "receive(request)"
     ) { check in
       try check.runOnce { simulation in
         let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
@@ -28,10 +28,10 @@ extension ReplicationChecks {
   }
 
   /// Catches a follower that acknowledges a whole request after appending only part of it.
-  static var fullMessage: Check {
+  static var largeRequestCheck: Check {
     Check(
       "4.4.full-message", "A follower reports success only if it has every entry in the request.",
-      section: "§5.3", calling: "receive(request)"
+      section: "§5.3", call: "receive(request)"
     ) { check in
       try check.withServer(State.self) { harness in
         let entries = Array(repeating: LogEntry(term: 1, command: "a"), count: 1_000)
@@ -46,10 +46,10 @@ extension ReplicationChecks {
   }
 
   /// Catches a limit on the number of pending commands or waiting clients.
-  static var manyClients: Check {
+  static var manyClientsCheck: Check {
     Check(
       "4.9.many", "A leader accepts and answers a thousand concurrent clients.",
-      section: "§8", calling: "submit(command)"
+      section: "§8", call: "submit(command)"
     ) { check in
       try check.withServer(State.self, reply: .heartbeat(success: true, after: .milliseconds(30))) {
         harness in
@@ -74,10 +74,10 @@ extension ReplicationChecks {
 
   /// Catches counters that leak on lost messages, a leader that gives up on a peer, and a limit on
   /// backtracking.
-  static var longAbsentPeer: Check {
+  static var longOutageCheck: Check {
     Check(
       "4.5.comes-back", "A peer gets everything it missed, no matter how long it was unreachable.",
-      section: "§5.3", calling: "heartbeatIntervalElapsed()"
+      section: "§5.3", call: "heartbeatIntervalElapsed()"
     ) { check in
       try check.runOnce { simulation in
         let followers = ModelFollowers([2, 3])
@@ -102,7 +102,7 @@ extension ReplicationChecks {
         let log = await harness.log
         guard let peer = followers.peers(differingFrom: log).first else { return }
         let lastRequest = harness.appendEntries(to: peer).last?.message.fullDescription
-        throw check.notCaughtUp(
+        throw check.catchUpViolation(
           peer, followers, log,
           "S2 was unreachable while S1 won 30 elections, and 10 s after it came back, \(peer) "
             + "still hadn't caught up.", [Fact("last request", lastRequest ?? "none")])

@@ -9,13 +9,13 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
   /// The largest possible minority never starts.
   case minorityDown = "minority-down"
   /// Many tasks propose commands concurrently (ConcurrentStarts).
-  case concurrentStarts = "concurrent-starts"
+  case concurrentProposals = "concurrent-starts"
   /// Commands arrive while earlier commands are still unacknowledged.
   case unacknowledged
   /// Every server receives commands at the same time, even during elections.
-  case everyServer = "every-server"
+  case proposalsEverywhere = "every-server"
   /// Commands that are empty, a megabyte long, or full of unusual Unicode.
-  case oddCommands = "odd-commands"
+  case unusualCommands = "odd-commands"
   /// On some servers, the consumer of `commits` is blocked for a while.
   case blockedConsumer = "blocked-consumer"
   /// With no faults, each command is sent to each peer about once (RPCBytes).
@@ -28,9 +28,9 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
   /// One leader after another is isolated, until no quorum is left (LeaderFailure).
   case leaderFailure = "leader-failure"
   /// A follower is isolated and then rejoins (FailAgree; CommitWithDisconnectionAndRecover).
-  case failAgree = "fail-agree"
+  case followerRejoins = "fail-agree"
   /// Most followers are isolated and then rejoin (FailNoAgree; NoCommitWithNoQuorum).
-  case failNoAgree = "fail-no-agree"
+  case noQuorum = "fail-no-agree"
   /// A deposed leader rejoins with entries that no other server has (Rejoin).
   case rejoin
   /// Leaders in minority partitions collect entries that are never committed (Backup).
@@ -41,11 +41,11 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
   /// A follower rejoins with a short log and a high term.
   case shortLog = "short-log"
   /// The leader's messages are briefly dropped while a client waits (CommitAfterCallDrops).
-  case callDrops = "call-drops"
+  case droppedRPCs = "call-drops"
   /// The leader is isolated for less than an election timeout (DisconnectLeaderBriefly).
-  case leaderBriefly = "leader-briefly"
+  case briefIsolation = "leader-briefly"
   /// Links fail in only one direction.
-  case oneWay = "one-way"
+  case oneWayLinks = "one-way"
   /// The leader is paused for a while.
   case pausedLeader = "paused-leader"
 
@@ -58,7 +58,7 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
   /// A server crashes after voting, and another candidate then asks for its vote in the same term.
   case voterCrashes = "voter-crashes"
   /// Servers crash after sending one message, then two messages, and so on.
-  case crashEveryMessage = "crash-every-message"
+  case crashAfterSending = "crash-every-message"
   /// The paper's Figure 7: a new leader whose followers' logs diverge in every possible way.
   case figure7 = "figure-7"
   /// The paper's Figure 8: an entry from an earlier term that's stored on a quorum.
@@ -77,10 +77,10 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
 
 extension ReplicationScenario {
   /// The supported cluster sizes.
-  public var sizes: ClosedRange<Int> {
+  public var clusterSizes: ClosedRange<Int> {
     switch self {
-    case .none, .minorityDown, .concurrentStarts, .unacknowledged, .oddCommands, .rpcBytes,
-      .rpcCount, .unreliable, .random, .everyServer:
+    case .none, .minorityDown, .concurrentProposals, .unacknowledged, .unusualCommands, .rpcBytes,
+      .rpcCount, .unreliable, .random, .proposalsEverywhere:
       1...5
     case .voterCrashes: 3...3
     case .backup, .figure7, .figure8: 5...5

@@ -22,12 +22,12 @@ extension Chapter {
       Step("4.10", "The cluster", []),
       Step(
         "4.11", "Fast log backtracking", ["conflict", "backingUp"], isOptional: true,
-        field: "conflict"),
+        fallbackField: "conflict"),
     ],
-    inheriting: [InheritedFile(file: "Elections.swift", chapter: 3)],
-    features: [.cluster, .ownServer, .keyValueStore],
+    inheritedFiles: [InheritedFile(name: "Elections.swift", chapter: 3)],
+    features: [.cluster, .learnerImplementsServer, .keyValueStore],
     simulation: .init(
-      .clusters(ReplicationScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
+      .clusters(ReplicationScenario.allCases.map { .init($0.rawValue, servers: $0.clusterSizes) }),
       "your chapter 4 cluster, showing its clients and every server's log"),
     suggestions: [
       .init("simulate 4 --faults random --seed 3", "run your store under random faults"),

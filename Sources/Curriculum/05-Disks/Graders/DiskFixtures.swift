@@ -38,7 +38,7 @@ extension PersistentState: Describable {
   /// Returns whether a restart from this state loses nothing from `states[offset]`.
   ///
   /// - Parameter states: The server's states, oldest first.
-  func covers(_ offset: Int, of states: [PersistentState]) -> Bool {
+  func covers(stateAt offset: Int, in states: [PersistentState]) -> Bool {
     let required = states[offset]
     guard currentTerm >= required.currentTerm, !revokesVote(of: required) else { return false }
     // Ignore entries that a newer leader later overwrote, because they weren't committed.
@@ -58,7 +58,7 @@ extension DisksChecks {
     _ id: String, _ statement: String, section: String = "chapter 5", calling call: String,
     _ body: @escaping @Sendable (isolated State, CheckContext) throws -> Void
   ) -> Check {
-    Check(id, statement, section: section, calling: call) { check in
+    Check(id, statement, section: section, call: call) { check in
       try check.withServer(State.self, servers: 3) { harness in
         try await harness.server.visit { try body($0, check) }
       }

@@ -23,11 +23,11 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   var server: State { base.server }
 
   init(
-    _ simulation: Simulation, on contents: DiskContents = DiskContents(), servers: Int = 3,
+    _ simulation: Simulation, contents: DiskContents = DiskContents(), servers: Int = 3,
     _ script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() }
   ) {
     folder = SimulatedFolder(
-      contents, in: simulation, seed: UInt64(simulation.randomInt(below: 1 << 30)))
+      contents, simulation: simulation, seed: UInt64(simulation.randomInt(below: 1 << 30)))
     base = ServerHarness(simulation, servers: servers, folder: folder, script)
     let timer = RecordedTimer()
     reader = State(
@@ -95,15 +95,16 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   ///
   /// Directory entries count as durable here, because `open` is responsible for syncing them.
   func durableState(
-    leaving survivingWrites: DiskContents.SurvivingWrites = .nothing
+    survivingWrites: DiskContents.SurvivingWrites = .nothing
   ) async -> PersistentState? {
-    await recoverState(from: folder.contents, leaving: survivingWrites)
+    await recoverState(from: folder.contents, survivingWrites: survivingWrites)
   }
 
   private func recoverState(
-    from contents: DiskContents, leaving survivingWrites: DiskContents.SurvivingWrites = .nothing
+    from contents: DiskContents, survivingWrites: DiskContents.SurvivingWrites = .nothing
   ) async -> PersistentState? {
-    let files = contents.withSyncedDirectory.afterPowerFailure(leaving: survivingWrites).files
+    let files = contents.withSyncedDirectory.afterPowerFailure(survivingWrites: survivingWrites)
+      .files
     return await reader.visit { reader in
       try? reader.replay(files.flatMap { try reader.records(in: $0.bytes).changes })
     }
@@ -115,7 +116,8 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   ) async throws {
     let disk = await durableState()
     try check.expect(
-      disk?.covers(index, of: states) == true, summary, history.map { [Fact("history", $0)] } ?? [],
+      disk?.covers(stateAt: index, in: states) == true, summary,
+      history.map { [Fact("history", $0)] } ?? [],
       expected: Optional(states[index]).diskDescription, actual: disk.diskDescription)
   }
 
@@ -129,10 +131,10 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   }
 
   /// Returns a harness whose server has recovered from `contents`.
-  static func opened(
-    on contents: DiskContents, in simulation: Simulation
+  static func recovered(
+    from contents: DiskContents, in simulation: Simulation
   ) async throws -> DiskHarness {
-    let harness = DiskHarness(simulation, on: contents)
+    let harness = DiskHarness(simulation, contents: contents)
     try await harness.server.open()
     _ = await harness.recordState()
     return harness

@@ -25,7 +25,8 @@ enum DisksChecks<State: DisksChapter>: ClusterGrader {
     case "5.8": leaderDiskChecks
     case "5.9": rewriteChecks
     case "5.10":
-      clusterChecks + extraRuns(runs, of: [(.random, servers: 1...5), (.powerCut, servers: 2...5)])
+      clusterChecks
+        + extraRuns(runs, matrix: [(.random, servers: 1...5), (.powerCut, servers: 2...5)])
     case "5.11": groupCommitChecks
     default: []
     }

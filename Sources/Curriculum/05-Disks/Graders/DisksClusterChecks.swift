@@ -48,7 +48,7 @@ extension DisksScenario: ClusterScenario {
     for (index, entry) in plan.faults.enumerated() where index.isMultiple(of: 2) {
       guard case .crash(let id) = entry.fault else { continue }
       plan.faults[index] = .init(
-        entry.time, .powerFailure(id, leaving: .partial(seed &+ UInt64(index))))
+        entry.time, .powerFailure(id, survivingWrites: .partial(seed &+ UInt64(index))))
     }
     return plan
   }
@@ -64,7 +64,7 @@ extension DisksScenario: ClusterScenario {
       harness.cluster.schedule(plan)
       if self == .none { await harness.cluster.run(for: .milliseconds(800)) }
       if let fault = DiskFault(rawValue: rawValue) { try await harness.injectDiskFault(fault) }
-      await harness.cluster.run(for: plan.end)
+      await harness.cluster.run(for: plan.endTime)
     } then: {
       try await harness.recover()
     }
@@ -76,7 +76,7 @@ extension ClusterHarness {
   /// only remaining copy of the write is on the follower's disk.
   fileprivate func verifyWriteSurvivesPowerFailure() async throws {
     let leader = try await waitForLeader("after the cluster started")
-    let others = others(than: leader)
+    let others = otherServers(excluding: leader)
     cluster.apply(.isolate(others[0]))
     try await write("1")
     cluster.apply(.crash(leader))
@@ -87,7 +87,7 @@ extension ClusterHarness {
     let newLeader = try await waitForLeader("after \(others[1]) restarted", excluding: leader)
     // Committing a command in the new term also commits the entries from earlier terms.
     let read = await cluster.submit(
-      KeyValue.Operation.get(key: "x").command, at: newLeader, timeout: .seconds(1))
+      KeyValue.Operation.get(key: "x").command, to: newLeader, timeout: .seconds(1))
     if read == .answered(.applied(.value("1"))) { return }
     let actual =
       if case .answered(let outcome) = read { outcome.shortDescription } else { "no response" }

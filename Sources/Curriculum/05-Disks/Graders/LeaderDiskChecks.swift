@@ -7,7 +7,7 @@ internal import Simulator
 /// Steps 5.8 and 5.11: counting the leader's own disk, and group commit.
 extension DisksChecks {
   @Checks static var leaderDiskChecks: [Check] {
-    Checks.defaults(calling: "submit(command)")
+    Checks.defaults(call: "submit(command)")
 
     Check(
       "5.8.own-disk",
@@ -21,7 +21,7 @@ extension DisksChecks {
           try check.runSeeds(1) { simulation in
             let harness = await makeLeader(
               servers: servers, responsivePeers: responsivePeers, in: simulation)
-            if wasLeaderBefore { try await harness.leadAgainWithFewerEntries() }
+            if wasLeaderBefore { try await harness.reelectWithShorterLog() }
             let history = "S1's disk is slow" + (wasLeaderBefore ? "; its log was once longer" : "")
             harness.folder.syncLatency = 20_000...60_000
             for text in ["a", "b"] { simulation.spawn { _ = await harness.submit(text) } }
@@ -79,7 +79,7 @@ extension DisksChecks {
     Check(
       "5.8.by-copies",
       "As in chapter 4, a leader commits by counting replicas only for entries from its own term.",
-      section: "§5.4.2", calling: "advanceCommitIndex()"
+      section: "§5.4.2", call: "advanceCommitIndex()"
     ) { check in
       try check.runOnce { simulation in
         let harness = DiskHarness<State>(simulation) { message, _ in
@@ -154,7 +154,7 @@ extension DisksChecks {
   @Checks static var groupCommitChecks: [Check] {
     Check(
       "5.11.one-sync", "Saves that queue up while the disk is busy share the next fsync.",
-      section: "chapter 5, step 5.11", calling: "save()"
+      section: "chapter 5, step 5.11", call: "save()"
     ) { check in
       try check.runOnce { simulation in
         let harness = DiskHarness<State>(simulation)
@@ -183,7 +183,7 @@ extension DisksChecks {
 
 extension DiskHarness {
   /// Makes S1 save several entries, replaces them with one entry from S2, and reelects S1.
-  fileprivate func leadAgainWithFewerEntries() async throws {
+  fileprivate func reelectWithShorterLog() async throws {
     for number in 1...5 { _ = await server.propose(Command("old \(number)")) }
     try await server.save()
     try await persist(

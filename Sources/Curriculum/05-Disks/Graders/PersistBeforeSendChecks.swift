@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 5.7: a server persists its state before it sends anything that depends on it.
 extension DisksChecks {
   @Checks static var persistBeforeSendChecks: [Check] {
-    Checks.defaults(calling: "answer(request)")
+    Checks.defaults(call: "answer(request)")
 
     Check(
       "5.7.reply",
@@ -24,7 +24,7 @@ extension DisksChecks {
           }
           let tasks = ([request, request] + (heartbeat.map { [$0] } ?? [])).map { message in
             Task {
-              guard let index = try await harness.answer(message) else { return }
+              guard let index = try await harness.handle(message) else { return }
               try await harness.expectDurable(
                 index, check, "S1 replied before its state was durable.",
                 history: "\(request.sender) sent \(AnyMessage(request).shortDescription) twice"
@@ -42,9 +42,9 @@ extension DisksChecks {
     ) { check in
       try check.runSeeds(10) { simulation in
         let harness = DiskHarness<State>(simulation)
-        let firstReply = harness.startAnswering(RequestVote(term: 2, candidateID: 2))
+        let firstReply = harness.startHandling(RequestVote(term: 2, candidateID: 2))
         await harness.base.wait(for: .microseconds(simulation.randomInt(below: 400)))
-        let secondReply = harness.startAnswering(RequestVote(term: 3, candidateID: 3))
+        let secondReply = harness.startHandling(RequestVote(term: 3, candidateID: 3))
         let reply = try await firstReply.value?.base as? RequestVote.Reply
         _ = try await secondReply.value
         // If the server handles S3's request first, it rejects S2's request with the higher term.
@@ -61,9 +61,9 @@ extension DisksChecks {
         let earlyRequest = AppendEntries(
           term: 2, leaderID: 2, prevLogIndex: 3, prevLogTerm: 2,
           entries: [DiskFixtures.entry(2, "d")])
-        let firstReply = harness.startAnswering(earlyRequest)
+        let firstReply = harness.startHandling(earlyRequest)
         await harness.base.wait(for: .microseconds(simulation.randomInt(below: 400)))
-        let secondReply = harness.startAnswering(DiskFixtures.requests[1])
+        let secondReply = harness.startHandling(DiskFixtures.requests[1])
         let reply = try await firstReply.value?.base as? AppendEntries.Reply
         let diskState = await harness.durableState()
         _ = try await secondReply.value
@@ -77,7 +77,7 @@ extension DisksChecks {
 
     Check(
       "5.7.request", "A server becomes leader only after its term and its own vote are durable.",
-      section: "§5.2, Figure 2", calling: "electionTimeoutElapsed()"
+      section: "§5.2, Figure 2", call: "electionTimeoutElapsed()"
     ) { check in
       try check.runSeeds(10) { simulation in
         let harness = DiskHarness<State>(simulation) { message, _ in
@@ -139,7 +139,7 @@ extension DisksChecks {
 }
 
 extension DiskHarness {
-  fileprivate func startAnswering(_ request: any RaftRequest) -> Task<AnyMessage?, any Error> {
+  fileprivate func startHandling(_ request: any RaftRequest) -> Task<AnyMessage?, any Error> {
     Task { try await server.answer(AnyMessage(request)) }
   }
 
@@ -147,7 +147,7 @@ extension DiskHarness {
   ///
   /// - Returns: The index in `states` of the server's state when it replied. Returns nil if the
   ///   server didn't reply, or if it rejected a heartbeat, since its log may have changed later.
-  fileprivate func answer(_ request: any RaftRequest) async throws -> Int? {
+  fileprivate func handle(_ request: any RaftRequest) async throws -> Int? {
     guard let reply = try await server.answer(AnyMessage(request)) else { return nil }
     let isHeartbeat = (request as? AppendEntries)?.entries.isEmpty == true
     let isRejection = (reply.base as? AppendEntries.Reply)?.success == false

@@ -77,7 +77,7 @@ extension DisksChecks {
       "A power failure can truncate the last record at any byte. A reader ignores that torn write.",
       calling: recordsCall
     ) { server, check in
-      let (bytes, starts) = sampleFile(by: server)
+      let (bytes, starts) = sampleFile(encodedBy: server)
       for count in starts.indices {
         let end = count + 1 < starts.count ? starts[count + 1] : bytes.count
         for length in starts[count]..<end {
@@ -97,24 +97,26 @@ extension DisksChecks {
       "5.2.damage", "Reading a complete but corrupt record throws Damage with its offset.",
       calling: recordsCall
     ) { server, check in
-      let (bytes, starts) = sampleFile(by: server)
+      let (bytes, starts) = sampleFile(encodedBy: server)
       for (start, end) in zip(starts, starts.dropFirst()) {
         for offset in start..<end {
           for bit in [0, 3, 7] as [UInt8] {
             var corrupted = bytes
             corrupted[offset] ^= 1 << bit
-            try expectCorruption(corrupted, "a flipped bit", offset, in: start, by: server, check)
+            try expectCorruption(
+              corrupted, "a flipped bit", offset, recordStart: start, server: server, check)
           }
           guard offset + 1 < end, bytes[offset] != bytes[offset + 1] else { continue }
           var corrupted = bytes
           corrupted.swapAt(offset, offset + 1)
-          try expectCorruption(corrupted, "two swapped bytes", offset, in: start, by: server, check)
+          try expectCorruption(
+            corrupted, "two swapped bytes", offset, recordStart: start, server: server, check)
         }
         var corrupted = bytes
         corrupted.replaceSubrange(start..<end, with: repeatElement(0, count: end - start))
         if !Result(catching: { try server.records(in: corrupted) }).isFailure {
           try expectCorruption(
-            corrupted, "all zeros, starting", start, in: start, by: server, check)
+            corrupted, "all zeros, starting", start, recordStart: start, server: server, check)
         }
       }
       // In the last record, a corrupt length can look like a torn write, so flip only bits that
@@ -124,19 +126,22 @@ extension DisksChecks {
         var corrupted = bytes + longRecord
         corrupted[bytes.count + offset] ^= 1
         try expectCorruption(
-          corrupted, of: DiskFixtures.allChanges, "a flipped bit", bytes.count + offset,
-          in: bytes.count, by: server, check)
+          corrupted, changes: DiskFixtures.allChanges, "a flipped bit", bytes.count + offset,
+          recordStart: bytes.count, server: server, check)
       }
       var corrupted = bytes
       for _ in 1...30 { corrupted += longRecord }
       let middle = (starts[1] + starts[2]) / 2
       corrupted[middle] ^= 1
-      try expectCorruption(corrupted, "a flipped bit", middle, in: starts[1], by: server, check)
+      try expectCorruption(
+        corrupted, "a flipped bit", middle, recordStart: starts[1], server: server, check)
     }
   }
 
   /// Returns a file of the sample changes, and the offset of each record in it.
-  private static func sampleFile(by server: isolated State) -> (bytes: [UInt8], starts: [Int]) {
+  private static func sampleFile(encodedBy server: isolated State) -> (
+    bytes: [UInt8], starts: [Int]
+  ) {
     DiskFixtures.changes.reduce(into: ([], [])) { file, change in
       file.1.append(file.0.count)
       file.0 += server.record(of: change)
@@ -152,8 +157,8 @@ extension DisksChecks {
   }
 
   private static func expectCorruption(
-    _ corrupted: [UInt8], of changes: [Change] = DiskFixtures.changes, _ fault: String,
-    _ offset: Int, in start: Int, by server: isolated State, _ check: CheckContext
+    _ corrupted: [UInt8], changes: [Change] = DiskFixtures.changes, _ fault: String,
+    _ offset: Int, recordStart start: Int, server: isolated State, _ check: CheckContext
   ) throws {
     let read = Result { try server.records(in: corrupted) }
     if case .failure(let error as Damage) = read, error.offset == start { return }

@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 5.6: recovering state at startup.
 extension DisksChecks {
   @Checks static var recoveryChecks: [Check] {
-    Checks.defaults(calling: "open()", section: "§5.2")
+    Checks.defaults(call: "open()", section: "§5.2")
 
     Check("5.6.new", "A server with no files starts with an empty state.") { check in
       try check.runOnce { simulation in
@@ -23,7 +23,7 @@ extension DisksChecks {
     ) { check in
       for count in 1...DiskFixtures.requests.count {
         try check.runOnce { simulation in
-          let harness = try await makeHarness(saving: count, in: simulation)
+          let harness = try await makeHarness(savedRequests: count, in: simulation)
           let restarted = try await recover(
             from: harness.folder.contents.withSyncedDirectory.afterPowerFailure(),
             expecting: [harness.states[count]],
@@ -48,7 +48,7 @@ extension DisksChecks {
     { check in
       for count in [0, 2] {
         try check.runOnce { simulation in
-          let harness = try await makeHarness(saving: count, in: simulation)
+          let harness = try await makeHarness(savedRequests: count, in: simulation)
           let before = harness.folder.contents.files
           try await harness.persist(DiskFixtures.requests[count])
           let after = harness.folder.contents.files
@@ -82,14 +82,14 @@ extension DisksChecks {
       "A server won't start from a corrupt file, and leaves it intact for an operator to repair."
     ) { check in
       try check.runOnce { simulation in
-        let harness = try await makeHarness(saving: 4, in: simulation)
+        let harness = try await makeHarness(savedRequests: 4, in: simulation)
         let files = harness.folder.contents.files
         guard let file = files.max(by: { $0.bytes.count < $1.bytes.count }) else { return }
         let intact = Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) })
         func expectOpenToFail(
           _ files: [String: [UInt8]], isReadable: Bool = true, _ history: String
         ) async throws {
-          let next = DiskHarness<State>(simulation, on: DiskContents(files))
+          let next = DiskHarness<State>(simulation, contents: DiskContents(files))
           next.folder.isReadable = { _ in isReadable }
           let didThrow = await Result.awaiting { try await next.server.open() }.isFailure
           let isUntouched = next.folder.contents.files.allSatisfy { files[$0.name] == $0.bytes }
@@ -114,7 +114,7 @@ extension DisksChecks {
 
     Check("5.6.name", "The directory entry of a new log file must be durable.") { check in
       try check.runOnce { simulation in
-        let new = try await makeHarness(saving: 1, in: simulation)
+        let new = try await makeHarness(savedRequests: 1, in: simulation)
         try await new.expectRecovery(of: new.states[1], "S1 created its file and saved", check)
       }
     }
@@ -123,14 +123,14 @@ extension DisksChecks {
       check in
       for operation in 1...6 {
         try check.runSeeds(6) { simulation in
-          let harness = try await makeHarness(saving: 3, in: simulation)
-          let restarted = DiskHarness<State>(simulation, on: harness.folder.contents)
+          let harness = try await makeHarness(savedRequests: 3, in: simulation)
+          let restarted = DiskHarness<State>(simulation, contents: harness.folder.contents)
           restarted.folder.faults[operation] = .powerFailure
           simulation.spawn { try? await restarted.server.open() }
           await harness.base.wait(for: .milliseconds(50))
           let seed = UInt64(simulation.randomInt(below: 1_000))
           try await recover(
-            from: restarted.folder.contents.afterPowerFailure(leaving: .partial(seed)),
+            from: restarted.folder.contents.afterPowerFailure(survivingWrites: .partial(seed)),
             expecting: [harness.states[3]],
             "the power failed before disk operation \(operation) of open()", check, in: simulation)
         }
@@ -169,13 +169,15 @@ extension DisksChecks {
         }
       }
       try check.runOnce { simulation in
-        let harness = try await makeHarness(saving: 2, in: simulation)
+        let harness = try await makeHarness(savedRequests: 2, in: simulation)
         let files = harness.folder.contents.files
         guard files.count == 1, let file = files.first else { return }
-        let disk = SimulatedFolder(DiskContents([file.name: []]), in: simulation)
+        let disk = SimulatedFolder(DiskContents([file.name: []]), simulation: simulation)
         try await disk.append(file.bytes.dropLast(), to: file.name)
         // A server that replaces its file on every save never has to handle a torn write.
-        guard let reopened = try? await DiskHarness<State>.opened(on: disk.contents, in: simulation)
+        guard
+          let reopened = try? await DiskHarness<State>.recovered(
+            from: disk.contents, in: simulation)
         else { return }
         try await reopened.server.save()
         try await recover(
@@ -188,9 +190,9 @@ extension DisksChecks {
 
   /// Returns a harness whose server has handled and saved the first `count` sample requests.
   static func makeHarness(
-    saving count: Int, in simulation: Simulation
+    savedRequests count: Int, in simulation: Simulation
   ) async throws -> DiskHarness<State> {
-    let harness = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
+    let harness = try await DiskHarness<State>.recovered(from: DiskContents(), in: simulation)
     for request in DiskFixtures.requests.prefix(count) { try await harness.persist(request) }
     return harness
   }
@@ -200,7 +202,7 @@ extension DisksChecks {
   static func makeHarnessWithLongLog(
     in simulation: Simulation
   ) async throws -> (DiskHarness<State>, PersistentState) {
-    let harness = try await makeHarness(saving: 0, in: simulation)
+    let harness = try await makeHarness(savedRequests: 0, in: simulation)
     for term in [1, 2, 3] as [Term] {
       let commands = [String(repeating: "\(term)", count: 30_000)] + (1...400).map { "\($0)" }
       let log = await harness.base.log
@@ -223,10 +225,10 @@ extension DisksChecks {
     _ check: CheckContext, in simulation: Simulation
   ) async throws -> DiskHarness<State> {
     do {
-      let harness = try await DiskHarness<State>.opened(on: contents, in: simulation)
+      let harness = try await DiskHarness<State>.recovered(from: contents, in: simulation)
       let state = harness.states[0]
       try check.expect(
-        states.contains(state) || (states.count > 1 && state.covers(0, of: states)),
+        states.contains(state) || (states.count > 1 && state.covers(stateAt: 0, in: states)),
         "S1 recovered the wrong state.", [Fact("history", history)],
         expected: states.shortDescription, actual: state.shortDescription)
       return harness
@@ -243,7 +245,7 @@ extension DisksChecks {
     from contents: DiskContents, failingAt operation: Int, _ history: String, _ check: CheckContext,
     in simulation: Simulation
   ) async throws {
-    let harness = DiskHarness<State>(simulation, on: contents)
+    let harness = DiskHarness<State>(simulation, contents: contents)
     harness.folder.faults[operation] = .ioError
     do {
       try await harness.server.open()

@@ -7,14 +7,14 @@ internal import Simulator
 /// Step 5.9: atomically replacing the log file.
 extension DisksChecks {
   @Checks static var rewriteChecks: [Check] {
-    Checks.defaults(calling: "rewrite()", section: "§5.2")
+    Checks.defaults(call: "rewrite()", section: "§5.2")
 
     Check(
       "5.9.same-state", "The new file contains the current state, and later saves append to it."
     ) { check in
       for count in 0...DiskFixtures.requests.count {
         try check.runOnce { simulation in
-          let harness = try await makeHarness(saving: count, in: simulation)
+          let harness = try await makeHarness(savedRequests: count, in: simulation)
           try await harness.server.rewrite()
           try await harness.expectRecovery(
             of: harness.states[count], "S1 rewrote its file (earlier saves: \(count))", check)
@@ -33,7 +33,7 @@ extension DisksChecks {
 
     Check("5.9.shorter", "The new file contains only the current state.") { check in
       try check.runOnce { simulation in
-        let harness = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
+        let harness = try await DiskHarness<State>.recovered(from: DiskContents(), in: simulation)
         var singleVoteSize = 0
         for term in 1...40 {
           try await harness.persist(RequestVote(term: Term(term), candidateID: 2))
@@ -52,7 +52,7 @@ extension DisksChecks {
       check in
       for operation in 1...8 {
         try check.runOnce { simulation in
-          let harness = try await makeHarness(saving: 4, in: simulation)
+          let harness = try await makeHarness(savedRequests: 4, in: simulation)
           harness.folder.faults[harness.folder.operationCount + operation] = .ioError
           var saved = 4
           do {
@@ -69,13 +69,13 @@ extension DisksChecks {
         }
         for survivingWrites in [.nothing, .everything] + DiskFixtures.partialWrites {
           try check.runOnce { simulation in
-            let harness = try await makeHarness(saving: 4, in: simulation)
+            let harness = try await makeHarness(savedRequests: 4, in: simulation)
             harness.folder.faults[harness.folder.operationCount + operation] = .powerFailure
             simulation.spawn { try? await harness.server.rewrite() }
             await harness.base.wait(for: .milliseconds(60))
             let history = "the power failed before disk operation \(operation) of rewrite()"
             let restarted = try await recover(
-              from: harness.folder.contents.afterPowerFailure(leaving: survivingWrites),
+              from: harness.folder.contents.afterPowerFailure(survivingWrites: survivingWrites),
               expecting: [harness.states[4]], history, check, in: simulation)
             try await restarted.persist(DiskFixtures.requests[4])
             try await restarted.server.rewrite()

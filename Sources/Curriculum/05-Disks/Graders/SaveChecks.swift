@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 5.5: what's durable when `save` returns, despite concurrency and failures.
 extension DisksChecks {
   @Checks static var saveChecks: [Check] {
-    Checks.defaults(calling: "save()", section: "§5.2")
+    Checks.defaults(call: "save()", section: "§5.2")
 
     Check(
       "5.5.on-disk", "When save() returns, the state at the time of the call is durable.",
@@ -88,8 +88,8 @@ extension DisksChecks {
             await harness.deliver(DiskFixtures.requests[2])
             simulation.spawn { try? await harness.server.save() }
             await harness.base.wait(for: .milliseconds(60))
-            let state = await harness.durableState(leaving: survivingWrites)
-            if let state, state.covers(0, of: harness.states) { return }
+            let state = await harness.durableState(survivingWrites: survivingWrites)
+            if let state, state.covers(stateAt: 0, in: harness.states) { return }
             throw check.violation(
               "A power failure before disk operation \(operation) of a save lost earlier state.",
               expected: "at least \(harness.states[0].shortDescription) on disk",

@@ -17,7 +17,7 @@ public enum DisksScenario: String, Hashable, Sendable, CaseIterable {
   case random
 
   /// The cluster sizes that the scenario supports.
-  public var sizes: ClosedRange<Int> {
+  public var clusterSizes: ClosedRange<Int> {
     switch self {
     case .forgottenWrite: 3...3
     case .leaderLosesPower, .diskFails: 3...5

@@ -12,12 +12,12 @@ extension Chapter {
       Step("5.9", "Rewriting the log file", ["rewrite"]), Step("5.10", "The cluster", []),
       Step("5.11", "Group commit", ["save"], isOptional: true),
     ],
-    inheriting: [
-      InheritedFile(file: "Elections.swift", chapter: 3),
-      InheritedFile(file: "Replication.swift", chapter: 4),
-    ], features: [.cluster, .ownServer, .keyValueStore, .ownDisk],
+    inheritedFiles: [
+      InheritedFile(name: "Elections.swift", chapter: 3),
+      InheritedFile(name: "Replication.swift", chapter: 4),
+    ], features: [.cluster, .learnerImplementsServer, .keyValueStore, .persistence],
     simulation: .init(
-      .clusters(DisksScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
+      .clusters(DisksScenario.allCases.map { .init($0.rawValue, servers: $0.clusterSizes) }),
       "your chapter 5 servers and the contents of their disks"),
     suggestions: [
       .init(

@@ -49,7 +49,7 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
     do {
       impossible = try checker.firstImpossible(in: history)
       if let impossible {
-        shownOperations = ConsistencyOracle.prefix(of: history, at: impossible.returned)
+        shownOperations = ConsistencyOracle.prefix(of: history, asOf: impossible.returned)
         verdict =
           "Your checker says this history isn't linearizable. The first response that no "
           + "order explains belongs to \(impossible.summary)."

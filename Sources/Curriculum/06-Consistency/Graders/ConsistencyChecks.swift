@@ -36,13 +36,13 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
   ///     range. The check uses it to reduce a failing case to a minimal example.
   static func makeCheck<Case: Sendable>(
     _ id: String, _ statement: String, calling call: String, steps: Int = maxSteps,
-    mayGiveUp: Bool = false, on cases: @escaping @Sendable () -> [Case],
-    showing history: @escaping @Sendable (Case) -> History,
+    mayGiveUp: Bool = false, cases: @escaping @Sendable () -> [Case],
+    history: @escaping @Sendable (Case) -> History,
     shrinking: @escaping @Sendable (Case) -> (Int) -> Case? = { _ in { _ in nil } },
     _ body: @escaping @Sendable (CheckContext, State, Case) throws -> Void
   ) -> Check {
     let section = "chapter 6, step " + id.prefix(3)
-    return Check(id, statement, section: section, calling: call) { check in
+    return Check(id, statement, section: section, call: call) { check in
       let limits = SimulationLimits(maxSteps: 1_000_000, trapsAtStepLimit: true, jobTimeout: 5)
       try Simulation(schedule: .inOrder, limits: limits).run { _ in
         for testCase in cases() {
@@ -79,13 +79,13 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
     mayGiveUp: Bool = false, summary: @escaping @Sendable (History) -> String,
     actual result: @escaping @Sendable (State, History) throws -> Answer,
     expected oracle: @escaping @Sendable (History) -> Answer,
-    describing describe: @escaping @Sendable (Answer) -> String = { "\($0)" },
+    describe: @escaping @Sendable (Answer) -> String = { "\($0)" },
     shrinking: @escaping @Sendable (History) -> (Int) -> History? = { _ in { _ in nil } },
-    on histories: @escaping @Sendable () -> [History]
+    histories: @escaping @Sendable () -> [History]
   ) -> Check {
     makeCheck(
-      id, statement, calling: call, steps: steps, mayGiveUp: mayGiveUp, on: histories,
-      showing: \.self, shrinking: shrinking
+      id, statement, calling: call, steps: steps, mayGiveUp: mayGiveUp, cases: histories,
+      history: \.self, shrinking: shrinking
     ) { check, checker, history in
       let (actual, expected) = (try result(checker, history), oracle(history))
       if actual == expected { return }

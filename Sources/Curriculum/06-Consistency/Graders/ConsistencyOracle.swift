@@ -29,7 +29,7 @@ package enum ConsistencyOracle {
     var firstViolation: ClientOperation?
     while !answered.isEmpty {
       let middle = (answered.startIndex + answered.endIndex) / 2
-      if isLinearizable(prefix(of: history, at: answered[middle].returned)) {
+      if isLinearizable(prefix(of: history, asOf: answered[middle].returned)) {
         answered = answered[(middle + 1)...]
       } else {
         firstViolation = answered[middle]
@@ -40,7 +40,7 @@ package enum ConsistencyOracle {
   }
 
   /// Returns the history as of `time`. Operations that return later are marked as pending.
-  static func prefix(of history: [ClientOperation], at time: Int64) -> [ClientOperation] {
+  static func prefix(of history: [ClientOperation], asOf time: Int64) -> [ClientOperation] {
     history.filter { $0.called <= time }.map { $0.returned <= time ? $0 : $0.unanswered }
   }
 
@@ -62,7 +62,7 @@ package enum ConsistencyOracle {
     ) -> [ClientOperation]? {
       let next = remaining.compactMap(\.first)
       if next.allSatisfy({ $0.answer == nil }) { return [] }
-      let state = SearchState(remaining: remaining.map(\.count), store: store)
+      let state = SearchState(remainingCounts: remaining.map(\.count), store: store)
       guard visited.insert(state).inserted else { return nil }
       for (client, operations) in remaining.enumerated() {
         guard let first = operations.first, !next.contains(where: { mustPrecede($0, first) }) else {
@@ -82,7 +82,7 @@ package enum ConsistencyOracle {
 
   /// The number of operations that each client has left, and the contents of the store.
   private struct SearchState: Hashable {
-    let remaining: [Int]
+    let remainingCounts: [Int]
     let store: KeyValue.Store
   }
 

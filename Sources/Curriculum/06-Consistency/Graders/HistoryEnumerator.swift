@@ -12,11 +12,13 @@ package enum HistoryEnumerator {
   /// Operations can overlap. If a put gets no response, its client gives up immediately. A get
   /// returns no value or the value of any put in the history, whether or not that's linearizable.
   package static func overlapping(upTo maxCount: Int) -> [[ClientOperation]] {
-    (1...maxCount).flatMap { extend([], to: $0) }
+    (1...maxCount).flatMap { extend([], toLength: $0) }
   }
 
   /// Extends `history` in every possible way. The next event is a new call or a pending return.
-  private static func extend(_ history: [ClientOperation], to count: Int) -> [[ClientOperation]] {
+  private static func extend(_ history: [ClientOperation], toLength count: Int)
+    -> [[ClientOperation]]
+  {
     let inFlight = history.indices.filter { history[$0].returned == .max }
     if history.count == count, inFlight.isEmpty { return withAllReadResults(history) }
     let now = Int64(history.count * 2 - inFlight.count + 1)
@@ -31,7 +33,7 @@ package enum HistoryEnumerator {
       return history
     }
     return ((history.count < count ? calls.map { history + [$0] } : []) + returns)
-      .flatMap { extend($0, to: count) }
+      .flatMap { extend($0, toLength: count) }
   }
 
   /// Returns a copy of the history for every combination of values that its gets could return.
@@ -62,28 +64,28 @@ package enum HistoryEnumerator {
   ///
   /// To test indirect causality, the list also includes five-operation histories that start with a
   /// put and end with a third client reading no value.
-  package static let singleWriter = serial(upTo: 5, isSingleWriter: true).filter {
+  package static let singleWriterHistories = serial(upTo: 5, isSingleWriter: true).filter {
     $0.count < 5 || $0[0].isPut && !$0[4].isPut && $0[4].version == 0 && $0[4].client == 3
   }
 
   /// Long, causally consistent histories, each followed by one extra get. The extra gets cover
   /// every combination of client, key, and version.
-  package static let longCausal: [[ClientOperation]] = (UInt64(1)...6).flatMap { seed in
+  package static let longCausalHistories: [[ClientOperation]] = (UInt64(1)...6).flatMap { seed in
     // Each client writes two of these keys.
     let keys = ["x", "y", "z", "u", "v", "w"]
     var rng = SeededGenerator(seed: seed)
     var history: [ClientOperation] = []
     func latestVersion(_ key: String) -> Int { history.count { $0.isPut && $0.key == key } }
     while history.count < 20 {
-      let client = rng.pick(from: 3) + 1
-      if rng.pick(from: 2) == 0 {
-        let key = keys[client * 2 - 1 - rng.pick(from: 2)]
+      let client = rng.nextIndex(below: 3) + 1
+      if rng.nextIndex(below: 2) == 0 {
+        let key = keys[client * 2 - 1 - rng.nextIndex(below: 2)]
         history.append(.put(client, key, latestVersion(key) + 1))
       } else {
-        let key = keys[rng.pick(from: 6)]
-        let stale = ClientOperation.get(client, key, rng.pick(from: latestVersion(key) + 1))
+        let key = keys[rng.nextIndex(below: 6)]
+        let stale = ClientOperation.get(client, key, rng.nextIndex(below: latestVersion(key) + 1))
         let isAllowed =
-          rng.pick(from: 2) == 0 && ConsistencyOracle.satisfies(nil, history + [stale])
+          rng.nextIndex(below: 2) == 0 && ConsistencyOracle.satisfies(nil, history + [stale])
         history.append(isAllowed ? stale : .get(client, key, latestVersion(key)))
       }
     }
@@ -115,7 +117,7 @@ package enum HistoryEnumerator {
 
   /// Two histories per session guarantee. In both, a client must see version 10 of x. It reads
   /// version 10 in one history and version 9 in the other.
-  static let tenVersions: [[ClientOperation]] = [10, 9].flatMap { version in
+  static let tenVersionHistories: [[ClientOperation]] = [10, 9].flatMap { version in
     [
       [.get(1, "x", version)],
       [.get(2, "x", 10), .get(2, "x", version)],

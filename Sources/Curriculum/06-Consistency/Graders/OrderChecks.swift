@@ -31,7 +31,9 @@ extension ConsistencyChecks {
 
   static var validOrderChecks: [Check] {
     func check(_ id: String, _ statement: String, isComplete: Bool) -> Check {
-      let flaw: @Sendable (History) -> String? = { Self.flaw(in: $0, of: $0) { _, _ in false } }
+      let flaw: @Sendable (History) -> String? = {
+        Self.flaw(in: $0, history: $0) { _, _ in false }
+      }
       return oracleCheck(
         id, statement, calling: "explains(order)",
         summary: { order in

@@ -8,7 +8,7 @@ extension ConsistencyChecks {
   private enum Search {
     case linearization, sequentialOrder, linearizationByKey
 
-    func order(of history: History, by checker: State) throws -> History? {
+    func order(of history: History, checker: State) throws -> History? {
       switch self {
       case .linearization: try checker.linearization(of: history)
       case .sequentialOrder: try checker.sequentialOrder(of: history)
@@ -30,14 +30,14 @@ extension ConsistencyChecks {
 
   /// Creates a check that the search returns a valid order exactly when one exists.
   private static func searchCheck(
-    _ id: String, _ statement: String, by search: Search = .linearization, steps: Int = maxSteps,
-    mayGiveUp: Bool = false, on histories: @escaping @Sendable () -> [History]
+    _ id: String, _ statement: String, search: Search = .linearization, steps: Int = maxSteps,
+    mayGiveUp: Bool = false, histories: @escaping @Sendable () -> [History]
   ) -> Check {
     makeCheck(
       id, statement, calling: "\(search)(of: history)", steps: steps, mayGiveUp: mayGiveUp,
-      on: histories, showing: \.self, shrinking: History.removingOperation
+      cases: histories, history: \.self, shrinking: History.removingOperation
     ) { check, checker, history in
-      guard let actual = try search.order(of: history, by: checker) else {
+      guard let actual = try search.order(of: history, checker: checker) else {
         guard search.hasOrder(for: history) else { return }
         let expected =
           history.count > 6 ? nil : ConsistencyOracle.order(of: history, where: search.mustPrecede)
@@ -45,7 +45,9 @@ extension ConsistencyChecks {
           "Your checker found no order, but a valid order exists.", history, actual: "nil",
           expected: expected?.summary ?? "a valid order")
       }
-      guard let flaw = flaw(in: actual, of: history, where: search.mustPrecede) else { return }
+      guard let flaw = flaw(in: actual, history: history, mustPrecede: search.mustPrecede) else {
+        return
+      }
       throw check.violation(
         "Your checker returned an invalid order: \(flaw).", history, actual: actual.summary,
         expected: search.hasOrder(for: history) ? "a valid order" : "nil (no valid order exists)")
@@ -54,8 +56,8 @@ extension ConsistencyChecks {
 
   /// Returns the reason that `order` doesn't explain `history`, or nil if it does.
   static func flaw(
-    in order: History, of history: History,
-    where mustPrecede: (_ first: ClientOperation, _ second: ClientOperation) -> Bool
+    in order: History, history: History,
+    mustPrecede: (_ first: ClientOperation, _ second: ClientOperation) -> Bool
   ) -> String? {
     var remaining = history
     var store = KeyValue.Store()
@@ -111,7 +113,8 @@ extension ConsistencyChecks {
         + [[1], [1, 2, 1]].map { StressHistories.pendingPuts(8, thenReading: $0) }
     }
     searchCheck("6.3.any-operation", "One order covers every key and every kind of operation.") {
-      HistoryEnumerator.sampled(upTo: 5, clients: 3, stalePercent: 20) + StressHistories.busy
+      HistoryEnumerator.sampled(upTo: 5, clients: 3, stalePercent: 20)
+        + StressHistories.randomHistories
     }
 
     searchCheck(
@@ -129,7 +132,7 @@ extension ConsistencyChecks {
       "6.4.first",
       "The first violation is the earliest response, by return time, after which no valid order "
         + "exists."
-    ) { HistoryEnumerator.overlapping(upTo: 3) + StressHistories.busy }
+    ) { HistoryEnumerator.overlapping(upTo: 3) + StressHistories.randomHistories }
 
     firstViolationCheck(
       "6.4.gives-up", "If a search gives up, the first violation is undecided.",
@@ -139,7 +142,7 @@ extension ConsistencyChecks {
 
   private static func firstViolationCheck(
     _ id: String, _ statement: String, steps: Int = maxSteps, mayGiveUp: Bool = false,
-    on histories: @escaping @Sendable () -> [History]
+    histories: @escaping @Sendable () -> [History]
   ) -> Check {
     oracleCheck(
       id, statement, calling: "firstImpossible(in: history)", steps: steps, mayGiveUp: mayGiveUp,
@@ -147,9 +150,9 @@ extension ConsistencyChecks {
       actual: { try $0.firstImpossible(in: $1) },
       expected: ConsistencyOracle.firstImpossibleOperation,
       // Include the time, because a client can repeat the same operation.
-      describing: {
+      describe: {
         $0.map { "\($0.summary), returning at time \($0.returned)" } ?? "nil (no violation)"
-      }, shrinking: History.removingOperation, on: histories)
+      }, shrinking: History.removingOperation, histories: histories)
   }
 
   static var sequentialConsistencyChecks: [Check] {
@@ -162,31 +165,31 @@ extension ConsistencyChecks {
       searchCheck(
         "6.5.no-clock",
         "A sequentially consistent order must explain every response and keep each client's own "
-          + "order, but it can ignore real time.", by: .sequentialOrder
+          + "order, but it can ignore real time.", search: .sequentialOrder
       ) {
         histories(1) + HistoryEnumerator.sampled(upTo: 4, clients: 2, stalePercent: 30)
           + [[].then([.put(1, "x", 1)] + (1...20).map { _ in .get(2, "x", 0) })]
       },
       searchCheck(
         "6.5.all-keys", "A single order must explain the responses for all keys together.",
-        by: .sequentialOrder
+        search: .sequentialOrder
       ) { histories(2) },
       searchCheck(
         "6.5.no-answer",
         "An order must explain every response, but an unanswered call may apply late, or never.",
-        by: .sequentialOrder
+        search: .sequentialOrder
       ) {
         HistoryEnumerator.serial(upTo: 3, isSingleWriter: false).map { history in
           ClientHistory(history.map { $0.isPut && $0.version == 1 ? $0.unanswered : $0 }).normalized
         } + HistoryEnumerator.sampled(upTo: 4, clients: 2, pendingPercent: 40, stalePercent: 30)
       },
       searchCheck(
-        "6.5.memory", "The search never explores the same state twice.", by: .sequentialOrder,
+        "6.5.memory", "The search never explores the same state twice.", search: .sequentialOrder,
         steps: 100_000
       ) { [true, false].map { StressHistories.rounds(10, isConsistent: $0) } },
       searchCheck(
         "6.5.gives-up", "This search also throws Undecided when it runs out of steps.",
-        by: .sequentialOrder, steps: 200, mayGiveUp: true
+        search: .sequentialOrder, steps: 200, mayGiveUp: true
       ) { [Array(1...8), (1...8).reversed()].map(StressHistories.concurrentPuts) },
     ]
   }
@@ -194,16 +197,16 @@ extension ConsistencyChecks {
   @Checks static var perKeyChecks: [Check] {
     searchCheck(
       "6.9.together", "The per-key orders merge into one order that respects real time.",
-      by: .linearizationByKey
-    ) { HistoryEnumerator.overlapping(upTo: 3) + StressHistories.busy }
+      search: .linearizationByKey
+    ) { HistoryEnumerator.overlapping(upTo: 3) + StressHistories.randomHistories }
     searchCheck(
       "6.9.many-keys", "Keys are independent, so each can be searched separately.",
-      by: .linearizationByKey, steps: 100_000
+      search: .linearizationByKey, steps: 100_000
     ) { [true, false].map { StressHistories.manyKeys(10, isLinearizable: $0) } }
 
     searchCheck(
       "6.9.gives-up", "If the search gives up on any key, the whole history is undecided.",
-      by: .linearizationByKey, steps: 2_000, mayGiveUp: true
+      search: .linearizationByKey, steps: 2_000, mayGiveUp: true
     ) { StressHistories.highlyConcurrent }
   }
 }

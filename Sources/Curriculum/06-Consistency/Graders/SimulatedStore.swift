@@ -25,16 +25,17 @@ package struct SimulatedStore {
     var store = self
     var history = (1...operations).map { _ in
       store.replicate(percent: 15)
-      let replica = store.rng.pick(from: 3)
-      return store.rng.pick(from: 2) == 0
-        ? store.put(at: replica) : store.get(Self.keys[store.rng.pick(from: 3)], at: replica)
+      let replica = store.rng.nextIndex(below: 3)
+      return store.rng.nextIndex(below: 2) == 0
+        ? store.put(replica: replica)
+        : store.get(Self.keys[store.rng.nextIndex(below: 3)], replica: replica)
     }
     for _ in store.puts { store.replicate(percent: 100) }
-    for replica in 0...2 { history += Self.keys.map { store.get($0, at: replica) } }
+    for replica in 0...2 { history += Self.keys.map { store.get($0, replica: replica) } }
     return [].then(history)
   }
 
-  private mutating func put(at replica: Int) -> ClientOperation {
+  private mutating func put(replica: Int) -> ClientOperation {
     // To maintain a total order of puts, the replica has to catch up first.
     if model >= .sequential { replicas[replica] = Set(puts.indices) }
     let key = Self.keys[replica]
@@ -46,8 +47,8 @@ package struct SimulatedStore {
     return put
   }
 
-  private mutating func get(_ key: String, at replica: Int) -> ClientOperation {
-    let source = model == .eventual ? rng.pick(from: 3) : replica
+  private mutating func get(_ key: String, replica: Int) -> ClientOperation {
+    let source = model == .eventual ? rng.nextIndex(below: 3) : replica
     let visible = replicas[source].map { puts[$0] }.filter { $0.key == key }
     return .get(replica + 1, key, visible.map(\.version).max() ?? 0)
   }
@@ -56,7 +57,7 @@ package struct SimulatedStore {
   private mutating func replicate(percent: Int) {
     for replica in replicas.indices {
       for put in puts.indices where !replicas[replica].contains(put) {
-        guard rng.pick(from: 100) < percent else { continue }
+        guard rng.nextIndex(below: 100) < percent else { continue }
         let canDeliver =
           switch model {
           case .linearizable, .sequential: replicas[replica].count == put

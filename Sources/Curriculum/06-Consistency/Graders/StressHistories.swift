@@ -4,7 +4,7 @@ internal import RaftTesting
 /// Long histories. Some are random, and others make a naive search take exponential time.
 enum StressHistories {
   /// Random histories with many overlapping operations. Half of them contain stale responses.
-  static var busy: [[ClientOperation]] {
+  static var randomHistories: [[ClientOperation]] {
     (1...20).map {
       HistoryGenerator(stalePercent: $0 % 2 == 0 ? 3 : 0).history(seed: $0).normalized
     }
@@ -13,7 +13,7 @@ enum StressHistories {
   /// Returns rounds of three concurrent puts, followed by a get. The get reads a value from the
   /// last round if `isConsistent` is true, and from the first round otherwise.
   static func rounds(_ count: Int, isConsistent: Bool) -> [ClientOperation] {
-    (0..<count).flatMap { overlappingPuts(3, after: $0 * 3) }
+    (0..<count).flatMap { overlappingPuts(3, earlierPuts: $0 * 3) }
       .then([.get(1, "x", isConsistent ? count * 3 : 1)])
   }
 
@@ -55,13 +55,13 @@ enum StressHistories {
   static func manyKeys(_ count: Int, isLinearizable: Bool) -> [ClientOperation] {
     func key(_ number: Int) -> String { "k\(number % count + 1)" }
     let gets = (1...count).map { ClientOperation.get(1, key($0), $0) }
-    return overlappingPuts(count * 3, at: key).then(
+    return overlappingPuts(count * 3, key: key).then(
       gets + (isLinearizable ? [] : [.get(1, "k1", count * 2)]))
   }
 
   /// Returns one concurrent put per client, with consecutive values starting at `earlier + 1`.
   private static func overlappingPuts(
-    _ clients: Int, after earlier: Int = 0, at key: (Int) -> String = { _ in "x" }
+    _ clients: Int, earlierPuts earlier: Int = 0, key: (Int) -> String = { _ in "x" }
   ) -> [ClientOperation] {
     (1...clients).map { client in
       ClientOperation(

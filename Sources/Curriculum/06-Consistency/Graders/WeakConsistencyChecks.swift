@@ -12,9 +12,11 @@ extension ConsistencyChecks {
         expected: { ConsistencyOracle.satisfies(guarantee, $0) },
         shrinking: History.removingAndRenumbering
       ) {
-        HistoryEnumerator.singleWriter.filter { $0.count < 5 || guarantee == .writesFollowReads }
-          + HistoryEnumerator.distantDependencies + HistoryEnumerator.tenVersions
-          + HistoryEnumerator.longCausal
+        HistoryEnumerator.singleWriterHistories.filter {
+          $0.count < 5 || guarantee == .writesFollowReads
+        }
+          + HistoryEnumerator.distantDependencies + HistoryEnumerator.tenVersionHistories
+          + HistoryEnumerator.longCausalHistories
       }
     }
     return [
@@ -36,8 +38,8 @@ extension ConsistencyChecks {
       "6.7.causes",
       "Once a client has seen a write, it must also see every write that causally precedes it."
     ) {
-      HistoryEnumerator.singleWriter + HistoryEnumerator.distantDependencies
-        + HistoryEnumerator.tenVersions + HistoryEnumerator.longCausal
+      HistoryEnumerator.singleWriterHistories + HistoryEnumerator.distantDependencies
+        + HistoryEnumerator.tenVersionHistories + HistoryEnumerator.longCausalHistories
     }
     causalCheck("6.7.chains", "Causality is transitive: the cause of a cause is also a cause.") {
       causalChains
@@ -51,7 +53,7 @@ extension ConsistencyChecks {
       id, statement, calling: "isCausal(history)",
       summary: { _ in "Your checker is wrong about whether this history is causally consistent." },
       actual: { $0.isCausal($1) }, expected: { ConsistencyOracle.satisfies(nil, $0) },
-      shrinking: History.removingAndRenumbering, on: histories)
+      shrinking: History.removingAndRenumbering, histories: histories)
   }
 
   /// Chains in which each client reads its predecessor's write and then writes. At the end, the
@@ -87,7 +89,7 @@ extension ConsistencyChecks {
     ) {
       (HistoryEnumerator.serial(upTo: 3, isSingleWriter: true).map { $0.withFinalReads[0] }
         + distinguishingHistories
-        + HistoryEnumerator.tenVersions.map { $0.withFinalReads[0] }).map { storeCase($0) }
+        + HistoryEnumerator.tenVersionHistories.map { $0.withFinalReads[0] }).map { storeCase($0) }
     }
     classificationCheck(
       "6.8.gives-up", "If a search gives up, the store's model is undecided.",
@@ -116,7 +118,7 @@ extension ConsistencyChecks {
   ) -> Check {
     makeCheck(
       id, statement, calling: "strongestModel(of: histories)", steps: steps, mayGiveUp: mayGiveUp,
-      on: stores, showing: \.histories[0]
+      cases: stores, history: \.histories[0]
     ) { check, checker, store in
       let actual = try checker.strongestModel(of: store.histories)
       if matches(actual, store.model) { return }

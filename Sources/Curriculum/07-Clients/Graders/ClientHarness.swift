@@ -11,7 +11,7 @@ struct ClientHarness<State: ClientsChapter>: Sendable {
   let client: State
 
   init(
-    _ simulation: Simulation, servers count: Int = 3, from firstID: Int = 1, attempts: Int = 30,
+    _ simulation: Simulation, servers count: Int = 3, firstID: Int = 1, attempts: Int = 30,
     _ script: @escaping ScriptedServers.Script
   ) {
     self.simulation = simulation

@@ -20,7 +20,7 @@ enum ClientsChecks<State: ClientsChapter>: ClusterGrader, ExplorationProvider {
     case "7.3": evictionChecks
     case "7.4": retryChecks
     case "7.5": sequenceNumberChecks
-    case "7.6": clusterChecks + extraRuns(runs, of: [(.random, servers: 1...5)])
+    case "7.6": clusterChecks + extraRuns(runs, matrix: [(.random, servers: 1...5)])
     default: []
     }
   }

@@ -8,8 +8,8 @@ internal import RaftTesting
 extension ClientsChecks {
   @Checks static var clusterChecks: [Check] {
     check(.availability, [.none], servers: 1...5, seeds: 1)
-    check(.atMostOnce, [.lostAnswer], servers: 3...5, seeds: 1)
-    check(.atMostOnce, [.lostAnswers], servers: 1...5, seeds: 3)
+    check(.atMostOnce, [.lostResponse], servers: 3...5, seeds: 1)
+    check(.atMostOnce, [.lostResponses], servers: 1...5, seeds: 3)
     check(.atMostOnce, [.leaderCrashes], servers: 3...5, seeds: 3)
     check(.atMostOnce, [.random], servers: 1...5, seeds: 6)
   }
@@ -64,14 +64,14 @@ extension ClientsScenario: ClusterScenario {
     guard let server = cluster.server(leader),
       let clientType = (type(of: server) as? any ClientTypeProviding.Type)?.clientType
     else { return [] }
-    if self == .lostAnswer {
-      return try await harness.verifyLostResponse(clientType: clientType, leader: leader)
+    if self == .lostResponse {
+      return try await harness.verifyRetryAfterLostResponse(clientType: clientType, leader: leader)
     }
     let workload = CounterWorkload(
-      clientType, on: cluster, lossPercent: [.none, .leaderCrashes].contains(self) ? 0 : 20,
+      clientType, cluster: cluster, lossPercent: [.none, .leaderCrashes].contains(self) ? 0 : 20,
       seed: harness.seed)
     cluster.schedule(plan)
-    async let pendingOperations = workload.run(until: max(plan.end, .milliseconds(2_000)))
+    async let pendingOperations = workload.run(until: max(plan.endTime, .milliseconds(2_000)))
     if self == .leaderCrashes { try await harness.crashLeaders() }
     let operations = await pendingOperations
     try await harness.recover()
@@ -91,17 +91,18 @@ extension ClusterHarness {
     }
   }
 
-  fileprivate func verifyLostResponse(
+  fileprivate func verifyRetryAfterLostResponse(
     clientType type: any ClientsChapter.Type, leader: ServerID
   ) async throws -> [String] {
     func client(dropping responses: Set<Int>) -> any ClientsChapter {
       type.init(
-        servers: [leader] + others(than: leader),
-        network: SimulatedClientNetwork(to: cluster, droppingResponses: responses), attempts: 20)
+        servers: [leader] + otherServers(excluding: leader),
+        network: SimulatedClientNetwork(cluster: cluster, droppedResponses: responses), attempts: 20
+      )
     }
     // Response 1 is the registration, so response 2 belongs to the put.
     let (first, second) = (client(dropping: [2]), client(dropping: []))
-    let finalValue = await runLostResponse({ await first.call($0) }, { await second.call($0) })
+    let finalValue = await simulateLostResponse({ await first.call($0) }, { await second.call($0) })
     if finalValue == .value("2") {
       return ["The first response to “put x 1” was lost, and its client retried."]
     }
@@ -109,6 +110,6 @@ extension ClusterHarness {
       "x has the wrong value after a client retried a put whose response was lost.",
       [Fact("history", "put x 1 (response lost), put x 2, retry of put x 1, get x")],
       expected: KeyValue.Answer.value("2").shortDescription,
-      actual: finalValue?.shortDescription ?? "nil", isAboutClients: true)
+      actual: finalValue?.shortDescription ?? "nil", showsClientOperations: true)
   }
 }

@@ -13,13 +13,13 @@ struct CounterWorkload: Sendable {
   /// A separate client that reads the final value.
   private let reader: any ClientsChapter
 
-  init(_ clientType: any ClientsChapter.Type, on cluster: Cluster, lossPercent: Int, seed: UInt64) {
+  init(_ clientType: any ClientsChapter.Type, cluster: Cluster, lossPercent: Int, seed: UInt64) {
     self.cluster = cluster
     func makeClient(_ number: UInt64) -> any ClientsChapter {
       clientType.init(
         servers: cluster.servers,
         network: SimulatedClientNetwork(
-          to: cluster, lossPercent: lossPercent, seed: seed &* 7 &+ number), attempts: 60)
+          cluster: cluster, lossPercent: lossPercent, seed: seed &* 7 &+ number), attempts: 60)
     }
     clients = (1...3).map(makeClient)
     reader = makeClient(4)
@@ -70,19 +70,19 @@ struct CounterWorkload: Sendable {
       throw Rule.availability.violation(
         "A call returned no result in a run without faults.",
         [Fact("call", unanswered.operation.command.text)], expected: "a response", actual: "nil",
-        isAboutClients: true)
+        showsClientOperations: true)
     }
     let finalRead = await reader.call(.get(key: "counter"))
     guard case .value(let value) = finalRead else {
       throw Rule.availability.violation(
         "A client couldn't read the counter after all faults had ended.", expected: "a value",
-        actual: finalRead?.shortDescription ?? "nil", isAboutClients: true)
+        actual: finalRead?.shortDescription ?? "nil", showsClientOperations: true)
     }
     let counter = value.flatMap(Int.init) ?? 0
     guard confirmed + unknown > 0 else {
       throw Rule.availability.violation(
         "None of the three clients managed to increment the counter.",
-        expected: "at least 1 increment", actual: "0 increments", isAboutClients: true)
+        expected: "at least 1 increment", actual: "0 increments", showsClientOperations: true)
     }
     var violation: LinearizabilityChecker.Violation?
     if case .violated(let first) = LinearizabilityChecker.result(for: ClientHistory(operations)) {
@@ -96,12 +96,12 @@ struct CounterWorkload: Sendable {
           + (violation.map { " The first sign of trouble: \($0.summary)" } ?? ""),
         (violation?.facts ?? []) + [incrementsFact],
         expected: "counter \(possibleValues.shortDescription)", actual: "counter \(counter)",
-        at: violation?.time, isAboutClients: true)
+        at: violation?.time, showsClientOperations: true)
     }
     if let violation {
       throw Rule.linearizability.violation(
         violation.summary, violation.facts, expected: violation.expected, actual: violation.actual,
-        at: violation.time, isAboutClients: true)
+        at: violation.time, showsClientOperations: true)
     }
     return [
       "3 clients made \(confirmed) confirmed increments and \(unknown) with an unknown outcome."

@@ -62,7 +62,7 @@ extension ClientsChecks {
       hasLateDuplicates: true)
     machineCheck(
       "7.2.long", "An awaited response is kept, no matter how many requests arrive.", calling: call
-    ) { try verifyLog(SessionWorkload.longAwaited, $0, asRequests: true) }
+    ) { try verifyLog(SessionWorkload.lateRetryLog, $0, asRequests: true) }
 
     memoryCheck(
       "7.2.memory", "Responses that the client has acknowledged are discarded.", calling: call
@@ -188,7 +188,7 @@ extension ClientsChecks {
     _ id: String, _ statement: String, calling call: String,
     _ body: @escaping @Sendable (CheckContext) async throws -> Void
   ) -> Check {
-    Check(id, statement, section: section(of: id), calling: call) { check in
+    Check(id, statement, section: section(of: id), call: call) { check in
       try check.runOnce { _ in try await body(check) }
     }
   }

@@ -15,7 +15,7 @@ extension ClientsChecks {
       let leader = try await harness.waitForLeader("after the cluster started")
       /// Returns a client that retries until it gets a response.
       func client(dropping responses: Set<Int>) -> ClusterHarness.ClientCall {
-        let network = SimulatedClientNetwork(to: cluster, droppingResponses: responses)
+        let network = SimulatedClientNetwork(cluster: cluster, droppedResponses: responses)
         return { operation in
           for _ in 1...20 {
             let outcome = try? await network.submit(operation.command, to: leader)
@@ -24,7 +24,7 @@ extension ClientsChecks {
           return nil
         }
       }
-      _ = await harness.runLostResponse(client(dropping: [1]), client(dropping: []))
+      _ = await harness.simulateLostResponse(client(dropping: [1]), client(dropping: []))
     }
     let narration = ClusterNarrator.lines(outcome.events, width: runOptions.width)
     return .lines(narration.filter { $0.contains(" wins term ") || $0.contains(" responds to ") })
@@ -37,7 +37,7 @@ extension ClusterHarness {
   /// Sets x to 1 through `first`, whose response is lost, and meanwhile to 2 through `second`.
   ///
   /// - Returns: The final value of x, which should be 2.
-  func runLostResponse(
+  func simulateLostResponse(
     _ first: @escaping ClientCall, _ second: ClientCall
   ) async -> KeyValue.Answer? {
     async let put = first(.put(key: "x", value: "1"))

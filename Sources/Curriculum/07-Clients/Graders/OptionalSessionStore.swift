@@ -37,15 +37,16 @@ struct OptionalSessionStore<Machine: SessionMachine>: StateMachine {
   }
 
   mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer {
-    if let client, let answer = execute(operation, as: client) { return answer }
+    if let client, let answer = execute(operation, clientID: client) { return answer }
     // The internal session doesn't exist yet, or it has been evicted.
     guard case .registered(let id) = machine.apply(.register) else { return .notUnderstood }
     client = id
-    return execute(operation, as: id) ?? .expired
+    return execute(operation, clientID: id) ?? .expired
   }
 
   /// Applies an operation in the given session, or returns nil if that session has expired.
-  private mutating func execute(_ operation: KeyValue.Operation, as client: Int) -> KeyValue.Answer?
+  private mutating func execute(_ operation: KeyValue.Operation, clientID client: Int) -> KeyValue
+    .Answer?
   {
     sequenceNumber += 1
     let command = NumberedCommand(

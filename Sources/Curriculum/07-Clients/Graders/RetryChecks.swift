@@ -11,7 +11,7 @@ extension ClientsChecks {
   }
 
   @Checks static var retryChecks: [Check] {
-    Checks.defaults(calling: "ask(request)", section: section(of: "7.4"))
+    Checks.defaults(call: "ask(request)", section: section(of: "7.4"))
 
     leaderSearchCheck("7.4.next", "If a server doesn't respond, the client tries another server.") {
       _ in nil
@@ -29,8 +29,8 @@ extension ClientsChecks {
     Check(
       "7.4.wrong-hint", "A leader hint can be stale, so the client eventually tries every server."
     ) { check in
-      try forEachServer(inClustersOf: 4...5) { count, leader in
-        let others = peers(of: leader, in: count)
+      try forEachServer(clusterSizes: 4...5) { count, leader in
+        let others = peers(of: leader, clusterSize: count)
         let pairs = others.flatMap { peer in others.filter { $0 != peer }.map { (peer, $0) } }
         for ((stale, crashed), hasRestarted) in pairs.flatMap({ [($0, false), ($0, true)] }) {
           try check.runOnce { simulation in
@@ -79,10 +79,10 @@ extension ClientsChecks {
       "7.4.back-again",
       "The client follows a hint to a server that timed out earlier, which may now be the leader."
     ) { check in
-      try forEachServer(inClustersOf: 2...5) { count, leader in
+      try forEachServer(clusterSizes: 2...5) { count, leader in
         try check.runOnce { simulation in
           let hasNewLeader = SharedVariable(false)
-          let oldLeader = peers(of: leader, in: count)[0]
+          let oldLeader = peers(of: leader, clusterSize: count)[0]
           let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
             if !hasNewLeader.value { return received.server == oldLeader ? .applied(.done) : nil }
             return received.server == leader ? .applied(.done) : .refused(leader: leader)
@@ -165,7 +165,7 @@ extension ClientsChecks {
 
     Check("7.4.remembers", "A request goes first to the server that handled the last request.") {
       check in
-      try forEachServer(inClustersOf: 3...5) { count, leader in
+      try forEachServer(clusterSizes: 3...5) { count, leader in
         try check.runOnce { simulation in
           let harness = makeHarness(simulation, servers: count, onlyResponder: leader)
           for _ in 1...2 { _ = await harness.outcome { await $0.ask(request) } }
@@ -183,7 +183,7 @@ extension ClientsChecks {
 
     Check("7.4.together", "Requests can be concurrent, and each request reaches the leader.") {
       check in
-      try forEachServer(inClustersOf: 2...5) { count, leader in
+      try forEachServer(clusterSizes: 2...5) { count, leader in
         try check.runOnce { simulation in
           let harness = makeHarness(simulation, servers: count, onlyResponder: leader)
           let results = TaskResults<KeyValue.Answer?>()
@@ -240,10 +240,10 @@ extension ClientsChecks {
     Check(id, statement) { check in
       // Also try S4 through S8, so that the client has to take the server IDs from its list.
       for firstID in [1, 4] {
-        try forEachServer(inClustersOf: firstID == 1 ? 1...5 : 5...5) { count, position in
+        try forEachServer(clusterSizes: firstID == 1 ? 1...5 : 5...5) { count, position in
           let leader = ServerID(position.number + firstID - 1)
           try check.runOnce { simulation in
-            let harness = ClientHarness<State>(simulation, servers: count, from: firstID) {
+            let harness = ClientHarness<State>(simulation, servers: count, firstID: firstID) {
               received, _ in
               received.server == leader ? .applied(.swapped(false)) : otherResponse(leader)
             }

@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 7.5: the client numbers its commands so that servers can detect duplicates.
 extension ClientsChecks {
   @Checks static var sequenceNumberChecks: [Check] {
-    Checks.defaults(calling: "call(operation)", section: section(of: "7.5"))
+    Checks.defaults(call: "call(operation)", section: section(of: "7.5"))
 
     Check("7.5.registers", "A client registers once, and sends its client ID with every command.") {
       check in

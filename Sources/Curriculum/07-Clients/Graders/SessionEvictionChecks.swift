@@ -15,11 +15,11 @@ extension ClientsChecks {
       "7.3.least-recent",
       "The least recently used session is evicted. Both registrations and commands count as use.",
       calling: call
-    ) { !$0.hasEvictedAccess }
+    ) { !$0.usesEvictedSession }
 
     evictionCheck(
       "7.3.expired", "An evicted client's commands get the response `expired`.", calling: call
-    ) { $0.hasEvictedAccess }
+    ) { $0.usesEvictedSession }
 
     machineCheck("7.3.same", "Servers that apply the same log reach the same state.", calling: call)
     { check in
@@ -27,7 +27,7 @@ extension ClientsChecks {
         var machine = Machine(most: 3)
         for _ in 1...5 {
           guard case .registered(let client) = machine.apply(.register) else { continue }
-          _ = machine.apply(.command(.next(of: client, 1, isReordered: false)))
+          _ = machine.apply(.command(.next(client: client, 1, isReordered: false)))
         }
         return contents(of: machine)
       }
@@ -89,7 +89,7 @@ extension ClientsChecks {
       }
       numbers[access] = repeats ? 1 : numbers[access, default: 0] + 1
       let command = NumberedCommand.next(
-        of: ids[access], numbers[access] ?? 0, isReordered: isReordered)
+        client: ids[access], numbers[access] ?? 0, isReordered: isReordered)
       let result = machine.apply(.command(command))
       let expected =
         !hasSession ? KeyValue.Answer.expired : command.isGet ? .value(nil) : .swapped(true)
@@ -113,10 +113,10 @@ private struct AccessPattern {
   /// Nil for a registration, or else the zero-based index of the client that sends a command.
   var accesses: [Int?]
   /// Whether an evicted client sends a command.
-  var hasEvictedAccess = false
+  var usesEvictedSession = false
 
   static let all =
-    short + [
+    shortPatterns + [
       AccessPattern(
         capacity: 20, accesses: Array(repeating: nil, count: 21) + (1...20).map(\.self)),
       AccessPattern(
@@ -124,7 +124,7 @@ private struct AccessPattern {
     ]
 
   /// Every pattern of up to six accesses.
-  private static let short: [AccessPattern] = (1...3).flatMap { capacity in
+  private static let shortPatterns: [AccessPattern] = (1...3).flatMap { capacity in
     var patterns = [AccessPattern(capacity: capacity, accesses: [nil])]
     var offset = 0
     while offset < patterns.count, patterns[offset].accesses.count < 6 {
@@ -136,7 +136,7 @@ private struct AccessPattern {
     }
     return patterns.map { pattern in
       var pattern = pattern
-      pattern.hasEvictedAccess = pattern.liveSessionFlags().contains(false)
+      pattern.usesEvictedSession = pattern.liveSessionFlags().contains(false)
       return pattern
     }
   }
@@ -164,7 +164,7 @@ extension NumberedCommand {
   ///
   /// - Parameter isReordered: Whether the first command is a get, and each pair of commands arrives
   ///   with the higher sequence number first.
-  fileprivate static func next(of client: Int, _ count: Int, isReordered: Bool) -> NumberedCommand {
+  fileprivate static func next(client: Int, _ count: Int, isReordered: Bool) -> NumberedCommand {
     let key = "\(client).\(count)"
     let first = isReordered ? count - (count + 1) % 2 : count
     return NumberedCommand(

@@ -16,13 +16,13 @@ struct SessionWorkload {
   var logs: [[NumberedCommand]] {
     (0..<3_000).map { seed in
       var rng = SeededGenerator(seed: UInt64(seed))
-      return log(length: 2 + seed * 9 / 3_000, of: 1 + seed % 2, using: &rng)
+      return log(length: 2 + seed * 9 / 3_000, clients: 1 + seed % 2, using: &rng)
     } + (maxInFlight > 1 ? longLogs : [])
   }
 
   /// A log in which 200 clients never acknowledge a response. Each client retries its first command
   /// after more than 1,000 other commands.
-  static var longAwaited: [NumberedCommand] {
+  static var lateRetryLog: [NumberedCommand] {
     (Array(1...6) + [1]).flatMap { number in
       (1...200).map { client in
         NumberedCommand(
@@ -36,23 +36,24 @@ struct SessionWorkload {
   private var longLogs: [[NumberedCommand]] {
     (0..<60).map { seed in
       var rng = SeededGenerator(seed: UInt64(seed))
-      return log(length: 200, of: 12, increments: [1, 10, 100, 1_000], using: &rng)
+      return log(length: 200, clients: 12, increments: [1, 10, 100, 1_000], using: &rng)
     }
   }
 
   private func log(
-    length: Int, of clientCount: Int, increments: [Int] = [1], using rng: inout SeededGenerator
+    length: Int, clients clientCount: Int, increments: [Int] = [1], using rng: inout SeededGenerator
   ) -> [NumberedCommand] {
     let limit = increments.count > 1 ? maxInFlight * 10 : maxInFlight
     var log: [NumberedCommand] = []
     var sent: [Int: [NumberedCommand]] = [:]
     var answered: Set<String> = []
     while log.count < length {
-      let client = rng.pick(from: clientCount) + 1
+      let client = rng.nextIndex(below: clientCount) + 1
       let commands = sent[client, default: []]
       let awaited = commands.filter { !answered.contains($0.id) }
-      if awaited.count < limit, rng.pick(from: 2) == 0 || commands.isEmpty {
-        let number = (commands.last?.number ?? 0) + increments[rng.pick(from: increments.count)]
+      if awaited.count < limit, rng.nextIndex(below: 2) == 0 || commands.isEmpty {
+        let number =
+          (commands.last?.number ?? 0) + increments[rng.nextIndex(below: increments.count)]
         let firstAwaited = acknowledgesResponses ? awaited.first?.number ?? number : 1
         let next = NumberedCommand(
           client: client, number: number, firstAwaited: firstAwaited,
@@ -60,22 +61,22 @@ struct SessionWorkload {
         sent[client, default: []].append(next)
         continue
       }
-      var next = commands[rng.pick(from: commands.count)]
+      var next = commands[rng.nextIndex(below: commands.count)]
       guard hasDuplicates || !log.contains(next) else { continue }
       // A retry may carry a higher `firstAwaited` than the original.
-      if acknowledgesResponses, awaited.contains(next), rng.pick(from: 2) == 0 {
+      if acknowledgesResponses, awaited.contains(next), rng.nextIndex(below: 2) == 0 {
         next = NumberedCommand(
           client: client, number: next.number, firstAwaited: awaited[0].number, next.operation)
       }
       log.append(next)
       // The response may or may not reach the client.
-      if !hasDuplicates || rng.pick(from: 2) == 0 { answered.insert(next.id) }
+      if !hasDuplicates || rng.nextIndex(below: 2) == 0 { answered.insert(next.id) }
     }
     return log
   }
 
   private func operation(value: String, using rng: inout SeededGenerator) -> KeyValue.Operation {
-    switch rng.pick(from: 4) {
+    switch rng.nextIndex(below: 4) {
     case 0: .put(key: "x", value: value)
     case 1: .get(key: "x")
     case 2: .delete(key: "x")

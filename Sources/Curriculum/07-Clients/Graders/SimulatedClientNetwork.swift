@@ -16,7 +16,7 @@ final class SimulatedClientNetwork: ClientNetwork {
   private static let timeout = Duration.milliseconds(200)
 
   init(
-    to cluster: Cluster, droppingResponses responses: Set<Int> = [], lossPercent: Int = 0,
+    cluster: Cluster, droppedResponses responses: Set<Int> = [], lossPercent: Int = 0,
     seed: UInt64 = 0
   ) {
     self.cluster = cluster
@@ -33,7 +33,7 @@ final class SimulatedClientNetwork: ClientNetwork {
     try Task.checkCancellation()
     await cluster.run(for: .milliseconds(random(below: 4) + 1))
     if random(below: 100) < lossPercent { return try await timeOut(waitingFor: server) }
-    let submission = await cluster.submit(command, at: server, timeout: Self.timeout)
+    let submission = await cluster.submit(command, to: server, timeout: Self.timeout)
     guard case .answered(let outcome) = submission else {
       await cluster.run(for: .milliseconds(5))
       throw Unreachable(server)
@@ -60,5 +60,5 @@ final class SimulatedClientNetwork: ClientNetwork {
     throw Unreachable(server)
   }
 
-  private func random(below count: Int) -> Int { state.withLock { $0.rng.pick(from: count) } }
+  private func random(below count: Int) -> Int { state.withLock { $0.rng.nextIndex(below: count) } }
 }

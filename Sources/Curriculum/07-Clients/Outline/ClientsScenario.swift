@@ -3,16 +3,16 @@ public enum ClientsScenario: String, Hashable, Sendable, CaseIterable {
   /// No faults.
   case none
   /// The chapter's opening example: a response is lost, and the client retries.
-  case lostAnswer = "lost-answer"
+  case lostResponse = "lost-answer"
   /// The network drops 20 percent of client requests and responses.
-  case lostAnswers = "lost-answers"
+  case lostResponses = "lost-answers"
   /// One leader after another crashes and restarts.
   case leaderCrashes = "leader-crashes"
   /// Random crashes, pauses, partitions, and dropped messages, including client responses.
   case random
 
   /// The cluster sizes that the scenario supports.
-  public var sizes: ClosedRange<Int> {
+  public var clusterSizes: ClosedRange<Int> {
     switch self {
     case .leaderCrashes: 3...5
     default: 1...5

@@ -11,7 +11,7 @@ extension Chapter {
       Step("7.6", "The cluster", []),
     ], features: [.cluster, .keyValueStore, .sessions],
     simulation: .init(
-      .clusters(ClientsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
+      .clusters(ClientsScenario.allCases.map { .init($0.rawValue, servers: $0.clusterSizes) }),
       "your chapter 7 clients, and servers that apply each command at most once"),
     suggestions: [
       .init("simulate 7 --faults lost-answers", "watch your clients retry without duplicates")

@@ -7,10 +7,10 @@ internal import Simulator
 /// Step 8.6: a follower gets a read index from the leader and then reads from its own store.
 extension ReadsChecks {
   @Checks static var followerReadChecks: [Check] {
-    Checks.defaults(calling: "readAsFollower(key)", section: "dissertation, §6.4")
+    Checks.defaults(call: "readAsFollower(key)", section: "dissertation, §6.4")
 
     let call = "receive(ReadIndex(…))"
-    Check("8.6.no-index", "Only a leader returns a read index.", calling: call) { check in
+    Check("8.6.no-index", "Only a leader returns a read index.", call: call) { check in
       try forEachNonLeaderRole(check) { harness, role in
         let reply = harness.readIndexProbe
         await harness.run(for: .milliseconds(5))
@@ -19,12 +19,12 @@ extension ReadsChecks {
       }
     }
 
-    freshQuorumCheck("8.6.since-the-call", call, by: 3) { $0.readIndexProbe }
+    freshQuorumCheck("8.6.since-the-call", call, requester: 3) { $0.readIndexProbe }
     lostLeadershipCheck("8.6.no-longer", call) { $0.staleReadIndexProbe }
 
     Check(
       "8.6.index", "The leader returns the same read index that it would use for its own read.",
-      calling: call
+      call: call
     ) { check in
       // Test both an established leader and a new leader that doesn't know what's committed.
       for (rejections, time) in [(5, 10), (0, 150)] {
@@ -61,7 +61,9 @@ extension ReadsChecks {
           // A real server rejects a request that carries another server's ID.
           guard message.sender == 1 else { return .unreachable() }
           let index = LogIndex(finalCommitIndex[1] ?? leaderCommitIndex(at: simulation.now))
-          return .init(to: ReadIndex.self, after: .milliseconds(simulation.randomInt(below: 20))) {
+          return .init(
+            requestType: ReadIndex.self, after: .milliseconds(simulation.randomInt(below: 20))
+          ) {
             ReadIndex.Reply(term: $0.term, index: index)
           }
         }
@@ -72,7 +74,8 @@ extension ReadsChecks {
           let lag = step == 30 ? 0 : simulation.randomInt(below: 6)
           let last = leaderCommitIndex(at: simulation.now) - lag
           if step == 30 { finalCommitIndex[1] = last }
-          lastSentIndex = await harness.follow(from: lastSentIndex, to: max(last, lastSentIndex))
+          lastSentIndex = await harness.deliverEntries(
+            after: lastSentIndex, through: max(last, lastSentIndex))
           if step < 30 {
             reads.append((leaderCommitIndex(at: simulation.now), harness.readAsFollower()))
             await harness.run(for: .milliseconds(1 + simulation.randomInt(below: 20)))
@@ -80,7 +83,7 @@ extension ReadsChecks {
             await harness.run(for: .milliseconds(100))
           }
         }
-        try expectCurrent(reads, on: "a lagging follower", check)
+        try expectNoStaleReads(reads, role: "a lagging follower", check)
       }
     }
 
@@ -89,7 +92,9 @@ extension ReadsChecks {
       "A follower reads only after applying the leader's entry, because its own entry may conflict."
     ) { check in
       try check.withServer(State.self) { _, _ in
-        .init(to: ReadIndex.self, after: .milliseconds(5)) { .init(term: $0.term, index: 2) }
+        .init(requestType: ReadIndex.self, after: .milliseconds(5)) {
+          .init(term: $0.term, index: 2)
+        }
       } _: { harness in
         let entries = ["put a 1", "put a 9"].map { LogEntry(term: 1, command: $0) }
         await harness.deliver(
@@ -115,14 +120,15 @@ extension ReadsChecks {
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
           let index = LogIndex(5 + Int(simulation.now / .milliseconds(5)))
-          return .init(to: ReadIndex.self, after: .milliseconds(4)) {
+          return .init(requestType: ReadIndex.self, after: .milliseconds(4)) {
             .init(term: $0.term, index: index)
           }
         }
-        var lastSentIndex = await harness.follow(from: 0, to: 1)
+        var lastSentIndex = await harness.deliverEntries(after: 0, through: 1)
         var read: PendingCall<Contracts.Outcome>?
         for _ in 1...80 {
-          lastSentIndex = await harness.follow(from: lastSentIndex, to: lastSentIndex + 1)
+          lastSentIndex = await harness.deliverEntries(
+            after: lastSentIndex, through: lastSentIndex + 1)
           if lastSentIndex == 5 { read = harness.readAsFollower() }
           await harness.run(for: .milliseconds(5))
         }
@@ -144,11 +150,11 @@ extension ReadsChecks {
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
             if disruption == .noReply || peer == 3 { return .unreachable() }
-            return .init(to: ReadIndex.self, after: .milliseconds(isLate ? 30 : 5)) {
+            return .init(requestType: ReadIndex.self, after: .milliseconds(isLate ? 30 : 5)) {
               .init(term: $0.term, index: !hasNewLeader ? nil : $0.term == 1 ? 9 : 4)
             }
           }
-          _ = await harness.follow(from: 0, to: 3)
+          _ = await harness.deliverEntries(after: 0, through: 3)
           let read = harness.readAsFollower()
           await harness.run(until: .milliseconds(20))
           if hasNewLeader {
@@ -175,11 +181,13 @@ extension ReadsChecks {
 
     Check(
       "8.6.terms", "A server adopts a higher term from a ReadIndex request or reply.",
-      section: "§5.1", calling: "receive(ReadIndex(…)), readAsFollower(key)"
+      section: "§5.1", call: "receive(ReadIndex(…)), readAsFollower(key)"
     ) { check in
       for isLeader in [true, false] {
         try check.withServer(State.self) { _, _ in
-          .init(to: ReadIndex.self, after: .milliseconds(5)) { _ in .init(term: 9, index: nil) }
+          .init(requestType: ReadIndex.self, after: .milliseconds(5)) { _ in
+            .init(term: 9, index: nil)
+          }
         } _: { harness in
           if isLeader {
             await harness.makeLeader()
@@ -187,7 +195,7 @@ extension ReadsChecks {
               _ = await harness.server.receive(ReadIndex(term: 9, readerID: 3))
             }
           } else {
-            _ = await harness.follow(from: 0, to: 3)
+            _ = await harness.deliverEntries(after: 0, through: 3)
             _ = harness.readAsFollower()
           }
           await harness.wait(until: .milliseconds(20))

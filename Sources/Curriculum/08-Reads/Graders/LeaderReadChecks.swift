@@ -12,7 +12,7 @@ extension ReadsChecks {
   typealias TimedRead = (minimum: Int, read: PendingCall<Contracts.Outcome>)
 
   @Checks static var leaderReadChecks: [Check] {
-    Checks.defaults(calling: "read(key)", section: "§8")
+    Checks.defaults(call: "read(key)", section: "§8")
 
     Check("8.4.refused", "A server that isn't the leader rejects a read, and may name the leader.")
     { check in
@@ -74,7 +74,9 @@ extension ReadsChecks {
 
     Check("8.4.present", "A read returns the value at the time it started, or a newer value.") {
       check in
-      try runMixedWorkload(check) { _, reads in try expectCurrent(reads, on: "the leader", check) }
+      try runMixedWorkload(check) { _, reads in
+        try expectNoStaleReads(reads, role: "the leader", check)
+      }
     }
 
     Check("8.4.ends", "A pending read is rejected when its server steps down.") { check in
@@ -97,7 +99,7 @@ extension ReadsChecks {
   }
 
   /// Throws a violation unless every read returned at least its minimum value.
-  static func expectCurrent(_ reads: [TimedRead], on role: String, _ check: CheckContext) throws {
+  static func expectNoStaleReads(_ reads: [TimedRead], role: String, _ check: CheckContext) throws {
     for (minimum, read) in reads {
       if case .applied(.value(let value)) = read.result, Int(value ?? "") ?? 0 >= minimum {
         continue

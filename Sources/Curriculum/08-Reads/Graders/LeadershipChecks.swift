@@ -9,7 +9,7 @@ extension ReadsChecks {
   typealias LeadershipProbe = @Sendable (ServerHarness<State>) -> PendingCall<Bool>
 
   @Checks static var leadershipChecks: [Check] {
-    Checks.defaults(calling: "isStillLeader()", section: "§8")
+    Checks.defaults(call: "isStillLeader()", section: "§8")
 
     let heartbeats = HeartbeatChecks<State>(step: "8.3", reply: .heartbeat(success: true))
     Check("8.3.not-leading", "A server that isn't the leader returns false immediately.") { check in
@@ -109,7 +109,7 @@ extension ReadsChecks {
 
     Check(
       "8.3.own-term", "A server sends heartbeats only for a term that it won.",
-      section: "§5.2", calling: "heartbeatIntervalElapsed()"
+      section: "§5.2", call: "heartbeatIntervalElapsed()"
     ) { check in
       try check.runSeeds(100) { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
@@ -128,12 +128,12 @@ extension ReadsChecks {
       }
     }
 
-    heartbeats.leaderOnly
+    heartbeats.sendsOnlyAsLeader
     heartbeats.sendsToEveryPeer
     heartbeats.sendsConcurrently
     heartbeats.restartsTimer
     heartbeats.slowPeer
-    heartbeats.everyReply
+    heartbeats.handlesEveryReply
     heartbeats.silentPeer
     heartbeats.upToDatePeer
   }

@@ -53,7 +53,7 @@ extension ReadsChecks {
   ///   - lease: How long before the call a request may have been sent.
   ///   - requester: The peer that makes the call, which counts toward the quorum.
   static func freshQuorumCheck(
-    _ id: String, _ call: String, lease: Duration? = nil, by requester: ServerID? = nil,
+    _ id: String, _ call: String, lease: Duration? = nil, requester: ServerID? = nil,
     _ startProbe: @escaping LeadershipProbe
   ) -> Check {
     Check(
@@ -61,7 +61,7 @@ extension ReadsChecks {
       lease == nil
         ? "Leadership is confirmed only when a quorum replies to requests sent after the call."
         : "A lease starts when the leader sends its requests, not when a quorum's replies arrive.",
-      section: "§8", calling: call
+      section: "§8", call: call
     ) { check in
       try check.runSeeds(120) { simulation in
         let servers = 2 + simulation.randomInt(below: 4)
@@ -103,7 +103,7 @@ extension ReadsChecks {
     Check(
       id,
       "A leader that sees a higher term can't confirm its leadership, even if it has won again, "
-        + "because another server may have been leader in between.", section: "§8", calling: call
+        + "because another server may have been leader in between.", section: "§8", call: call
     ) { check in
       for loss in LeadershipLoss.allCases {
         for servers in [2, 3, 5] {

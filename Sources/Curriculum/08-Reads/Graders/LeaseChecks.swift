@@ -8,7 +8,7 @@ extension ReadsChecks {
   private static var lease: Duration { .milliseconds(150) }
 
   @Checks static var leaseChecks: [Check] {
-    Checks.defaults(calling: "isStillLeader()", section: "dissertation, §6.4.1")
+    Checks.defaults(call: "isStillLeader()", section: "dissertation, §6.4.1")
 
     // A server without leases passes the first two checks. They run first so that a broken lease
     // isn't reported as unimplemented.

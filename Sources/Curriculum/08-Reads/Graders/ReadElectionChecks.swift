@@ -12,11 +12,11 @@ extension ReadsChecks {
   ) -> Check {
     Check(
       id, "A read must not restart the election timer. Under steady reads, it would never fire.",
-      section: "dissertation, §6.2", calling: call
+      section: "dissertation, §6.2", call: call
     ) { check in
       for isLeader in [true, false] {
         try check.withServer(State.self, servers: 5) { harness in
-          _ = await harness.follow(from: 0, to: 3)
+          _ = await harness.deliverEntries(after: 0, through: 3)
           if isLeader { await harness.makeLeader() }
           _ = harness.timers.election.takeEffect()
           await startProbe(harness)
@@ -32,7 +32,7 @@ extension ReadsChecks {
   }
 
   @Checks static var electionDuringReadChecks: [Check] {
-    Checks.defaults(calling: "readAsFollower(key)", section: "dissertation, §6.4")
+    Checks.defaults(call: "readAsFollower(key)", section: "dissertation, §6.4")
 
     electionTimerCheck("8.6.timer", "receive(ReadIndex(…)), readAsFollower(key)") { harness in
       if await harness.server.report.role == .leader {
@@ -48,7 +48,7 @@ extension ReadsChecks {
     ) { check in
       for change in TermChange.allCases {
         try check.withServer(State.self) { _, _ in
-          .init(to: ReadIndex.self, after: .milliseconds(30)) {
+          .init(requestType: ReadIndex.self, after: .milliseconds(30)) {
             $0.term == 1 ? .init(term: 1, index: 2) : nil
           }
         } _: { harness in
@@ -83,7 +83,7 @@ extension ReadsChecks {
 
     Check(
       "8.6.own-term", "A reply carries the current term of the server that sends it.",
-      section: "§5.1", calling: "receive(ReadIndex(…))"
+      section: "§5.1", call: "receive(ReadIndex(…))"
     ) { check in
       try check.withServer(State.self, saved: PersistentState(currentTerm: 4)) { _, _ in
         .heartbeat(success: true, after: .milliseconds(2))

@@ -107,7 +107,7 @@ extension ReadsChecks {
   ) -> Check {
     let includesReadIndex = id.hasPrefix("8.2")
     return Check(
-      id, statement, section: "§8", calling: includesReadIndex ? "readIndex()" : "beginTerm()"
+      id, statement, section: "§8", call: includesReadIndex ? "readIndex()" : "beginTerm()"
     ) { check in
       for servers in 1...5 {
         for log in ["", "put a 1", "put a 1,put a 2", "put a 1,get a,no-op"] {

@@ -22,8 +22,8 @@ extension ReadsChecks {
   static func starvationCheck(
     _ id: String, _ call: String, _ startProbe: @escaping LeadershipProbe
   ) -> Check {
-    Check(id, "New reads don't starve a read that's already waiting.", section: "§8", calling: call)
-    { check in
+    Check(id, "New reads don't starve a read that's already waiting.", section: "§8", call: call) {
+      check in
       try check.runOnce { simulation in
         let harness = await makeLeader(in: simulation)
         let firstProbe = startProbe(harness)
@@ -41,7 +41,7 @@ extension ReadsChecks {
   @Checks static var readBatchingChecks: [Check] {
     Check(
       "8.8.one-round", "Concurrent leadership checks share a round of heartbeats.", section: "§8",
-      calling: "isStillLeader()"
+      call: "isStillLeader()"
     ) { check in
       try check.runOnce { simulation in
         let harness = await makeLeader(in: simulation)

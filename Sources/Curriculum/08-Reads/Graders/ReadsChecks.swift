@@ -22,7 +22,7 @@ enum ReadsChecks<State: ReadsChapter>: ClusterGrader {
     case "8.4": leaderReadChecks
     case "8.5": checkQuorumChecks
     case "8.6": followerReadChecks
-    case "8.7": clusterChecks + extraRuns(runs, of: [(.random, servers: 1...5)])
+    case "8.7": clusterChecks + extraRuns(runs, matrix: [(.random, servers: 1...5)])
     case "8.8": readBatchingChecks
     case "8.9": leaseChecks
     default: []

@@ -12,7 +12,7 @@ extension ReadsChecks {
 
   @Checks static var checkQuorumChecks: [Check] {
     check(.stepsDown, [.noMajority], servers: 2...5, seeds: 3)
-    check(.keepsLeading, [.minorityCut], servers: 1...5, seeds: 2)
+    check(.staysLeader, [.minorityIsolated], servers: 1...5, seeds: 2)
     stepDownChecks
   }
 
@@ -32,9 +32,9 @@ extension Rule {
     "8.5.steps-down",
     "A leader that doesn't hear from a quorum steps down and responds to its waiting clients.",
     section: citation)
-  static let keepsLeading = Rule(
+  static let staysLeader = Rule(
     "8.5.keeps-leading", "A leader that hears from a quorum stays leader.", section: citation)
-  static let runsAgain = Rule(
+  static let startsNewElection = Rule(
     "8.5.waits",
     "After stepping down, a leader can time out and start an election like any follower.",
     section: citation)
@@ -68,7 +68,7 @@ extension ReadsScenario: ClusterScenario {
     switch self {
     case .oldLeader: try await harness.readFromDeposedLeader()
     case .noMajority: try await harness.isolateMajority()
-    case .minorityCut: try await harness.isolateMinority()
+    case .minorityIsolated: try await harness.isolateMinority()
     case .none, .random: return try await harness.runClients(under: plan, rule: .clients)
     case .leases: return try await harness.runClients(under: plan, rule: .leases)
     }
@@ -78,7 +78,7 @@ extension ReadsScenario: ClusterScenario {
 
 extension ClusterHarness {
   private func perform(_ operation: KeyValue.Operation, at id: ServerID) async -> SubmitResult {
-    await cluster.submit(operation.command, at: id, timeout: .milliseconds(1_200))
+    await cluster.submit(operation.command, to: id, timeout: .milliseconds(1_200))
   }
 
   /// Isolates the leader, writes through its successor, and then reads from the old leader.
@@ -96,10 +96,10 @@ extension ClusterHarness {
   /// Leaves the leader one server short of a quorum, and verifies that it steps down.
   fileprivate func isolateMajority() async throws {
     let oldLeader = try await write("1")
-    let others = others(than: oldLeader)
+    let others = otherServers(excluding: oldLeader)
     for id in others.dropFirst(servers.count / 2 - 1) { cluster.apply(.isolate(id)) }
     // In a two-server cluster, the follower can't win the next election without this entry.
-    await cluster.propose("doomed", at: oldLeader)
+    await cluster.propose("doomed", to: oldLeader)
     async let pendingResult = perform(
       seed == 1 ? .put(key: "x", value: "2") : .get(key: "x"), at: oldLeader)
     await cluster.run(for: .milliseconds(1_200))
@@ -114,20 +114,20 @@ extension ClusterHarness {
         actual: role == .leader ? "leader" : "still waiting")
     }
     cluster.apply(.heal)
-    try await waitForLeader("after the partition healed", rule: .runsAgain)
+    try await waitForLeader("after the partition healed", rule: .startsNewElection)
   }
 
   /// Isolates a minority, and verifies that the leader keeps its role and term.
   fileprivate func isolateMinority() async throws {
     let leader = try await write("1")
     let term = cluster.liveness.highestTerm
-    let minority = others(than: leader).prefix((servers.count - 1) / 2)
+    let minority = otherServers(excluding: leader).prefix((servers.count - 1) / 2)
     for id in minority { cluster.apply(.isolate(id)) }
     for _ in 1...20 where !cluster.hasFailures {
       await cluster.run(for: .milliseconds(100))
       let report = cluster.state(of: leader)?.report
       if report?.role == .leader, report?.currentTerm == term { continue }
-      throw Rule.keepsLeading.violation(
+      throw Rule.staysLeader.violation(
         "\(leader) stepped down although a quorum was responding.",
         [Fact("cluster size", "\(servers.count)")], expected: "leader, term \(term)",
         actual: report.map { "\($0.role.rawValue), term \($0.currentTerm)" } ?? "not running")
@@ -140,7 +140,7 @@ extension ClusterHarness {
       readsFromAnyServer: true)
     return try await withClients(workload, rule: rule) {
       cluster.schedule(plan)
-      await cluster.run(for: max(plan.end, .milliseconds(800)))
+      await cluster.run(for: max(plan.endTime, .milliseconds(800)))
     } then: {
       try await recover(rule: rule)
     }

@@ -41,7 +41,7 @@ extension ServerHarness where State: ReadsChapter {
   }
 
   /// Delivers committed entries `first + 1` through `last` from leader S2, and returns `last`.
-  func follow(from first: Int, to last: Int) async -> Int {
+  func deliverEntries(after first: Int, through last: Int) async -> Int {
     let entries = (first..<last).map { LogEntry(term: 1, command: Command("put a \($0 + 1)")) }
     await deliver(
       AppendEntries(

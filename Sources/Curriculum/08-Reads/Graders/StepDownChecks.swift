@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 8.5: what a leader keeps when it steps down, and when it must not step down.
 extension ReadsChecks {
   @Checks static var stepDownChecks: [Check] {
-    Checks.defaults(calling: "leaderTimeoutElapsed()", section: "dissertation, §6.2")
+    Checks.defaults(call: "leaderTimeoutElapsed()", section: "dissertation, §6.2")
 
     Check("8.5.keeps-all", "A leader that steps down keeps its log and its vote.") { check in
       try check.runOnce { simulation in

@@ -8,16 +8,16 @@ public enum ReadsScenario: String, Hashable, Sendable, CaseIterable {
   /// The leader can't reach a quorum.
   case noMajority = "no-majority"
   /// The largest possible minority is isolated.
-  case minorityCut = "minority-cut"
+  case minorityIsolated = "minority-cut"
   /// Random faults while clients read and write.
   case random
   /// Random faults, with leader leases enabled.
   case leases
 
   /// The cluster sizes that the scenario supports.
-  public var sizes: ClosedRange<Int> {
+  public var clusterSizes: ClosedRange<Int> {
     switch self {
-    case .none, .minorityCut, .random, .leases: 1...5
+    case .none, .minorityIsolated, .random, .leases: 1...5
     case .noMajority: 2...5
     case .oldLeader: 3...5
     }

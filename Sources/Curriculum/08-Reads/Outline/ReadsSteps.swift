@@ -16,12 +16,12 @@ extension Chapter {
       Step(
         "8.9", "Leader leases", ["isStillLeader", "heartbeatIntervalElapsed"], isOptional: true),
     ],
-    inheriting: [
-      InheritedFile(file: "Elections.swift", chapter: 3),
-      InheritedFile(file: "Replication.swift", chapter: 4),
-    ], features: [.cluster, .ownServer, .keyValueStore, .readIndex],
+    inheritedFiles: [
+      InheritedFile(name: "Elections.swift", chapter: 3),
+      InheritedFile(name: "Replication.swift", chapter: 4),
+    ], features: [.cluster, .learnerImplementsServer, .keyValueStore, .readIndex],
     simulation: .init(
-      .clusters(ReadsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
+      .clusters(ReadsScenario.allCases.map { .init($0.rawValue, servers: $0.clusterSizes) }),
       "your chapter 8 servers, with clients that read from them"),
     suggestions: [
       .init("simulate 8 --faults old-leader", "watch a client read from an isolated leader"),

@@ -6,7 +6,7 @@ internal import RaftTesting
 /// Step 9.4: AppendEntries requests that overlap the follower's snapshot.
 extension SnapshotsChecks {
   @Checks static var appendAfterCompaction: [Check] {
-    Checks.defaults(calling: "withoutCompacted(request)", section: "§7")
+    Checks.defaults(call: "withoutCompacted(request)", section: "§7")
 
     overlapCheck(
       "9.4.overlap",

@@ -8,14 +8,14 @@ extension SnapshotsChecks {
   // MARK: - 9.2
 
   @Checks static var takingSnapshots: [Check] {
-    Checks.defaults(calling: "takeSnapshot()", section: "§7")
+    Checks.defaults(call: "takeSnapshot()", section: "§7")
 
     Check(
       "9.2.applied",
       "A snapshot holds the applied state, and the index and term of the last applied entry."
     ) { check in
       for (lastIndex, applied) in [(10, 6), (6, 6), (30, 1)] {
-        try withSnapshot(check, at: applied, lastIndex: lastIndex) { _, snapshot in
+        try withSnapshot(check, index: applied, lastIndex: lastIndex) { _, snapshot in
           let history = "S1 received \(lastIndex) entries, applied \(applied), and took a snapshot"
           try check.expect(
             "The snapshot doesn't end at the last applied entry.", [Fact("history", history)],
@@ -24,14 +24,14 @@ extension SnapshotsChecks {
             ComparedValue(
               "lastIncludedTerm", expected: LogFixture.term(at: applied),
               actual: snapshot.lastIncludedTerm))
-          try check.expectStore(in: snapshot, of: State.Store.self, history: history)
+          try check.expectStore(in: snapshot, storeType: State.Store.self, history: history)
         }
       }
     }
 
     Check("9.2.servers", "A snapshot lists every server in the cluster, including this one.") {
       check in
-      try withSnapshot(check, at: 6, lastIndex: 10) { _, snapshot in
+      try withSnapshot(check, index: 6, lastIndex: 10) { _, snapshot in
         try check.expect(
           snapshot.servers.sorted() == [1, 2, 3], "S1's snapshot lists the wrong servers.",
           expected: "S1, S2 and S3", actual: snapshot.servers.listed)
@@ -40,7 +40,7 @@ extension SnapshotsChecks {
 
     Check("9.2.rest", "Compaction keeps every unapplied entry at its original index.") { check in
       for last in [30, 13, 1_500] {
-        try withSnapshot(check, at: 12, lastIndex: last) { report, _ in
+        try withSnapshot(check, index: 12, lastIndex: last) { report, _ in
           try check.expect(
             "S1's log is wrong after it took a snapshot with 12 of its \(last) entries applied.",
             [report.stateFact], equal: report.comparedLastIndex(expected: last),
@@ -53,7 +53,7 @@ extension SnapshotsChecks {
     }
 
     Check("9.2.drops", "Taking a snapshot removes the entries it covers from the log.") { check in
-      try withSnapshot(check, at: 1_000, lastIndex: 1_000) { report, _ in
+      try withSnapshot(check, index: 1_000, lastIndex: 1_000) { report, _ in
         // A server may keep some entries for peers that are slightly behind.
         try check.expect(
           report.log.baseIndex >= 500,
@@ -82,7 +82,7 @@ extension SnapshotsChecks {
             report.comparedLastIndex(expected: last + 2),
             report.comparedEntries(after: LogIndex(last), upTo: last + 2))
           guard let snapshot else { continue }
-          try check.expectStore(in: snapshot, of: State.Store.self, history: history)
+          try check.expectStore(in: snapshot, storeType: State.Store.self, history: history)
         }
       }
       try check.withServer(State.self, seeds: 30) { harness in
@@ -129,7 +129,7 @@ extension SnapshotsChecks {
 
   /// Has S1 take a snapshot at index `applied`, then calls `verify`.
   private static func withSnapshot(
-    _ check: CheckContext, at applied: Int, lastIndex: Int,
+    _ check: CheckContext, index applied: Int, lastIndex: Int,
     _ verify: @escaping @Sendable (ServerReport, Snapshot) throws -> Void
   ) throws {
     try check.withServer(State.self) { harness in
@@ -147,7 +147,7 @@ extension SnapshotsChecks {
   // MARK: - 9.3
 
   @Checks static var compactionPolicy: [Check] {
-    Checks.defaults(calling: "isSnapshotDue()", section: "dissertation, §5.1.2")
+    Checks.defaults(call: "isSnapshotDue()", section: "dissertation, §5.1.2")
 
     boundedLogCheck("9.3.bounded", "The log stays bounded, no matter how many entries arrive.") {
       await $0.takeSnapshotIfDue()

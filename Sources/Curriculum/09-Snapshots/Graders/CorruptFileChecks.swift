@@ -19,20 +19,22 @@ extension SnapshotsChecks {
           let files = harness.disk().files
           func expectError(_ corrupted: [DiskContents.File], _ fault: String) async throws {
             let disk = DiskContents(namedFiles: corrupted)
-            guard let report = try? await harness.restarted(on: disk).server.report else { return }
+            guard let report = try? await harness.restarted(disk: disk).server.report else {
+              return
+            }
             // The server may have a second copy of everything, in its log or in another file.
-            if await report.persistent == harness.persistent { return }
+            if await report.persistent == harness.persistentState { return }
             try check.expectOpenThrew(
               unless: report.firstMismatch(after: 0, upTo: last) == nil, fault, [report.stateFact])
           }
           for name in files.map(\.name) {
-            let folder = SimulatedFolder(harness.disk(), in: harness.simulation)
+            let folder = SimulatedFolder(harness.disk(), simulation: harness.simulation)
             folder.isReadable = { $0 != name }
-            guard let report = try? await harness.restarted(in: folder).server.report else {
+            guard let report = try? await harness.restarted(folder: folder).server.report else {
               continue
             }
             try check.expectOpenThrew(
-              unless: report.persistent.isEquivalent(to: await harness.persistent),
+              unless: report.persistent.isEquivalent(to: await harness.persistentState),
               "the disk failed to read “\(name)”", [report.stateFact])
           }
           // Corrupt the first record, because a corrupt last record looks like a torn write.
@@ -65,11 +67,11 @@ extension SnapshotsChecks {
         let logs = Set(harness.disk().files.map(\.name))
         try await harness.saveSnapshotAndLog(through: 8, commitIndex: 3)
         let disk = DiskContents(namedFiles: harness.disk().files.filter { !logs.contains($0.name) })
-        guard let state = try? await harness.restarted(on: disk).persistent else { return }
+        guard let state = try? await harness.restarted(disk: disk).persistentState else { return }
         try check.expectOpenThrew(
-          unless: await state.includes(harness.persistent), "its log file was missing")
+          unless: await state.includes(harness.persistentState), "its log file was missing")
       }
-    }.advising(
+    }.asAdvisory(
       "your server starts if it has a snapshot and no log, although it has lost its term and its "
         + "vote. It should throw `MissingLog`.")
 
@@ -77,17 +79,17 @@ extension SnapshotsChecks {
       for operation in 1...12 {
         try withOpenServer(check) { harness, _ in
           try await harness.saveSnapshotAndLog(through: 8, commitIndex: 3)
-          let folder = SimulatedFolder(harness.disk(), in: harness.simulation)
+          let folder = SimulatedFolder(harness.disk(), simulation: harness.simulation)
           folder.faults[operation] = .ioError
-          let restarted = try? await harness.restarted(in: folder)
+          let restarted = try? await harness.restarted(folder: folder)
           try check.expectOpenThrew(
             unless: restarted == nil || !folder.hasFailed, "disk operation \(operation) failed")
         }
       }
     }
 
-    Check("9.6.gap", "If entries are missing, `replay` throws a `Gap`.", calling: "replay(changes)")
-    { check in
+    Check("9.6.gap", "If entries are missing, `replay` throws a `Gap`.", call: "replay(changes)") {
+      check in
       try check.withServer(State.self) { harness in
         await harness.takeSnapshot(at: 5, lastIndex: 5)
         for (indexes, last) in [([8], 5), ([7], 5), ([6, 8], 6), ([5, 6, 8], 6)] {

@@ -8,13 +8,13 @@ extension SnapshotsChapter {
   ///
   /// Solutions choose their own file names, so this pairs each readable log with each readable
   /// snapshot, and with no snapshot.
-  func recoverableStates(on contents: DiskContents) -> [PersistentState] {
+  func recoverableStates(from contents: DiskContents) -> [PersistentState] {
     let files = contents.files.map(\.bytes)
     let snapshots = files.compactMap { try? snapshot(in: $0) }
     let logs = files.compactMap { try? records(in: $0).changes }
     return ([nil] + snapshots).flatMap { snapshot in
       logs.compactMap { changes in
-        try? changes.reduce(into: RecoveredState(after: snapshot)) { try $0.apply($1) }.state
+        try? changes.reduce(into: RecoveredState(snapshot: snapshot)) { try $0.apply($1) }.state
       }
     }
   }
@@ -72,31 +72,32 @@ extension DiskContents {
 
 extension ServerHarness where State: SnapshotsChapter {
   /// Returns the disk as it would be after a power failure right now.
-  func disk(leaving writes: DiskContents.SurvivingWrites = .nothing) -> DiskContents {
-    folder?.contents.afterPowerFailure(leaving: writes) ?? DiskContents()
+  func disk(survivingWrites writes: DiskContents.SurvivingWrites = .nothing) -> DiskContents {
+    folder?.contents.afterPowerFailure(survivingWrites: writes) ?? DiskContents()
   }
 
   /// Returns whether `state` would survive a power failure right now.
   ///
   /// This assumes that the directory has been fsynced, because `open` does that in step 9.6.
   func isDurable(
-    _ state: PersistentState, leaving writes: DiskContents.SurvivingWrites = .nothing
+    _ state: PersistentState, survivingWrites writes: DiskContents.SurvivingWrites = .nothing
   ) async -> Bool {
-    guard let disk = folder?.contents.withSyncedDirectory.afterPowerFailure(leaving: writes) else {
+    guard let disk = folder?.contents.withSyncedDirectory.afterPowerFailure(survivingWrites: writes)
+    else {
       return false
     }
-    return await server.visit { $0.recoverableStates(on: disk).contains { $0.includes(state) } }
+    return await server.visit { $0.recoverableStates(from: disk).contains { $0.includes(state) } }
   }
 
   /// S1's persistent state.
-  var persistent: PersistentState { get async { await server.report.persistent } }
+  var persistentState: PersistentState { get async { await server.report.persistent } }
 
   /// Returns a new incarnation of S1 that has recovered from the given disk.
-  func restarted(on disk: DiskContents) async throws -> ServerHarness {
-    try await restarted(in: SimulatedFolder(disk, in: simulation, seed: 7))
+  func restarted(disk: DiskContents) async throws -> ServerHarness {
+    try await restarted(folder: SimulatedFolder(disk, simulation: simulation, seed: 7))
   }
 
-  func restarted(in folder: SimulatedFolder) async throws -> ServerHarness {
+  func restarted(folder: SimulatedFolder) async throws -> ServerHarness {
     let harness = ServerHarness(simulation, servers: peers.count + 1, folder: folder) { _, _ in
       .unreachable()
     }

@@ -6,7 +6,7 @@ internal import RaftTesting
 /// Step 9.8: installing the leader's snapshot, for every possible state of the follower's log.
 extension SnapshotsChecks {
   @Checks static var installingSnapshots: [Check] {
-    Checks.defaults(calling: "receive(request)", section: "§7, Figure 13")
+    Checks.defaults(call: "receive(request)", section: "§7, Figure 13")
 
     installCheck("9.8.beyond", "A snapshot that extends past the log replaces the entire log.") {
       length, _, last in last > length
@@ -31,7 +31,7 @@ extension SnapshotsChecks {
         for last: LogIndex in [3, 12] {
           let snapshot = Snapshot(
             lastIncludedIndex: last, lastIncludedTerm: 2, servers: [1, 2, 3], contents: contents)
-          await harness.deliver(LogFixture.install(snapshot))
+          await harness.deliver(LogFixture.installRequest(snapshot))
         }
         let report = await harness.server.report
         try check.expect(
@@ -47,9 +47,9 @@ extension SnapshotsChecks {
       try withOpenServer(check) { harness, _ in
         await harness.replicate(through: 4, commitIndex: 2)
         try await harness.server.save()
-        let snapshot = LogFixture.snapshot(upTo: 12, of: State.Store.self)
-        _ = try await harness.server.answer(AnyMessage(LogFixture.install(snapshot)))
-        let saved = try await harness.restarted(on: harness.disk()).server.report
+        let snapshot = LogFixture.snapshot(upTo: 12, storeType: State.Store.self)
+        _ = try await harness.server.answer(AnyMessage(LogFixture.installRequest(snapshot)))
+        let saved = try await harness.restarted(disk: harness.disk()).server.report
         try check.expect(
           "S1 acknowledged a snapshot at index 12, but lost it in a power failure.",
           [saved.stateFact],
@@ -57,7 +57,7 @@ extension SnapshotsChecks {
         let reply = await harness.replicate(through: 15, commitIndex: 14)
         try await harness.server.save()
         let report = await harness.server.report
-        let restarted = try await harness.restarted(on: harness.disk())
+        let restarted = try await harness.restarted(disk: harness.disk())
         let recovered = await restarted.server.report
         try check.expect(
           "After installing a snapshot through index 12, S1 mishandled entries 13 through 15.",
@@ -89,8 +89,8 @@ extension SnapshotsChecks {
           _ = await harness.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
           let before = await harness.server.report
           _ = harness.timers.election.takeEffect()
-          let snapshot = LogFixture.snapshot(upTo: 12, of: State.Store.self)
-          let reply = await harness.deliver(LogFixture.install(snapshot, in: term))
+          let snapshot = LogFixture.snapshot(upTo: 12, storeType: State.Store.self)
+          let reply = await harness.deliver(LogFixture.installRequest(snapshot, term: term))
           let report = await harness.server.report
           let effect = harness.timers.election.takeEffect()
           let facts = [
@@ -132,7 +132,7 @@ extension SnapshotsChecks {
       try check.withServer(State.self) { harness in
         await harness.replicate(through: 5, commitIndex: 4)
         let before = await harness.server.report
-        let reply = await harness.deliver(LogFixture.install(LogFixture.unreadableSnapshot))
+        let reply = await harness.deliver(LogFixture.installRequest(LogFixture.unreadableSnapshot))
         let report = await harness.server.report
         let history = "S1 had 5 entries, and received a snapshot with invalid contents"
         try check.expect(
@@ -178,8 +178,8 @@ extension SnapshotsChecks {
   ) async throws {
     let before = await harness.server.report
     let term = Term(LogFixture.term(at: last).number + termOffset)
-    let snapshot = LogFixture.snapshot(upTo: last, term: term, of: State.Store.self)
-    let reply = await harness.deliver(LogFixture.install(snapshot))
+    let snapshot = LogFixture.snapshot(upTo: last, term: term, storeType: State.Store.self)
+    let reply = await harness.deliver(LogFixture.installRequest(snapshot))
     let report = await harness.server.report
     let (log, committed) = (report.log, max(before.commitIndex, LogIndex(last)))
     let expectedLastIndex = termOffset != 0 ? last : max(before.log.lastIndex.number, last)

@@ -31,7 +31,7 @@ enum LogFixture {
   }
 
   static func sessionCommand(
-    _ client: Int, _ number: Int, awaiting first: Int? = nil, _ operation: KeyValue.Operation
+    _ client: Int, _ number: Int, firstAwaited first: Int? = nil, _ operation: KeyValue.Operation
   ) -> Command {
     let command = NumberedCommand(
       client: client, number: number, firstAwaited: first ?? number, operation)
@@ -39,7 +39,7 @@ enum LogFixture {
   }
 
   /// Returns a store that has applied the entries up to `last`.
-  static func store<Store: StateMachine>(upTo last: Int, of _: Store.Type) -> Store {
+  static func store<Store: StateMachine>(upTo last: Int, type _: Store.Type) -> Store {
     var store = Store()
     for entry in entries(through: last) { _ = store.apply(entry.command) }
     return store
@@ -52,14 +52,14 @@ enum LogFixture {
 
   /// Returns S2's snapshot of the entries up to `last`.
   static func snapshot<Store: SnapshotMachine>(
-    upTo last: Int, term: Term? = nil, of _: Store.Type
+    upTo last: Int, term: Term? = nil, storeType _: Store.Type
   ) -> Snapshot {
     Snapshot(
       lastIncludedIndex: LogIndex(last), lastIncludedTerm: term ?? Self.term(at: last),
-      servers: [1, 2, 3], contents: store(upTo: last, of: Store.self).contents)
+      servers: [1, 2, 3], contents: store(upTo: last, type: Store.self).contents)
   }
 
-  static func install(_ snapshot: Snapshot, in term: Term = currentTerm) -> InstallSnapshot {
+  static func installRequest(_ snapshot: Snapshot, term: Term = currentTerm) -> InstallSnapshot {
     InstallSnapshot(term: term, leaderID: 2, snapshot: snapshot)
   }
 }
@@ -101,7 +101,7 @@ extension CheckContext {
     _ store: Store?, upTo last: LogIndex, named name: String = "S1's store", history: String
   ) throws {
     let actual = store?.storeDescription ?? "contents that can't be decoded"
-    let expected = LogFixture.store(upTo: last.number, of: Store.self).storeDescription
+    let expected = LogFixture.store(upTo: last.number, type: Store.self).storeDescription
     try expect(
       actual == expected, "\(name) isn't the result of applying the log through index \(last).",
       [Fact("history", history)], expected: expected, actual: actual)
@@ -109,7 +109,7 @@ extension CheckContext {
 
   /// Expects a snapshot's contents to reflect exactly the entries that it claims to cover.
   func expectStore<Store: SnapshotMachine>(
-    in snapshot: Snapshot, of _: Store.Type, history: String
+    in snapshot: Snapshot, storeType _: Store.Type, history: String
   ) throws {
     try expectStore(
       try? Store(contents: snapshot.contents), upTo: snapshot.lastIncludedIndex,

@@ -11,14 +11,14 @@ extension SnapshotsChecks {
   }
 
   @Checks static var persistingSnapshots: [Check] {
-    Checks.defaults(calling: "save()", section: "§7; dissertation, §5.1")
+    Checks.defaults(call: "save()", section: "§7; dissertation, §5.1")
 
     Check("9.5.saved", "When `save` returns, the snapshot and the entries after it are durable.") {
       check in
       try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
         try await harness.runRandomSaves { history, state in
           let disk = harness.folder?.contents.withSyncedDirectory.afterPowerFailure()
-          let saved = await harness.server.recoverableStates(on: disk ?? DiskContents())
+          let saved = await harness.server.recoverableStates(from: disk ?? DiskContents())
           try check.expect(
             saved.contains(where: state.isEquivalent),
             "`save` returned before all of S1's state was durable.",
@@ -42,7 +42,7 @@ extension SnapshotsChecks {
         for number in 1...8 {
           await harness.replicate(through: 3 * number + 2, commitIndex: 3 * number)
           if simulation.randomInt(below: 2) == 0 { await harness.takeSnapshot() }
-          let state = await harness.persistent
+          let state = await harness.persistentState
           simulation.spawn {
             if (try? await harness.server.save()) != nil { savedStates[number] = state }
           }
@@ -50,7 +50,7 @@ extension SnapshotsChecks {
             until: simulation.now + .microseconds(simulation.randomInt(below: 6_000)))
           guard let saved = savedStates.inOrder.last else { continue }
           let isDurable = await harness.isDurable(
-            saved, leaving: powerFailureOutcomes[simulation.randomInt(below: 4)])
+            saved, survivingWrites: powerFailureOutcomes[simulation.randomInt(below: 4)])
           try check.expect(
             isDurable, "A concurrent call to `save` returned before its state was durable.",
             [harness.filesFact],
@@ -84,7 +84,9 @@ extension SnapshotsChecks {
           await harness.makeLeader()
           await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
           if takesSnapshot { await harness.takeSnapshot() }
-          let (state, request) = (await harness.persistent, await harness.server.entries(for: 2))
+          let (state, request) = (
+            await harness.persistentState, await harness.server.entries(for: 2)
+          )
           harness.simulation.spawn { try? await harness.server.save() }
           for _ in 1...500 where await harness.server.report.commitIndex == 6 {
             await harness.wait(until: harness.simulation.now + .microseconds(100))
@@ -137,7 +139,7 @@ extension SnapshotsChecks {
         for operation in 1...20 {
           try check.withServer(State.self, disk: DiskContents()) { harness in
             try await harness.saveSnapshotAndLog(through: 8, commitIndex: 6)
-            let before = await harness.persistent
+            let before = await harness.persistentState
             guard let folder = harness.folder else { return }
             await harness.takeSnapshot()
             await harness.replicate(through: 10, commitIndex: 6)
@@ -155,9 +157,9 @@ extension SnapshotsChecks {
             guard operationCounts[1] ?? .max >= priorOperationCount + operation,
               folder.operationCount >= priorOperationCount + operation
             else { return }
-            var isDurable = await harness.isDurable(before, leaving: survivingWrites)
+            var isDurable = await harness.isDurable(before, survivingWrites: survivingWrites)
             for disk in folder.contents.variantsWithOneRename where isDurable {
-              isDurable = await harness.server.recoverableStates(on: disk).contains {
+              isDurable = await harness.server.recoverableStates(from: disk).contains {
                 $0.includes(before)
               }
             }

@@ -8,28 +8,28 @@ internal import Simulator
 extension SnapshotsChecks {
   @Checks static var sendingSnapshots: [Check] {
     let heartbeats = HeartbeatChecks<State>(step: "9.7", reply: .heartbeat(success: true))
-    Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§7")
+    Checks.defaults(call: "heartbeatIntervalElapsed()", section: "§7")
 
-    heartbeats.leaderOnly
+    heartbeats.sendsOnlyAsLeader
     heartbeats.sendsToPeersOnly
     heartbeats.sendsConcurrently
     heartbeats.restartsTimer
     heartbeats.slowPeer
-    heartbeats.slowReplies
-    heartbeats.everyReply
+    heartbeats.waitsForSlowReplies
+    heartbeats.handlesEveryReply
     heartbeats.silentPeer
     catchUpCheck(
       "9.7.snapshot", "A peer that needs compacted entries is sent the snapshot.",
-      followersHave: [0, 3, 11])
+      logLengths: [0, 3, 11])
     catchUpCheck(
       "9.7.entries", "If the log has the entries a peer needs, the snapshot isn't sent.",
-      followersHave: [20, 15, 12])
+      logLengths: [20, 15, 12])
 
     Check("9.7.nothing-new", "An up-to-date peer gets heartbeats, even if the log is empty.") {
       check in
       try check.withServer(State.self, disk: DiskContents()) { _, _ in
         // S2 has every entry, and doesn't reply to a snapshot that it doesn't need.
-        .init(to: AppendEntries.self, after: .zero) { .init(term: $0.term, success: true) }
+        .init(requestType: AppendEntries.self, after: .zero) { .init(term: $0.term, success: true) }
       } _: { harness in
         await harness.takeSnapshot(at: 20, lastIndex: 20)
         await harness.makeLeader()
@@ -92,7 +92,7 @@ extension SnapshotsChecks {
   ///     has every entry.
   ///   - replies: Whether the followers reply to snapshots. Step 9.9 handles the replies.
   static func catchUpCheck(
-    _ id: String, _ statement: String, followersHave lengths: [Int], replies: Bool = false
+    _ id: String, _ statement: String, logLengths lengths: [Int], replies: Bool = false
   ) -> Check {
     Check(id, statement) { check in
       for length in lengths {
@@ -166,7 +166,7 @@ extension SnapshotsChecks {
           "lastIncludedTerm", expected: last > 20 ? lastTerm : LogFixture.term(at: last.number),
           actual: lastTerm))
       guard last <= 20 else { continue }
-      try check.expectStore(in: request.snapshot, of: State.Store.self, history: history)
+      try check.expectStore(in: request.snapshot, storeType: State.Store.self, history: history)
     }
     let sendTimes = harness.network.sentRPCs.filter { $0.peer == 2 }.map(\.time)
     let maxGap = zip(sendTimes, sendTimes.dropFirst()).map { $1 - $0 }.max() ?? .zero

@@ -6,10 +6,10 @@ internal import Simulator
 
 /// Step 9.1: a restored store must behave exactly like the original.
 extension SnapshotsChecks {
-  private static var register: Command { ClientRequest.register.command }
+  private static var registerCommand: Command { ClientRequest.register.command }
 
   @Checks static var serialization: [Check] {
-    Checks.defaults(calling: "Store(contents: store.contents)", section: "§7")
+    Checks.defaults(call: "Store(contents: store.contents)", section: "§7")
 
     roundTripCheck("9.1.values", "Every key and value survives serialization.") { _ in
       let edgeCases = ["", " ", "two words", "\n", "%", "é", "0", "👩‍👩‍👧‍👦", "a,b:c\"d", "\u{0}"]
@@ -31,11 +31,14 @@ extension SnapshotsChecks {
       let get = LogFixture.sessionCommand(3, 7, .get(key: "x"))
       let put = LogFixture.sessionCommand(1, 1, .put(key: "x", value: "1"))
       let nextGet = LogFixture.sessionCommand(2, 2, .get(key: "x"))
-      return ([register, register, register, put, swap, get], [swap, put, get, nextGet])
+      return (
+        [registerCommand, registerCommand, registerCommand, put, swap, get],
+        [swap, put, get, nextGet]
+      )
     }
 
     roundTripCheck("9.1.clients", "A restored store never reuses a client ID.") { _ in
-      ([register, register, register], [register])
+      ([registerCommand, registerCommand, registerCommand], [registerCommand])
     }
 
     roundTripCheck("9.1.eviction", "The restored store evicts the same sessions as the original.") {
@@ -43,7 +46,7 @@ extension SnapshotsChecks {
       guard run == 1 else { return ([], []) }
       // Fill the table. Clients 1...20 are active before the snapshot, and 1...10 after it.
       let poll = { (client: Int) in LogFixture.sessionCommand(client, 1, .get(key: "x")) }
-      let registrations = { (count: Int) in [Command](repeating: register, count: count) }
+      let registrations = { (count: Int) in [Command](repeating: registerCommand, count: count) }
       return (
         registrations(1_000) + (1...20).reversed().map(poll),
         (1...10).map(poll) + registrations(15) + (1...40).map(poll)
@@ -56,7 +59,8 @@ extension SnapshotsChecks {
       let before =
         run == 30
         ? largeWorkload
-        : [register, register, register] + randomCommands(2 * Int(run) - 2, seed: run)
+        : [registerCommand, registerCommand, registerCommand]
+          + randomCommands(2 * Int(run) - 2, seed: run)
       return (before, before.reversed() + randomCommands(60, seed: run + 1_000))
     }
 
@@ -68,14 +72,14 @@ extension SnapshotsChecks {
         ]
         if !State.Store().contents.isEmpty { invalidInputs.append(([], "an empty array")) }
         // This case applies only to a store that encodes a key and its value as two strings.
-        if let strings = try? texts(in: LogFixture.store(upTo: 1, of: State.Store.self).contents),
+        if let strings = try? texts(in: LogFixture.store(upTo: 1, type: State.Store.self).contents),
           strings.suffix(2) == ["k1", "1"]
         {
           invalidInputs.append(
             (bytes(of: strings.dropLast()), "contents whose last key has no value"))
         }
         let done = KeyValue.Answer.done.text
-        if let strings = try? texts(in: LogFixture.store(upTo: 7, of: State.Store.self).contents),
+        if let strings = try? texts(in: LogFixture.store(upTo: 7, type: State.Store.self).contents),
           strings.contains(done)
         {
           let changed = strings.map { $0 == done ? "nonsense" : $0 }
@@ -95,7 +99,7 @@ extension SnapshotsChecks {
     (1...300).flatMap { client in
       let value = String(repeating: "v", count: client == 7 ? 70_000 : client)
       return [
-        register,
+        registerCommand,
         LogFixture.sessionCommand(
           client, 70_000, .compareAndSet(key: "k\(client)", expected: nil, value: value)),
         KeyValue.Operation.get(key: "k\(client)").command,
@@ -110,7 +114,7 @@ extension SnapshotsChecks {
     var sequenceNumbers = [Int](repeating: Int(seed / 1_000) * count, count: 4)
     return (0..<count).map { position in
       let (client, key) = ((randomInt(3) + Int(seed)) % 4, "k\(randomInt(3))")
-      if randomInt(8) == 0 { return register }
+      if randomInt(8) == 0 { return registerCommand }
       if randomInt(4) > 0 { sequenceNumbers[client] += 1 }
       // A client may have several commands in flight, and they may arrive in any order.
       let firstAwaited = max(1, sequenceNumbers[client] - randomInt(3))
@@ -120,7 +124,8 @@ extension SnapshotsChecks {
         .compareAndSet(key: key, expected: randomInt(2) == 0 ? nil : "\(position - 3)", value: "s"),
       ]
       return LogFixture.sessionCommand(
-        client + 1, firstAwaited + randomInt(3), awaiting: firstAwaited, operations[randomInt(4)])
+        client + 1, firstAwaited + randomInt(3), firstAwaited: firstAwaited,
+        operations[randomInt(4)])
     }
   }
 

@@ -5,8 +5,8 @@ internal import RaftTesting
 /// Something that can happen to a follower between two saves.
 private enum FollowerAction: String, CaseIterable {
   case votes = "voted in a new term"
-  case writes = "received a put"
-  case reads = "received a get"
+  case receivesPut = "received a put"
+  case receivesGet = "received a get"
   case overwrites = "had its uncommitted entries overwritten"
   case applies = "applied its log"
   case compacts = "took a snapshot"
@@ -22,7 +22,7 @@ extension ServerHarness where State: SnapshotsChapter {
   ) async throws {
     for number in 1...6 {
       let history = await performRandomActions()
-      let state = await persistent
+      let state = await persistentState
       try await server.save()
       try await verify("\(history), saved\(number > 1 ? " again" : ""), and lost power", state)
     }
@@ -30,9 +30,9 @@ extension ServerHarness where State: SnapshotsChapter {
 
   /// Performs a random subset of the actions, and returns a description of them.
   func performRandomActions() async -> String {
-    if await persistent.currentTerm == 0 { await perform(.votes) }
+    if await persistentState.currentTerm == 0 { await perform(.votes) }
     var actions = FollowerAction.allCases.filter { _ in simulation.randomInt(below: 2) == 0 }
-    if actions.isEmpty { actions = [.reads, .applies, .compacts] }
+    if actions.isEmpty { actions = [.receivesGet, .applies, .compacts] }
     for action in actions { await perform(action) }
     return "S1 " + actions.map(\.rawValue).joined(separator: ", ")
   }
@@ -53,8 +53,8 @@ extension ServerHarness where State: SnapshotsChapter {
       await deliver(
         RequestVote(
           term: term.next, candidateID: 2, lastLogIndex: last, lastLogTerm: report.log.lastTerm))
-    case .writes: await send([Command("put k1 \(last.next)")], in: term, after: last)
-    case .reads: await send(["get k1"], in: term, after: last)
+    case .receivesPut: await send([Command("put k1 \(last.next)")], in: term, after: last)
+    case .receivesGet: await send(["get k1"], in: term, after: last)
     case .overwrites: await send(["no-op"], in: term.next, after: report.commitIndex)
     case .applies: await send([], in: term, after: last)
     case .compacts: await takeSnapshot()

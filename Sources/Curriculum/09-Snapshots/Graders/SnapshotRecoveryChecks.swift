@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 9.6: recovering from a snapshot and a log file that were written at different times.
 extension SnapshotsChecks {
   @Checks static var recovery: [Check] {
-    Checks.defaults(calling: "open()", section: "§7; dissertation, §5.1")
+    Checks.defaults(call: "open()", section: "§7; dissertation, §5.1")
 
     Check("9.6.new", "A server with no files starts with empty state.") { check in
       try withOpenServer(check) { harness, _ in
@@ -20,7 +20,7 @@ extension SnapshotsChecks {
             + report.snapshotDescription)
         await harness.replicate(through: 3, commitIndex: 2)
         try await harness.server.save()
-        let recovered = try await harness.restarted(on: harness.disk()).server.report
+        let recovered = try await harness.restarted(disk: harness.disk()).server.report
         try check.expect(
           "S1 started with no files and saved three entries, but lost them in a power failure.",
           [recovered.stateFact], equal: recovered.comparedEntries(after: 0, upTo: 3))
@@ -38,18 +38,18 @@ extension SnapshotsChecks {
           await harness.deliver(
             RequestVote(term: 12, candidateID: 3, lastLogIndex: 99, lastLogTerm: 9))
           try await harness.server.save()
-          let before = await harness.persistent
+          let before = await harness.persistentState
           try await verifyRecovery(
-            harness.restarted(on: harness.disk()), before, check,
+            harness.restarted(disk: harness.disk()), before, check,
             "S1 saved \(finalLength) entries, a snapshot at index \(snapshotIndex), and a vote")
         }
       }
       try withOpenServer(check, seeds: 40) { harness, _ in
         try await harness.runRandomSaves { history, state in
           // Startup rewrites the log file, so a second restart may recover something different.
-          let firstRestart = try await harness.restarted(on: harness.disk())
-          for restarted in [firstRestart, try await harness.restarted(on: firstRestart.disk())] {
-            let recovered = await restarted.persistent
+          let firstRestart = try await harness.restarted(disk: harness.disk())
+          for restarted in [firstRestart, try await harness.restarted(disk: firstRestart.disk())] {
+            let recovered = await restarted.persistentState
             try check.expect(
               recovered.isEquivalent(to: state),
               "S1 lost saved state on its first or second restart.", [Fact("history", history)],
@@ -66,16 +66,19 @@ extension SnapshotsChecks {
         for operation in 1...20 {
           try withOpenServer(check) { harness, folder in
             let before = try await harness.interruptSecondSnapshot(
-              in: folder, at: operation, entries: writes == .nothing ? 1_100 : 9)
+              folder: folder, operation: operation, entryCount: writes == .nothing ? 1_100 : 9)
             for disk in [folder.contents, folder.contents.withSyncedDirectory] {
               try await verifyRecovery(
-                harness.restarted(on: disk.afterPowerFailure(leaving: writes)), before, check,
+                harness.restarted(disk: disk.afterPowerFailure(survivingWrites: writes)), before,
+                check,
                 "S1 lost power at disk operation \(operation) while saving its second snapshot")
             }
-            let startupFolder = SimulatedFolder(harness.disk(), in: harness.simulation, seed: 7)
-            await harness.interruptStartup(in: startupFolder, at: operation)
+            let startupFolder = SimulatedFolder(
+              harness.disk(), simulation: harness.simulation, seed: 7)
+            await harness.interruptStartup(folder: startupFolder, operation: operation)
             try await verifyRecovery(
-              harness.restarted(on: startupFolder.contents.afterPowerFailure(leaving: writes)),
+              harness.restarted(
+                disk: startupFolder.contents.afterPowerFailure(survivingWrites: writes)),
               before, check, "S1 lost power at disk operation \(operation) during startup")
           }
         }
@@ -84,11 +87,11 @@ extension SnapshotsChecks {
         try withOpenServer(check) { harness, folder in
           await harness.replicate(through: 3, commitIndex: 0)
           try await harness.server.save()
-          let before = await harness.persistent
+          let before = await harness.persistentState
           await harness.replicate(through: 5, commitIndex: 0)
-          await harness.interrupt(folder, at: 2) { try await harness.server.save() }
+          await harness.interrupt(folder, operation: 2) { try await harness.server.save() }
           try await verifyRecovery(
-            harness.restarted(on: harness.disk(leaving: .partial(seed))), before, check,
+            harness.restarted(disk: harness.disk(survivingWrites: .partial(seed))), before, check,
             "S1 had no snapshot, and lost power while saving two entries")
         }
       }
@@ -115,13 +118,13 @@ extension SnapshotsChecks {
             RequestVote(term: 5, candidateID: 3, lastLogIndex: 99, lastLogTerm: 4))
           try await harness.server.save()
           let oldDisk = harness.disk()
-          let secondServer = try await harness.restarted(on: DiskContents())
+          let secondServer = try await harness.restarted(disk: DiskContents())
           await secondServer.takeSnapshot(at: 6, lastIndex: 6)
           try await secondServer.server.save()
           // Any file that only the second server has must belong to its snapshot.
           let snapshotFiles = secondServer.disk().files.filter { oldDisk[$0.name] == nil }
           let restarted = try await harness.restarted(
-            on: DiskContents(namedFiles: oldDisk.files + snapshotFiles))
+            disk: DiskContents(namedFiles: oldDisk.files + snapshotFiles))
           let report = await restarted.server.report
           // S1 never acknowledged the snapshot, so recovering only the old log is also correct.
           if report.persistent.snapshot == nil, report.log.entries == conflicting { return }
@@ -141,7 +144,7 @@ extension SnapshotsChecks {
           // If new entries follow the conflicting entries in the file, recovery discards both.
           await restarted.replicate(through: 8, commitIndex: 6)
           try await restarted.server.save()
-          let recovered = try await restarted.restarted(on: restarted.disk()).server.report
+          let recovered = try await restarted.restarted(disk: restarted.disk()).server.report
           try check.expect(
             "S1 recovered from a conflicting log file, but then lost the new entries 7 and 8.",
             [diskFact, recovered.stateFact], equal: recovered.comparedLastIndex(expected: 8),
@@ -161,9 +164,9 @@ extension SnapshotsChecks {
           harness.simulation.spawn { try? await harness.server.save() }
           await harness.wait(until: harness.simulation.now + .microseconds(time * 400))
           // Only the process crashes, so the page cache still has everything that was written.
-          let restarted = try await harness.restarted(on: folder.contents)
-          let state = await restarted.persistent
-          let recovered = try await harness.restarted(on: restarted.disk()).persistent
+          let restarted = try await harness.restarted(disk: folder.contents)
+          let state = await restarted.persistentState
+          let recovered = try await harness.restarted(disk: restarted.disk()).persistentState
           try check.expect(
             recovered, includes: state, "S1 lost state that it had already recovered.",
             history: "S1 crashed during a save, restarted, and then lost power")
@@ -177,12 +180,13 @@ extension SnapshotsChecks {
     ) { check in
       for operation in 1...12 {
         try withOpenServer(check) { harness, folder in
-          let before = try await harness.interruptSecondSnapshot(in: folder, at: operation)
+          let before = try await harness.interruptSecondSnapshot(
+            folder: folder, operation: operation)
           for startupOperation in 1...8 {
-            let startupFolder = SimulatedFolder(folder.contents, in: harness.simulation)
-            await harness.interruptStartup(in: startupFolder, at: startupOperation)
+            let startupFolder = SimulatedFolder(folder.contents, simulation: harness.simulation)
+            await harness.interruptStartup(folder: startupFolder, operation: startupOperation)
             for disk in startupFolder.contents.variantsWithOneRename {
-              let recovered = try? await harness.restarted(on: disk).persistent
+              let recovered = try? await harness.restarted(disk: disk).persistentState
               try check.expect(
                 recovered, includes: before, "S1 couldn't recover the state that it had saved.",
                 history: "S1 crashed while saving a snapshot, then lost power during startup")
@@ -230,8 +234,8 @@ extension SnapshotsChecks {
     // Anything that S1 saves after recovery must survive the next restart too.
     for saved in ["new entries", "a new snapshot"] {
       try await harness.server.save()
-      let recovered = try? await harness.restarted(on: harness.disk()).persistent
-      let state = await harness.persistent
+      let recovered = try? await harness.restarted(disk: harness.disk()).persistentState
+      let state = await harness.persistentState
       try check.expect(
         recovered, includes: state, "S1 recovered and saved \(saved), but then lost saved state.",
         history: "\(events) twice")
@@ -258,22 +262,22 @@ extension ServerHarness where State: SnapshotsChapter {
   ///
   /// - Returns: The state that was durable before the second save.
   fileprivate func interruptSecondSnapshot(
-    in folder: SimulatedFolder, at operation: Int, entries entryCount: Int = 9
+    folder: SimulatedFolder, operation: Int, entryCount: Int = 9
   ) async throws -> PersistentState {
     try await saveSnapshotAndLog(through: entryCount, commitIndex: 7)
-    let before = await persistent
+    let before = await persistentState
     await takeSnapshot()
-    await interrupt(folder, at: operation) { try await server.save() }
+    await interrupt(folder, operation: operation) { try await server.save() }
     return before
   }
 
-  fileprivate func interruptStartup(in folder: SimulatedFolder, at operation: Int) async {
-    await interrupt(folder, at: operation) { _ = try await restarted(in: folder) }
+  fileprivate func interruptStartup(folder: SimulatedFolder, operation: Int) async {
+    await interrupt(folder, operation: operation) { _ = try await restarted(folder: folder) }
   }
 
   /// Runs `work` until the given disk operation, counting from now, and then cuts the power.
   fileprivate func interrupt(
-    _ folder: SimulatedFolder, at operation: Int,
+    _ folder: SimulatedFolder, operation: Int,
     _ work: @escaping @Sendable () async throws -> Void
   ) async {
     folder.faults[folder.operationCount + operation] = .powerFailure

@@ -6,25 +6,25 @@ internal import RaftTesting
 /// Step 9.9: how a leader handles the reply to an InstallSnapshot.
 extension SnapshotsChecks {
   @Checks static var snapshotReplies: [Check] {
-    Checks.defaults(calling: "receive(reply, from: peer, to: request)", section: "§7")
+    Checks.defaults(call: "receive(reply, from: peer, to: request)", section: "§7")
 
     replyCheck(
       "9.9.what-was-sent", "A reply acknowledges the snapshot that was sent, not the latest one."
     ) { harness, request, _ in
-      await harness.reply(to: request, in: request.term)
+      await harness.reply(to: request, term: request.term)
       return (12, 13...21)
     }
 
     replyCheck("9.9.goes-on", "After a snapshot, a peer is sent the entries that follow it.") {
       harness, _, newerRequest in
-      await harness.reply(to: newerRequest, in: newerRequest.term)
+      await harness.reply(to: newerRequest, term: newerRequest.term)
       return (18, 19...21)
     }
 
     replyCheck("9.9.later-term", "A reply with a higher term makes the leader step down.") {
       harness, request, _ in
-      await harness.reply(to: request, in: request.term)
-      await harness.reply(to: request, in: 99)
+      await harness.reply(to: request, term: request.term)
+      await harness.reply(to: request, term: 99)
       return nil
     }
 
@@ -32,22 +32,22 @@ extension SnapshotsChecks {
       harness, request, _ in
       await harness.deliver(RequestVote(term: 20, candidateID: 3))
       await harness.makeLeader()
-      await harness.reply(to: request, in: request.term)
+      await harness.reply(to: request, term: request.term)
       // A peer that rejects the stale request replies with the current term.
-      await harness.reply(to: request, in: 21)
+      await harness.reply(to: request, term: 21)
       return (0, 1...21)
     }
 
     replyCheck("9.9.never-back", "A late reply never lowers matchIndex or nextIndex.") {
       harness, request, newerRequest in
-      await harness.reply(to: newerRequest, in: newerRequest.term)
-      await harness.reply(to: request, in: request.term)
+      await harness.reply(to: newerRequest, term: newerRequest.term)
+      await harness.reply(to: request, term: request.term)
       return (18, 19...21)
     }
 
     catchUpCheck(
       "9.9.then-the-rest", "A peer that has fallen far behind eventually gets the whole log.",
-      followersHave: [0, 3, 9], replies: true)
+      logLengths: [0, 3, 9], replies: true)
   }
 
   /// Returns a check in which S1 sent S2 a snapshot at index 12 and has since compacted to 18.
@@ -68,7 +68,7 @@ extension SnapshotsChecks {
         await harness.rejectEntries()
         let term = await harness.server.report.currentTerm
         let requests = [12, 18].map { last in
-          let snapshot = LogFixture.snapshot(upTo: last, of: State.Store.self)
+          let snapshot = LogFixture.snapshot(upTo: last, storeType: State.Store.self)
           return InstallSnapshot(term: term, leaderID: 1, snapshot: snapshot)
         }
         let expected = await deliverReplies(harness, requests[0], requests[1])
@@ -96,7 +96,7 @@ extension SnapshotsChecks {
 
 extension ServerHarness where State: SnapshotsChapter {
   /// Delivers S2's reply to a snapshot.
-  fileprivate func reply(to request: InstallSnapshot, in term: Term) async {
+  fileprivate func reply(to request: InstallSnapshot, term: Term) async {
     await invoke(handler: "S2's reply to a snapshot") {
       $0.receive(InstallSnapshot.Reply(term: term), from: 2, to: request)
     }

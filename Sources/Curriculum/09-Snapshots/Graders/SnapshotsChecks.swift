@@ -23,7 +23,7 @@ enum SnapshotsChecks<State: SnapshotsChapter>: ClusterGrader {
     case "9.7": sendingSnapshots
     case "9.8": installingSnapshots
     case "9.9": snapshotReplies
-    case "9.10": cluster + extraRuns(runs, of: [(.random, servers: 1...5)])
+    case "9.10": cluster + extraRuns(runs, matrix: [(.random, servers: 1...5)])
     default: []
     }
   }

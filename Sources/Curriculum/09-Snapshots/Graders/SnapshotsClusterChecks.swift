@@ -6,33 +6,34 @@ internal import RaftTesting
 /// Step 9.10: clusters that compact constantly and can lose power at any moment.
 extension SnapshotsChecks {
   @Checks static var cluster: [Check] {
-    check(.agrees, [.none], servers: 1...5, seeds: 2)
-    check(.catchesUp, [.followerAway], servers: 3...5, seeds: 4)
-    powerFailureSweep(.durable, .powerCut, servers: [1, 3], maxOperations: 40)
-    check(.durable, [.allLosePower], servers: 1...4, seeds: 6)
-    check(.durable, [.diskFails], servers: 3...3, seeds: 6)
-    check(.safe, [.random], servers: 1...5, seeds: 8)
+    check(.agreement, [.none], servers: 1...5, seeds: 2)
+    check(.catchUp, [.followerOffline], servers: 3...5, seeds: 4)
+    powerFailureSweep(.durability, .powerCut, servers: [1, 3], maxOperations: 40)
+    check(.durability, [.allLosePower], servers: 1...4, seeds: 6)
+    check(.durability, [.diskFails], servers: 3...3, seeds: 6)
+    check(.safety, [.random], servers: 1...5, seeds: 8)
   }
 }
 
 /// The properties of a cluster that compacts its logs.
 extension Rule {
-  static let agrees = Rule(
+  static let agreement = Rule(
     "9.10.agrees", "A leader accepts client commands, and every server promptly applies them.",
     section: "§5.3")
-  static let catchesUp = Rule(
+  static let catchUp = Rule(
     "9.10.catches-up",
     "A server that needs compacted entries catches up from the leader's snapshot.", section: "§7")
-  static let durable = Rule(
+  static let durability = Rule(
     "9.10.keeps", "Every response to a client stays valid, no matter when the power fails.",
     section: "§8, §7")
-  static let safe = Rule(
+  static let safety = Rule(
     "9.10.safe", "Compaction never loses a committed entry.", section: "Figure 3, §7")
 }
 
 extension SnapshotsScenario: ClusterScenario {
   static let properties = ClusterProperties(
-    step: "9.10", election: .agrees, recovery: .catchesUp, linearizability: .durable, safety: .safe)
+    step: "9.10", election: .agreement, recovery: .catchUp, linearizability: .durability,
+    safety: .safety)
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     // The hosts request far more snapshots than a server would take on its own.
@@ -52,13 +53,13 @@ extension SnapshotsScenario: ClusterScenario {
     return try await harness.withClients(workload) {
       harness.cluster.schedule(plan)
       if self == .none { await harness.cluster.run(for: .milliseconds(800)) }
-      if self == .followerAway { try await leaveFollowerBehind(harness) }
+      if self == .followerOffline { try await leaveFollowerBehind(harness) }
       if self == .powerCut {
         try await cutPower(harness)
       } else if let fault = DiskFault(rawValue: rawValue) {
         try await harness.injectDiskFault(fault)
       }
-      await harness.cluster.run(for: plan.end)
+      await harness.cluster.run(for: plan.endTime)
     } then: {
       try await harness.recover()
     }
@@ -79,7 +80,8 @@ extension SnapshotsScenario: ClusterScenario {
     // None, all or some of the unsynced writes survive.
     let writes: [DiskContents.SurvivingWrites] = [.nothing, .everything, .partial(harness.seed)]
     harness.cluster.apply(
-      .powerFailureAt(victim, operation: operation + 1, leaving: writes[(operation + offset) % 3]))
+      .powerFailureAt(
+        victim, operation: operation + 1, survivingWrites: writes[(operation + offset) % 3]))
     harness.cluster.apply(.restart(victim))
     await harness.cluster.wait(atMost: .milliseconds(700)) { $0.server(victim) == nil }
     await harness.cluster.run(for: .milliseconds(100))
@@ -87,7 +89,8 @@ extension SnapshotsScenario: ClusterScenario {
 
   /// Crashes or isolates a follower while the other servers commit commands and compact their logs.
   private func leaveFollowerBehind(_ harness: ClusterHarness) async throws {
-    let others = harness.others(than: try await harness.waitForLeader("after the cluster started"))
+    let others = harness.otherServers(
+      excluding: try await harness.waitForLeader("after the cluster started"))
     let follower = others[Int(harness.seed) % others.count]
     harness.cluster.apply(harness.seed.isMultiple(of: 2) ? .crash(follower) : .isolate(follower))
     try await commitCommands(harness, without: follower)
@@ -96,13 +99,14 @@ extension SnapshotsScenario: ClusterScenario {
       cluster.servers.contains { cluster.state(of: $0)?.persistent.snapshot != nil }
     }
     if hasSnapshot { return }
-    throw Rule.catchesUp.violation(
+    throw Rule.catchUp.violation(
       "The hosts requested snapshots, but no server took one.", harness.serverFacts,
       expected: "at least one snapshot", actual: "no snapshots")
   }
 
   private func commitCommands(_ harness: ClusterHarness, without server: ServerID) async throws {
     try await harness.replicate(
-      (1...12).map { Command("while it was away \($0)") }, on: harness.others(than: server))
+      (1...12).map { Command("while it was away \($0)") },
+      on: harness.otherServers(excluding: server))
   }
 }

@@ -3,7 +3,7 @@ public enum SnapshotsScenario: String, Hashable, Sendable, CaseIterable {
   /// Client traffic with no faults.
   case none
   /// A follower is unavailable until the entries it needs have been compacted.
-  case followerAway = "follower-away"
+  case followerOffline = "follower-away"
   /// One server loses power before a disk operation that the seed selects.
   case powerCut = "power-cut"
   /// All servers lose power at the same moment.
@@ -16,9 +16,9 @@ public enum SnapshotsScenario: String, Hashable, Sendable, CaseIterable {
 
 extension SnapshotsScenario {
   /// The cluster sizes that this scenario supports.
-  public var sizes: ClosedRange<Int> {
+  public var clusterSizes: ClosedRange<Int> {
     switch self {
-    case .followerAway: 3...5
+    case .followerOffline: 3...5
     default: 1...5
     }
   }

@@ -17,16 +17,19 @@ extension Chapter {
         ["receive(_: InstallSnapshot.Reply, from: ServerID, to: InstallSnapshot)"]),
       Step("9.10", "The cluster", []),
     ],
-    inheriting: [
-      InheritedFile(file: "Given.swift", chapter: nil),
-      InheritedFile(file: "Elections.swift", chapter: 3),
-      InheritedFile(file: "Replication.swift", chapter: 4),
-      InheritedFile(file: "Store.swift", chapter: 4, isAddedAfterRelease: true),
-      InheritedFile(file: "Sessions.swift", chapter: 7, isAddedAfterRelease: true),
-      InheritedFile(file: "Disks.swift", chapter: 5),
-    ], features: [.cluster, .ownServer, .keyValueStore, .ownDisk, .sessions, .snapshots],
+    inheritedFiles: [
+      InheritedFile(name: "Given.swift", chapter: nil),
+      InheritedFile(name: "Elections.swift", chapter: 3),
+      InheritedFile(name: "Replication.swift", chapter: 4),
+      InheritedFile(name: "Store.swift", chapter: 4, isAddedAfterRelease: true),
+      InheritedFile(name: "Sessions.swift", chapter: 7, isAddedAfterRelease: true),
+      InheritedFile(name: "Disks.swift", chapter: 5),
+    ],
+    features: [
+      .cluster, .learnerImplementsServer, .keyValueStore, .persistence, .sessions, .snapshots,
+    ],
     simulation: .init(
-      .clusters(SnapshotsScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
+      .clusters(SnapshotsScenario.allCases.map { .init($0.rawValue, servers: $0.clusterSizes) }),
       "your chapter 9 servers, with log compaction"),
     suggestions: [
       .init(

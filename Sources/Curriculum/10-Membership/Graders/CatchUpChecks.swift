@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 10.4: a new server has to catch up before it can vote.
 extension MembershipChecks {
   @Checks static var catchUp: [Check] {
-    Checks.defaults(calling: "teach(newcomer)", section: "dissertation, §4.2.1")
+    Checks.defaults(call: "teach(newcomer)", section: "dissertation, §4.2.1")
 
     Check("10.4.catches-up", "A new server catches up on the log first, and then it can join.") {
       check in
@@ -26,7 +26,7 @@ extension MembershipChecks {
 
     Check("10.4.waits", "A new server that has fallen behind can't join.") { check in
       try withFollowers(check, [2, 3]) { harness, _ in
-        await harness.lead([1, 2, 3])
+        await harness.becomeLeader([1, 2, 3])
         _ = await harness.server.teach(4)
         await harness.acknowledge(from: [4])
         _ = await harness.server.teach(4)
@@ -46,7 +46,7 @@ extension MembershipChecks {
         }
       }
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        await harness.lead([1, 2, 3])
+        await harness.becomeLeader([1, 2, 3])
         await harness.propose(4)
         await harness.acknowledge(from: [2, 3])
         for index in 0...5 {
@@ -74,11 +74,11 @@ extension MembershipChecks {
     Check("10.4.back-again", "A server that rejoins has to catch up like a new server.") { check in
       for addsS6First in [false, true] {
         try withFollowers(check, [2, 3, 4]) { harness, followers in
-          await harness.lead([1, 2, 3, 4, 5])
+          await harness.becomeLeader([1, 2, 3, 4, 5])
           await harness.propose(9)
           await harness.acknowledge(from: [4])
-          await harness.followS3(after: 2)
-          await harness.followS3(after: 3, with: "servers 1 2 3 5")
+          await harness.deliverEntryFromS3(after: 2)
+          await harness.deliverEntryFromS3(after: 3, command: "servers 1 2 3 5")
           await harness.makeLeader()
           await harness.acknowledge(from: [2, 3, 5])
           if addsS6First { _ = await harness.server.teach(6) }
@@ -104,7 +104,7 @@ extension MembershipChecks {
           expected: "change accepted within 4 s", actual: "every retry rejected")
       }
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        await harness.lead([1, 2, 3])
+        await harness.becomeLeader([1, 2, 3])
         _ = await harness.server.teach(4)
         await harness.propose(2)
         await harness.acknowledge(from: [4])

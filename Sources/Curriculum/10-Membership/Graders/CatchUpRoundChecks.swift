@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 10.4: a new server catches up in rounds, because under load it never has the latest entry.
 extension MembershipChecks {
   @Checks static var catchUpRounds: [Check] {
-    Checks.defaults(calling: "teach(newcomer)", section: "dissertation, §4.2.1")
+    Checks.defaults(call: "teach(newcomer)", section: "dissertation, §4.2.1")
 
     Check(
       "10.4.waits", "A new server can't join while its rounds take longer than an election timeout."
@@ -16,7 +16,7 @@ extension MembershipChecks {
     Check("10.4.waits", "A new server can't join if it stops replying after a fast round.") {
       check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        await harness.lead([1, 2, 3])
+        await harness.becomeLeader([1, 2, 3])
         _ = await harness.server.teach(4)
         await harness.propose(5)
         await harness.acknowledge(from: [2, 3])
@@ -31,7 +31,7 @@ extension MembershipChecks {
 
     Check("10.4.another", "Each new server's catch-up progress is tracked separately.") { check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        await harness.lead([1, 2, 3])
+        await harness.becomeLeader([1, 2, 3])
         _ = await harness.server.teach(4)
         await harness.acknowledge(from: [4])
         for _ in 1...2 { _ = await harness.server.teach(4) }
@@ -49,7 +49,7 @@ extension MembershipChecks {
       for interval in [20, 700] {
         try verifyJoinUnderLoad(check, roundTrip: 60, retryingEvery: interval, expectingJoin: true)
       }
-    }.advising(
+    }.asAdvisory(
       "under steady writes, a server that's farther away than the others never gets to join. The "
         + "chapter's text explains how to catch up in rounds.")
   }

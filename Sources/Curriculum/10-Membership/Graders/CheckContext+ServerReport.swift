@@ -16,7 +16,7 @@ extension CheckContext {
 
   /// Expects S1 to have the given role and term.
   func expect(
-    _ report: ServerReport, is role: Role, inTerm term: Term, _ summary: String, history: String
+    _ report: ServerReport, role: Role, term: Term, _ summary: String, history: String
   ) throws {
     try expect(
       summary, [Fact("history", history)],

@@ -7,7 +7,7 @@ extension ClusterHarness {
   /// Isolates a follower for several election timeouts. Rejoining must not start a new term.
   func isolateFollower() async throws {
     let leader = try await waitForLeader("after the cluster started")
-    let follower = others(than: leader)[Int(seed) % (servers.count - 1)]
+    let follower = otherServers(excluding: leader)[Int(seed) % (servers.count - 1)]
     let term = cluster.liveness.highestTerm
     cluster.apply(.isolate(follower))
     await cluster.run(for: .seconds(1))
@@ -15,7 +15,7 @@ extension ClusterHarness {
     await cluster.run(for: .milliseconds(500))
     let finalTerm = cluster.state(of: leader)?.currentTerm
     if finalTerm == term { return }
-    throw Rule.undisturbed.violation(
+    throw Rule.leaderStability.violation(
       "\(follower) was isolated for a second. When it returned, it deposed \(leader), the healthy "
         + "leader of term \(term).", serverFacts, expected: "\(leader) in term \(term)",
       actual: finalTerm.map { "\(leader) in term \($0)" } ?? "\(leader) is down")
@@ -32,20 +32,20 @@ extension ClusterHarness {
     let others = initialMembers.filter { $0 != firstLeader }
     // With nothing committed, S5 would count as caught up and join before the partition.
     try await replicate("put x 1", on: initialMembers)
-    await cluster.propose(Command(servers: initialMembers + [5]), at: firstLeader)
+    await cluster.propose(Command(servers: initialMembers + [5]), to: firstLeader)
     await cluster.run(for: .milliseconds(200))
     cluster.apply(.partition([[firstLeader, 5], others]))
-    await cluster.propose(Command(servers: initialMembers + [5]), at: firstLeader)
+    await cluster.propose(Command(servers: initialMembers + [5]), to: firstLeader)
     await cluster.wait(atMost: .seconds(3)) { $0.latestLeader.map(others.contains) == true }
     guard let secondLeader = cluster.latestLeader, others.contains(secondLeader) else {
-      throw Rule.elects.violation(
+      throw Rule.election.violation(
         "Three of the four servers can reach each other, but they didn't elect a leader.",
         serverFacts, expected: "a leader within 3 s", actual: "no leader")
     }
     let followers = others.filter { $0 != secondLeader }
     cluster.apply(.partition([[firstLeader, 5], [secondLeader, followers[0]], [followers[1]]]))
-    await cluster.propose(Command(servers: others), at: secondLeader)
-    _ = await cluster.submit("put x 2", at: secondLeader, timeout: .milliseconds(100))
+    await cluster.propose(Command(servers: others), to: secondLeader)
+    _ = await cluster.submit("put x 2", to: secondLeader, timeout: .milliseconds(100))
     cluster.apply(.partition([[firstLeader, 5, followers[1]], [secondLeader, followers[0]]]))
     await cluster.wait(atMost: .seconds(3)) { $0.latestLeader == firstLeader }
     await cluster.run(for: .milliseconds(100))
@@ -62,7 +62,7 @@ extension ClusterHarness {
     let firstLeader = try await waitForLeader("after the cluster started")
     let secondLeader: ServerID = firstLeader == 1 ? 2 : 1
     try await replicate("put x 1", on: [1, 2])
-    await cluster.propose(Command(servers: [1, 2, 3]), at: firstLeader)
+    await cluster.propose(Command(servers: [1, 2, 3]), to: firstLeader)
     for _ in 1...10 where cluster.latestLeader != secondLeader {
       cluster.apply(.partition([[firstLeader, 3], [secondLeader]]))
       await cluster.run(for: .milliseconds(700))
@@ -71,7 +71,7 @@ extension ClusterHarness {
       await cluster.run(for: .milliseconds(60))
     }
     for _ in 1...50 where cluster.latestLeader == secondLeader {
-      await cluster.propose(Command(servers: [firstLeader]), at: secondLeader)
+      await cluster.propose(Command(servers: [firstLeader]), to: secondLeader)
       await cluster.run(for: .milliseconds(20))
     }
     // The disk is idle after this wait, so the next two operations write the new term and fsync it.
@@ -79,7 +79,7 @@ extension ClusterHarness {
     cluster.apply(.powerFailureAt(firstLeader, operation: 2))
     await cluster.wait(atMost: .seconds(1)) { $0.server(firstLeader) == nil }
     cluster.apply(.restart(firstLeader))
-    try await change(to: [firstLeader, 3])
+    try await changeConfiguration(to: [firstLeader, 3])
     try await replicate("put x 2", on: [firstLeader, 3])
     return []
   }

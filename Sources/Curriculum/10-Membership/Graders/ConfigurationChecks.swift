@@ -9,7 +9,7 @@ extension MembershipChecks {
 
   @Checks static var currentConfiguration: [Check] {
     let uncompacted = LogFixture.all.filter { $0.compacted == 0 }
-    Checks.defaults(calling: "servers(upTo: index)", section: "dissertation, §4.1")
+    Checks.defaults(call: "servers(upTo: index)", section: "dissertation, §4.1")
 
     configurationCheck(
       "10.1.founders", "If the log has no configuration entry, the initial configuration applies.",
@@ -17,7 +17,7 @@ extension MembershipChecks {
     configurationCheck(
       "10.1.last",
       "A server uses the latest configuration in its log, whether or not it's committed.",
-      uncompacted + LogFixture.long)
+      uncompacted + LogFixture.longLogs)
     configurationCheck(
       "10.1.up-to", "A configuration takes effect at its own index, and no earlier.", uncompacted,
       atEveryIndex: true)
@@ -25,8 +25,8 @@ extension MembershipChecks {
     Check("10.1.overwritten", "A configuration that has been overwritten no longer applies.") {
       check in
       try check.withServer(State.self) { harness in
-        await harness.follow(["put x 1", Command(servers: [1, 2, 3, 4]), "put x 2"])
-        await harness.followS3(after: 1)
+        await harness.replicate(["put x 1", Command(servers: [1, 2, 3, 4]), "put x 2"])
+        await harness.deliverEntryFromS3(after: 1)
         try await expectConfiguration(
           check, harness, 2, [1, 2, 3],
           history: "entry 2 was an uncommitted “servers 1 2 3 4” until a new leader overwrote it")
@@ -40,7 +40,7 @@ extension MembershipChecks {
     Check("10.1.leaders", "An installed snapshot replaces every earlier configuration.") {
       check in
       try check.withServer(State.self) { harness in
-        await harness.follow([Command(servers: [1, 2, 3, 4, 5]), "put x 1"])
+        await harness.replicate([Command(servers: [1, 2, 3, 4, 5]), "put x 1"])
         let snapshot = Snapshot(
           lastIncludedIndex: 7, lastIncludedTerm: 8, servers: [2, 4],
           contents: State.Store().contents)
@@ -48,7 +48,7 @@ extension MembershipChecks {
         let history =
           "S1 had “servers 1 2 3 4 5”, then installed a snapshot at index 7 that lists S2 and S4"
         try await expectConfiguration(check, harness, 7, [2, 4], history: history)
-        await harness.follow(["put x 2", Command(servers: [1, 2, 4])])
+        await harness.replicate(["put x 2", Command(servers: [1, 2, 4])])
         let laterHistory = history + "; entry 9 is “servers 1 2 4”"
         try await expectConfiguration(check, harness, 8, [2, 4], history: laterHistory)
         try await expectConfiguration(check, harness, 9, [1, 2, 4], history: laterHistory)
@@ -57,13 +57,13 @@ extension MembershipChecks {
 
     Check(
       "10.1.newest", "A new snapshot's configuration applies immediately, even before it's saved.",
-      preparing: { try $0.withServer(State.self) { await $0.server.advanceCommitIndex() } },
+      preparation: { try $0.withServer(State.self) { await $0.server.advanceCommitIndex() } },
       { check in
         try check.withServer(State.self, disk: DiskContents()) { harness in
-          await harness.follow(["put x 1"], committing: 1)
+          await harness.replicate(["put x 1"], commitIndex: 1)
           await harness.takeSnapshot()
           try await harness.server.save()
-          await harness.follow(["servers 1 2"], committing: 2)
+          await harness.replicate(["servers 1 2"], commitIndex: 2)
           await harness.takeSnapshot()
           try await expectConfiguration(
             check, harness, 2, [1, 2],
@@ -76,13 +76,13 @@ extension MembershipChecks {
     _ id: String, _ statement: String, _ fixtures: [LogFixture], atEveryIndex: Bool = false
   ) -> Check {
     Check(id, statement) { check in
-      try check.withServer(State.self, after: fixtures) { harness, fixture in
+      try check.withServer(State.self, fixtures: fixtures) { harness, fixture in
         let last = fixture.commands.count
         for index in (atEveryIndex ? fixture.compacted : last)...last {
           try await expectConfiguration(
             check, harness, LogIndex(index), fixture.servers(upTo: index), fixture.facts)
         }
-        await harness.followS3(after: LogIndex(last))
+        await harness.deliverEntryFromS3(after: LogIndex(last))
         try await expectConfiguration(
           check, harness, LogIndex(last + 1), fixture.servers, fixture.facts,
           history: "a new leader then appended a no-op")
@@ -104,7 +104,7 @@ extension MembershipChecks {
   // MARK: - 10.5
 
   @Checks static var joiningAndLeaving: [Check] {
-    Checks.defaults(calling: "isMember()", section: "dissertation, §4.2.2")
+    Checks.defaults(call: "isMember()", section: "dissertation, §4.2.2")
 
     membershipCheck(
       "10.5.in", "A server is a member as soon as its latest configuration includes it."
@@ -146,7 +146,9 @@ extension MembershipChecks {
     _ id: String, _ statement: String, where applies: @escaping @Sendable (LogFixture) -> Bool
   ) -> Check {
     Check(id, statement) { check in
-      try check.withServer(State.self, after: (LogFixture.all + LogFixture.long).filter(applies)) {
+      try check.withServer(
+        State.self, fixtures: (LogFixture.all + LogFixture.longLogs).filter(applies)
+      ) {
         harness, fixture in
         let isMember = await harness.invoke(handler: "isMember") { $0.isMember() }
         try check.expect(

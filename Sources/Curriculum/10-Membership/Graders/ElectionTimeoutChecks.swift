@@ -6,16 +6,18 @@ internal import RaftTesting
 /// Step 10.8: pre-vote and CheckQuorum, which both run when the election timer fires.
 extension MembershipChecks {
   @Checks static var electionTimeouts: [Check] {
-    Checks.defaults(calling: "electionTimeoutElapsed()", section: "dissertation, §9.6")
+    Checks.defaults(call: "electionTimeoutElapsed()", section: "dissertation, §9.6")
 
     Check("10.8.stands", "A server that wins the pre-vote starts an election in the next term.") {
       check in
       for servers in 1...5 {
-        try check.withServer(State.self, servers: servers, disk: DiskContents(), peers: voters()) {
+        try check.withServer(
+          State.self, servers: servers, disk: DiskContents(), peers: voterScript()
+        ) {
           harness in
           await harness.fireElectionTimer(waitingUntil: 100)
           try check.expect(
-            await harness.server.report, is: .leader, inTerm: 1,
+            await harness.server.report, role: .leader, term: 1,
             "S1 wasn't the leader of term 1 within 100 ms of its election timeout.",
             history: "the cluster size is \(servers), and every peer grants every request")
         }
@@ -34,7 +36,7 @@ extension MembershipChecks {
         areVotersReachable[1] = true
         await harness.fireElectionTimer(waitingUntil: 300)
         try check.expect(
-          await harness.server.report, is: .leader, inTerm: 2,
+          await harness.server.report, role: .leader, term: 2,
           "S1 didn't win term 2 after its first election timed out.",
           history: "S1's vote requests were lost in term 1, but its peers are reachable again")
       }
@@ -42,7 +44,7 @@ extension MembershipChecks {
 
     Check("10.8.stays", "A server that loses the pre-vote keeps its term and tries again later.") {
       check in
-      try check.withServer(State.self, disk: DiskContents(), peers: voters(false)) { harness in
+      try check.withServer(State.self, disk: DiskContents(), peers: voterScript(false)) { harness in
         await harness.deliver(RequestVote(term: 1, candidateID: 2))
         for number in 1...10 {
           await harness.fireElectionTimer(waitingUntil: number * 100)
@@ -68,7 +70,8 @@ extension MembershipChecks {
 
     Check("10.8.forgets", "A server forgets its leader when its election timer fires.") { check in
       let fixtures = LogFixture.all.filter { $0.servers != [1] }
-      try check.withServer(State.self, after: fixtures, peers: voters(false)) { harness, fixture in
+      try check.withServer(State.self, fixtures: fixtures, peers: voterScript(false)) {
+        harness, fixture in
         await harness.fireElectionTimer(waitingUntil: 100)
         let reply = await harness.deliver(
           PreVote(term: 9, candidateID: 3, lastLogIndex: 9, lastLogTerm: 8))
@@ -88,21 +91,23 @@ extension MembershipChecks {
       "A server doesn't start an election if it hears from a leader or changes its term during "
         + "the pre-vote."
     ) { check in
-      try check.withServer(State.self, disk: DiskContents(), peers: voters(after: 60)) { harness in
+      try check.withServer(State.self, disk: DiskContents(), peers: voterScript(delay: 60)) {
+        harness in
         await harness.fireElectionTimer(waitingUntil: 30)
         await harness.deliver(RequestVote(term: 4, candidateID: 3))
         await harness.wait(until: .milliseconds(200))
         let report = await harness.server.report
         try check.expect(
-          report, is: .follower, inTerm: 4, "S1 acted on a pre-vote from an earlier term.",
+          report, role: .follower, term: 4, "S1 acted on a pre-vote from an earlier term.",
           history: "S3 started an election in term 4 while S1's pre-vote was in flight")
       }
       for isGranted in [true, false] {
-        try check.withServer(State.self, disk: DiskContents(), peers: voters(isGranted, after: 60))
-        { harness in
-          await harness.follow(["put x 1"])
+        try check.withServer(
+          State.self, disk: DiskContents(), peers: voterScript(isGranted, delay: 60)
+        ) { harness in
+          await harness.replicate(["put x 1"])
           await harness.fireElectionTimer(waitingUntil: 30)
-          await harness.follow(["put x 2"])
+          await harness.replicate(["put x 2"])
           await harness.wait(until: .milliseconds(200))
           let report = await harness.server.report
           try check.expect(
@@ -131,7 +136,7 @@ extension MembershipChecks {
           guard await harness.server.report.role == .leader else { return }
           await harness.wait(until: .milliseconds(300))
           try check.expect(
-            await harness.server.report, is: .leader, inTerm: 1,
+            await harness.server.report, role: .leader, term: 1,
             "A late pre-vote reply ended S1's leadership of term 1.",
             history: "S1 started a second pre-vote, and won term 1 before the replies arrived")
         }
@@ -143,7 +148,8 @@ extension MembershipChecks {
       "Only members start elections. A server is a member until its removal is committed.",
       section: "dissertation, §4.2.2"
     ) { check in
-      try check.withServer(State.self, after: LogFixture.all, peers: voters()) { harness, fixture in
+      try check.withServer(State.self, fixtures: LogFixture.all, peers: voterScript()) {
+        harness, fixture in
         await harness.fireElectionTimer(waitingUntil: 100)
         let didStart = await harness.server.report.currentTerm > 9
         try check.expect(
@@ -153,7 +159,8 @@ extension MembershipChecks {
           equal: ComparedValue("election started", expected: fixture.isMember, actual: didStart))
       }
       let members = LogFixture.all.filter { $0.isMember && $0.servers != [1] }
-      try check.withServer(State.self, after: members, peers: voters(false)) { harness, fixture in
+      try check.withServer(State.self, fixtures: members, peers: voterScript(false)) {
+        harness, fixture in
         await harness.fireElectionTimer(waitingUntil: 100)
         try check.expect(
           harness.timers.election.isRunning,
@@ -171,7 +178,7 @@ extension MembershipChecks {
   }
 
   /// Returns a script that grants or rejects every vote and pre-vote. `delay` is in milliseconds.
-  static func voters(_ isGranted: Bool = true, after delay: Int = 3) -> ScriptedPeers.Script {
+  static func voterScript(_ isGranted: Bool = true, delay: Int = 3) -> ScriptedPeers.Script {
     { message, _ in
       message.base is PreVote
         ? .preVote(isGranted, after: delay) : .vote(granted: isGranted, after: .milliseconds(3))
@@ -184,13 +191,13 @@ extension MembershipChecks {
   ///
   /// - Parameter newServers: The new configuration during joint consensus, or an empty array.
   static func checkQuorumCheck(
-    _ id: String, _ statement: String, remainsLeader: Bool, next newServers: [ServerID] = []
+    _ id: String, _ statement: String, remainsLeader: Bool, newServers: [ServerID] = []
   ) -> Check {
-    Check(id, statement, section: "dissertation, §6.2", calling: "electionTimeoutElapsed()") {
+    Check(id, statement, section: "dissertation, §6.2", call: "electionTimeoutElapsed()") {
       check in
       for servers in [[1, 2, 3], [1, 2, 3, 4], [1, 2, 3, 4, 5], [1, 2], [1], [2, 3]] as [[ServerID]]
       {
-        let configuration = Command(servers, next: newServers)
+        let configuration = Command(servers, newServers: newServers)
         let founders = newServers.isEmpty ? nil : servers
         for responders in ([2, 3, 6] as [ServerID]).filter((servers + [6]).contains).subsets
         where ([1] + responders).isQuorum(of: [servers, newServers]) == remainsLeader {
@@ -205,7 +212,7 @@ extension MembershipChecks {
               success: servers.contains(1) && newServers.isEmpty, term: message.term,
               after: .milliseconds(3))
           } _: { harness in
-            await harness.follow([configuration])
+            await harness.replicate([configuration])
             await harness.makeLeader()
             if responders.contains(6), newServers.isEmpty { _ = await harness.server.teach(6) }
             for number in 1...6 {

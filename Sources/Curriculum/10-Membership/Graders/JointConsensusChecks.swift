@@ -7,7 +7,7 @@ internal import RaftTesting
 /// Step 10.10: changing any number of servers in one step, through joint consensus.
 extension MembershipChecks {
   @Checks static var jointConsensus: [Check] {
-    Checks.defaults(calling: "goOnWithNewServers()", section: "§6")
+    Checks.defaults(call: "goOnWithNewServers()", section: "§6")
 
     Check(
       "10.10.follows", "After the joint configuration is committed, the leader appends the new one."
@@ -19,7 +19,7 @@ extension MembershipChecks {
         try check.expect(
           "S1 didn't complete the change “servers 1 2 3 then 4 5 6” within 2 s.",
           [Fact("peers", "S2, S4 and S5 acknowledge everything")],
-          equal: comparedFollowUp(configurations),
+          equal: comparedNewConfiguration(configurations),
           ComparedValue("role", expected: .follower, actual: report.role))
       }
     }
@@ -27,7 +27,7 @@ extension MembershipChecks {
     Check("10.10.committed-first", "The new configuration waits until the joint one is committed.")
     { check in
       for earlier: [Command] in [[], ["servers 1 2 3 then 1 2", "servers 1 2", "servers 1 2 3"]] {
-        try withJointConfiguration(check, after: 90, precededBy: earlier) { harness in
+        try withJointConfiguration(check, delay: 90, precededBy: earlier) { harness in
           await harness.run(until: .milliseconds(320))
           await harness.propose(1)
           await harness.run(until: .milliseconds(380))
@@ -38,7 +38,7 @@ extension MembershipChecks {
               + (earlier.isEmpty ? "" : ", after an earlier joint change that's still in its log"))
         }
       }
-      try withJointConfiguration(check, byEarlierLeader: true, after: 400) { harness in
+      try withJointConfiguration(check, isInherited: true, delay: 400) { harness in
         try expectNoNewConfiguration(
           check, in: await harness.log.entries[...],
           history: "S1 received an uncommitted “servers 1 2 3 then 4 5 6”, and was elected")
@@ -47,35 +47,35 @@ extension MembershipChecks {
 
     Check("10.10.another-leader", "A new leader completes a change that its predecessor started.") {
       check in
-      try withJointConfiguration(check, byEarlierLeader: true) { harness in
+      try withJointConfiguration(check, isInherited: true) { harness in
         await harness.run(until: .seconds(2))
         let configurations = await harness.log.entries.compactMap(\.command.servers)
         try check.expect(
           "S1 didn't complete the change “servers 1 2 3 then 4 5 6”, which S2 had started.",
-          equal: comparedFollowUp(configurations))
+          equal: comparedNewConfiguration(configurations))
       }
     }
 
     Check(
       "10.10.both", "During joint consensus, a quorum needs a majority of each configuration.",
-      calling: "isMajority(servers)"
+      call: "isMajority(servers)"
     ) { check in
       for new in [[4, 5, 6], [3, 4, 5], [1, 2, 3, 4, 5], [1, 2], [4]] as [[ServerID]] {
         try check.withServer(State.self, founders: [1, 2]) { harness in
           let joint = Command(servers: [1, 2, 3], then: new)
           func expect(_ configurations: [[ServerID]], _ suffix: String) async throws {
             try await expectQuorums(
-              check, harness, of: configurations, among: [1, 2, 3, 4, 5, 6],
+              check, harness, configurations: configurations, among: [1, 2, 3, 4, 5, 6],
               history: "S1 received “servers 1 2 3” and “\(joint)”" + suffix)
           }
-          await harness.follow(["servers 1 2 3", joint], committing: 1)
+          await harness.replicate(["servers 1 2 3", joint], commitIndex: 1)
           try await expect([[1, 2, 3], new], "")
-          await harness.follow([], committing: 2)
+          await harness.replicate([], commitIndex: 2)
           try await expect([[1, 2, 3], new], ", which is committed")
-          await harness.follow([Command(servers: new)], committing: 2)
+          await harness.replicate([Command(servers: new)], commitIndex: 2)
           try await expect([new], ", then the new configuration")
           await harness.takeSnapshot()
-          await harness.followS3(after: 2)
+          await harness.deliverEntryFromS3(after: 2)
           try await expect(
             [[1, 2, 3], new], ", then the new configuration, which a new leader overwrote")
         }
@@ -84,25 +84,25 @@ extension MembershipChecks {
 
     commitCheck(
       "10.10.commits", "During joint consensus, an entry needs a majority of each configuration.",
-      [[1, 2, 3], [2, 3], [2, 3, 4, 5, 6], [4]], next: [[1, 4, 5], [4, 5, 6]])
+      [[1, 2, 3], [2, 3], [2, 3, 4, 5, 6], [4]], nextConfigurations: [[1, 4, 5], [4, 5, 6]])
     checkQuorumCheck(
       "10.10.steps-down",
       "A leader steps down unless it hears from a majority of each configuration.",
-      remainsLeader: false, next: [1, 6])
+      remainsLeader: false, newServers: [1, 6])
 
     Check(
       "10.10.elects", "A server in either configuration can be a candidate, and must ask both.",
-      calling: "electionTimeoutElapsed()"
+      call: "electionTimeoutElapsed()"
     ) { check in
       for (old, new) in [([2, 3], [1, 4, 5]), ([1, 2, 3], [4, 5]), ([1, 2, 6], [4, 5, 7])]
         as [([ServerID], [ServerID])]
       {
         try check.withServer(State.self, servers: 7, disk: DiskContents(), founders: old) {
           message, peer in
-          await voters(peer < 6, after: peer < 6 ? 9 : 3)(message, peer)
+          await voterScript(peer < 6, delay: peer < 6 ? 9 : 3)(message, peer)
         } _: { harness in
           let joint = Command(servers: old, then: new)
-          await harness.follow([joint], committing: 1)
+          await harness.replicate([joint], commitIndex: 1)
           harness.fireElectionTimer()
           await harness.wait(until: .milliseconds(100))
           let report = await harness.server.report
@@ -118,15 +118,15 @@ extension MembershipChecks {
 
     Check(
       "10.10.old-notes", "A server's acknowledgments from an earlier term don't count.",
-      calling: "advanceCommitIndex()"
+      call: "advanceCommitIndex()"
     ) { check in
       try check.withServer(State.self, servers: 5, disk: DiskContents()) { harness in
-        await harness.lead([1, 2, 3])
+        await harness.becomeLeader([1, 2, 3])
         _ = await harness.server.teach(4)
         await harness.propose(9)
         await harness.acknowledge(from: [4])
         _ = await harness.server.teach(5)
-        await harness.followS3(after: 2)
+        await harness.deliverEntryFromS3(after: 2)
         await harness.makeLeader()
         await harness.acknowledge(from: [2, 3])
         await harness.invoke(handler: "propose") { _ = $0.propose("servers 1 2 3 then 4") }
@@ -140,7 +140,7 @@ extension MembershipChecks {
     }
 
     Check(Rule.jointConsensus.id, Rule.jointConsensus.statement) { check in
-      try withJointConfiguration(check, after: 30) { harness in
+      try withJointConfiguration(check, delay: 30) { harness in
         for time in stride(from: 310, through: 900, by: 10) {
           await harness.propose(1)
           await harness.run(until: .milliseconds(time))
@@ -165,7 +165,7 @@ extension MembershipChecks {
   }
 
   /// Requires the joint configuration to be followed by exactly one configuration: S4, S5 and S6.
-  private static func comparedFollowUp(_ configurations: [[ServerID]]) -> ComparedValue {
+  private static func comparedNewConfiguration(_ configurations: [[ServerID]]) -> ComparedValue {
     ComparedValue("appended", expected: [[4, 5, 6]], actual: configurations.map(Set.init)) { sets in
       let commands = sets.map { "“\(Command(servers: $0.sorted()))”" }
       return commands.isEmpty ? "no configuration" : commands.joined(separator: ", ")
@@ -176,7 +176,7 @@ extension MembershipChecks {
   ///
   /// One server in each configuration is unreachable.
   private static func withJointConfiguration(
-    _ check: CheckContext, byEarlierLeader isInherited: Bool = false, after delay: Int = 3,
+    _ check: CheckContext, isInherited: Bool = false, delay: Int = 3,
     precededBy earlier: [Command] = [],
     _ verify: @escaping @Sendable (ServerHarness<State>) async throws -> Void
   ) throws {
@@ -186,9 +186,9 @@ extension MembershipChecks {
     let followers = ModelFollowers([2, 4, 5], saved: [2: saved])
     try check.withServer(State.self, disk: DiskContents(), peers: followers.replying(after: delay))
     { harness in
-      if !earlier.isEmpty { await harness.follow(earlier, committing: earlier.count) }
-      if isInherited { await harness.follow([joint]) }
-      await harness.lead(withVotesOf: [2, 3, 4, 5, 6])
+      if !earlier.isEmpty { await harness.replicate(earlier, commitIndex: earlier.count) }
+      if isInherited { await harness.replicate([joint]) }
+      await harness.runElection(voters: [2, 3, 4, 5, 6])
       await harness.run(until: .milliseconds(300))
       if !isInherited {
         _ = await harness.invoke(handler: "propose") { $0.propose(joint) }

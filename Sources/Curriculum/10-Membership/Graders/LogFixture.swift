@@ -34,7 +34,7 @@ struct LogFixture: Sendable {
   }()
 
   /// Logs with a single configuration entry, more than one batch from either end of the log.
-  static let long: [LogFixture] = [0, 2_201].map { committed in
+  static let longLogs: [LogFixture] = [0, 2_201].map { committed in
     let puts = [Command](repeating: "put x 1", count: 1_100)
     return LogFixture(
       founders: [2, 3], commands: puts + ["servers 1 2 3"] + puts, committed: committed,
@@ -66,7 +66,7 @@ struct LogFixture: Sendable {
 extension CheckContext {
   /// Runs `body` once for each fixture, with a new S1 that has received the fixture's log.
   func withServer<State: MembershipChapter>(
-    _: State.Type, after fixtures: [LogFixture],
+    _: State.Type, fixtures: [LogFixture],
     peers script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() },
     _ body: @escaping @Sendable (ServerHarness<State>, LogFixture) async throws -> Void
   ) throws {
@@ -74,9 +74,9 @@ extension CheckContext {
       try withServer(
         State.self, servers: 5, disk: DiskContents(), founders: fixture.founders, peers: script
       ) { harness in
-        await harness.follow(fixture.commands, committing: fixture.compacted)
+        await harness.replicate(fixture.commands, commitIndex: fixture.compacted)
         if fixture.compacted > 0 { await harness.takeSnapshot() }
-        await harness.follow([], committing: fixture.committed)
+        await harness.replicate([], commitIndex: fixture.committed)
         try await body(harness, fixture)
       }
     }

@@ -22,7 +22,7 @@ enum MembershipChecks<State: MembershipChapter>: ClusterGrader {
     case "10.6": grantingPreVotes
     case "10.7": requestingPreVotes
     case "10.8": electionTimeouts
-    case "10.9": cluster + extraRuns(runs, of: [(.random, servers: 2...6)])
+    case "10.9": cluster + extraRuns(runs, matrix: [(.random, servers: 2...6)])
     case "10.10": jointConsensus
     case "10.11": reads
     default: []

@@ -8,14 +8,14 @@ internal import Simulator
 /// Step 10.9: clusters whose servers are replaced while clients write.
 extension MembershipChecks {
   @Checks static var cluster: [Check] {
-    check(.agrees, [.none], servers: 1...5, seeds: 2)
-    check(.changes, [.replaced], servers: 2...6, seeds: 3)
-    check(.undisturbed, [.removedServer], servers: 3...5, seeds: 3)
-    check(.elects, [.partialPartition], servers: 4...5, seeds: 6)
-    check(.safe, [.run2015], servers: 5...5, seeds: 4)
-    check(.safe, [.random], servers: 2...6, seeds: 8)
-    check(.undisturbed, [.followerReturns], servers: 3...4, seeds: 1)
-    check(.safe, [.soleLeader], servers: 3...3, seeds: 2).advising(
+    check(.agreement, [.none], servers: 1...5, seeds: 2)
+    check(.reconfiguration, [.replaced], servers: 2...6, seeds: 3)
+    check(.leaderStability, [.removedServer], servers: 3...5, seeds: 3)
+    check(.election, [.partialPartition], servers: 4...5, seeds: 6)
+    check(.safety, [.competingChanges], servers: 5...5, seeds: 4)
+    check(.safety, [.random], servers: 2...6, seeds: 8)
+    check(.leaderStability, [.followerReturns], servers: 3...4, seeds: 1)
+    check(.safety, [.soleLeader], servers: 3...3, seeds: 2).asAdvisory(
       "a server that wins alone sends entries before its term is on disk, which can lose a write. "
         + "Compare your `Door` with the one in Solutions/10-Membership/Changed.swift.")
   }
@@ -23,19 +23,19 @@ extension MembershipChecks {
 
 /// The properties of a cluster whose membership changes.
 extension Rule {
-  static let agrees = Rule(
+  static let agreement = Rule(
     "10.9.agrees", "A leader accepts client commands, and every server promptly applies them.",
     section: "§5.3")
-  static let changes = Rule(
+  static let reconfiguration = Rule(
     "10.9.changes", "If a client keeps retrying a configuration change, the change soon succeeds.",
     section: "§6")
-  static let undisturbed = Rule(
+  static let leaderStability = Rule(
     "10.9.undisturbed", "A removed or isolated server doesn't depose the leader.",
     section: "dissertation, §4.2.3")
-  static let elects = Rule(
+  static let election = Rule(
     "10.9.elects", "A quorum of servers that can reach each other soon elects a leader.",
     section: "dissertation, §6.2")
-  static let safe = Rule(
+  static let safety = Rule(
     "10.9.safe",
     "During membership changes, each term has at most one leader, and every response to a client "
       + "stays valid.", section: "Figure 3")
@@ -46,25 +46,27 @@ extension Rule {
 
 extension MembershipScenario: ClusterScenario {
   static let properties = ClusterProperties(
-    step: "10.9", election: .elects, agreement: .agrees, safety: .safe)
+    step: "10.9", election: .election, agreement: .agreement, safety: .safety)
 
   /// Returns the size of the initial configuration. The remaining servers can join later.
-  private func initialServerCount(of count: Int) -> Int {
+  private func initialServerCount(total count: Int) -> Int {
     switch self {
     case .none, .removedServer, .followerReturns, .partialPartition: count
     case .replaced, .jointConsensus, .random, .reads, .soleLeader: (count + 1) / 2
-    case .run2015: 4
+    case .competingChanges: 4
     }
   }
 
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
-    options.initialMemberCount = initialServerCount(of: count)
+    options.initialMemberCount = initialServerCount(total: count)
     options.snapshotInterval = [1, 3, 10, nil][Int(seed % 4)]
     if self == .random || self == .reads && seed.isMultiple(of: 2) {
       options.conditions = .unreliable
     }
     // Continue past the first violation, so that the run shows the entry being overwritten.
-    if self == .run2015 { (options.stopsAtFirstFailure, options.snapshotInterval) = (false, nil) }
+    if self == .competingChanges {
+      (options.stopsAtFirstFailure, options.snapshotInterval) = (false, nil)
+    }
   }
 
   func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan {
@@ -74,19 +76,20 @@ extension MembershipScenario: ClusterScenario {
   }
 
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
-    if self == .run2015 { return try await harness.runCompetingChanges() }
+    if self == .competingChanges { return try await harness.runCompetingChanges() }
     if self == .soleLeader { return try await harness.runSoleLeader() }
     let workload = ClientWorkload(
       clientCount: self == .reads ? 4 : 2, keyCount: 2, thinkTime: 5...30,
       retryTimeout: .seconds(1), readsFromAnyServer: self == .reads)
-    let founders = Array(harness.servers.prefix(initialServerCount(of: harness.servers.count)))
+    let founders = Array(harness.servers.prefix(initialServerCount(total: harness.servers.count)))
     return try await harness.withClients(workload) {
       harness.cluster.schedule(plan)
       switch self {
       case .replaced: try await replaceAll(founders, harness)
       case .jointConsensus:
         let others = harness.servers.filter { !founders.contains($0) }
-        try await harness.change(to: others, by: Command(servers: founders, then: others))
+        try await harness.changeConfiguration(
+          to: others, jointCommand: Command(servers: founders, then: others))
         for id in founders { harness.cluster.apply(.crash(id)) }
       case .removedServer: try await removeFollower(harness)
       case .partialPartition:
@@ -94,10 +97,10 @@ extension MembershipScenario: ClusterScenario {
         try await harness.partitionPartially(oldLeader, isStar: !harness.seed.isMultiple(of: 2))
         harness.cluster.apply(.heal)
       case .followerReturns: try await harness.isolateFollower()
-      case .random, .reads: await reconfigureRandomly(harness, until: plan.end)
-      case .none, .run2015, .soleLeader: await harness.cluster.run(for: .milliseconds(800))
+      case .random, .reads: await reconfigureRandomly(harness, until: plan.endTime)
+      case .none, .competingChanges, .soleLeader: await harness.cluster.run(for: .milliseconds(800))
       }
-      await harness.cluster.run(for: plan.end - harness.cluster.now)
+      await harness.cluster.run(for: plan.endTime - harness.cluster.now)
     } then: {
       try await recover(harness)
     }
@@ -118,11 +121,11 @@ extension MembershipScenario: ClusterScenario {
     var members = founders
     for id in harness.servers where !founders.contains(id) {
       members.append(id)
-      try await harness.change(to: members)
+      try await harness.changeConfiguration(to: members)
     }
     for id in founders {
       members.removeAll { $0 == id }
-      try await harness.change(to: members)
+      try await harness.changeConfiguration(to: members)
       harness.cluster.apply(.crash(id))
     }
   }
@@ -130,12 +133,13 @@ extension MembershipScenario: ClusterScenario {
   /// Removes a follower, which never learns of its removal and keeps timing out.
   private func removeFollower(_ harness: ClusterHarness) async throws {
     let leader = try await harness.waitForLeader("after the cluster started")
-    let removed = harness.others(than: leader)[Int(harness.seed) % (harness.servers.count - 1)]
-    try await harness.change(to: harness.others(than: removed))
+    let removed = harness.otherServers(excluding: leader)[
+      Int(harness.seed) % (harness.servers.count - 1)]
+    try await harness.changeConfiguration(to: harness.otherServers(excluding: removed))
     let (start, term) = (harness.cluster.now, harness.cluster.liveness.highestTerm)
     await harness.cluster.run(for: .seconds(3))
-    guard harness.cluster.liveness.termChanges(since: start) > 0 else { return }
-    throw Rule.undisturbed.violation(
+    guard harness.cluster.liveness.termChangeCount(since: start) > 0 else { return }
+    throw Rule.leaderStability.violation(
       "\(removed) kept running after it was removed in term \(term), and a new term began although "
         + "there were no faults.", harness.serverFacts, expected: "term \(term)",
       actual: "term \(harness.cluster.liveness.highestTerm)")
@@ -145,19 +149,19 @@ extension MembershipScenario: ClusterScenario {
   private func reconfigureRandomly(_ harness: ClusterHarness, until end: Duration) async {
     var rng = SeededGenerator(seed: harness.seed)
     while harness.cluster.now < end, !harness.cluster.hasFailures {
-      let id = harness.servers[rng.pick(from: harness.servers.count)]
+      let id = harness.servers[rng.nextIndex(below: harness.servers.count)]
       for _ in 0..<20 {
         if let leader = harness.cluster.latestLeader {
           let members = harness.cluster.members(of: leader)
           let others = members.filter { $0 != id }
           let new = others.count < members.count ? others : members + [id]
-          if case .accepted? = await harness.cluster.propose(Command(servers: new), at: leader) {
+          if case .accepted? = await harness.cluster.propose(Command(servers: new), to: leader) {
             break
           }
         }
         await harness.cluster.run(for: .milliseconds(20))
       }
-      await harness.cluster.run(for: .milliseconds(50 + rng.pick(from: 200)))
+      await harness.cluster.run(for: .milliseconds(50 + rng.nextIndex(below: 200)))
     }
   }
 }
@@ -174,7 +178,7 @@ extension Cluster {
     guard let log = state(of: id)?.log else { return false }
     let offset = log.entries.lastIndex { $0.command.servers != nil }
     guard let offset else { return true }
-    return hasCommitted(LogIndex(log.baseIndex.number + offset + 1), of: log.entries[offset].term)
+    return hasCommitted(LogIndex(log.baseIndex.number + offset + 1), term: log.entries[offset].term)
   }
 
   /// Returns the latest configuration that a server knows about.
@@ -190,7 +194,7 @@ extension ClusterHarness {
   /// Retries a configuration change until it's committed.
   ///
   /// - Parameter joint: The joint configuration to propose, or nil for a single-server change.
-  func change(to new: [ServerID], by joint: Command? = nil) async throws {
+  func changeConfiguration(to new: [ServerID], jointCommand joint: Command? = nil) async throws {
     let command = joint ?? Command(servers: new)
     let timeout = cluster.options.maxElectionTimeout * 20
     let deadline = cluster.now + timeout
@@ -198,7 +202,7 @@ extension ClusterHarness {
       if let leader = cluster.latestLeader {
         let hasChanged = cluster.members(of: leader).sorted() == new.sorted()
         if hasChanged, cluster.hasCommittedConfiguration(leader) { return }
-        await cluster.propose(command, at: leader)
+        await cluster.propose(command, to: leader)
       }
       await cluster.run(for: .milliseconds(20))
     }
@@ -206,7 +210,7 @@ extension ClusterHarness {
       let status = cluster.hasCommittedConfiguration(leader) ? "committed" : "uncommitted"
       return "\(cluster.members(of: leader).listed), \(status)"
     }
-    throw (joint == nil ? Rule.changes : .jointConsensus).violation(
+    throw (joint == nil ? Rule.reconfiguration : .jointConsensus).violation(
       "A client retried “\(command)” for \(ResultFormatter.describe(timeout)), but the change "
         + "never completed.", serverFacts, expected: "\(new.listed), committed in time",
       actual: actual ?? "no leader")

@@ -27,7 +27,7 @@ extension MembershipChecks {
   }
 
   @Checks static var grantingPreVotes: [Check] {
-    Checks.defaults(calling: "receive(request)", section: "dissertation, §9.6")
+    Checks.defaults(call: "receive(request)", section: "dissertation, §9.6")
 
     Check(
       "10.6.changes-nothing", "Handling a pre-vote never changes the receiver's state or timers."
@@ -36,7 +36,7 @@ extension MembershipChecks {
         // The leader's own pre-vote request may arrive after its first heartbeat.
         for (term, id) in [(2, 3), (10, 3), (15, 3), (8, 2), (9, 2)] as [(Term, ServerID)] {
           try check.withServer(State.self) { harness in
-            await harness.follow(["put x 1", "put x 2"])
+            await harness.replicate(["put x 1", "put x 2"])
             await harness.enter(state: state)
             let before = await harness.server.report
             _ = (harness.timers.election.takeEffect(), harness.timers.heartbeat.takeEffect())
@@ -71,11 +71,11 @@ extension MembershipChecks {
 
     Check(
       "10.6.undisturbed", "A server with a current leader ignores a candidate's higher term.",
-      section: "dissertation, §4.2.3", calling: "hearsLeader()"
+      section: "dissertation, §4.2.3", call: "hearsLeader()"
     ) { check in
       for isLeader in [true, false] {
         try check.withServer(State.self) { harness in
-          await harness.follow(["put x 1"])
+          await harness.replicate(["put x 1"])
           if isLeader { await harness.makeLeader() }
           let before = await harness.server.report
           let reply = await harness.deliver(
@@ -92,22 +92,22 @@ extension MembershipChecks {
       }
     }
 
-    hearsLeaderCheck(after: 140, expecting: true)
-    hearsLeaderCheck(after: 160, expecting: false).advising(
+    hearsLeaderCheck(silence: 140, expecting: true)
+    hearsLeaderCheck(silence: 160, expecting: false).asAdvisory(
       "your server trusts its leader until its own timer fires. That's safe, but elections are "
         + "quicker if `hearsLeader()` turns false after the minimum election timeout.")
   }
 
   /// Returns a check in which S1 gets two heartbeats, then nothing for `silence` milliseconds.
-  private static func hearsLeaderCheck(after silence: Int, expecting expected: Bool) -> Check {
+  private static func hearsLeaderCheck(silence: Int, expecting expected: Bool) -> Check {
     Check(
       "10.6.leader", "A server trusts its leader for the minimum election timeout.",
-      section: "dissertation, §4.2.3", calling: "hearsLeader()"
+      section: "dissertation, §4.2.3", call: "hearsLeader()"
     ) { check in
       try check.withServer(State.self) { harness in
         for time in [100, 200] {
           await harness.wait(until: .milliseconds(time))
-          await harness.follow([])
+          await harness.replicate([])
         }
         await harness.wait(until: .milliseconds(200 + silence))
         try check.expect(
@@ -133,7 +133,7 @@ extension MembershipChecks {
 
   /// Returns the correct decision, and the ID of the rule that applies.
   private static func expectedDecision(
-    on request: PreVote, _ report: ServerReport, _ state: VoterState, _ fixture: LogFixture
+    for request: PreVote, _ report: ServerReport, _ state: VoterState, _ fixture: LogFixture
   ) -> (isGranted: Bool, rule: String) {
     if [.follower, .leader].contains(state) { return (false, "10.6.leader") }
     if request.term < report.currentTerm { return (false, "10.6.term") }
@@ -150,14 +150,14 @@ extension MembershipChecks {
   ) -> Check {
     Check(id, statement, section: section) { check in
       for state in states {
-        try check.withServer(State.self, after: state.fixtures) { harness, fixture in
+        try check.withServer(State.self, fixtures: state.fixtures) { harness, fixture in
           await harness.enter(state: state)
           let report = await harness.server.report
           // Granting a pre-vote to S4 must not make S1 reject S3.
           _ = await harness.server.receive(
             PreVote(term: 10, candidateID: 4, lastLogIndex: 9, lastLogTerm: 9))
           for request in preVoteRequests(to: report) {
-            let (isGranted, rule) = expectedDecision(on: request, report, state, fixture)
+            let (isGranted, rule) = expectedDecision(for: request, report, state, fixture)
             guard rule == id else { continue }
             let reply = await harness.server.receive(request)
             try check.expect(

@@ -7,11 +7,11 @@ internal import Simulator
 /// Step 10.7: running a pre-vote before starting a new term.
 extension MembershipChecks {
   @Checks static var requestingPreVotes: [Check] {
-    Checks.defaults(calling: "wouldWin()", section: "dissertation, §9.6")
+    Checks.defaults(call: "wouldWin()", section: "dissertation, §9.6")
 
     Check("10.7.question", "Every peer's request has the current term and the last log position.") {
       check in
-      try check.withServer(State.self, after: LogFixture.all.filter(\.isMember)) {
+      try check.withServer(State.self, fixtures: LogFixture.all.filter(\.isMember)) {
         harness, fixture in
         await harness.server.observe(10)
         harness.simulation.spawn { _ = await harness.server.wouldWin() }
@@ -46,17 +46,17 @@ extension MembershipChecks {
         (3, [2: 5], true), (3, [2: 5, 3: 5], true), (5, [2: 5, 4: 5], true), (5, [2: 5], false),
         (4, [3: 5], false), (3, [:], false), (1, [:], true), (2, [2: 5], true),
         (5, [3: 25, 5: 25], true),
-      ], othersAfter: 2)
+      ], rejectionDelay: 2)
 
     preVoteRoundCheck(
       "10.7.at-once", "A server asks all peers concurrently, and doesn't wait for slow peers.",
       [(3, [2: 5, 3: 400], true), (3, [2: 400, 3: 5], true), (5, [2: 450, 4: 5, 5: 5], true)],
-      othersAfter: 300)
+      rejectionDelay: 300)
 
     Check("10.7.list", "Like votes, pre-votes are counted against the latest configuration.") {
       check in
       for granters in [[], [2], [3, 4]] as [[ServerID]] {
-        try check.withServer(State.self, after: LogFixture.all.filter(\.isMember)) { _, peer in
+        try check.withServer(State.self, fixtures: LogFixture.all.filter(\.isMember)) { _, peer in
           .preVote(granters.contains(peer), after: 5)
         } _: { harness, fixture in
           await harness.server.observe(10)
@@ -115,7 +115,7 @@ extension MembershipChecks {
   private static func preVoteRoundCheck(
     _ id: String, _ statement: String,
     _ cases: [(servers: Int, granters: [ServerID: Int], wins: Bool)],
-    othersAfter rejectionDelay: Int
+    rejectionDelay: Int
   ) -> Check {
     Check(id, statement) { check in
       for (servers, granters, wins) in cases {
@@ -155,7 +155,7 @@ extension MembershipChecks {
 extension ScriptedPeers.Reply {
   /// Returns a reply to a pre-vote request, in the request's term unless `term` is given.
   static func preVote(_ isGranted: Bool, after delay: Int, term: Term? = nil) -> Self {
-    Self(to: PreVote.self, after: .milliseconds(delay)) {
+    Self(requestType: PreVote.self, after: .milliseconds(delay)) {
       PreVote.Reply(term: term ?? $0.term, voteGranted: isGranted)
     }
   }

@@ -6,7 +6,7 @@ internal import RaftTesting
 /// Step 10.2: which servers count toward a quorum, in elections and for commits.
 extension MembershipChecks {
   @Checks static var quorums: [Check] {
-    Checks.defaults(calling: "advanceCommitIndex()", section: "dissertation, §4.1")
+    Checks.defaults(call: "advanceCommitIndex()", section: "dissertation, §4.1")
 
     quorumCheck("10.2.more-than-half", "A quorum is more than half of the configuration.") { $0 }
     quorumCheck("10.2.strangers", "Only servers in the configuration count toward a quorum.") { _ in
@@ -20,17 +20,17 @@ extension MembershipChecks {
       configurations.filter { !$0.contains(1) })
     commitCheck(
       "10.2.newcomer", "A non-voting member doesn't count toward a quorum.", configurations,
-      others: [7, 8])
+      nonVoters: [7, 8])
     commitCheck(
       "10.2.own-disk", "The leader counts its own copy of an entry only if that copy is durable.",
-      configurations, unsaved: 3)
+      configurations, unsavedCount: 3)
 
     Check(
       "10.2.own-term", "Only a leader counts replicas, and only for entries from its own term.",
       section: "§5.4.2"
     ) { check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        await harness.follow(["put x 1", "put x 2"])
+        await harness.replicate(["put x 1", "put x 2"])
         await harness.makeLeader()
         try await harness.server.save()
         await harness.acknowledge(from: [2, 3], upTo: 2)
@@ -47,7 +47,7 @@ extension MembershipChecks {
             "commitIndex", expected: report.log.lastIndex, actual: report.commitIndex))
         await harness.propose(1)
         await harness.acknowledge(from: [2])
-        await harness.followS3(after: 3)
+        await harness.deliverEntryFromS3(after: 3)
         try await harness.server.save()
         let finalCommitIndex = await harness.server.report.commitIndex
         try check.expect(
@@ -59,13 +59,13 @@ extension MembershipChecks {
 
     Check(
       "10.2.votes", "A candidate needs a majority of its configuration, even if it's not listed.",
-      calling: "receive(reply, from: peer, to: request)"
+      call: "receive(reply, from: peer, to: request)"
     ) { check in
       for servers in configurations {
         for voters in ([2, 3, 7] as [ServerID]).subsets {
           try check.withServer(State.self) { harness in
-            await harness.follow([Command(servers: servers)])
-            await harness.lead(withVotesOf: voters)
+            await harness.replicate([Command(servers: servers)])
+            await harness.runElection(voters: voters)
             let role = await harness.server.report.role
             let expected: Role = ([1] + voters).isQuorum(of: [servers]) ? .leader : .candidate
             try check.expect(
@@ -80,10 +80,10 @@ extension MembershipChecks {
     Check(
       "10.2.never-back",
       "The commit index never decreases, even if the new quorum is further behind.",
-      preparing: { try $0.withServer(State.self) { _ = await $0.server.mayChange(to: [1, 3]) } },
+      preparation: { try $0.withServer(State.self) { _ = await $0.server.mayChange(to: [1, 3]) } },
       { check in
         try check.withServer(State.self, disk: DiskContents()) { harness in
-          await harness.lead([1, 2, 3])
+          await harness.becomeLeader([1, 2, 3])
           await harness.propose(4)
           try await harness.server.save()
           await harness.acknowledge(from: [2])
@@ -107,12 +107,12 @@ extension MembershipChecks {
   private static func quorumCheck(
     _ id: String, _ statement: String, voters: @escaping @Sendable ([ServerID]) -> [ServerID]
   ) -> Check {
-    Check(id, statement, calling: "isMajority(voters)") { check in
+    Check(id, statement, call: "isMajority(voters)") { check in
       for servers in configurations {
         try check.withServer(State.self) { harness in
-          await harness.follow([Command(servers: servers)])
+          await harness.replicate([Command(servers: servers)])
           try await expectQuorums(
-            check, harness, of: [servers], among: voters(servers),
+            check, harness, configurations: [servers], among: voters(servers),
             history: "S1's latest configuration is \(servers.listed), and it's uncommitted")
         }
       }
@@ -121,12 +121,12 @@ extension MembershipChecks {
 
   /// Expects `isMajority` to accept exactly the subsets that have a majority of each configuration.
   static func expectQuorums(
-    _ check: CheckContext, _ harness: ServerHarness<State>, of configurations: [[ServerID]],
+    _ check: CheckContext, _ harness: ServerHarness<State>, configurations: [[ServerID]],
     among allServers: [ServerID], history: String
   ) async throws {
     for voters in allServers.subsets {
       try check.expect(
-        "`isMajority` for \(voters.inBraces)",
+        "`isMajority` for \(voters.setNotation)",
         returned: await harness.server.isMajority(Set(voters)),
         expected: voters.isQuorum(of: configurations), history: history)
     }
@@ -141,10 +141,10 @@ extension MembershipChecks {
   ///   - nextConfigurations: The new configurations to test with joint consensus.
   static func commitCheck(
     _ id: String, _ statement: String, _ configurations: [[ServerID]],
-    others nonVoters: [ServerID] = [],
-    unsaved unsavedCount: Int = 0, next nextConfigurations: [[ServerID]] = [[]]
+    nonVoters: [ServerID] = [],
+    unsavedCount: Int = 0, nextConfigurations: [[ServerID]] = [[]]
   ) -> Check {
-    Check(id, statement, calling: "advanceCommitIndex()") { check in
+    Check(id, statement, call: "advanceCommitIndex()") { check in
       let pairs = nextConfigurations.flatMap { next in configurations.map { ($0, next) } }
       for (servers, next) in pairs {
         // During joint consensus, S1 must be in one of the configurations to have been elected.
@@ -153,13 +153,13 @@ extension MembershipChecks {
         try check.withServer(
           State.self, servers: 8, disk: DiskContents(), founders: founders, seeds: 8
         ) { harness in
-          let configuration = Command(servers, next: next)
+          let configuration = Command(servers, newServers: next)
           let peers = (servers + next).filter { $0 != 1 } + nonVoters
           // Save entries that will be overwritten, so that the saved log's length is misleading.
-          await harness.follow(Array(repeating: "no-op", count: 12))
+          await harness.replicate(Array(repeating: "no-op", count: 12))
           try await harness.server.save()
-          await harness.followS3(after: 0, with: configuration)
-          await harness.lead(withVotesOf: peers)
+          await harness.deliverEntryFromS3(after: 0, command: configuration)
+          await harness.runElection(voters: peers)
           await harness.propose(3)
           let saves = unsavedCount == 0 || harness.simulation.randomInt(below: 3) > 0
           if saves { try await harness.server.save() }

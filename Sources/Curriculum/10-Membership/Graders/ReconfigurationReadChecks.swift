@@ -8,9 +8,9 @@ internal import Simulator
 /// Step 10.11: ReadIndex in a cluster whose configuration changes.
 extension MembershipChecks {
   @Checks static var reads: [Check] {
-    Checks.defaults(calling: "noteAnswer(of: server, in: number)", section: "dissertation, §6.4")
+    Checks.defaults(call: "noteAnswer(of: server, in: number)", section: "dissertation, §6.4")
 
-    Check("10.11.no-entry", "A read adds nothing to the log.", calling: "usesReadIndex()") {
+    Check("10.11.no-entry", "A read adds nothing to the log.", call: "usesReadIndex()") {
       check in
       try check.expect(
         State.readsAside, "Reads still go through the log, because `usesReadIndex()` is false.",
@@ -26,7 +26,7 @@ extension MembershipChecks {
     Check("10.11.removed", "A removed server can neither confirm nor delay a read.") { check in
       for (responders, expected) in [([4, 5], false), ([2], true)] as [([ServerID], Bool)] {
         try verifyRead(
-          check, in: [1, 2, 3, 4, 5], answering: responders, expecting: expected,
+          check, servers: [1, 2, 3, 4, 5], responders: responders, expecting: expected,
           history: "S1 removed S5 and S4 while the replies were in flight"
         ) { harness in
           for remaining in [[1, 2, 3, 4], [1, 2, 3]] as [[ServerID]] {
@@ -44,7 +44,7 @@ extension MembershipChecks {
         let delay = isReading[1] == nil ? 20 : peer == 2 ? 3 : 40
         return peer > 3 ? .unreachable() : .heartbeat(success: true, after: .milliseconds(delay))
       } _: { harness in
-        await harness.lead([1, 2, 3, 4, 5])
+        await harness.becomeLeader([1, 2, 3, 4, 5])
         await harness.run(until: .milliseconds(175))
         harness.fireHeartbeatTimer()
         await harness.wait(until: .milliseconds(180))
@@ -63,12 +63,14 @@ extension MembershipChecks {
 
     Check(
       "10.11.ends", "A follower's read ends when the follower loses its leader.",
-      calling: "readAsFollower(key)"
+      call: "readAsFollower(key)"
     ) { check in
       try check.withServer(State.self, disk: DiskContents()) { _, _ in
-        .init(to: ReadIndex.self, after: .milliseconds(3)) { .init(term: $0.term, index: 5) }
+        .init(requestType: ReadIndex.self, after: .milliseconds(3)) {
+          .init(term: $0.term, index: 5)
+        }
       } _: { harness in
-        await harness.follow(["put x 1"], committing: 1)
+        await harness.replicate(["put x 1"], commitIndex: 1)
         let outcome = harness.startRead()
         await harness.wait(until: .milliseconds(200))
         await harness.fireElectionTimer(waitingUntil: 400)
@@ -81,8 +83,8 @@ extension MembershipChecks {
       }
     }
 
-    check(.reads, [.reads], servers: 2...6, seeds: 3).claimingFailures()
-    check(.reads, [.soleLeader], servers: 3...3, seeds: 2).claimingFailures()
+    check(.reads, [.reads], servers: 2...6, seeds: 3).reportingUnderOwnRule()
+    check(.reads, [.soleLeader], servers: 3...3, seeds: 2).reportingUnderOwnRule()
   }
 
   /// Returns a check that tries every quorum of peers, or every non-quorum if `expected` is false.
@@ -93,7 +95,7 @@ extension MembershipChecks {
       for servers in [[1, 2, 3], [1], [1, 2], [1, 2, 3, 4], [2, 3], [2, 3, 4]] as [[ServerID]] {
         for responders in (servers.filter { $0 != 1 } + [6]).subsets
         where ([1] + responders).isQuorum(of: [servers]) == expected {
-          try verifyRead(check, in: servers, answering: responders, expecting: expected)
+          try verifyRead(check, servers: servers, responders: responders, expecting: expected)
         }
       }
     }
@@ -104,7 +106,7 @@ extension MembershipChecks {
   ///
   /// - Parameter meanwhile: Runs while the replies to the read's round are in flight.
   private static func verifyRead(
-    _ check: CheckContext, in servers: [ServerID], answering responders: [ServerID],
+    _ check: CheckContext, servers: [ServerID], responders: [ServerID],
     expecting expected: Bool,
     history: String? = nil,
     meanwhile: @escaping @Sendable (ServerHarness<State>) async -> Void = { _ in }
@@ -116,7 +118,7 @@ extension MembershipChecks {
       guard isReading[1] == nil || responders.contains(peer) else { return .unreachable() }
       return .heartbeat(success: !isLeaving, term: message.term, after: .milliseconds(40))
     } _: { harness in
-      await harness.lead(isLeaving ? [1] + servers : servers)
+      await harness.becomeLeader(isLeaving ? [1] + servers : servers)
       if isLeaving { _ = await harness.requestChange(to: servers) }
       _ = await harness.server.teach(6)
       await harness.run(until: .milliseconds(195))

@@ -6,7 +6,7 @@ internal import Simulator
 /// Setup for chapter 10's checks. S2 starts as the leader of term 9, with entries from term 8.
 extension ServerHarness where State: MembershipChapter {
   /// Delivers these commands to S1 from S2, with the given commit index.
-  func follow(_ commands: [Command], committing commit: Int = 0) async {
+  func replicate(_ commands: [Command], commitIndex commit: Int = 0) async {
     let log = await log
     await deliver(
       AppendEntries(
@@ -15,7 +15,7 @@ extension ServerHarness where State: MembershipChapter {
   }
 
   /// Delivers an entry from S3, the leader of the next term. The entry follows `index` in S1's log.
-  func followS3(after index: LogIndex, with command: Command = "no-op") async {
+  func deliverEntryFromS3(after index: LogIndex, command: Command = "no-op") async {
     let (log, term) = (await log, await server.report.currentTerm.next)
     await deliver(
       AppendEntries(
@@ -45,16 +45,16 @@ extension ServerHarness where State: MembershipChapter {
   /// Makes S1 the leader of a committed configuration.
   ///
   /// - Parameter committingOwnEntry: Whether S1 also commits an entry from its own term.
-  func lead(_ servers: [ServerID], committingOwnEntry: Bool = true) async {
-    await follow([Command(servers: servers)], committing: 1)
-    await lead(withVotesOf: servers.filter { $0 != 1 })
+  func becomeLeader(_ servers: [ServerID], committingOwnEntry: Bool = true) async {
+    await replicate([Command(servers: servers)], commitIndex: 1)
+    await runElection(voters: servers.filter { $0 != 1 })
     guard committingOwnEntry else { return }
     try? await server.save()
     await acknowledge(from: servers)
   }
 
   /// Starts an election on S1 and delivers these servers' votes.
-  func lead(withVotesOf voters: [ServerID]) async {
+  func runElection(voters: [ServerID]) async {
     await invoke(handler: "becomeCandidate, with votes from \(voters.listed)") { server in
       let request = server.becomeCandidate()
       for peer in voters {
@@ -105,7 +105,7 @@ extension [ServerID] {
   }
 
   /// These servers in set notation, such as "{S1, S2}".
-  var inBraces: String { "{\(sorted().map(\.description).joined(separator: ", "))}" }
+  var setNotation: String { "{\(sorted().map(\.description).joined(separator: ", "))}" }
 
   /// Every subset of these servers, starting with the empty set.
   var subsets: [[ServerID]] { reduce([[]]) { sets, id in sets + sets.map { $0 + [id] } } }
@@ -113,7 +113,7 @@ extension [ServerID] {
 
 extension Command {
   /// Creates a configuration command. It's a joint configuration unless `new` is empty.
-  init(_ servers: [ServerID], next new: [ServerID]) {
+  init(_ servers: [ServerID], newServers new: [ServerID]) {
     self = new.isEmpty ? Command(servers: servers) : Command(servers: servers, then: new)
   }
 }

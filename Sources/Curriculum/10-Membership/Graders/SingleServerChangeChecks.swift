@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 10.3: when a configuration change can start.
 extension MembershipChecks {
   @Checks static var singleServerChanges: [Check] {
-    Checks.defaults(calling: "mayChange(to: servers)", section: "dissertation, §4.1")
+    Checks.defaults(call: "mayChange(to: servers)", section: "dissertation, §4.1")
 
     mayChangeCheck("10.3.one", "A change can add or remove a single server.", expecting: true) {
       new, changeCount in changeCount == 1 && !new.isEmpty
@@ -27,13 +27,14 @@ extension MembershipChecks {
       "10.3.own-term", "A leader commits an entry from its own term before it starts a change.",
       section: "chapter 10, Single-server changes"
     ) { check in
-      try check.withServer(State.self, after: LogFixture.all.filter { $0.servers.contains(1) }) {
+      try check.withServer(State.self, fixtures: LogFixture.all.filter { $0.servers.contains(1) }) {
         harness, fixture in
         let servers = fixture.servers
         // An entry that S1 committed as the leader of an earlier term doesn't count either.
         for term in 10...11 {
-          await harness.lead(withVotesOf: [2, 3, 4, 5])
-          let history = "S1 is the leader of \(servers.inBraces) in term \(term), and has committed"
+          await harness.runElection(voters: [2, 3, 4, 5])
+          let history =
+            "S1 is the leader of \(servers.setNotation) in term \(term), and has committed"
           for new in [servers + [6], servers.dropLast()] as [[ServerID]] {
             try await expectMayChange(check, harness, new, false, "\(history) nothing in that term")
           }
@@ -46,10 +47,10 @@ extension MembershipChecks {
 
     Check(
       "10.3.refused", "If a change can't start yet, the leader rejects it.",
-      calling: "submit(command)"
+      call: "submit(command)"
     ) { check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        await harness.lead([1, 2, 3], committingOwnEntry: false)
+        await harness.becomeLeader([1, 2, 3], committingOwnEntry: false)
         let outcome = TaskResults<Contracts.Outcome>()
         harness.simulation.spawn { outcome[1] = await harness.server.submit("servers 1 2") }
         await harness.wait(until: .milliseconds(50))
@@ -68,7 +69,7 @@ extension MembershipChecks {
         [($0, 0, false), ($0, 2, false), ($0, 2, true)]
       }) {
         try check.withServer(State.self, disk: DiskContents()) { harness in
-          await harness.lead([1, 2, 3])
+          await harness.becomeLeader([1, 2, 3])
           await harness.propose(entriesBefore)
           _ = await harness.requestChange(to: [1, 2])
           await harness.propose(entriesAfter)
@@ -95,7 +96,7 @@ extension MembershipChecks {
   ) async throws {
     let mayChange = await harness.invoke(handler: "mayChange") { $0.mayChange(to: new) }
     try check.expect(
-      "`mayChange` for the new configuration \(new.inBraces)", returned: mayChange,
+      "`mayChange` for the new configuration \(new.setNotation)", returned: mayChange,
       expected: expected, history: history)
   }
 
@@ -114,7 +115,7 @@ extension MembershipChecks {
         [[1, 2, 3], [1, 2], [1], [4, 1, 3, 2]] + (expected ? [] : [[2, 3]])
       for old in configurations {
         try check.withServer(State.self, servers: 4, disk: DiskContents()) { harness in
-          var history = "S1 is the leader of \(old.inBraces)"
+          var history = "S1 is the leader of \(old.setNotation)"
           func verify(after event: String) async throws {
             history += "; " + event
             for new in allConfigurations where applies(new, Set(new).symmetricDifference(old).count)
@@ -122,7 +123,7 @@ extension MembershipChecks {
               try await expectMayChange(check, harness, new, expected, history)
             }
           }
-          await harness.lead(old)
+          await harness.becomeLeader(old)
           try await verify(after: "it committed an entry in its current term")
           await harness.takeSnapshot()
           try await verify(after: "it took a snapshot")

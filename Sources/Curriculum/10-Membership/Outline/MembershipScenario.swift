@@ -15,7 +15,7 @@ public enum MembershipScenario: String, Hashable, Sendable, CaseIterable {
   /// others.
   case partialPartition = "partly-cut"
   /// Two leaders start competing changes, which reproduces the bug reported in 2015 (10.3).
-  case run2015 = "run-of-2015"
+  case competingChanges = "run-of-2015"
   /// A server becomes the only voter, wins without a vote request, and immediately loses power.
   case soleLeader = "sole-leader"
   /// Random configuration changes, crashes and partitions, on an unreliable network.
@@ -26,13 +26,13 @@ public enum MembershipScenario: String, Hashable, Sendable, CaseIterable {
 
 extension MembershipScenario {
   /// The cluster sizes that this scenario supports, including the servers that join later.
-  public var sizes: ClosedRange<Int> {
+  public var clusterSizes: ClosedRange<Int> {
     switch self {
     case .none: 1...5
     case .replaced, .jointConsensus: 2...6
     case .removedServer, .followerReturns: 3...5
     case .partialPartition: 4...5
-    case .run2015: 5...5
+    case .competingChanges: 5...5
     case .soleLeader: 3...3
     case .random, .reads: 2...6
     }

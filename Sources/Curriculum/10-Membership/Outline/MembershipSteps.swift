@@ -18,32 +18,36 @@ extension Chapter {
         isOptional: true),
       Step("10.11", "Reads during reconfiguration", ["noteAnswer"], isOptional: true),
     ],
-    inheriting: [
-      InheritedFile(file: "Given.swift", chapter: nil),
+    inheritedFiles: [
+      InheritedFile(name: "Given.swift", chapter: nil),
       InheritedFile(
-        file: "Changed.swift", chapter: nil,
+        name: "Changed.swift", chapter: nil,
         origins: [
-          .init("becomeCandidate", from: "3.4", needsAdapting: false),
-          .init("becomeLeader", from: "3.4"), .init("receive", from: "3.5"),
-          .init("stand", from: "3.6", named: "electionTimeoutElapsed", needsAdapting: false),
-          .init("propose", from: "4.2"), .init("send", from: "5.7"), .init("submit", from: "5.8"),
-          .init("readAsFollower", from: "8.6"), .init("takeSnapshot", from: "9.2"),
-          .init("heartbeatIntervalElapsed", from: "9.7"),
+          .init("becomeCandidate", step: "3.4", needsAdapting: false),
+          .init("becomeLeader", step: "3.4"), .init("receive", step: "3.5"),
+          .init(
+            "stand", step: "3.6", formerlyNamed: "electionTimeoutElapsed", needsAdapting: false),
+          .init("propose", step: "4.2"), .init("send", step: "5.7"), .init("submit", step: "5.8"),
+          .init("readAsFollower", step: "8.6"), .init("takeSnapshot", step: "9.2"),
+          .init("heartbeatIntervalElapsed", step: "9.7"),
         ]),
-      InheritedFile(file: "Elections.swift", chapter: 3),
-      InheritedFile(file: "Replication.swift", chapter: 4),
-      InheritedFile(file: "Store.swift", chapter: 4, isAddedAfterRelease: true),
-      InheritedFile(file: "Disks.swift", chapter: 5),
-      InheritedFile(file: "Sessions.swift", chapter: 7, isAddedAfterRelease: true),
+      InheritedFile(name: "Elections.swift", chapter: 3),
+      InheritedFile(name: "Replication.swift", chapter: 4),
+      InheritedFile(name: "Store.swift", chapter: 4, isAddedAfterRelease: true),
+      InheritedFile(name: "Disks.swift", chapter: 5),
+      InheritedFile(name: "Sessions.swift", chapter: 7, isAddedAfterRelease: true),
       InheritedFile(
-        file: "Reads.swift", chapter: 8,
+        name: "Reads.swift", chapter: 8,
         missingNames: ["answered", "answeredBefore", "leaderTimeoutElapsed"],
         isAddedAfterRelease: true),
-      InheritedFile(file: "Snapshots.swift", chapter: 9),
+      InheritedFile(name: "Snapshots.swift", chapter: 9),
     ],
-    features: [.cluster, .ownServer, .keyValueStore, .ownDisk, .sessions, .snapshots, .membership],
+    features: [
+      .cluster, .learnerImplementsServer, .keyValueStore, .persistence, .sessions, .snapshots,
+      .membership,
+    ],
     simulation: .init(
-      .clusters(MembershipScenario.allCases.map { .init($0.rawValue, servers: $0.sizes) }),
+      .clusters(MembershipScenario.allCases.map { .init($0.rawValue, servers: $0.clusterSizes) }),
       "your chapter 10 servers, with membership changes"),
     suggestions: [
       .init(

@@ -36,8 +36,8 @@ extension ReplicationExplorer {
     let term = leader.report.currentTerm
     return switch cases.step {
     case 1, 2, 4: [[], [.propose()]]
-    case 3: sendPaths(peers, in: term)
-    case 5: replyPaths(to: peers[0], peers[peers.count - 1], in: term)
+    case 3: sendPaths(peers, term: term)
+    case 5: replyPaths(peer: peers[0], otherPeer: peers[peers.count - 1], term: term)
     default: commitPaths(peers)
     }
   }
@@ -68,7 +68,7 @@ extension ReplicationExplorer {
     }
   }
 
-  private func sendPaths(_ peers: [Int], in term: Term) -> [[HandlerEvent]] {
+  private func sendPaths(_ peers: [Int], term: Term) -> [[HandlerEvent]] {
     let peer = peers[0]
     return proposalPaths.flatMap { path -> [[HandlerEvent]] in
       [path, path + roundTrip(peer), path + roundTrip(peer, times: 2)]
@@ -79,7 +79,7 @@ extension ReplicationExplorer {
     ]
   }
 
-  private func replyPaths(to peer: Int, _ other: Int, in term: Term) -> [[HandlerEvent]] {
+  private func replyPaths(peer: Int, otherPeer other: Int, term: Term) -> [[HandlerEvent]] {
     let send = HandlerEvent.send(peer)
     let lostSend = HandlerEvent.send(peer, isDelivered: false)
     return proposalPaths.flatMap { path -> [[HandlerEvent]] in

@@ -12,14 +12,14 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
     let commitIndex: LogIndex
     let votedFor: ServerID?
     let progress: [[ServerID: LogIndex]]
-    let servers: Int
+    let serverCount: Int
     let call: AnyHashable
 
-    init(_ call: any HandlerCall, at prefix: ExecutionPrefix, for step: Int) {
+    init(_ call: any HandlerCall, prefix: ExecutionPrefix, step: Int) {
       let server = prefix.report
       (role, log, commitIndex) = (server.role, server.log, server.commitIndex)
       progress = step == 4 ? [] : [server.nextIndex, server.matchIndex]
-      servers = step == 6 ? prefix.history.servers : 0
+      serverCount = step == 6 ? prefix.history.clusterSize : 0
       guard let request = call as? AppendEntries else {
         votedFor = server.votedFor
         self.call = AnyHashable(call)
@@ -42,19 +42,19 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
   private var step: Int { cases.step }
 
   /// Adds the cases reachable from `start`. The search depth depends on `index`.
-  mutating func explore(from start: InitialState, at index: Int) {
+  mutating func explore(from start: InitialState, index: Int) {
     // A full search also covers volatile state. It's slower, so only some initial states use it.
     let isFullSearch = index % (step == 4 ? 16 : 4) == 0 || start.name != nil
     guard isFullSearch || step != 7 else { return }
     let root = ExecutionPrefix(start)
-    if step <= 4 || step == 7 { recordAllCases(at: root) }
+    if step <= 4 || step == 7 { recordAllCases(after: root) }
     guard isFullSearch else { return }
     for path in nonLeaderPaths(from: root) {
-      if let end = follow(path, from: root) { recordAllCases(at: end) }
+      if let end = follow(path, from: root) { recordAllCases(after: end) }
     }
     guard let leader = winElection(from: root) else { return }
     for path in leaderPaths(from: leader) {
-      if let end = follow(path, from: leader) { recordAllCases(at: end) }
+      if let end = follow(path, from: leader) { recordAllCases(after: end) }
     }
     for path in stepDownPaths(from: leader) {
       // A server that's reelected must reset the progress from its previous term.
@@ -85,13 +85,13 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
   private mutating func winElection(from start: ExecutionPrefix) -> ExecutionPrefix? {
     var prefix = start
     for _ in 1...3 {
-      if step == 3, prefix.history.peers.isEmpty { recordCase(.electionTimeout, at: prefix) }
+      if step == 3, prefix.history.peers.isEmpty { recordCase(.electionTimeout, after: prefix) }
       guard let candidate = apply(.electionTimeout, to: prefix) else { return nil }
       prefix = candidate
       let term = prefix.report.currentTerm
       for peer in prefix.history.peers.indices where prefix.report.role == .candidate {
         let vote = HandlerEvent.voteReply(peer, in: term, .granted)
-        if step == 3 { recordCase(vote, at: prefix) }
+        if step == 3 { recordCase(vote, after: prefix) }
         prefix = apply(vote, to: prefix) ?? prefix
       }
       if prefix.report.role == .leader { return prefix }
@@ -99,33 +99,33 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
     return nil
   }
 
-  private mutating func recordAllCases(at prefix: ExecutionPrefix) {
-    for event in events(at: prefix) { recordCase(event, at: prefix) }
+  private mutating func recordAllCases(after prefix: ExecutionPrefix) {
+    for event in events(after: prefix) { recordCase(event, after: prefix) }
   }
 
   /// Adds `event` as a test case, unless an equivalent case exists.
-  private mutating func recordCase(_ event: HandlerEvent, at prefix: ExecutionPrefix) {
+  private mutating func recordCase(_ event: HandlerEvent, after prefix: ExecutionPrefix) {
     guard let call = prefix.call(for: event),
-      seenCases.insert(CaseKey(call, at: prefix, for: step)).inserted
+      seenCases.insert(CaseKey(call, prefix: prefix, step: step)).inserted
     else { return }
     cases.addCase(event, after: prefix)
   }
 
   /// Returns the events that test this step's handlers in the given state.
-  private func events(at prefix: ExecutionPrefix) -> [HandlerEvent] {
+  private func events(after prefix: ExecutionPrefix) -> [HandlerEvent] {
     let isLeader = prefix.report.role == .leader
     switch step {
-    case 1: return electionEvents(at: prefix)
+    case 1: return electionEvents(after: prefix)
     case 2: return [.propose(), .propose(again: true)]
     case 3:
       return isLeader
         ? prefix.history.peers.indices.prefix(2).map { .send($0, isDelivered: false) } : []
-    case 4: return requests(at: prefix)
-    case 5: return replies(at: prefix)
-    case 6: return (isLeader ? [.advanceCommit, .propose()] : []) + replies(at: prefix)
+    case 4: return requests(after: prefix)
+    case 5: return replies(after: prefix)
+    case 6: return (isLeader ? [.advanceCommit, .propose()] : []) + replies(after: prefix)
     default:
       let replies = prefix.history.peers.indices.map { HandlerEvent.appendReply($0) }
-      return requests(at: prefix, committing: true) + replies + (isLeader ? [.propose()] : [])
+      return requests(after: prefix, committing: true) + replies + (isLeader ? [.propose()] : [])
     }
   }
 }
@@ -133,7 +133,7 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
 // MARK: - Events to test
 
 extension ReplicationExplorer {
-  private func electionEvents(at prefix: ExecutionPrefix) -> [HandlerEvent] {
+  private func electionEvents(after prefix: ExecutionPrefix) -> [HandlerEvent] {
     let term = prefix.report.currentTerm
     let (peers, cluster) = (prefix.history.peers, prefix.history.cluster)
     var events: [HandlerEvent] = peers.isEmpty ? [] : [.electionTimeout]
@@ -153,21 +153,21 @@ extension ReplicationExplorer {
   /// Returns requests from every actual or possible leader, varying the entries and `leaderCommit`.
   ///
   /// - Parameter committing: Whether to send only whole logs that commit as much as possible.
-  private func requests(at prefix: ExecutionPrefix, committing: Bool = false) -> [HandlerEvent] {
+  private func requests(after prefix: ExecutionPrefix, committing: Bool = false) -> [HandlerEvent] {
     let term = prefix.report.currentTerm
     let (peers, cluster) = (prefix.history.peers, prefix.history.cluster)
     var leaders = cluster.leaderTerms.sorted { $0.key < $1.key }.compactMap { term, leadership in
       peers.firstIndex(of: leadership.leader).map { (term: term, leader: $0) }
     }
     for peer in peers.indices.prefix(2) {
-      leaders.append((max(term.next, prefix.path.start.nextTerm), peer))
+      leaders.append((max(term.next, prefix.path.start.minLeaderTerm), peer))
       if cluster.leaderTerms[term] == nil { leaders.append((term, peer)) }
     }
     return leaders.flatMap { term, leader in
       (0...1).flatMap { newCommands -> [HandlerEvent] in
         var model = cluster
-        guard model.elect(peers[leader], in: term, asking: peers),
-          model.propose(newCommands, in: term), let log = model.leaderTerms[term]?.log
+        guard model.elect(peers[leader], term: term, voters: peers),
+          model.propose(count: newCommands, term: term), let log = model.leaderTerms[term]?.log
         else { return [] }
         func request(
           _ previous: LogIndex, _ count: Int, _ commit: HandlerEvent.LeaderCommit
@@ -195,7 +195,7 @@ extension ReplicationExplorer {
     }
   }
 
-  private func replies(at prefix: ExecutionPrefix) -> [HandlerEvent] {
+  private func replies(after prefix: ExecutionPrefix) -> [HandlerEvent] {
     prefix.history.peers.indices.flatMap { peer in
       (0...2).flatMap { requestsAgo in
         [HandlerEvent.ReplyVariant.plain, .withConflictHint, .higherTerm].map {

@@ -8,27 +8,27 @@ package import Simulator
 package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
   package static var specification: Specification<Server> {
     // Test the commit rule in isolation before testing the handlers that call it.
-    Specification(of: 4)
-      .with(ReplicationTransitions.advancingCommitIndex, step: 6) { _, server in
+    Specification(chapter: 4)
+      .withHandler(ReplicationTransitions.advancingCommitIndex, step: 6) { _, server in
         server.advanceCommitIndex()
       }
-      .with(ReplicationTransitions.comparingLogs, step: 1) { $1.isUpToDate($0.request) }
-      .with(ReplicationTransitions.voting, step: 1) { $1.receive($0) }
-      .with(
+      .withHandler(ReplicationTransitions.comparingLogs, step: 1) { $1.isUpToDate($0.request) }
+      .withHandler(ReplicationTransitions.voting, step: 1) { $1.receive($0) }
+      .withHandler(
         ReplicationTransitions.startingElection, step: { $0.isSingleServer ? 3 : 1 },
-        in: ["requestForVotes", "leadershipWon"]
+        functions: ["requestForVotes", "leadershipWon"]
       ) { $1.becomeCandidate() }
-      .with(ReplicationTransitions.proposing, step: 2) { $1.propose($0) }
+      .withHandler(ReplicationTransitions.proposing, step: 2) { $1.propose($0) }
       // Counting votes belongs to chapter 3, but winning involves step 4.3.
-      .with(
+      .withHandler(
         ReplicationTransitions.countingVotes, step: { $0.winsElection ? 3 : 0 },
-        in: ["leadershipWon"]
+        functions: ["leadershipWon"]
       ) {
         $1.receive($0.reply, from: $0.peer, to: $0.request)
       }
-      .with(ReplicationTransitions.buildingRequests, step: 3) { $1.entries(for: $0.peer) }
-      .with(ReplicationTransitions.receivingEntries, step: 4) { $1.receive($0) }
-      .with(ReplicationTransitions.handlingReplies, step: 5) {
+      .withHandler(ReplicationTransitions.buildingRequests, step: 3) { $1.entries(for: $0.peer) }
+      .withHandler(ReplicationTransitions.receivingEntries, step: 4) { $1.receive($0) }
+      .withHandler(ReplicationTransitions.handlingReplies, step: 5) {
         $1.receive($0.reply, from: $0.peer, to: $0.request)
       }
   }
@@ -42,7 +42,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
   package static func generateCases(_ cases: inout TestCaseGenerator<Server>) {
     var explorer = ReplicationExplorer(cases)
     for starts in InitialState.withLogs {
-      for (offset, start) in starts.enumerated() { explorer.explore(from: start, at: offset) }
+      for (offset, start) in starts.enumerated() { explorer.explore(from: start, index: offset) }
     }
     cases = explorer.cases
   }
@@ -74,7 +74,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
       return .requestVote(peer, in: Bool.random(using: &rng) ? term : term.next)
     case 2: return .propose()
     case 3: return .send(peer, isDelivered: Int.random(in: 0..<4, using: &rng) > 0)
-    case 4: return randomRequest(from: peer, in: term, history, using: &rng)
+    case 4: return randomRequest(from: peer, term: term, history, using: &rng)
     case 5:
       let variants: [HandlerEvent.ReplyVariant] = [
         .plain, .plain, .plain, .withConflictHint, .higherTerm,
@@ -88,7 +88,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
 
   /// Returns a request from an actual leader, or from a peer that could win this term or the next.
   private static func randomRequest(
-    from peer: Int, in term: Term, _ history: ClusterHistory, using rng: inout SeededGenerator
+    from peer: Int, term: Term, _ history: ClusterHistory, using rng: inout SeededGenerator
   ) -> HandlerEvent? {
     var term = Bool.random(using: &rng) ? term : term.next
     var model = history.cluster
@@ -99,8 +99,9 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
     }
     let leader = model.leaderTerms[term].map { history.peers.firstIndex(of: $0.leader) } ?? peer
     let newCommands = Int.random(in: 0...2, using: &rng)
-    guard let leader, model.elect(history.peers[leader], in: term, asking: history.peers),
-      model.propose(newCommands, in: term), let end = model.leaderTerms[term]?.log.lastIndex.number
+    guard let leader, model.elect(history.peers[leader], term: term, voters: history.peers),
+      model.propose(count: newCommands, term: term),
+      let end = model.leaderTerms[term]?.log.lastIndex.number
     else { return nil }
     let previous = Int.random(in: 0...end, using: &rng)
     let commits: [HandlerEvent.LeaderCommit] = [.nothing, .known, .all]
@@ -122,11 +123,12 @@ extension InitialState {
     guard servers <= 3 else {
       return fresh + largeClusters(servers: servers) + (servers == 5 ? figure7 + figure8 : [])
     }
-    let firstTerms = leaderships(in: 1, servers: servers)
-    let secondTerms = leaderships(in: 2, servers: servers) + votes(in: 2, servers: servers)
+    let firstTerms = leaderHistories(term: 1, servers: servers)
+    let secondTerms =
+      leaderHistories(term: 2, servers: servers) + voteHistories(term: 2, servers: servers)
     var seen: Set<[ServerReport]> = []
     let histories =
-      votes(in: 1, servers: servers).map { [$0] } + firstTerms.map { [$0] }
+      voteHistories(term: 1, servers: servers).map { [$0] } + firstTerms.map { [$0] }
       + firstTerms.flatMap { firstTerm in secondTerms.map { [firstTerm, $0] } }
     return fresh
       + histories.filter { past in
@@ -135,7 +137,7 @@ extension InitialState {
   }
 
   /// Returns the possible histories of a term: who leads it, and which servers get its entries.
-  private static func leaderships(in term: Term, servers: Int) -> [PastTerm] {
+  private static func leaderHistories(term: Term, servers: Int) -> [PastTerm] {
     // Each leader's possible replication outcomes, given as the last index on each peer.
     let leaders: [(Int, [[Int: LogIndex]])] =
       switch servers {
@@ -154,7 +156,7 @@ extension InitialState {
     }
   }
 
-  private static func votes(in term: Term, servers: Int) -> [PastTerm] {
+  private static func voteHistories(term: Term, servers: Int) -> [PastTerm] {
     servers > 1 ? [.vote(term, for: 2)] : []
   }
 
@@ -182,7 +184,7 @@ extension InitialState {
 
 extension InitialState {
   /// The minimum term for a new leader. In the paper's figures, that's term 8.
-  var nextTerm: Term { name == nil ? 0 : 8 }
+  var minLeaderTerm: Term { name == nil ? 0 : 8 }
 
   /// Figure 7's six followers of the leader of term 8, whose log is 1 1 1 4 4 5 5 6 6 6.
   static let figure7: [InitialState] = {

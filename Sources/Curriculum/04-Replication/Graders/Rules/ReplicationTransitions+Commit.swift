@@ -17,14 +17,14 @@ extension ReplicationTransitions {
     .remainsLeader()
     .keepsProgress()
     .keeps(.log)
-    applying("4.7.leader-applies", "A leader applies the entries that it commits.")
+    applyRules("4.7.leader-applies", "A leader applies the entries that it commits.")
   }
 
   /// Returns the commit rules for a handler that should call `advanceCommitIndex()`.
   ///
   /// - Parameter id: The rule to report if the handler commits nothing.
   @ListBuilder<TransitionRule<Call>>
-  static func committing<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
+  static func commitRules<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
     TransitionRule(id, "§5.3", statement)
       .when(\.canCommit)
       .whenOutcome { $0.after.commitIndex == $0.before.commitIndex }
@@ -39,8 +39,10 @@ extension ReplicationTransitions {
       .whenOutcome { $0.after.commitIndex < $0.before.commitIndex }
       .then(.commitIndex, is: \.expectedCommitIndex)
     TransitionRule("4.6.half-is-not-enough", "§5.3", "Exactly half of the servers isn't a quorum.")
-      .when { !$0.canCommit && $0.halfIndex > $0.quorumIndex }
-      .whenOutcome { $0.after.commitIndex > $0.quorumIndex && $0.after.commitIndex <= $0.halfIndex }
+      .when { !$0.canCommit && $0.halfClusterIndex > $0.quorumIndex }
+      .whenOutcome {
+        $0.after.commitIndex > $0.quorumIndex && $0.after.commitIndex <= $0.halfClusterIndex
+      }
       .keeps(.commitIndex)
     TransitionRule(
       "4.6.current-term-only", "§5.4.2, Figure 8",
@@ -88,7 +90,7 @@ extension ReplicationTransitions {
   // MARK: - 4.7 Applying entries
 
   @ListBuilder<TransitionRule<Call>>
-  static func applying<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
+  static func applyRules<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
     TransitionRule(
       "4.7.only-committed", "Figure 2, All Servers",
       "An entry is applied only after it's committed, and only once."
@@ -125,38 +127,38 @@ extension TransitionRule {
 }
 
 extension TransitionField where Value == [ServerID: LogIndex] {
-  static var matchIndex: Self { Self("matchIndex") { $0.matchIndex(of: $1.peers) } }
-  static var nextIndex: Self { Self("nextIndex") { $0.nextIndex(for: $1.peers) } }
+  static var matchIndex: Self { Self("matchIndex") { $0.matchIndexes(for: $1.peers) } }
+  static var nextIndex: Self { Self("nextIndex") { $0.nextIndexes(for: $1.peers) } }
 }
 
 extension ServerReport {
-  func match(of peer: ServerID) -> LogIndex { matchIndex[peer] ?? 0 }
-  func next(for peer: ServerID) -> LogIndex { nextIndex[peer] ?? log.lastIndex.next }
+  func matchIndex(peer: ServerID) -> LogIndex { matchIndex[peer] ?? 0 }
+  func nextIndex(peer: ServerID) -> LogIndex { nextIndex[peer] ?? log.lastIndex.next }
 
-  func matchIndex(of peers: [ServerID]) -> [ServerID: LogIndex] {
-    Dictionary(uniqueKeysWithValues: peers.map { ($0, match(of: $0)) })
+  func matchIndexes(for peers: [ServerID]) -> [ServerID: LogIndex] {
+    Dictionary(uniqueKeysWithValues: peers.map { ($0, matchIndex(peer: $0)) })
   }
 
-  func nextIndex(for peers: [ServerID]) -> [ServerID: LogIndex] {
-    Dictionary(uniqueKeysWithValues: peers.map { ($0, next(for: $0)) })
+  func nextIndexes(for peers: [ServerID]) -> [ServerID: LogIndex] {
+    Dictionary(uniqueKeysWithValues: peers.map { ($0, nextIndex(peer: $0)) })
   }
 }
 
 extension Transition {
   /// The match index of every server, including the leader, in descending order.
   private var sortedMatchIndexes: [LogIndex] {
-    (peers.map { after.match(of: $0) } + [after.log.lastIndex]).sorted(by: >)
+    (peers.map { after.matchIndex(peer: $0) } + [after.log.lastIndex]).sorted(by: >)
   }
 
   /// The highest index stored on a quorum.
-  fileprivate var quorumIndex: LogIndex { sortedMatchIndexes[servers / 2] }
+  fileprivate var quorumIndex: LogIndex { sortedMatchIndexes[clusterSize / 2] }
 
   /// The highest index stored on at least half of the servers.
-  fileprivate var halfIndex: LogIndex { sortedMatchIndexes[(servers - 1) / 2] }
+  fileprivate var halfClusterIndex: LogIndex { sortedMatchIndexes[(clusterSize - 1) / 2] }
 
   /// The highest index stored on a quorum, not counting the leader.
   fileprivate var quorumIndexWithoutLeader: LogIndex {
-    (Array(sortedMatchIndexes.dropFirst()) + [0])[servers / 2]
+    (Array(sortedMatchIndexes.dropFirst()) + [0])[clusterSize / 2]
   }
 
   fileprivate var isOnAllServers: Bool { sortedMatchIndexes.last == quorumIndex }

@@ -13,13 +13,13 @@ extension ReplicationTransitions {
     mergingEntries
     followingLeaderCommit
     ElectionTransitions.trailingHeartbeatRules("4.4")
-    applying(
+    applyRules(
       "4.7.follower-applies",
       "A follower applies what it commits, so takeEntries calls applyCommitted.")
   }
 
   private static let acceptingLeader: [TransitionRule<AppendEntries>] = transitionRules {
-    ElectionTransitions.staleTerm("4.4").then(.success, is: false)
+    ElectionTransitions.staleTermRule("4.4").then(.success, is: false)
     TransitionRule(
       "4.4.yields", "§5.2", "A server becomes a follower when it hears from the current leader."
     )

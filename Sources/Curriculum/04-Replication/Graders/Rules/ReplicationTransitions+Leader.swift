@@ -45,10 +45,10 @@ extension ReplicationTransitions {
         .remainsLeader()
         .keepsProgress()
     }
-    committing(
+    commitRules(
       "4.6.alone",
       "A single server is a quorum, so propose calls advanceCommitIndex for the new entry.")
-    applying("4.7.alone-applies", "A server with no peers applies the entries that it commits.")
+    applyRules("4.7.alone-applies", "A server with no peers applies the entries that it commits.")
   }
 
   // MARK: - 4.3 Sending entries
@@ -80,7 +80,7 @@ extension ReplicationTransitions {
       // A lower value is also correct, because the peer's replies will raise it.
       .then(.nextIndex) { transition in
         let end = transition.after.log.lastIndex.next
-        return transition.after.nextIndex(for: transition.peers).mapValues {
+        return transition.after.nextIndexes(for: transition.peers).mapValues {
           (1...end).contains($0) ? $0 : end
         }
       }
@@ -108,22 +108,24 @@ extension ReplicationTransitions {
       "4.3.previous", "§5.3",
       "prevLogIndex and prevLogTerm describe the entry just before nextIndex."
     )
-    .then(.prevLogIndex) { 0...max(0, $0.next.previous) }
+    .then(.prevLogIndex) { 0...max(0, $0.peerNextIndex.previous) }
     .then(.prevLogTerm) { $0.before.log.term(at: $0.output.prevLogIndex) ?? 0 }
-    .then(where: \.startsAtNextIndex) { $0.then(.prevLogIndex, is: \.next.previous) }
+    .then(where: \.startsAtNextIndex) { $0.then(.prevLogIndex, is: \.peerNextIndex.previous) }
     TransitionRule(
       "4.3.sends-what-is-missing", "§5.3",
       "A request carries the entries that the peer is missing, starting at nextIndex."
     )
-    .when { $0.next == $0.before.log.lastIndex }
-    .then(expecting: "a request with the entry at nextIndex") { $0.output.lastIndex >= $0.next }
+    .when { $0.peerNextIndex == $0.before.log.lastIndex }
+    .then(expecting: "a request with the entry at nextIndex") {
+      $0.output.lastIndex >= $0.peerNextIndex
+    }
     TransitionRule(
       "4.3.batch-contiguous", "§5.3",
       "A request's entries are a contiguous slice of the leader's log."
     )
-    .when { $0.next < $0.before.log.lastIndex || !$0.output.entries.isEmpty }
+    .when { $0.peerNextIndex < $0.before.log.lastIndex || !$0.output.entries.isEmpty }
     .then(expecting: "a request that reaches the entry at nextIndex") {
-      $0.output.lastIndex >= min($0.next, $0.before.log.lastIndex)
+      $0.output.lastIndex >= min($0.peerNextIndex, $0.before.log.lastIndex)
     }
     .then(.entries) {
       let suffix = $0.before.log.suffix(from: $0.output.prevLogIndex.next)
@@ -135,7 +137,7 @@ extension ReplicationTransitions {
     .when { $0.before.commitIndex > 0 || $0.output.leaderCommit > 0 }
     // A lower value is safe, so allow any value down to the peer's `matchIndex`.
     .then(.leaderCommit) {
-      min($0.before.commitIndex, $0.before.match(of: $0.call.peer))...$0.before.commitIndex
+      min($0.before.commitIndex, $0.before.matchIndex(peer: $0.call.peer))...$0.before.commitIndex
     }
     TransitionRule(
       "4.3.changes-nothing", "§5.3", "Building a request changes nothing, since the RPC may fail."
@@ -176,12 +178,13 @@ extension Transition<Command> {
 
 extension Transition<EntriesCall> {
   /// The peer's `nextIndex`.
-  fileprivate var next: LogIndex { before.next(for: call.peer) }
+  fileprivate var peerNextIndex: LogIndex { before.nextIndex(peer: call.peer) }
 
   /// Whether the request's entries start at `nextIndex`.
   fileprivate var startsAtNextIndex: Bool {
     !output.entries.isEmpty
-      && Array(before.log.suffix(from: next).prefix(output.entries.count)) == output.entries
+      && Array(before.log.suffix(from: peerNextIndex).prefix(output.entries.count))
+        == output.entries
   }
 }
 

@@ -8,10 +8,10 @@ extension ReplicationTransitions {
   package static let handlingReplies: [TransitionRule<AppendReplyCall>] = transitionRules {
     outdatedReplies
     given(\.isCurrentReply) { trackingProgress }
-    committing(
+    commitRules(
       "4.6.after-a-reply",
       "A reply can complete a quorum, so its handler calls advanceCommitIndex.")
-    applying("4.7.leader-applies", "A leader applies the entries that it commits.")
+    applyRules("4.7.leader-applies", "A leader applies the entries that it commits.")
   }
 
   private static let outdatedReplies: [TransitionRule<AppendReplyCall>] = transitionRules {
@@ -22,7 +22,7 @@ extension ReplicationTransitions {
       }
     TransitionRule("4.5.later-term", "§5.1", "A leader steps down when a reply has a higher term.")
       .when { $0.call.reply.term > $0.before.currentTerm }
-      .becomesFollower(in: \.call.reply.term)
+      .becomesFollower(inTerm: \.call.reply.term)
       .keeps(.log)
       .keeps(.commitIndex)
     TransitionRule(
@@ -56,9 +56,9 @@ extension ReplicationTransitions {
       "4.5.match-never-falls", "§5.3",
       "matchIndex never decreases, even if replies are delayed or duplicated."
     )
-    .when { $0.call.request.lastIndex < $0.oldMatch }
-    .whenOutcome { $0.match < $0.oldMatch }
-    .keeps(.match)
+    .when { $0.call.request.lastIndex < $0.oldMatchIndex }
+    .whenOutcome { $0.newMatchIndex < $0.oldMatchIndex }
+    .keeps(.peerMatchIndex)
 
     given(\.call.reply.success) {
       TransitionRule(
@@ -66,30 +66,30 @@ extension ReplicationTransitions {
         "A success confirms what the request carried: prevLogIndex and the entries after it."
       )
       // A leader may ignore a successful heartbeat, because later requests will set `matchIndex`.
-      .then(.match) {
-        let match = max($0.oldMatch, $0.call.request.lastIndex)
-        return ($0.call.request.entries.isEmpty ? $0.oldMatch : match)...match
+      .then(.peerMatchIndex) {
+        let match = max($0.oldMatchIndex, $0.call.request.lastIndex)
+        return ($0.call.request.entries.isEmpty ? $0.oldMatchIndex : match)...match
       }
       TransitionRule(
         "4.5.next-after-match", "§5.3",
         "After a success, nextIndex points to an entry that the peer may still be missing."
       )
-      .then(.next, in: \.nextAfterSuccess)
+      .then(.peerNextIndex, in: \.nextIndexAfterSuccess)
     }
 
     given({ !$0.call.reply.success }) {
       TransitionRule("4.5.failure-is-no-match", "§5.3", "A rejection doesn't change matchIndex.")
-        .keeps(.match)
+        .keeps(.peerMatchIndex)
       TransitionRule(
         "4.5.floor", "§5.3", "nextIndex never drops below 1, the index of the first entry."
       )
-      .whenOutcome { $0.next < 1 }
-      .then(.next) { 1...$0.maxNextAfterRejection }
+      .whenOutcome { $0.newNextIndex < 1 }
+      .then(.peerNextIndex) { 1...$0.maxNextIndexAfterRejection }
       TransitionRule(
         "4.5.failure-lowers-next", "§5.3",
         "A failed consistency check lowers nextIndex, so the next request starts earlier."
       )
-      .then(.next) { 1...$0.maxNextAfterRejection }
+      .then(.peerNextIndex) { 1...$0.maxNextIndexAfterRejection }
     }
 
     noOtherChanges.remainsLeader().keeps(.log)
@@ -99,16 +99,20 @@ extension ReplicationTransitions {
 // MARK: - Conditions
 
 extension TransitionField where Call == AppendReplyCall, Value == LogIndex {
-  fileprivate static var match: Self { Self("matchIndex") { $0.match(of: $1.call.peer) } }
-  fileprivate static var next: Self { Self("nextIndex") { $0.next(for: $1.call.peer) } }
+  fileprivate static var peerMatchIndex: Self {
+    Self("matchIndex") { $0.matchIndex(peer: $1.call.peer) }
+  }
+  fileprivate static var peerNextIndex: Self {
+    Self("nextIndex") { $0.nextIndex(peer: $1.call.peer) }
+  }
 }
 
 extension TransitionField where Call == AppendReplyCall, Value == [ServerID: LogIndex] {
   fileprivate static var otherMatchIndexes: Self {
-    Self("matchIndex") { $0.matchIndex(of: $1.otherPeers) }
+    Self("matchIndex") { $0.matchIndexes(for: $1.otherPeers) }
   }
   fileprivate static var otherNextIndexes: Self {
-    Self("nextIndex") { $0.nextIndex(for: $1.otherPeers) }
+    Self("nextIndex") { $0.nextIndexes(for: $1.otherPeers) }
   }
 }
 
@@ -119,25 +123,27 @@ extension Transition<AppendReplyCall> {
   }
 
   fileprivate var otherPeers: [ServerID] { peers.filter { $0 != call.peer } }
-  fileprivate var oldMatch: LogIndex { before.match(of: call.peer) }
-  fileprivate var match: LogIndex { after.match(of: call.peer) }
-  fileprivate var next: LogIndex { after.next(for: call.peer) }
+  fileprivate var oldMatchIndex: LogIndex { before.matchIndex(peer: call.peer) }
+  fileprivate var newMatchIndex: LogIndex { after.matchIndex(peer: call.peer) }
+  fileprivate var newNextIndex: LogIndex { after.nextIndex(peer: call.peer) }
 
   /// The valid range of `nextIndex`. A low value is safe, but newly acknowledged entries must not
   /// be resent.
-  fileprivate var nextAfterSuccess: ClosedRange<LogIndex> {
-    let (oldNext, match) = (before.next(for: call.peer), max(oldMatch, call.request.lastIndex))
+  fileprivate var nextIndexAfterSuccess: ClosedRange<LogIndex> {
+    let (oldNext, match) = (
+      before.nextIndex(peer: call.peer), max(oldMatchIndex, call.request.lastIndex)
+    )
     let lowest =
-      match > oldMatch && !call.request.entries.isEmpty
+      match > oldMatchIndex && !call.request.entries.isEmpty
       ? match.next : min(oldNext, min(match, call.request.lastIndex).next)
     return lowest...max(oldNext, match.next)
   }
 
   /// The highest valid `nextIndex`. A rejection of the latest request must lower `nextIndex`,
   /// unless the peer is already known to have the entry at `prevLogIndex`.
-  fileprivate var maxNextAfterRejection: LogIndex {
-    let (oldNext, probedIndex) = (before.next(for: call.peer), call.request.prevLogIndex)
-    let mustBacktrack = probedIndex > oldMatch && probedIndex.next == oldNext && oldNext > 1
+  fileprivate var maxNextIndexAfterRejection: LogIndex {
+    let (oldNext, probedIndex) = (before.nextIndex(peer: call.peer), call.request.prevLogIndex)
+    let mustBacktrack = probedIndex > oldMatchIndex && probedIndex.next == oldNext && oldNext > 1
     return max(1, mustBacktrack ? oldNext.previous : max(oldNext, probedIndex))
   }
 }

@@ -23,13 +23,13 @@ package enum ReplicationTransitions {
   // MARK: - 4.1 The election restriction
 
   package static let comparingLogs: [TransitionRule<IsUpToDateCall>] =
-    upToDate(.output, to: \.call.request).map { $0.summary(\.comparisonDescription) }
+    upToDateRules(.output, request: \.call.request).map { $0.summary(\.comparisonDescription) }
 
   /// Returns the rules for comparing two logs. `result` is the field that holds the outcome.
   @ListBuilder<TransitionRule<Call>>
-  private static func upToDate<Call>(
+  private static func upToDateRules<Call>(
     _ result: TransitionField<Call, Bool>,
-    to request: @escaping @Sendable (Transition<Call>) -> RequestVote
+    request: @escaping @Sendable (Transition<Call>) -> RequestVote
   ) -> [TransitionRule<Call>] {
     TransitionRule(
       "4.1.later-last-term-wins", "§5.4.1",
@@ -60,14 +60,16 @@ package enum ReplicationTransitions {
     .when { $0.before.role == .leader }
     .keeps(.log)
     rejectingVotes
-    given({ !$0.isCandidateBehind && $0.isVoteAvailable }) { upToDate(.voteGranted, to: \.call) }
+    given({ !$0.isCandidateBehind && $0.isVoteAvailable }) {
+      upToDateRules(.voteGranted, request: \.call)
+    }
     TransitionRule(
       "4.1.votes-as-before", "§5.2",
       "An up-to-date log isn't enough: the voting rules from chapter 3 still apply."
     )
     .then(.replyTerm, is: \.after.currentTerm)
     .keeps(.log)
-    .leavesHeartbeatTimerAlone()
+    .leavesHeartbeatTimerUnchanged()
     .then(ElectionTransitions.voting) {
       !$0.isCandidateBehind || $0.call.term < $0.before.currentTerm
     }
@@ -105,7 +107,7 @@ package enum ReplicationTransitions {
         $0.then(.votedFor, is: nil).keeps(.log).keepsElectionTimerRunning()
       }
       .then(where: { $0.call.term == $0.before.currentTerm }) {
-        $0.keepsState().leavesElectionTimerAlone()
+        $0.keepsState().leavesElectionTimerUnchanged()
       }
     }
   }
@@ -171,6 +173,6 @@ extension Transition<RequestVote> {
   var repeatsVote: Bool {
     before.votedFor == call.candidateID && call.term == before.currentTerm && output.voteGranted
       && output.term == before.currentTerm && keepsState && keepsElectionTimerRunning
-      && leavesHeartbeatTimerAlone
+      && leavesHeartbeatTimerUnchanged
   }
 }

@@ -2,7 +2,7 @@ internal import Platform
 package import SwiftSource
 
 /// A call that chapters may not make, because it breaks deterministic replay or actor isolation.
-package struct ForbiddenCalls: Sendable {
+package struct ForbiddenAPI: Sendable {
   let pattern: [String]
   let rule: Rule
 
@@ -52,96 +52,98 @@ package struct ForbiddenCalls: Sendable {
     return tokens[open...close].contains { $0.text == "using" }
   }
 
-  static let time = Rule(
+  static let timeRule = Rule(
     "handed-in.time", "Sleep and measure time only with the injected clock.",
     section: "chapter 1, injected dependencies")
-  static let randomness = Rule(
+  static let randomnessRule = Rule(
     "handed-in.chance",
     "Don't use the system's randomness, because it makes runs impossible to reproduce.",
     section: "chapter 1, injected dependencies")
-  static let threads = Rule(
+  static let threadsRule = Rule(
     "handed-in.threads", "Pass blocking work to threads.run instead of starting your own threads.",
     section: "chapter 1, injected dependencies")
 
   /// Returns `rule` reworded to match the dependencies that the step's chapter injects.
-  static func rule(_ rule: Rule, in step: StepID) -> Rule {
+  static func rule(_ rule: Rule, step: StepID) -> Rule {
     let statement: String? =
       switch (rule, step.chapter) {
       case (_, 1): nil
-      case (time, 2):
+      case (timeRule, 2):
         "This chapter doesn't need a clock. A waiting task is resumed by the task it's waiting for."
-      case (time, 3), (time, 4), (time, 5):
+      case (timeRule, 3), (timeRule, 4), (timeRule, 5):
         "A server keeps time only by restarting its injected timers, so it doesn't need a clock."
-      case (time, 6):
+      case (timeRule, 6):
         "This chapter doesn't need a clock. Each operation records when it happened."
-      case (time, 7) where ["7.4", "7.5", "7.6"].contains(step):
+      case (timeRule, 7) where ["7.4", "7.5", "7.6"].contains(step):
         "A client waits only by calling network.pause()."
-      case (time, 7), (randomness, 7):
+      case (timeRule, 7), (randomnessRule, 7):
         "The state machine must be deterministic, but this call gives each server a different "
           + "value."
-      case (time, 8):
+      case (timeRule, 8):
         "A server keeps time only with its injected timers and its lease's clock."
-      case (threads, 2):
+      case (threadsRule, 2):
         "No step needs a system thread or lock. An actor already runs one task at a time, and "
           + "tickets.withLock synchronizes threads."
-      case (threads, _):
+      case (threadsRule, _):
         "No step needs a system thread or lock. Use tasks, and let Swift isolate them."
       default: nil
       }
     return statement.map { Rule(rule.id, $0, section: "chapter \(step.chapter)") } ?? rule
   }
 
-  static let isolation = Rule(
+  static let isolationRule = Rule(
     "isolation.walls",
     "Don't bypass the compiler's concurrency checks, which are what prevent data races.",
     section: "chapter 1, compiler errors")
-  static let termination = Rule(
+  static let terminationRule = Rule(
     "isolation.ending",
     "A server must not exit its process. Return, or throw an error that explains the problem.",
     section: "chapter 1, injected dependencies")
 
   private static let all =
     entries(
-      time, "Task.sleep", "Task<Never, Never>.sleep", "usleep", "nanosleep", "sleep(",
+      timeRule, "Task.sleep", "Task<Never, Never>.sleep", "usleep", "nanosleep", "sleep(",
       "Thread.sleep", "Date(", "Date.now", "ContinuousClock", "SuspendingClock", ".continuous",
       ".suspending", "DispatchTime", "DispatchWallTime", "clock_gettime", "gettimeofday",
       "CFAbsoluteTimeGetCurrent", "ProcessInfo.processInfo.systemUptime")
     + entries(
-      randomness, ".random(", "SystemRandomNumberGenerator", "UUID(", ".shuffled()", ".shuffle()",
+      randomnessRule, ".random(", "SystemRandomNumberGenerator", "UUID(", ".shuffled()",
+      ".shuffle()",
       ".randomElement()", "arc4random", "drand48", "rand(")
     // Hash values differ between processes, so they can't be used as checksums, for example.
-    + entries(randomness, ".hashValue", "Hasher(")
+    + entries(randomnessRule, ".hashValue", "Hasher(")
     + entries(
-      threads, "DispatchQueue", "DispatchSemaphore", "DispatchGroup", "DispatchWorkItem",
+      threadsRule, "DispatchQueue", "DispatchSemaphore", "DispatchGroup", "DispatchWorkItem",
       "OperationQueue", "Thread(", "Thread {", "Thread.detachNewThread", "pthread_create",
       "NSCondition", "NSLock")
     + entries(
-      isolation, "@unchecked Sendable", "nonisolated(unsafe)", "unsafeBitCast", "assumeIsolated")
-    + entries(termination, "exit(", "_exit(", "abort(", "quick_exit(")
+      isolationRule, "@unchecked Sendable", "nonisolated(unsafe)", "unsafeBitCast", "assumeIsolated"
+    )
+    + entries(terminationRule, "exit(", "_exit(", "abort(", "quick_exit(")
 
   /// The patterns, indexed by their first token for fast lookup.
   private static let byFirstToken = Dictionary(grouping: all) { $0.pattern[0] }
 
-  private static func entries(_ rule: Rule, _ spellings: String...) -> [ForbiddenCalls] {
-    spellings.map { ForbiddenCalls(pattern: SourceFile($0).tokens.map(\.text), rule: rule) }
+  private static func entries(_ rule: Rule, _ spellings: String...) -> [ForbiddenAPI] {
+    spellings.map { ForbiddenAPI(pattern: SourceFile($0).tokens.map(\.text), rule: rule) }
   }
 }
 
 extension SourceFile {
   /// Returns the forbidden calls in a step's functions and their callees. Calls outside any
   /// function are included too, because they affect every step.
-  func violations(in step: Step) -> [ForbiddenCalls.Call] {
+  func forbiddenCalls(in step: Step) -> [ForbiddenAPI.Call] {
     let declared = Set(functions.map(\.name))
     let bodies = functions.map { $0.tokens.startIndex..<$0.tokens.endIndex }
     let outerIndices = tokens.indices.filter { index in !bodies.contains { $0.contains(index) } }
-    var found = reachable(from: step.functions).flatMap { function in
+    var found = reachableFunctions(from: step.functions).flatMap { function in
       let signature = tokens[function.start..<function.tokens.startIndex]
       // Hash values are harmless within one process, but another process may read these bytes.
       let handlesBytes = signature.contains { $0.text == "UInt8" }
-      return ForbiddenCalls.calls(in: function.tokens, declared: declared)
+      return ForbiddenAPI.calls(in: function.tokens, declared: declared)
         .filter { handlesBytes || !$0.isHash }
     }
-    found += ForbiddenCalls.calls(in: outerIndices.map { tokens[$0] }, declared: declared)
+    found += ForbiddenAPI.calls(in: outerIndices.map { tokens[$0] }, declared: declared)
       .filter { !$0.isHash }
     return found.unique.sorted { $0.line < $1.line }
   }

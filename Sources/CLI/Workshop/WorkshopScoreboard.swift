@@ -9,7 +9,7 @@ struct LearnerProgress: Sendable {
 }
 
 /// Formats a workshop's progress as a table for the mentor or as a view for the projector.
-struct WorkshopBoard {
+struct WorkshopScoreboard {
   let learners: [LearnerProgress]
   let style: TextStyle
 
@@ -78,7 +78,7 @@ struct WorkshopBoard {
     }
     var lines: [String] = [style.dim(row("", chapters.map(\.title)))]
     for (name, learner) in zip(names, learners) {
-      let cells: [String] = chapters.map { marks(of: learner, in: $0) }
+      let cells: [String] = chapters.map { marks(for: learner, chapter: $0) }
       lines.append(row(style.bold(String(name.prefix(nameWidth))), cells))
     }
     return lines + [style.dim("✓ passed  ✗ failed  ○ not implemented  ? build error")]
@@ -86,7 +86,7 @@ struct WorkshopBoard {
 
   private func width(of chapter: Chapter) -> Int { max(chapter.steps.count, chapter.title.count) }
 
-  private func marks(of learner: LearnerProgress, in chapter: Chapter) -> String {
+  private func marks(for learner: LearnerProgress, chapter: Chapter) -> String {
     let result = learner.results.first { $0.chapter == chapter }?.result
     return chapter.steps.map { step in
       switch result {

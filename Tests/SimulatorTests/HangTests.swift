@@ -4,7 +4,7 @@ import Testing
 @testable import Simulator
 
 /// Tests code that never finishes, because it deadlocks or loops forever.
-@Suite(.concurrent) struct StuckTests {
+@Suite(.concurrent) struct HangTests {
   @Test func `a continuation that is never resumed causes a deadlock`() throws {
     let simulation = Simulation(schedule: .inOrder)
     let error = #expect(throws: SimulationError.self) {
@@ -48,7 +48,7 @@ import Testing
   @Test func `a busy loop is distinguished from a blocked thread`() throws {
     /// Simulates a job with the given CPU utilization. Returns the hang and when it was detected.
     func diagnose(_ utilization: Double) -> (sample: Int, hang: HangDetector.Hang)? {
-      var detector = HangDetector(seconds: 1)
+      var detector = HangDetector(cpuLimit: 1)
       for sample in 0...99 {
         // The thread had already used five seconds before this job started.
         let cpuTime = 5 + Double(sample) * detector.sampleInterval * utilization
@@ -60,7 +60,7 @@ import Testing
     #expect(try #require(diagnose(0.1)) == (16, .loop))
     #expect(try #require(diagnose(0)) == (16, .blocked))
     // Jobs that finish are never reported as hung, however long they take in total.
-    var detector = HangDetector(seconds: 1)
+    var detector = HangDetector(cpuLimit: 1)
     for sample in 0...99 {
       #expect(detector.sample(step: sample / 4, cpuSeconds: Double(sample) / 4) == nil)
     }

@@ -5,7 +5,7 @@ import Testing
 @testable import Solution09
 
 /// The state of a chapter 9 server while its disk is busy.
-@Suite(.concurrent) struct SavingTests {
+@Suite(.concurrent) struct PersistenceTests {
   /// Comparing two logs is fast if one is a prefix of the other, and linear otherwise. A leader
   /// compares its log with the saved log on every command, so the slow path would delay heartbeats.
   @Test func `the saved log remains a prefix of the log while a snapshot is saved`() async throws {
@@ -23,7 +23,7 @@ import Testing
       await server.takeSnapshot()
       try await server.save()
     }
-    let (log, saved) = try #require(await folder.observed)
+    let (log, saved) = try #require(await folder.observedLogs)
     #expect(log.baseIndex == 6 && log.lastIndex == 12)
     #expect(saved.baseIndex == 6 && saved.lastIndex == 8)
   }
@@ -52,13 +52,13 @@ import Testing
 private actor ObservedFolder: DataFolder {
   typealias Observer = @Sendable (_ file: String) async -> (log: Log, saved: Log)?
 
-  private(set) var observed: (log: Log, saved: Log)?
+  private(set) var observedLogs: (log: Log, saved: Log)?
   private var observer: Observer = { _ in nil }
 
   func observe(_ observer: @escaping Observer) { self.observer = observer }
 
   func append(_ bytes: [UInt8], to file: String) async {
-    observed = await observer(file) ?? observed
+    observedLogs = await observer(file) ?? observedLogs
   }
   func read(_ file: String) -> [UInt8]? { nil }
   func cut(_ file: String, to length: Int) {}

@@ -15,7 +15,7 @@ struct Lexeme: Hashable, Sendable {
 ///
 /// The parser works on tokens, so it never changes comments or strings. It knows only brackets,
 /// statements and conditions. A misparse yields code that doesn't compile, which is ignored.
-struct CodeBody: Sendable {
+struct FunctionBody: Sendable {
   /// A zero-based position between two characters.
   struct Position: Hashable, Comparable, Sendable {
     let line, column: Int
@@ -38,7 +38,7 @@ struct CodeBody: Sendable {
   let lexemes: [Lexeme]
 
   /// Parses the body's tokens, given all the lines of its file.
-  init(_ tokens: some Sequence<Token>, in lines: [String]) {
+  init(_ tokens: some Sequence<Token>, lines: [String]) {
     self.lines = lines
     var lexemes: [Lexeme] = []
     for token in tokens {
@@ -123,13 +123,13 @@ struct CodeBody: Sendable {
 
 // MARK: - Brackets and statements
 
-extension CodeBody {
+extension FunctionBody {
   private static let openers: Set<String> = ["(", "[", "{"]
   private static let closers: Set<String> = [")", "]", "}"]
 
   /// Returns the first matching index at the same nesting depth, or nil if the enclosing bracket
   /// closes first.
-  func next(from index: Int, where predicate: (Int) -> Bool) -> Int? {
+  func nextIndex(from index: Int, where predicate: (Int) -> Bool) -> Int? {
     var depth = 0
     for position in index..<max(index, lexemes.count) {
       if depth == 0, predicate(position) { return position }
@@ -141,7 +141,7 @@ extension CodeBody {
   }
 
   func closingBracket(of open: Int) -> Int? {
-    next(from: open + 1) { Self.closers.contains(lexemes[$0].text) }
+    nextIndex(from: open + 1) { Self.closers.contains(lexemes[$0].text) }
   }
 
   /// Splits a list at its top-level commas.
@@ -149,7 +149,7 @@ extension CodeBody {
     var elements: [Range<Int>] = []
     var start = range.lowerBound
     while start < range.upperBound {
-      let comma = next(from: start) { lexemes[$0].text == "," || $0 == range.upperBound }
+      let comma = nextIndex(from: start) { lexemes[$0].text == "," || $0 == range.upperBound }
       let end = min(comma ?? range.upperBound, range.upperBound)
       if start < end { elements.append(start..<end) }
       start = end + 1
@@ -172,7 +172,7 @@ extension CodeBody {
   }
 
   func operand(after index: Int, stops: Set<String>) -> Range<Int>? {
-    let boundary = next(from: index + 1) {
+    let boundary = nextIndex(from: index + 1) {
       stops.contains(lexemes[$0].text) || Self.closers.contains(lexemes[$0].text)
         || (beginsStatement($0) && $0 > index + 1)
     }
@@ -193,7 +193,7 @@ extension CodeBody {
   /// All statements, including those nested in blocks and closures.
   var statements: [Range<Int>] {
     lexemes.indices.filter(beginsStatement).map { start in
-      let end = next(from: start) { index in
+      let end = nextIndex(from: start) { index in
         index > start
           && (beginsStatement(index) || [")", "]", "}", ";"].contains(lexemes[index].text))
       }
@@ -213,9 +213,9 @@ extension CodeBody {
     lexemes.indices.compactMap { index in
       let keyword = lexemes[index].text
       guard ["if", "guard", "while"].contains(keyword), index + 1 < lexemes.count,
-        let end = next(
+        let end = nextIndex(
           from: index + 1, where: { lexemes[$0].text == (keyword == "guard" ? "else" : "{") }),
-        let open = next(from: end, where: { lexemes[$0].text == "{" }),
+        let open = nextIndex(from: end, where: { lexemes[$0].text == "{" }),
         let close = closingBracket(of: open)
       else { return nil }
       return ConditionList(

@@ -5,7 +5,7 @@ import Testing
 
 @testable import CLI
 
-@Suite(.concurrent) struct ChapterBoardTests {
+@Suite(.concurrent) struct ChapterScoreboardTests {
   private let tasks = Curriculum.chapters[0]
 
   private func stepResults(_ statuses: [StepResult.Status]) -> [StepResult] {
@@ -22,7 +22,7 @@ import Testing
 
   @Test func `the first failure is shown in full, and the others on one line each`() {
     let result = ChapterResult.graded(stepResults([.todo, .failed, .crashed, .passed]))
-    let scoreboard = ChapterBoard(chapter: tasks, result: result, style: .plain)
+    let scoreboard = ChapterScoreboard(chapter: tasks, result: result, style: .plain)
     let lines = scoreboard.lines
     #expect(
       lines[0]
@@ -46,7 +46,7 @@ import Testing
           position: SourcePosition(file: tasks.statePath, line: 32))
       ]
     func last(width: Int) -> String? {
-      ChapterBoard(
+      ChapterScoreboard(
         chapter: tasks, result: .graded(stepResults),
         style: TextStyle(width: width, usesColor: false)
       ).lines.last
@@ -63,7 +63,7 @@ import Testing
           position: SourcePosition(file: tasks.statePath, line: 32),
           unimplementedStep: "1.1 In turn")
       ]
-    let scoreboard = ChapterBoard(chapter: tasks, result: .graded(stepResults), style: .plain)
+    let scoreboard = ChapterScoreboard(chapter: tasks, result: .graded(stepResults), style: .plain)
     #expect(
       scoreboard.lines.suffix(2) == [
         "  ○ 1.1  Sequential awaits: not implemented yet (Chapters/01-Tasks/State.swift:32)",
@@ -78,7 +78,7 @@ import Testing
           StepResult(
             step: step, status: status, unimplementedStep: status == .todo ? step.heading : nil)
         }
-        return ChapterBoard(chapter: chapter, result: .graded(stepResults), style: .plain)
+        return ChapterScoreboard(chapter: chapter, result: .graded(stepResults), style: .plain)
       }
       return scoreboards.lines(style: .plain)
     }
@@ -99,8 +99,8 @@ import Testing
 
   @Test func `a chapter that can't be built also gets a one-line summary`() {
     let scoreboards = [
-      ChapterBoard(chapter: tasks, result: .graded(stepResults([.failed])), style: .plain),
-      ChapterBoard(
+      ChapterScoreboard(chapter: tasks, result: .graded(stepResults([.failed])), style: .plain),
+      ChapterScoreboard(
         chapter: Curriculum.chapters[1],
         result: .problem(.missing(Curriculum.chapters[1].statePath)), style: .plain),
     ]
@@ -111,7 +111,7 @@ import Testing
 
   @Test func `the advice is a sentence followed by commands`() {
     func next(_ statuses: [StepResult.Status], isSingleStep: Bool = false) -> [String] {
-      let scoreboard = ChapterBoard(
+      let scoreboard = ChapterScoreboard(
         chapter: tasks, result: .graded(stepResults(statuses)), style: .plain,
         isSingleStep: isSingleStep)
       return scoreboard.nextSteps
@@ -150,7 +150,7 @@ import Testing
 
   @Test func `an optional step is counted separately, and isn't needed to finish a chapter`() {
     let chapter = Curriculum.chapters[3]
-    func board(_ last: StepResult.Status, isSingleStep: Bool = false) -> ChapterBoard {
+    func board(_ last: StepResult.Status, isSingleStep: Bool = false) -> ChapterScoreboard {
       let stepResults = chapter.steps.map { step in
         let status = step.isOptional ? last : .passed
         return StepResult(
@@ -161,7 +161,7 @@ import Testing
               actual: "wrong") : nil,
           unimplementedStep: status == .todo ? step.heading : nil)
       }
-      return ChapterBoard(
+      return ChapterScoreboard(
         chapter: chapter,
         result: .graded(isSingleStep ? Array(stepResults.suffix(1)) : stepResults),
         style: .plain, isSingleStep: isSingleStep)
@@ -205,7 +205,7 @@ import Testing
 
   @Test func `a compact scoreboard merges consecutive passed or unimplemented steps`() {
     let stepResults = stepResults([.passed, .passed, .failed, .passed, .todo, .todo, .todo])
-    let scoreboard = ChapterBoard(
+    let scoreboard = ChapterScoreboard(
       chapter: tasks, result: .graded(stepResults), style: .plain, isCompact: true)
     #expect(
       scoreboard.lines.dropFirst().filter { !$0.hasPrefix("     ") } == [
@@ -215,9 +215,9 @@ import Testing
   }
 
   @Test func `the scoreboard shows a passing step's output or explains how to see it`() {
-    let stepResult = StepResult(step: tasks.steps[0], status: .passed, printed: ["reading a"])
+    let stepResult = StepResult(step: tasks.steps[0], status: .passed, printedLines: ["reading a"])
     func lines(isSingleStep: Bool) -> [String] {
-      ChapterBoard(
+      ChapterScoreboard(
         chapter: tasks, result: .graded([stepResult]), style: .plain, isSingleStep: isSingleStep
       ).lines
     }

@@ -1,35 +1,37 @@
 import Raft
 import Tracing
 
-extension ScenarioPromise {
+extension ScenarioExpectation {
   /// The expectations for chapter 4's scenarios about crashes and the paper's figures.
-  static let replicationCrashes: [ScenarioPromise] = [
-    ScenarioPromise("follower-crashes", "A follower crashes, restarts, and catches up.") { run in
+  static let replicationCrashes: [ScenarioExpectation] = [
+    ScenarioExpectation("follower-crashes", "A follower crashes, restarts, and catches up.") {
+      run in
       run.crashes.contains { $0.wasFollower && $0.catchesUp }
     },
-    ScenarioPromise(
+    ScenarioExpectation(
       "leader-crashes", "A crashed leader's last entry commits only along with a new-term entry.",
       runs: [Options(), Options(seed: 2)]
     ) { run in
       run.crashes.contains { period in
-        guard period.replacesLeader, period.start.hasUncommittedEntries,
-          let commit = period.during.commits.first
+        guard period.isLeaderReplaced, period.start.hasUncommittedEntries,
+          let commit = period.events.commits.first
         else { return false }
         let pendingIndex: Int = period.start.lastIndex(of: period.server)
-        let isInherited = period.during.writes.first?.lastIndex(of: commit.server) == pendingIndex
+        let isInherited = period.events.writes.first?.lastIndex(of: commit.server) == pendingIndex
         return isInherited && commit.newCommitIndex > pendingIndex
       }
     },
-    ScenarioPromise("all-crash", "All servers crash at once, and recover their logs.") { run in
+    ScenarioExpectation("all-crash", "All servers crash at once, and recover their logs.") { run in
       run.recoversFromTotalOutage
     },
-    ScenarioPromise(
+    ScenarioExpectation(
       "voter-crashes", "A restarted voter rejects a second candidate in the same term."
     ) { run in
       run.crashes.contains { period in
         guard let votedFor = period.start.states[period.server]?.votedFor else { return false }
-        return period.after.at(period.server).contains { event in
-          guard let vote = event.vote, !vote.voteGranted, let otherCandidate = event.event.peer
+        return period.laterEvents.at(period.server).contains { event in
+          guard let vote = event.voteReply, !vote.voteGranted,
+            let otherCandidate = event.traceEvent.peer
           else {
             return false
           }
@@ -39,28 +41,30 @@ extension ScenarioPromise {
         }
       }
     },
-    ScenarioPromise(
+    ScenarioExpectation(
       "crash-every-message", "Leaders and followers crash right after sending a message."
     ) { run in
       let crashes: [Period] = run.crashes.filter { period in
-        run.before(period.start).at(period.server).last?.event.kind == Trace.Kind.sent
+        run.before(period.start).at(period.server).last?.traceEvent.kind == Trace.Kind.sent
       }
       let hasLeader = crashes.contains { $0.wasLeader }
       let hasFollower = crashes.contains { $0.wasFollower }
       return crashes.count >= 5 && hasLeader && hasFollower
     },
-    ScenarioPromise(
+    ScenarioExpectation(
       "figure-7", "A new leader repairs logs with missing entries, extra entries, or both."
     ) { run in
-      guard let election = run.moments.elections.first else { return false }
+      guard let election = run.events.elections.first else { return false }
       let length: Int = election.lastIndex(of: election.server)
-      let repairs: [Moment] = run.moments.filter { !$0.isLeader && !$0.appended.isEmpty }
-      let hasMissing = repairs.contains { $0.truncated == 0 && $0.kept < length }
-      let hasExtra = repairs.contains { $0.truncated > 0 && $0.kept == length }
-      let hasBoth = repairs.contains { $0.truncated > 0 && $0.kept < length }
+      let repairs: [RecordedEvent] = run.events.filter {
+        !$0.isLeader && !$0.appendedEntries.isEmpty
+      }
+      let hasMissing = repairs.contains { $0.truncatedCount == 0 && $0.lastRetainedIndex < length }
+      let hasExtra = repairs.contains { $0.truncatedCount > 0 && $0.lastRetainedIndex == length }
+      let hasBoth = repairs.contains { $0.truncatedCount > 0 && $0.lastRetainedIndex < length }
       return hasMissing && hasExtra && hasBoth
     },
-    ScenarioPromise(
+    ScenarioExpectation(
       "figure-8", "A term 2 entry reaches a majority, stays uncommitted, and is overwritten."
     ) { run in
       run.crashes.contains { period in
@@ -71,19 +75,19 @@ extension ScenarioPromise {
           guard let state = period.start.states[id] else { return false }
           return state.lastIndex.number == 2 && state.lastTerm.number == 2
         }
-        let overwrites: [Moment] = run.after(period.start).truncations.filter { event in
-          event.kept == 1 && event.appended.first?.term.number == 3
+        let overwrites: [RecordedEvent] = run.after(period.start).truncations.filter { event in
+          event.lastRetainedIndex == 1 && event.appendedEntries.first?.term.number == 3
         }
         return holders.count >= 3 && holders.allSatisfy { !overwrites.at($0).isEmpty }
       }
     },
-    ScenarioPromise(
+    ScenarioExpectation(
       "figure-8-crashes", "Leaders crash with uncommitted entries, and some are overwritten."
     ) { run in
       let crashes: [Period] = run.crashes.filter { $0.wasLeader && $0.start.hasUncommittedEntries }
-      return crashes.count >= 3 && !run.moments.truncations.isEmpty
+      return crashes.count >= 3 && !run.events.truncations.isEmpty
     },
-    ScenarioPromise(
+    ScenarioExpectation(
       "figure-8-unreliable", "On a lossy network, isolated leaders' entries are overwritten."
     ) { run in
       let faults: Set<ObservedFault> = [.lostMessage, .duplicateMessage]
@@ -96,15 +100,15 @@ extension ScenarioPromise {
 extension RecordedRun {
   /// Whether all servers go down at once, restart with entries, and go on to commit more.
   var recoversFromTotalOutage: Bool {
-    guard moments.all(.crashed).largestBurst == servers.count else { return false }
+    guard events.all(.crashed).largestBurst == servers.count else { return false }
     return crashes.allSatisfy { period in
-      let recoveredIndex: Int = period.after.first?.event.after?.lastIndex.number ?? 0
-      return recoveredIndex > 0 && !period.after.commits.isEmpty
+      let recoveredIndex: Int = period.laterEvents.first?.traceEvent.after?.lastIndex.number ?? 0
+      return recoveredIndex > 0 && !period.laterEvents.commits.isEmpty
     }
   }
 }
 
-extension Moment {
+extension RecordedEvent {
   /// The index of the last entry that the event doesn't truncate.
-  fileprivate var kept: Int { lastIndex(of: server) - truncated }
+  fileprivate var lastRetainedIndex: Int { lastIndex(of: server) - truncatedCount }
 }

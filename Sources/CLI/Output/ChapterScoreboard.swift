@@ -20,22 +20,22 @@ extension Subcommand {
     if arguments.has("--short") { try context.setTrack(.short) }
     if arguments.has("--whole") { try context.setTrack(.whole) }
     let console = context.console
-    var scoreboards: [ChapterBoard] = []
+    var scoreboards: [ChapterScoreboard] = []
     try await Grader(context).gradeAll(context.chapters) { chapter, result in
-      scoreboards.append(ChapterBoard(chapter: chapter, result: result, style: console.style))
+      scoreboards.append(ChapterScoreboard(chapter: chapter, result: result, style: console.style))
     }
     console.write(scoreboards.lines(style: console.style))
     if context.track == .short {
       let note =
         "You're on the short track, which needs only some of the steps in chapters 1 and 2."
       let command = ("--whole", "switch back to the full track")
-      console.write([""] + console.style.advice(note, then: [command]))
+      console.write([""] + console.style.advice(note, commands: [command]))
     }
     return 0
   }
 }
 
-extension [ChapterBoard] {
+extension [ChapterScoreboard] {
   /// Returns the current chapter in full, and a one-line summary of every other chapter.
   func lines(style: TextStyle) -> [String] {
     // A learner may skip ahead, so prefer a chapter that they've started.
@@ -46,13 +46,13 @@ extension [ChapterBoard] {
     return lines
       + style.advice(
         optionalSteps.isEmpty ? "Every step of every chapter passes." : "Every chapter is done.",
-        then: flatMap(\.chapter.suggestions).map { ($0.command, $0.purpose) }
+        commands: flatMap(\.chapter.suggestions).map { ($0.command, $0.purpose) }
           + optionalSteps.map { ("hint \($0.number)", "optional: \($0.title)") })
   }
 }
 
 /// Formats a chapter's results as a heading followed by a row for each step.
-struct ChapterBoard {
+struct ChapterScoreboard {
   let chapter: Chapter
   let result: ChapterResult
   let style: TextStyle
@@ -123,7 +123,8 @@ struct ChapterBoard {
   /// Returns a note on how to see a passing step's output, which the scoreboard omits.
   private func outputNotice(_ stepResults: [StepResult]) -> [String] {
     guard !isSingleStep,
-      let step = stepResults.first(where: { $0.status == .passed && !$0.printed.isEmpty })?.step
+      let step = stepResults.first(where: { $0.status == .passed && !$0.printedLines.isEmpty })?
+        .step
     else { return [] }
     return ["  `\(Subcommand.invocation("check \(step.number)"))` shows what your code printed."]
   }
@@ -186,12 +187,12 @@ struct ChapterBoard {
     switch result {
     case .problem(.doesNotCompile(let errors)):
       let path = ChapterProblem.doesNotCompile(errors).path(in: chapter)
-      return style.advice("Next: make \(path) compile.", then: [])
+      return style.advice("Next: make \(path) compile.", commands: [])
     case .problem(.renamed(let path)):
-      return style.advice("Next: rename \(path.fileName) to State.swift.", then: [])
+      return style.advice("Next: rename \(path.fileName) to State.swift.", commands: [])
     case .problem(let problem):
       let file = problem.path(in: chapter) == chapter.statePath ? "the skeleton" : "the file"
-      return style.advice("Next:", then: [(problem.remedy(for: chapter), "restore \(file)")])
+      return style.advice("Next:", commands: [(problem.remedy(for: chapter), "restore \(file)")])
     case .graded(let stepResults):
       let unfinished = stepResults.first { isSingleStep ? $0.status != .passed : !$0.isComplete }
       return unfinished.map(advice(for:)) ?? chapterDoneAdvice
@@ -213,12 +214,12 @@ struct ChapterBoard {
       let position = stepResult.position.map { " in \($0)" } ?? ""
       return style.advice(
         "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",
-        then: [(check, "check your work"), hint])
+        commands: [(check, "check your work"), hint])
     }
     let nextFailure = result.stepResults.first { $0.isFailure && $0.step != step }
     return style.advice(
       "Next: fix \(step.heading).",
-      then: [(check, "check your fix"), hint]
+      commands: [(check, "check your fix"), hint]
         + (nextFailure.map { [("check \($0.step.number)", "see the next failure in full")] } ?? []))
   }
 
@@ -235,18 +236,18 @@ struct ChapterBoard {
       commands.append(("", "see your overall progress"))
     }
     let pointer = nextChapter.map { " Continue with Chapters/\($0.folder)/README.md." } ?? ""
-    return style.advice("Chapter \(chapter.number) is done.\(pointer)", then: commands)
+    return style.advice("Chapter \(chapter.number) is done.\(pointer)", commands: commands)
   }
 
   private var stepDoneAdvice: [String] {
     let checkChapter = ("check \(chapter.number)", "check the whole chapter")
     let laterSteps = chapter.steps.drop { $0 != result.stepResults.last?.step }.dropFirst()
     guard let next = laterSteps.first(where: { !$0.isOptional }) else {
-      return style.advice("Passed.", then: [checkChapter])
+      return style.advice("Passed.", commands: [checkChapter])
     }
     let purpose = next.functions.isEmpty ? "it needs no new code" : "once you've implemented it"
     return style.advice(
       "Passed. The next step is \(next.heading).",
-      then: [("check \(next.number)", purpose), checkChapter])
+      commands: [("check \(next.number)", purpose), checkChapter])
   }
 }

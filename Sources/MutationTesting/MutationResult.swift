@@ -3,7 +3,7 @@ internal import Grading
 internal import Platform
 
 /// The outcome of grading one catalog entry.
-struct Certificate: Sendable {
+struct MutationResult: Sendable {
   enum Status: Hashable, Sendable {
     /// Rejected at the mutant's own step, by the expected rule.
     case killed
@@ -29,7 +29,7 @@ struct Certificate: Sendable {
   var isSuccess: Bool { problem == nil }
 
   /// Interprets a grade, which covers all steps for a variant and ends at a mutant's own step.
-  init(of mutant: Mutant, graded grade: Certifier.Grade) {
+  init(mutant: Mutant, grade: Certifier.Grade) {
     self.mutant = mutant
     let results: [StepResult]
     switch grade {
@@ -90,13 +90,13 @@ extension StepResult {
   }
 }
 
-extension [Certificate] {
+extension [MutationResult] {
   /// Formats a chapter's kill matrix, followed by any problems.
-  func matrix(of chapter: Chapter, style: TextStyle) -> [String] {
+  func killMatrix(for chapter: Chapter, style: TextStyle) -> [String] {
     var lines = [style.bold("\(chapter.folder.prefix(2)) \(chapter.title)")]
     for (title, isBug) in [("mutants", true), ("variants", false)] {
       let rows = filter { ($0.mutant.brokenRule != nil) == isBug && $0.mutant.kind != .experiment }
-      if !rows.isEmpty { lines += rows.table(title, of: chapter, style: style) }
+      if !rows.isEmpty { lines += rows.table(title, chapter: chapter, style: style) }
     }
     return lines + problems(style: style)
   }
@@ -111,7 +111,7 @@ extension [Certificate] {
     }
   }
 
-  private func table(_ title: String, of chapter: Chapter, style: TextStyle) -> [String] {
+  private func table(_ title: String, chapter: Chapter, style: TextStyle) -> [String] {
     let width = Swift.max(title.count, map(\.mutant.name.count).max() ?? 0)
     let widths = chapter.steps.map { $0.number.count }
     let fitsOnOneLine = 2 + width + widths.reduce(0) { $0 + $1 + 2 } <= style.width

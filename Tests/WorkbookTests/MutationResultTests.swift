@@ -4,12 +4,12 @@ import Testing
 
 @testable import MutationTesting
 
-@Suite(.concurrent) struct CertificateTests {
-  private let tasks = Curriculum.chapters[0]
+@Suite(.concurrent) struct MutationResultTests {
+  private let tasksChapter = Curriculum.chapters[0]
 
-  private func mutant(_ name: String, breaks ruleID: String?) -> Mutant {
+  private func mutant(_ name: String, brokenRule ruleID: String?) -> Mutant {
     Mutant(
-      name: name, position: SourcePosition(file: "M.md", line: 7), step: tasks.steps[1],
+      name: name, position: SourcePosition(file: "M.md", line: 7), step: tasksChapter.steps[1],
       kind: ruleID.map { .mutant(rule: $0) } ?? .variant)
   }
 
@@ -17,7 +17,7 @@ import Testing
   private func grade(
     _ rules: [String?], expected: String = "1", actual: String = "2"
   ) -> Certifier.Grade {
-    let results = zip(tasks.steps, rules).map { step, rule in
+    let results = zip(tasksChapter.steps, rules).map { step, rule in
       let violation = rule.map {
         RuleViolation(
           Rule($0, "The rule.", section: "§1"), "It failed.", expected: expected, actual: actual)
@@ -28,8 +28,8 @@ import Testing
   }
 
   @Test func `only the expected step and rule kill a mutant`() {
-    func status(_ ruleID: String?, _ rules: [String?]) -> Certificate.Status {
-      Certificate(of: mutant("m", breaks: ruleID), graded: grade(rules)).status
+    func status(_ ruleID: String?, _ rules: [String?]) -> MutationResult.Status {
+      MutationResult(mutant: mutant("m", brokenRule: ruleID), grade: grade(rules)).status
     }
     #expect(status("1.2.a", [nil, "1.2.a"]) == .killed)
     #expect(status("1.2.a", [nil, nil]) == .survived)
@@ -43,7 +43,8 @@ import Testing
     let skipped = StepResult(
       step: optionalStep, status: .todo, unimplementedStep: optionalStep.heading)
     #expect(
-      Certificate(of: mutant("m", breaks: nil), graded: .results([skipped])).status == .accepted)
+      MutationResult(mutant: mutant("m", brokenRule: nil), grade: .results([skipped])).status
+        == .accepted)
   }
 
   @Test(arguments: [
@@ -53,9 +54,9 @@ import Testing
   func `a failure must show different expected and actual values`(
     _ expected: String, _ actual: String, _ flaw: String?
   ) {
-    let result = Certificate(
-      of: mutant("m", breaks: "1.2.a"),
-      graded: grade([nil, "1.2.a"], expected: expected, actual: actual))
+    let result = MutationResult(
+      mutant: mutant("m", brokenRule: "1.2.a"),
+      grade: grade([nil, "1.2.a"], expected: expected, actual: actual))
     #expect(result.problem == flaw.map { "was killed, but the message for 1.2.a \($0)" })
     #expect([result].summary.contains("1 had an unclear failure message") == (flaw != nil))
   }
@@ -64,24 +65,25 @@ import Testing
   func `only a crash or a timeout may omit the expected and actual values`(
     _ status: StepResult.Status, _ isOK: Bool
   ) {
-    let result = StepResult(step: tasks.steps[1], status: status)
-    let mutantResult = Certificate(
-      of: mutant("m", breaks: status.rawValue), graded: .results([result]))
+    let result = StepResult(step: tasksChapter.steps[1], status: status)
+    let mutantResult = MutationResult(
+      mutant: mutant("m", brokenRule: status.rawValue), grade: .results([result]))
     #expect(mutantResult.status == .killed)
     #expect(mutantResult.isSuccess == isOK)
   }
 
   @Test func `the matrix shows each mutant's steps, followed by the problems`() {
     let results = [
-      Certificate(of: mutant("killed", breaks: "1.2.a"), graded: grade([nil, "1.2.a"])),
-      Certificate(of: mutant("survivor", breaks: "1.2.a"), graded: grade([nil, nil])),
-      Certificate(
-        of: mutant("typo", breaks: "1.2.a"), graded: .doesNotCompile("cannot find 'x' in scope")),
-      Certificate(
-        of: mutant("correct", breaks: nil), graded: grade(Array(repeating: nil, count: 10))),
+      MutationResult(mutant: mutant("killed", brokenRule: "1.2.a"), grade: grade([nil, "1.2.a"])),
+      MutationResult(mutant: mutant("survivor", brokenRule: "1.2.a"), grade: grade([nil, nil])),
+      MutationResult(
+        mutant: mutant("typo", brokenRule: "1.2.a"),
+        grade: .doesNotCompile("cannot find 'x' in scope")),
+      MutationResult(
+        mutant: mutant("correct", brokenRule: nil), grade: grade(Array(repeating: nil, count: 10))),
     ]
     #expect(
-      results.matrix(of: tasks, style: .plain) == [
+      results.killMatrix(for: tasksChapter, style: .plain) == [
         "01 Tasks",
         "  mutants   1.1  1.2  1.3  1.4  1.5  1.6  1.7  1.8  1.9  1.10",
         "  killed      ✓    ✗    ·    ·    ·    ·    ·    ·    ·     ·",
@@ -98,7 +100,8 @@ import Testing
       results.summary
         == "1 of 3 mutants killed by the expected rule, 1 of 1 variants accepted; 1 survived; "
         + "1 didn't compile.")
-    let narrow = results.matrix(of: tasks, style: TextStyle(width: 60, usesColor: false))
+    let narrow = results.killMatrix(
+      for: tasksChapter, style: TextStyle(width: 60, usesColor: false))
     #expect(narrow[3...4] == ["  killed", "    ✓    ✗    ·    ·    ·    ·    ·    ·    ·     ·"])
   }
 }

@@ -3,7 +3,8 @@ import Tracing
 
 /// A kind of fault that leaves evidence in a trace.
 enum ObservedFault: Hashable, Sendable {
-  case crash, powerFailure, pause, partition, lostMessage, duplicateMessage, lateMessage, lostAnswer
+  case crash, powerFailure, pause, partition, lostMessage, duplicateMessage, lateMessage,
+    lostResponse
 }
 
 extension RecordedRun {
@@ -12,8 +13,8 @@ extension RecordedRun {
     var observed: Set<ObservedFault> = []
     var sendTimes: [Int: Int] = [:]
     var resumeTimes: [ServerID: Int] = [:]
-    for event in moments {
-      let traceEvent = event.event
+    for event in events {
+      let traceEvent = event.traceEvent
       switch traceEvent.kind {
       case .crashed: observed.insert(traceEvent.detail == "power" ? .powerFailure : .crash)
       case .paused: observed.insert(.pause)
@@ -32,14 +33,14 @@ extension RecordedRun {
       default: break
       }
     }
-    if !lostAnswers.isEmpty { observed.insert(.lostAnswer) }
+    if !lostResponses.isEmpty { observed.insert(.lostResponse) }
     return observed
   }
 
   /// The acknowledgments of numbered commands that the client retried anyway.
-  var lostAnswers: [Moment] {
-    let requests: [Moment] = moments.all(.submitted)
-    return moments.acknowledgments.filter { answer in
+  var lostResponses: [RecordedEvent] {
+    let requests: [RecordedEvent] = events.all(.submitted)
+    return events.acknowledgments.filter { answer in
       guard answer.command.hasPrefix("once ") else { return false }
       return requests.contains { $0.position > answer.position && $0.command == answer.command }
     }
@@ -49,9 +50,9 @@ extension RecordedRun {
   var reordersMessages: Bool {
     var highestDelivered: [[ServerID?]: Int] = [:]
     var seen: Set<Int> = []
-    for event in moments.all(.delivered) {
-      guard let number = event.event.number, seen.insert(number).inserted else { continue }
-      let link: [ServerID?] = [event.event.peer, event.event.server]
+    for event in events.all(.delivered) {
+      guard let number = event.traceEvent.number, seen.insert(number).inserted else { continue }
+      let link: [ServerID?] = [event.traceEvent.peer, event.traceEvent.server]
       if number < highestDelivered[link, default: 0] { return true }
       highestDelivered[link] = number
     }
@@ -59,25 +60,27 @@ extension RecordedRun {
   }
 
   /// Whether the run has no faults and only one leader.
-  var isCalm: Bool { faults.isEmpty && moments.elections.count == 1 }
+  var isFaultFreeWithOneLeader: Bool { faults.isEmpty && events.elections.count == 1 }
 
   /// Whether there are faults, and the leadership changes at least once.
-  var isTurbulent: Bool { !faults.isEmpty && moments.elections.count > 1 }
+  var hasFailover: Bool { !faults.isEmpty && events.elections.count > 1 }
 
   /// Whether a new leader takes over during faults and still acknowledges a write.
   var servesClientsDespiteFaults: Bool {
-    guard isTurbulent else { return false }
-    return !after(moments.elections[1]).acknowledgments.isEmpty
+    guard hasFailover else { return false }
+    return !after(events.elections[1]).acknowledgments.isEmpty
   }
 
   /// Whether the largest possible minority is down for the whole run.
-  var lacksMinority: Bool {
-    let outages: [Period] = crashes.filter { $0.start.event.time == 0 && $0.after.isEmpty }
+  var hasMinorityDown: Bool {
+    let outages: [Period] = crashes.filter {
+      $0.start.traceEvent.time == 0 && $0.laterEvents.isEmpty
+    }
     return !outages.isEmpty && outages.count == (servers.count - 1) / 2
   }
 }
 
-extension ScenarioPromise {
+extension ScenarioExpectation {
   /// The faults that each chapter's `random` scenario lists in its doc comment.
   ///
   /// Chapter 8's comment doesn't list any faults, but its plan uses the same kinds as chapter 3's.
@@ -85,7 +88,7 @@ extension ScenarioPromise {
     3: [.crash, .pause, .partition, .lostMessage, .duplicateMessage, .lateMessage],
     4: [.crash, .pause, .partition, .lostMessage, .duplicateMessage, .lateMessage],
     5: [.crash, .powerFailure, .lostMessage, .duplicateMessage, .lateMessage],
-    7: [.crash, .pause, .partition, .lostMessage, .lostAnswer],
+    7: [.crash, .pause, .partition, .lostMessage, .lostResponse],
     8: [.crash, .pause, .partition, .lostMessage, .duplicateMessage, .lateMessage],
     9: [.crash, .partition, .lostMessage, .duplicateMessage, .lateMessage],
   ]
