@@ -6,9 +6,8 @@ extension LivePage {
   /// Serves a page on `port`, or on any free port if `port` is 0.
   ///
   /// - Throws: `WorkbookError` if the port is unavailable.
-  static func serving(
-    _ mode: Mode, port: Int, command: @escaping CommandHandler
-  ) throws -> LivePage {
+  static func serving(_ mode: Mode, port: Int, command: @escaping CommandHandler) throws -> LivePage
+  {
     do {
       return try LivePage(mode, port: port, rng: SystemRandomNumberGenerator(), command: command)
     } catch let error where error.isAddressInUse {

@@ -28,10 +28,7 @@ public struct Check: Sendable {
   }
 
   /// Creates a check whose body may return a summary of its coverage, shown when the step passes.
-  package init(
-    _ rule: Rule, call: String,
-    body: @escaping @Sendable () throws -> String?
-  ) {
+  package init(_ rule: Rule, call: String, body: @escaping @Sendable () throws -> String?) {
     self.rule = rule
     self.call = call
     preparation = nil

@@ -66,8 +66,7 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
     return .milliseconds(whole) + .nanoseconds(Int64(nanoseconds))
   }
 
-  private static func parseActions(_ verb: String, _ words: [String], serverCount: Int)
-    -> [Action]?
+  private static func parseActions(_ verb: String, _ words: [String], serverCount: Int) -> [Action]?
   {
     switch verb {
     case "kill": return parseServers(words, serverCount)?.map(Action.kill)

@@ -32,9 +32,8 @@ extension Catalog {
 
   /// Returns a step's mutants, its chapter's variants and the reference solution. Each entry is
   /// graded on that step only.
-  static func entries(
-    for step: Step, chapter: Chapter, in context: CommandContext
-  ) throws -> [Item] {
+  static func entries(for step: Step, chapter: Chapter, in context: CommandContext) throws -> [Item]
+  {
     try entries(of: [chapter], in: context) { all in
       all.filter { $0.step == step || $0.isVariant } + [.reference(for: chapter)]
     }.map { item in

@@ -91,9 +91,7 @@ extension SimulatedHost {
   }
 
   /// Persists the server's state, and then responds to the client.
-  fileprivate func finishSubmission(
-    _ outcome: Outcome, requestID: Int, server: isolated Server
-  ) {
+  fileprivate func finishSubmission(_ outcome: Outcome, requestID: Int, server: isolated Server) {
     guard !incarnation.hasEnded else { return }
     machine.save(observe(server, recordsChange: true))
     incarnation.respond(.answered(outcome), requestID: requestID)

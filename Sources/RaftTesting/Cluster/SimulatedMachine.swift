@@ -29,9 +29,7 @@ final class SimulatedMachine: @unchecked Sendable {
   /// The number of messages that the server sends before it crashes, if a crash is scheduled.
   var messagesUntilCrash: Int?
 
-  init(
-    id: ServerID, serverType: any RaftServer.Type, disk: PersistentState, cluster: Cluster
-  ) {
+  init(id: ServerID, serverType: any RaftServer.Type, disk: PersistentState, cluster: Cluster) {
     self.id = id
     self.disk = disk
     self.serverType = serverType

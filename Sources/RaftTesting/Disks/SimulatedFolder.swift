@@ -39,9 +39,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   private var suspendedOperations: [UnsafeContinuation<Void, Never>] = []
   private var isReleased = false
 
-  public init(
-    _ contents: DiskContents = DiskContents(), simulation: Simulation, seed: UInt64 = 0
-  ) {
+  public init(_ contents: DiskContents = DiskContents(), simulation: Simulation, seed: UInt64 = 0) {
     self.contents = contents
     self.simulation = simulation
     rng = SeededGenerator(seed: seed ^ 0xF01D)

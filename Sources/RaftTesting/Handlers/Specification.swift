@@ -68,9 +68,7 @@ final class AnyTransition: Sendable {
   /// Returns the rules of `step` that apply to this transition.
   let rules: @Sendable (_ step: Int) -> [Rule]
 
-  init<Server, Call>(
-    _ transition: Transition<Call>, handler: Specification<Server>.Handler<Call>
-  ) {
+  init<Server, Call>(_ transition: Transition<Call>, handler: Specification<Server>.Handler<Call>) {
     let handlerStep = handler.step(transition)
     (call, output) = (transition.call, transition.output)
     (before, after) = (transition.before, transition.after)

@@ -22,8 +22,7 @@ package struct HeartbeatChecks<State: RaftServer> {
     _ name: String, _ statement: String, section: String = "§5.2",
     _ body: @escaping @Sendable (CheckContext) throws -> Void
   ) -> Check {
-    Check(
-      "\(step).\(name)", statement, section: section, call: "heartbeatIntervalElapsed()", body)
+    Check("\(step).\(name)", statement, section: section, call: "heartbeatIntervalElapsed()", body)
   }
 
   package var sendsOnlyAsLeader: Check {

@@ -64,9 +64,7 @@ extension ModelCluster {
   /// Tries to elect `candidate` with as few votes as possible, and returns whether it won.
   ///
   /// The candidate keeps any votes that it already has, and asks `voters`, in order, for more.
-  package mutating func elect(
-    _ candidate: ServerID, term: Term, voters: [ServerID]
-  ) -> Bool {
+  package mutating func elect(_ candidate: ServerID, term: Term, voters: [ServerID]) -> Bool {
     if let leaderTerm = leaderTerms[term] { return leaderTerm.leader == candidate }
     var next = self
     guard let request = next.startElection(candidate, term: term), next[candidate].term == term

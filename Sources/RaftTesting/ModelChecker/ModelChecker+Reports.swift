@@ -3,9 +3,7 @@ internal import Platform
 internal import Tracing
 
 extension ModelChecker {
-  func violation(_ counterexample: Counterexample, properties: ClusterProperties)
-    -> RuleViolation
-  {
+  func violation(_ counterexample: Counterexample, properties: ClusterProperties) -> RuleViolation {
     let origin =
       "model checking (\(setup.name)); the shortest path has \(counterexample.stepCount) steps"
     var violation = properties.violation(

@@ -82,8 +82,7 @@ package struct RedisReader {
   }
 
   /// Reads the body of a bulk string whose header has already been parsed.
-  mutating func bulkContent(at index: inout Int, length: Int) throws(MalformedDataError)
-    -> [UInt8]?
+  mutating func bulkContent(at index: inout Int, length: Int) throws(MalformedDataError) -> [UInt8]?
   {
     let end = index + length
     guard end + 2 <= bytes.count else {

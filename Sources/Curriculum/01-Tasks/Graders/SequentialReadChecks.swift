@@ -4,8 +4,7 @@ internal import Grading
 /// Step 1.1: reading files one at a time.
 extension TasksChecks {
   @Checks static var sequentialReadChecks: [Check] {
-    Checks.defaults(
-      call: #"readInTurn(["a", "b", "c"])"#, section: "chapter 1, Sequential awaits")
+    Checks.defaults(call: #"readInTurn(["a", "b", "c"])"#, section: "chapter 1, Sequential awaits")
 
     Check("1.1.one-at-a-time", "Each read starts when the previous read finishes.") { check in
       try runScenario(seeds: 3, durations: ["b": .seconds(2)]) { state, env in

@@ -50,8 +50,7 @@ extension Chapter {
       .clusters(MembershipScenario.allCases.map { .init($0.rawValue, servers: $0.clusterSizes) }),
       "your chapter 10 servers, with membership changes"),
     suggestions: [
-      .init(
-        "simulate 10 --faults replaced --open", "every original server gets replaced"),
+      .init("simulate 10 --faults replaced --open", "every original server gets replaced"),
       .init("finale --chapter 10", "five servers are replaced while clients keep writing"),
     ])
 }
