@@ -58,7 +58,7 @@ import Testing
   private func changedSteps(_ path: String, _ old: String, _ new: String) -> [[String]] {
     let tasks = Curriculum.chapters[0]
     let steps = ChangedSteps(
-      [.init(path: path, old: old, new: new)], graderRoots: [tasks: ["Sources/Raft"]])
+      [.init(path: path, oldText: old, newText: new)], graderRoots: [tasks: ["Sources/Raft"]])
     return [steps.directSteps, steps.indirectSteps].map {
       tasks.steps.filter($0.contains).map(\.number)
     }

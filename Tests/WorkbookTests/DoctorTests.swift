@@ -12,9 +12,10 @@ import Testing
   private func info(_ change: (inout SystemInfo) -> Void = { _ in }) -> SystemInfo {
     var info = SystemInfo(
       machine: MachineInfo(processor: "Abacus 7", cores: 2, memory: 8 << 30, system: "macOS 26.2"),
-      isMac: true, swift: "Apple Swift version 6.3 (swiftlang-6.3.0.1 clang-1700)",
+      isMac: true, swiftVersionOutput: "Apple Swift version 6.3 (swiftlang-6.3.0.1 clang-1700)",
       requiredSwiftVersion: "6.3",
-      developerFolder: "/Library/Developer/CommandLineTools", git: "git version 2.50.1",
+      developerFolder: "/Library/Developer/CommandLineTools",
+      gitVersionOutput: "git version 2.50.1",
       freeDiskBytes: 100_000_000_000, root: home.appendingPathComponent("raft"), home: home,
       isWritable: true)
     change(&info)
