@@ -47,7 +47,7 @@ extension Optional: Describable where Wrapped: Describable {
 }
 
 extension Set: Describable where Element == ServerID {
-  package var shortDescription: String { listed }
+  package var shortDescription: String { isEmpty ? "none" : listed }
 }
 
 extension Dictionary: Describable where Key == ServerID, Value == LogIndex {

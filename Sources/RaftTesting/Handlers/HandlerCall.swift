@@ -60,7 +60,7 @@ package struct VoteReplyCall: HandlerCall {
   }
 
   package var narration: String {
-    "\(peer) \(reply.voteGranted ? "granted" : "rejected") a vote request from term \(request.term)"
+    "\(peer) \(reply.voteGranted ? "granted" : "rejected") its term \(request.term) vote request"
   }
 
   package var shortDescription: String {
@@ -95,7 +95,7 @@ package struct AppendReplyCall: HandlerCall {
   }
 
   package var narration: String {
-    "\(peer) \(reply.success ? "accepted" : "rejected") AppendEntries from term \(request.term)"
+    "\(peer) \(reply.success ? "accepted" : "rejected") its AppendEntries for term \(request.term)"
   }
 
   package var shortDescription: String {

@@ -63,9 +63,10 @@ extension String {
 extension Array {
   /// Returns the elements on one line, omitting the middle of a long array.
   package func abbreviated(as describe: (Element) -> String) -> String {
-    guard count > 6 else { return map(describe).joined(separator: " ") }
-    let first = prefix(3).map(describe).joined(separator: " ")
-    return "\(first) … \(describe(self[count - 1])) (\(count) in all)"
+    let parts = map(describe)
+    if count > 1, Set(parts).count == 1 { return "\(parts[0]) (\(count) times)" }
+    guard count > 6 else { return parts.joined(separator: ", ") }
+    return "\(parts.prefix(3).joined(separator: ", ")), …, \(parts[count - 1]) (\(count) in all)"
   }
 }
 

@@ -70,8 +70,8 @@ package struct HeartbeatChecks<State: RaftServer> {
               recipient == id
                 ? "\(id) sent a heartbeat to itself."
                 : "\(id) sent a heartbeat to \(recipient), which isn't a peer.",
-              expected: "sent to \(harness.peers.listed)",
-              actual: "sent to \(Set(harness.recipients).listed)")
+              expected: "heartbeats to \(harness.peers.listed)",
+              actual: "heartbeats to \(Set(harness.recipients).listed)")
           }
         }
       }
@@ -88,7 +88,7 @@ package struct HeartbeatChecks<State: RaftServer> {
           await harness.makeLeader()
           await harness.run(until: .milliseconds(1_200))
           try expectEveryPeerReached(
-            harness, check, "\(id) was leader for over a second without sending to every peer.")
+            harness, check, "\(id) led for over a second, but didn't send every peer a heartbeat.")
           for sent in harness.sentAppendEntries {
             try check.expect(
               "\(id) is the leader in term 4, but sent \(sent.peer) an incorrect heartbeat.",
@@ -162,8 +162,8 @@ package struct HeartbeatChecks<State: RaftServer> {
   ) throws {
     let recipients = Set(harness.recipients)
     try check.expect(
-      recipients == Set(harness.peers), summary, expected: "sent to \(harness.peers.listed)",
-      actual: "sent to \(recipients.listed)")
+      recipients == Set(harness.peers), summary, expected: "heartbeats to \(harness.peers.listed)",
+      actual: "heartbeats to \(recipients.listed)")
   }
 
   private func checkMessages(
@@ -175,7 +175,7 @@ package struct HeartbeatChecks<State: RaftServer> {
       throw check.violation(
         "\(context) S1 then sent \(sent.peer) a request that doesn't match its state as leader.",
         [Fact("S1's log", log.fullDescription)],
-        expected: "term \(term), leader S1 and a slice of its log, or no request",
+        expected: "no request, or one from S1 for term \(term) that matches its log",
         actual: sent.message.fullDescription)
     }
   }

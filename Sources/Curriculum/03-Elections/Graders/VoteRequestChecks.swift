@@ -136,7 +136,7 @@ extension ElectionsChecks {
         await harness.runElection(until: .seconds(1))
         let report = await harness.server.report
         try check.expect(
-          "S1 has no peers, so it should have won term 1 without sending any requests.",
+          "S1 has no peers, but it didn't win term 1 without sending any requests.",
           equal: ComparedValue("role", expected: .leader, actual: report.role) { $0.rawValue },
           ComparedValue("currentTerm", expected: 1, actual: report.currentTerm),
           ComparedValue("requests to", expected: [], actual: harness.recipients) { $0.listed })
@@ -162,7 +162,7 @@ extension ElectionsChecks {
           let isCounted = time == 40 ? report.role == .leader : report.votes.count == votes.count
           try check.expect(
             isCounted,
-            "S1 had votes from \(votes.listed) after \(time) ms, but hadn't counted them all.",
+            "After \(time) ms, \(votes.listed) had voted for S1, but it hadn't counted every vote.",
             expected: time == 40 ? "leader" : "votes from \(votes.listed)",
             actual: time == 40 ? report.role.rawValue : "votes from \(report.votes.listed)")
         }
@@ -182,7 +182,7 @@ extension ElectionsChecks {
             (report.role == .leader) == shouldWin,
             shouldWin
               ? "S2 granted the deciding vote in election \(round), but S1 didn't win."
-              : "S2 denied the deciding vote in election \(round), but S1 won.",
+              : "S1 needed S2's vote in election \(round), but won without it.",
             [Fact("S1 after", report.shortDescription)],
             expected: shouldWin ? "leader" : "candidate", actual: report.role.rawValue)
           await harness.deliver(RequestVote(term: report.currentTerm.next, candidateID: 3))
@@ -228,8 +228,8 @@ extension ElectionsChecks {
           guard let effect = harness.timers.election.takeEffect() else { return }
           throw check.violation(
             wins
-              ? "After S1 stepped down, an old vote request failed and changed its election timer."
-              : "S1 changed its election timer after S2 denied its vote and S3 timed out.",
+              ? "S1 stepped down, then changed its election timer when an old vote request failed."
+              : "S1 changed its election timer after S2 rejected it and S3 timed out.",
             expected: "election timer unchanged", actual: "election timer \(effect)")
         }
       }

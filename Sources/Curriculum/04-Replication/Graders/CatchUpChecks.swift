@@ -57,7 +57,7 @@ extension ReplicationChecks {
           let repeatedIndex = harness.repeatedProbe(to: 2)
           if repeatedIndex == nil, followers.peers(differingFrom: log).isEmpty { return }
           let facts = [
-            Fact("history", "S2 had \(matchCount) matching entries. Replies took \(delay) ms."),
+            Fact("history", "The logs matched to index \(matchCount). Replies took \(delay) ms."),
             Fact("prevLogIndex sent", harness.prevLogIndexes(sentTo: 2)),
           ]
           guard let repeatedIndex else {

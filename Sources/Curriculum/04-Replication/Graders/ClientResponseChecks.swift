@@ -262,9 +262,8 @@ extension ReplicationChecks {
     for command in commands {
       if let answer = answers[command], clients[command] == .applied(answer) { continue }
       let log = await harness.uncompacted(harness.log)
-      let missingResult =
-        log.entries.contains { $0.command == command }
-        ? "a result (S1 hasn't applied the entry)" : "a result (S1 hasn't appended the command)"
+      let missingStep = log.entries.contains { $0.command == command } ? "applied" : "appended"
+      let missingResult = "the store's answer (but S1 never \(missingStep) the command)"
       throw check.violation(
         clients.summarizeWrongOutcome(of: command),
         [Fact("history", history), Fact("S1's log", log.fullDescription)],

@@ -167,7 +167,7 @@ extension ClusterHarness {
     let minCopies = commands.count * (servers.count - 1)
     guard copies <= minCopies * 2 else {
       throw Rule.efficiency.violation(
-        "\(leader) resent too many entries. Its 10 sequential commands need \(minCopies) copies.",
+        "\(leader) sent too many entries for 10 sequential commands; \(minCopies) would be enough.",
         expected: "at most \(minCopies * 2) entries sent", actual: "\(copies) entries sent")
     }
   }

@@ -101,7 +101,7 @@ extension ClusterHarness {
     throw Rule.catchesUp.violation(
       "\(lost[0].leader) accepted commands while it had no quorum. Other entries were committed "
         + "at those indexes, but the old entries were never removed.",
-      serverFacts, expected: "old entries on no server",
+      serverFacts, expected: "no old entries on any server",
       actual: "old entries on \(servers.filter(hasLostEntries).listed)")
   }
 

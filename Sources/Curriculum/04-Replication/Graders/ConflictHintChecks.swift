@@ -117,7 +117,7 @@ extension ReplicationChecks {
           + "\(maxRejections - 1) terms.",
         [Fact("S1's log", log.fullDescription), Fact("S2's log", peerLog.fullDescription)],
         expected: "a matching prevLogIndex within \(maxRejections + 1) rounds",
-        actual: "no match at indexes \(harness.prevLogIndexes(sentTo: 2))")
+        actual: "no match after trying \(harness.prevLogIndexes(sentTo: 2))")
     }
   }
 }

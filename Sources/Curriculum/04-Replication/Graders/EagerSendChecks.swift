@@ -111,7 +111,7 @@ extension ReplicationChecks {
       let sent = harness.appendEntries(to: peer, since: start)
       if sent.contains(where: { $0.message.lastIndex >= index }) { continue }
       throw check.violation(
-        "S1 didn't send \(peer) a command before the next heartbeat, with \(inFlight) in flight.",
+        "With \(inFlight) in flight, S1 didn't send \(peer) a command before the next heartbeat.",
         [Fact("S1's log", await harness.log.fullDescription)],
         expected: "a request with the entry at index \(index)",
         actual: sent.isEmpty ? "no request" : sent.abbreviated(as: \.message.fullDescription))

@@ -133,7 +133,7 @@ extension ReplicationChecks {
         }
         try check.expect(
           lastRequest.prevLogIndex == 0 && !lastRequest.entries.isEmpty,
-          "S2 rejected a request for each of S1's entries (at least \(count)), but S1 never "
+          "S2 rejected one request for every entry in S1's log (\(count) or more), but S1 never "
             + "backtracked to the first entry.",
           expected: "prevLogIndex 0 and the entries after it", actual: lastRequest.fullDescription)
         await harness.deliver(RequestVote(term: lastRequest.term.next, candidateID: 3))
