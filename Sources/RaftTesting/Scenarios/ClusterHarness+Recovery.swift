@@ -27,7 +27,7 @@ extension ClusterHarness {
     while cluster.now < end, !cluster.hasFailures {
       attempts += 1
       let leader = try await waitForLeader(when, rule: rule)
-      let proposal = await cluster.propose(Command("in the end \(attempts)"), to: leader)
+      let proposal = await cluster.propose(Command("last write \(attempts)"), to: leader)
       guard case .accepted(let index, let term)? = proposal else {
         await cluster.run(for: .milliseconds(10))
         continue
