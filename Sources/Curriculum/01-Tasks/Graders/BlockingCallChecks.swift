@@ -63,7 +63,8 @@ extension TasksChecks {
       try runScenario(seeds: 3, missing: ["a"]) { state, env in
         let outcome = await env.outcome { try await state.load("a") }
         try check.expect(
-          outcome, throws: .noSuchFile("a"), "File a is missing, but load didn't throw that error.")
+          outcome, throws: .noSuchFile("a"),
+          "File a is missing, but load didn't propagate the error.")
       }
     }
 

@@ -53,7 +53,7 @@ extension TasksChecks {
           let outcome = await env.outcome { try await state.readAtOnce("a", "b", "c") }
           try check.expect(
             outcome, throws: .noSuchFile(missing),
-            "File \(missing) is missing, but the caller didn't get that error.")
+            "File \(missing) is missing, but the caller didn't get the read's error.")
         }
       }
     }
@@ -107,7 +107,7 @@ extension TasksChecks {
       await env.sleepIgnoringCancellation(.seconds(1))
       try check.expect(
         inFlight.isEmpty,
-        "The call didn't wait for its canceled reads, which take 500 ms to close.",
+        "The call didn't wait for its canceled reads, which take 500 ms to clean up.",
         [outcome.fact], expected: "no reads in flight", actual: "still reading \(files(inFlight))")
     }
   }

@@ -81,7 +81,7 @@ extension TasksChecks {
               : "The value was already set, but fulfill(with: \(number)) returned true.")
         }
         try check.expectReturned(
-          await state.value(), 7, "A later call changed what value() returns.")
+          await state.value(), 7, "A later call to fulfill(with:) changed the value.")
       }
     }
 
@@ -147,7 +147,7 @@ extension TasksChecks {
     guard let winningValue = winners.values.first, winners.values.count == 1 else {
       throw check.violation(
         "In this interleaving, fulfill(with:) didn't return true exactly once.",
-        expected: "returns true once", actual: "returns true \(winners.values.count) times")
+        expected: "1 call returns true", actual: "\(winners.values.count) calls return true")
     }
     let expected = Array(repeating: winningValue, count: waiters)
     try check.expect(

@@ -114,9 +114,9 @@ extension TasksChecks {
           try await env.clock.sleep(for: .milliseconds(2300))
           let context = "The consumer \(isCancelled ? "was canceled" : "left its loop")"
           try check.expect(
-            "\(context) after receiving 98, but the countdown kept running.",
+            "\(context) after receiving the number 98, but the countdown kept running.",
             equal: ComparedValue(
-              "sleeping tasks", expected: 0, actual: env.simulation.sleepingTaskCount))
+              "tasks asleep:", expected: 0, actual: env.simulation.sleepingTaskCount))
           // In a canceled task, a sleep throws immediately. A loop that ignores the error spins.
           let extraSleeps = clock.sleepCount.value - initialSleepCount
           try check.expect(

@@ -10,7 +10,7 @@ extension TasksChecks {
 
     Check(
       "1.8.in-time", "A value produced before the deadline is returned immediately.",
-      call: "withDeadline(.milliseconds(1_500)) { 7, after 1.2 s }"
+      call: "withDeadline(.milliseconds(1_500)) { /* returns 7 after 1.2 s */ }"
     ) { check in
       // Even a very long limit must be honored.
       try runScenario(seeds: 1) { state, env in
@@ -34,7 +34,7 @@ extension TasksChecks {
 
     Check(
       "1.8.own-error", "If the operation fails before the deadline, its own error propagates.",
-      call: "withDeadline(.seconds(3)) { throws NoSuchFile, after 1 s }"
+      call: "withDeadline(.seconds(3)) { /* throws NoSuchFile after 1 s */ }"
     ) { check in
       // An operation can throw CancellationError on its own, with no cancellation or timeout.
       for error in [WorkbookError.noSuchFile("a") as any Error, CancellationError()] {
@@ -55,7 +55,7 @@ extension TasksChecks {
 
     Check(
       "1.8.exceeded", "If the deadline passes first, the call throws DeadlineExceeded.",
-      call: "withDeadline(.seconds(1)) { 7, after 3 s }"
+      call: "withDeadline(.seconds(1)) { /* returns 7 after 3 s */ }"
     ) { check in
       for behavior in SimulatedOperation.CancellationBehavior.allCases {
         try runScenario(seeds: 5) { state, env in
@@ -84,7 +84,7 @@ extension TasksChecks {
 
     Check(
       "1.8.cancels-loser", "At the deadline, the operation is canceled and the caller resumes.",
-      call: "withDeadline(.seconds(1)) { 7, after 9 s }"
+      call: "withDeadline(.seconds(1)) { /* returns 7 after 9 s */ }"
     ) { check in
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(9))
@@ -104,7 +104,7 @@ extension TasksChecks {
 
     Check(
       "1.8.awaits-loser", "The operation finishes before withDeadline returns or throws.",
-      call: "withDeadline(.seconds(1)) { 7, after 9 s; 500 ms to clean up if canceled }"
+      call: "withDeadline(.seconds(1)) { /* takes 9 s, or 500 ms to clean up if canceled */ }"
     ) { check in
       for limit in [1, 3] {
         try runScenario(seeds: 5) { try await checkAwaitsOperation(limit: limit, $0, $1, check) }
@@ -113,7 +113,7 @@ extension TasksChecks {
 
     Check(
       "1.8.leaves-nothing", "Once the call returns or throws, no task is waiting for the deadline.",
-      call: "withDeadline(.seconds(60)) { 7, after 1 s }"
+      call: "withDeadline(.seconds(60)) { /* returns 7 after 1 s */ }"
     ) { check in
       try runWithSeeds(5) { simulation in
         let env = TasksEnvironment(simulation)
@@ -144,7 +144,7 @@ extension TasksChecks {
 
     Check(
       "1.8.cancelled", "Canceling the caller cancels the operation. It doesn't count as a timeout.",
-      call: "withDeadline(.seconds(3)) { 7, after 2 s }, canceled at 1 s,"
+      call: "withDeadline(.seconds(3)) { /* returns 7 after 2 s */ }, canceled at 1 s,"
     ) { check in
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(2))
@@ -225,6 +225,6 @@ extension TasksChecks {
     await env.waitUntilIdle()
     try check.expect(
       "\(event), but a task was still waiting for the 60 s deadline.",
-      equal: ComparedValue("sleeping tasks", expected: 0, actual: env.simulation.sleepingTaskCount))
+      equal: ComparedValue("tasks asleep:", expected: 0, actual: env.simulation.sleepingTaskCount))
   }
 }

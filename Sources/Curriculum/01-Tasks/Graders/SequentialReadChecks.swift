@@ -81,7 +81,7 @@ extension TasksChecks {
       try runScenario(seeds: 1) { state, env in
         let result = try await state.readInTurn([])
         try check.expect(
-          "readInTurn([]) read or returned something.",
+          "readInTurn was given no names, but it read a file or returned a nonempty array.",
           equal: ComparedValue("returns", expected: [], actual: result),
           ComparedValue("reads", expected: [], actual: env.reads.map(\.name)))
       }
@@ -99,7 +99,7 @@ extension TasksChecks {
       let expected = [["c", "a", "b"], ["b", "c"], ["a"]].map(contents)
       let namesRead = env.reads.map(\.name).sorted()
       try check.expect(
-        "Two concurrent calls and a later third call didn't each read and return their own files.",
+        "In three calls, two of them concurrent, the reads or the results got mixed up.",
         [Fact("calls", "[c, a, b] and [b, c], then [a]")],
         equal: ComparedValue("returns", expected: expected, actual: result),
         ComparedValue(

@@ -43,7 +43,7 @@ extension TasksChecks {
             let name = part.map { "Piece \($0) of \(pieces)" } ?? "The serial part"
             try check.expect(
               count == 2, "\(name) didn't run once per measurement.", expected: "runs twice",
-              actual: count == 1 ? "runs once" : "runs \(count) times")
+              actual: count == 0 ? "never runs" : count == 1 ? "runs once" : "runs \(count) times")
           }
         }
       }
@@ -75,11 +75,12 @@ extension TasksChecks {
         try measureJob(pieces: 7, workers: workers) { job, _ in
           let peaks = job.peakConcurrency.sorted()
           guard peaks.count == 2, peaks[0] <= 1, peaks[1] <= workers else {
-            let run = (peaks.first ?? 0) > 1 ? "one worker" : "\(workers) workers"
+            let isSingleWorker = (peaks.first ?? 0) > 1
+            let run = isSingleWorker ? "one worker" : "\(workers) workers"
             throw check.violation(
               "The run with \(run) had too many pieces running at once.",
-              expected: "at most 1 and \(workers) pieces at a time",
-              actual: "\(list(peaks.map { "\($0)" })) pieces at a time")
+              expected: "at most \(isSingleWorker ? "1 piece" : "\(workers) pieces") at a time",
+              actual: "\((isSingleWorker ? peaks.first : peaks.last) ?? 0) pieces at a time")
           }
         }
       }
@@ -93,7 +94,8 @@ extension TasksChecks {
         try measureJob(pieces: pieces, workers: workers) { job, _ in
           let expected = [Duration.milliseconds(serialTime), .milliseconds(parallelTime)]
           func describe(_ durations: [Duration]) -> String {
-            list(zip(durations, ["1 worker", "\(workers)"]).map { "\(format($0)) with \($1)" })
+            let labels = ["1 worker", workers == 1 ? "1 worker" : "\(workers) workers"]
+            return list(zip(durations, labels).map { "\(format($0)) with \($1)" })
           }
           try check.expect(
             job.runDurations == expected, "The run times show that the workers weren't kept busy.",
@@ -114,7 +116,7 @@ extension TasksChecks {
           let result = try await [state.measuredSpeedup(of: jobs[1], workers: 2), first]
           try check.expect(
             abs(result[0] - 1.5) <= 1e-9 && abs(result[1] - 1.8) <= 1e-9,
-            "In round \(number) of measuring two jobs concurrently, the speedups were wrong.",
+            "Measuring two jobs concurrently gave the wrong speedups (attempt \(number) of 2).",
             expected: "returns 1.5 and 1.8", actual: "returns \(list(result.map { "\($0)" }))")
         }
       }
@@ -122,7 +124,7 @@ extension TasksChecks {
         try measureJob(pieces: pieces) { job, result in
           try check.expect(
             abs(result - expected) <= 1e-9,
-            "The result isn't the ratio of the run times, \(list(job.runDurations.map(format))).",
+            "The result isn't the ratio of the run times (\(list(job.runDurations.map(format)))).",
             expected: "returns \(expected)", actual: "returns \(result)")
         }
       }

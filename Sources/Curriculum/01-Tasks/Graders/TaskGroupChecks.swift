@@ -79,7 +79,7 @@ extension TasksChecks {
         for read in env.reads where read.name != "b" {
           try check.expect(
             read.wasCanceled && read.end.map({ $0 <= .seconds(1) + .nanoseconds(1) }) ?? false,
-            "File b failed at 1 s, but the read of file \(read.name) wasn't canceled then.",
+            "Reading file b failed at 1 s, but the read of file \(read.name) wasn't canceled then.",
             [outcome.fact], expected: "canceled at 1 s",
             actual: read.wasCanceled
               ? "canceled at \(read.end.map(format) ?? "a later time")" : "not canceled")
@@ -100,7 +100,7 @@ extension TasksChecks {
         await env.sleepIgnoringCancellation(.seconds(1))
         try check.expect(
           pending.isEmpty,
-          "The canceled call didn't wait for its reads, which take 500 ms to close.",
+          "The canceled call didn't wait for its reads, which take 500 ms to clean up.",
           [outcome.fact], expected: "no reads in flight", actual: "still reading \(files(pending))")
       }
     }
@@ -112,7 +112,7 @@ extension TasksChecks {
     Check("1.3.none", "An empty array causes no reads and returns [].", call: "readAll([])") {
       check in
       try runScenario(seeds: 1) { state, _ in
-        try check.expectReturned(await state.readAll([]), [], "readAll([]) returned something.")
+        try check.expectReturned(await state.readAll([]), [], "readAll([]) didn't return [].")
       }
     }
   }

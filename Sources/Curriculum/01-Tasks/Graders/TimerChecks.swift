@@ -126,9 +126,7 @@ extension TasksChecks {
         let recorder = ActionRecorder(env)
         let initialCount = try await raceWithTimer(
           recorder: recorder, callName: "stopTimer()", env: env
-        ) {
-          $0.stopTimer()
-        }
+        ) { $0.stopTimer() }
         try check.expect(
           recorder.times.count == initialCount,
           "A 3 s timer was stopped at 3 s, after its sleep ended but before it fired. "
@@ -260,8 +258,9 @@ private struct ActionRecorder: Sendable {
       return times.isEmpty ? "never fires" : "fires at \(list)"
     }
     guard times != expected else { return }
-    var problem = expected.isEmpty ? "Its action ran anyway." : "The action didn't run on schedule."
-    if times.isEmpty { problem = "The action never ran." }
+    var problem = times.isEmpty ? "The action never ran." : "The action didn't run on schedule."
+    if times.count > expected.count { problem = "The action ran too many times." }
+    if expected.isEmpty { problem = "Its action ran anyway." }
     throw check.violation(
       "\(context) \(problem)", expected: describe(expected), actual: describe(times))
   }

@@ -7,7 +7,7 @@ extension TasksChecks {
   @Checks static var yieldingChecks: [Check] {
     Checks.defaults(section: "chapter 1, Yielding")
 
-    Check("1.5.total", "The result is the sum of all the chunks.", call: "sum(of 23 chunks)") {
+    Check("1.5.total", "The result is the sum of all the chunks.", call: "sum(chunks)") {
       check in
       try runScenario(seeds: 3) { state, env in
         let total = try await state.sum(ChunkRecorder(env: env).chunks(23))
@@ -34,7 +34,7 @@ extension TasksChecks {
     Check(
       "1.5.gives-way",
       "The task suspends at least every \(maxChunksPerTurn) chunks so that other tasks can run.",
-      call: "sum(of 40 chunks)"
+      call: "sum(chunks), with 40 chunks,"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ChunkRecorder(env: env)
@@ -52,7 +52,7 @@ extension TasksChecks {
     // after each chunk, but the next task in the queue computes another chunk.
     Check(
       "1.5.between", "Other tasks run between the chunks, not after all of them.",
-      call: "sum(of 100 chunks)"
+      call: "sum(chunks), with 100 chunks,"
     ) { check in
       // Use only the in-order schedule. A random schedule could starve the other task by chance.
       try runScenario(seeds: 1) { state, env in
@@ -71,7 +71,7 @@ extension TasksChecks {
 
     Check(
       "1.5.stops", "A canceled sum throws CancellationError within \(maxChunksPerTurn) chunks.",
-      call: "sum(of 40 chunks), canceled partway through,"
+      call: "sum(chunks), canceled partway through,"
     ) { check in
       // Cancel at many points, or code that checks only every tenth chunk could pass by luck.
       for number in [10] + Array(1...30) {

@@ -100,6 +100,6 @@ extension CounterChecks {
     let index = actual.indices.first { actual[$0] != $0 + 1 } ?? 0
     try check.expect(
       "Task \(actual[index]) acquired the lock before task \(index + 1), which had waited longer.",
-      equal: ComparedValue("order", expected: expected, actual: actual, describe: list))
+      equal: ComparedValue("held by tasks", expected: expected, actual: actual, describe: list))
   }
 }

@@ -58,7 +58,7 @@ extension CounterChecks {
       try check.runOnce { simulation in
         let run = await IncrementRun(state: makeState(), simulation: simulation, tasks: 1)
         try check.expect(
-          run.pauseCounts == [1], "A single increment called pause() \(run.pauseCounts[0]) times.",
+          run.pauseCounts == [1], "A single increment didn't call pause() exactly once.",
           expected: "1 call to pause()", actual: "\(run.pauseCounts[0]) calls to pause()")
       }
       try check.runOnce { simulation in
@@ -67,7 +67,7 @@ extension CounterChecks {
         if let task = run.pauseCounts.firstIndex(where: { $0 != 1 }) {
           throw check.violation(
             "With three concurrent increments, task \(task + 1) didn't pause exactly once.",
-            expected: "calls per task 1, 1, 1", actual: "calls per task \(list(run.pauseCounts))")
+            expected: "pause counts 1, 1, 1", actual: "pause counts \(list(run.pauseCounts))")
         }
         try check.expect(
           run.duration >= .seconds(1), "The increment returned before its 1 s pause had finished.",
@@ -102,7 +102,7 @@ extension CounterChecks {
           state: makeState(), simulation: simulation, tasks: tasks, pause: pause)
         try check.expect(
           run.returnValues.sorted() == Array(1...tasks),
-          "\(tasks) calls didn't return each of the values 1 through \(tasks).",
+          "\(tasks) concurrent increments returned duplicate or incorrect values.",
           expected: "returns \(list(Array(1...tasks))) in any order",
           actual: "returns \(list(run.returnValues))")
         if let value = run.impossibleValue {
@@ -140,7 +140,7 @@ extension CounterChecks {
         }
         try check.expect(
           "Tasks 2 and 3 pause for only 1 s, but they waited for task 1's 3 s pause.",
-          equal: ComparedValue("tasks done at 2 s:", expected: 2, actual: finishedCount))
+          equal: ComparedValue("tasks finished by 2 s:", expected: 2, actual: finishedCount))
       }
     }
   }

@@ -35,7 +35,7 @@ extension CounterChecks {
       try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
         await addSamples(1, to: ledger)
-        try expectTotal(check, ledger, 11, "Adding a sample of 1 to 10 gave the wrong total.")
+        try expectTotal(check, ledger, 11, "Adding 1 to a total of 10 gave the wrong result.")
       }
     }
 
@@ -45,13 +45,13 @@ extension CounterChecks {
           let ledger = Ledger(simulation, balances: [1: 10])
           let count = await addSamples(1, to: ledger, fails: fails)[0].evaluationCount.value
           try check.expect(
-            "A sample was evaluated \(count) times.",
-            equal: ComparedValue("evaluations", expected: 1, actual: count))
+            count == 0 ? "The sample was never evaluated." : "The sample was evaluated repeatedly.",
+            equal: ComparedValue("evaluation count", expected: 1, actual: count))
         }
       }
     }
 
-    Check("2.8.holds", "Only the task that holds the lock reads or writes the total.") { check in
+    Check("2.8.holds", "Only the lock's holder reads or writes the total (account 1).") { check in
       try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
         await addSamples(1, to: ledger)
@@ -75,8 +75,8 @@ extension CounterChecks {
           if !fails { problem = "threw an error" }
           try check.expect(
             errors.value == expected, "\(context), but add \(problem).",
-            expected: "throws \(expected.first ?? "nothing")",
-            actual: "throws \(errors.value.first ?? "nothing")")
+            expected: expected.first.map { "throws \($0)" } ?? "returns normally",
+            actual: errors.value.first.map { "throws \($0)" } ?? "returns normally")
         }
       }
     }
@@ -140,7 +140,7 @@ extension CounterChecks {
         try expectTotal(check, ledger, 10, "\(context), but the total changed.")
         try check.expect(
           !errors.value.isEmpty, "\(context), but add didn't throw.",
-          expected: "throws CancellationError()", actual: "throws nothing")
+          expected: "throws CancellationError()", actual: "returns normally")
         await addSamples(1, state: state, to: ledger)
         try expectTotal(check, ledger, 11, "\(context), and the next add gave the wrong total.")
       }
@@ -157,7 +157,7 @@ extension CounterChecks {
             didThrow ? "It threw, but the total changed." : "It returned with the wrong total."
           try expectTotal(
             check, ledger, didThrow ? 10 : 11,
-            "Task 1 was canceled while adding 1 to 10. \(problem)")
+            "Task 1 was canceled while adding 1 to a total of 10. \(problem)")
         }
       }
     }

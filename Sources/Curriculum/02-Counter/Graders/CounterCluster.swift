@@ -165,7 +165,7 @@ extension CounterCluster {
       guard newCount < oldCount else { continue }
       report(
         "\(id)'s count for \(other) decreased from \(oldCount) to \(newCount).",
-        expected: "\(other): at least \(oldCount)", actual: "\(other): \(newCount)")
+        expected: "count at least \(oldCount)", actual: "count \(newCount)")
     }
     lastSeenCounters.value[id] = counters
     for (other, count) in counters where other != id {
@@ -173,7 +173,7 @@ extension CounterCluster {
       guard count > trueCount else { continue }
       report(
         "\(id)'s count for \(other) is \(count), but \(other) has only reached \(trueCount).",
-        expected: "\(other): at most \(trueCount)", actual: "\(other): \(count)")
+        expected: "count at most \(trueCount)", actual: "count \(count)")
     }
   }
 

@@ -68,7 +68,7 @@ final class Ledger: Sendable {
     let held = holders.value.sorted { $0.key < $1.key }
     try check.expect(
       held.isEmpty, summary, expected: "no locks held",
-      actual: held.map { "task \($0.value) holds account \($0.key)" }.joined(separator: ", "))
+      actual: held.map { "account \($0.key) locked by task \($0.value)" }.joined(separator: ", "))
   }
 
   func expectNoDeadlock(_ check: CheckContext, _ summary: String) throws {
@@ -162,7 +162,7 @@ extension Ledger {
 
   fileprivate func write(_ balance: Int, to number: Int, _ task: Int) async {
     if accessTime > .zero { try? await simulation.clock.sleep(for: accessTime) }
-    requireLock(number, task, "wrote")
+    requireLock(number, task, "wrote to")
     storedBalances.value[number] = balance
     record(task, "writes account \(number): \(balance)")
   }

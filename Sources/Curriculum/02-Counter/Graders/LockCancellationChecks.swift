@@ -142,7 +142,7 @@ extension CounterChecks {
       let problem =
         monitor.overlap.value == nil ? "it kept waiting" : "it continued as if it held the lock"
       throw check.violation(
-        "\(context), but \(problem).", expected: expected, actual: "returns normally")
+        "\(context), but \(problem).", expected: expected, actual: "acquires the lock")
     }
     try check.expect(
       failure.error == "\(CancellationError())" && failure.time == .seconds(2),
@@ -159,7 +159,7 @@ extension CounterChecks {
       otherTask.map { "task \($0) also left the queue" } ?? "the others got the lock out of order"
     throw check.violation(
       "Task \(number) was canceled while waiting, but \(problem).",
-      expected: "order \(list(order))", actual: "order \(list(monitor.acquisitionOrder.value))",
-      function: "leaveQueue")
+      expected: "held by tasks \(list(order))",
+      actual: "held by tasks \(list(monitor.acquisitionOrder.value))", function: "leaveQueue")
   }
 }

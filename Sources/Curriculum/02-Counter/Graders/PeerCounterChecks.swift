@@ -83,11 +83,11 @@ extension CounterChecks {
           await state.receive(Count.Reply(value: value), from: 3)
           let counters = await state.counters
           for peer in [ServerID(2), 3] where counters[peer] != 5 {
-            let message = peer == 2 ? "Count(\(value)) from S2" : "Count.Reply(\(value)) from S3"
+            let message = peer == 2 ? "Count(\(value) from S2)" : "Count.Reply(\(value)) from S3"
             throw check.violation(
               "S1's count for \(peer) was 5, but a stale message changed it.",
-              [Fact("received", message)], expected: "\(peer): 5",
-              actual: "\(peer): \(counters[peer] ?? 0)", function: peer == 3 ? replyHandler : nil)
+              [Fact("received", message)], expected: "count 5",
+              actual: "count \(counters[peer] ?? 0)", function: peer == 3 ? replyHandler : nil)
           }
         }
       }
@@ -169,9 +169,9 @@ extension CounterChecks {
           for (second, peer, value) in [(1, ServerID(3), 8), (2, 4, 9), (3, 2, 7)]
           where observed[second]?[peer] != value {
             throw check.violation(
-              "\(peer) replied at \(second) s, but S1 still hadn't recorded that 500 ms later.",
-              [Fact("S1 after", list(observed[second] ?? [:]))], expected: "\(peer): \(value)",
-              actual: "\(peer): \(observed[second]?[peer] ?? 0)")
+              "\(peer) replied at \(second) s, but S1 hadn't recorded its count 500 ms later.",
+              [Fact("S1 after", list(observed[second] ?? [:]))], expected: "count \(value)",
+              actual: "count \(observed[second]?[peer] ?? 0)")
           }
         }
       }

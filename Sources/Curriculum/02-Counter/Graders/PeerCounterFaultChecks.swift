@@ -20,9 +20,9 @@ extension CounterChecks {
         let counters = await state.counters
         try check.expect(
           "S2 was unreachable, and S1 ended the exchange with the wrong counts for its peers.",
-          equal: ComparedValue("S2:", expected: 0, actual: counters[2] ?? 0),
-          ComparedValue("S3:", expected: 8, actual: counters[3] ?? 0),
-          ComparedValue("S4:", expected: 9, actual: counters[4] ?? 0))
+          equal: ComparedValue("count for S2:", expected: 0, actual: counters[2] ?? 0),
+          ComparedValue("count for S3:", expected: 8, actual: counters[3] ?? 0),
+          ComparedValue("count for S4:", expected: 9, actual: counters[4] ?? 0))
         try check.expect(
           network.sentRequests.count == 3,
           "S2 was unreachable, and S1 didn't send to each of its peers exactly once.",

@@ -22,7 +22,7 @@ extension CounterChecks {
     ) { check in
       let range = try predictedRange(tasks: 0)
       try check.expect(
-        "With no tasks, the counter can only end at 0.",
+        "finalValues(tasks: 0) predicts a value other than 0.",
         equal: ComparedValue("returns", expected: 0...0, actual: range))
     }
 
@@ -64,12 +64,12 @@ extension CounterChecks {
         let returned = Fact("returned", "\(range)")
         if range.contains(extreme.value) {
           throw check.violation(
-            "No interleaving of \(taskCount) leaves the counter at \(bound(range)).",
+            "With \(taskCount), no interleaving leaves the counter at \(bound(range)).",
             [Fact("tried", describeSearch(tasks: tasks, runs.count)), returned], expected: expected,
             actual: actual)
         }
         var violation = check.violation(
-          "With \(taskCount), the interleaving below leaves the counter at \(extreme.value).",
+          "With \(taskCount), the interleaving below ends at \(extreme.value), outside your range.",
           [returned], expected: expected, actual: actual)
         violation.trace = extreme.trace
         throw violation

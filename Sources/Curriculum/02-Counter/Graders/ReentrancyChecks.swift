@@ -60,7 +60,7 @@ extension CounterChecks {
           state: makeState(), simulation: simulation, limit: 3, answers: [true])
         try check.expect(
           run.requestCounts == [1], "A single increment didn't ask for permission exactly once.",
-          expected: "asks once", actual: "asks \(run.requestCounts[0]) times")
+          expected: "1 request", actual: "\(run.requestCounts[0]) requests")
         try check.expect(
           "The counter was below its limit and permission was granted, but the increment failed.",
           equal: ComparedValue("returns", expected: true, actual: run.returnValues[0]),
@@ -69,8 +69,8 @@ extension CounterChecks {
       try forEachBoundedRun(check) { run in
         if let task = run.requestCounts.firstIndex(where: { $0 > 1 }) {
           throw check.violation(
-            "With \(run.answers.count) concurrent increments, task \(task + 1) asked repeatedly.",
-            expected: "asks at most once", actual: "asks \(run.requestCounts[task]) times")
+            "Task \(task + 1) of \(run.answers.count) asked for permission more than once.",
+            expected: "at most 1 request", actual: "\(run.requestCounts[task]) requests")
         }
       }
     }
@@ -98,7 +98,7 @@ extension CounterChecks {
       @Sendable func verify(_ run: BoundedIncrementRun) throws {
         try check.expect(
           run.value <= run.limit,
-          "\(run.answers.count) concurrent tasks pushed the counter past its limit.",
+          "\(run.answers.count) concurrent tasks exceeded the limit of \(run.limit).",
           expected: "value at most \(run.limit)", actual: "value \(run.value)")
       }
       try forEachBoundedRun(check, verify)
@@ -122,7 +122,7 @@ extension CounterChecks {
     Check("2.3.counts", "A call returns true if and only if it incremented the counter.") { check in
       try forEachBoundedRun(check) { run in
         try check.expect(
-          "\(run.successCount) calls returned true, but the counter ended at \(run.value).",
+          "The counter's final value doesn't match the number of calls that returned true.",
           [Fact("returned", run.returnValues.map { "\($0)" }.joined(separator: ", "))],
           equal: ComparedValue("value", expected: run.successCount, actual: run.value))
       }
@@ -134,7 +134,7 @@ extension CounterChecks {
         let expected = min(run.limit, run.answers.count { $0 })
         try check.expect(
           run.value >= expected,
-          "A task with permission was rejected, although the limit was \(run.limit).",
+          "A task had permission and the limit was \(run.limit), but its increment didn't happen.",
           expected: "value \(expected)", actual: "value \(run.value)")
       }
     }
@@ -143,8 +143,7 @@ extension CounterChecks {
       try check.runOnce { simulation in
         let run = await BoundedIncrementRun(
           state: makeState(), simulation: simulation, limit: 10,
-          answers: Array(repeating: true, count: 10),
-          delay: .seconds(1))
+          answers: Array(repeating: true, count: 10), delay: .seconds(1))
         try check.expect(
           run.duration <= .seconds(1),
           "Ten concurrent tasks asked for permission one at a time, taking 1 s each.",
@@ -162,7 +161,7 @@ extension CounterChecks {
           return await state.value
         }
         try check.expect(
-          "Tasks 2 and 3 get permission after 1 s, but they waited for task 1, which takes 3 s.",
+          "Tasks 2 and 3 needed only 1 s to get permission, but waited for task 1, which took 3 s.",
           equal: ComparedValue("value at 2 s:", expected: 2, actual: earlyValue))
       }
     }
@@ -185,7 +184,7 @@ extension CounterChecks {
         let value = await state.value
         try check.expect(
           "Alternating calls to the two increment methods didn't share one counter.",
-          [Fact("calls", "increment(pausing:), increment(upTo: 2), and both again with limit 3")],
+          [Fact("calls", "increment(pausing:) and increment(upTo:) in turn, with limits 2 and 3")],
           equal: ComparedValue("returns", expected: ["1", "true", "3", "false"], actual: results) {
             $0.joined(separator: ", ")
           }, ComparedValue("value", expected: 3, actual: value))

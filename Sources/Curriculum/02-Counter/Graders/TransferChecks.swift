@@ -81,8 +81,7 @@ extension CounterChecks {
           try ledger.expectNoMisuse(check)
           try expectOutcome(
             results, requests.map { _ in .returned(true) }, ledger: ledger, balances: finalBalances,
-            check, "\(requests.count) concurrent transfers with enough funds gave the wrong result."
-          )
+            check, "\(requests.count) concurrent, fully funded transfers gave the wrong result.")
         }
       }
     }
@@ -181,7 +180,7 @@ extension CounterChecks {
   ) throws {
     try check.expect(
       summary(),
-      equal: ComparedValue("transfer", expected: expected, actual: results, describe: describe),
+      equal: ComparedValue("transfer by", expected: expected, actual: results, describe: describe),
       balances(of: ledger, expected: expectedBalances))
   }
 
@@ -190,10 +189,10 @@ extension CounterChecks {
   }
 
   static func describe(_ balances: [Int: Int]) -> String {
-    list(balances.sorted { $0.key < $1.key }.map(\.value))
+    balances.sorted { $0.key < $1.key }.map { "\($1) in account \($0)" }.joined(separator: ", ")
   }
 
   static func describe(_ results: [TransferResult]) -> String {
-    results.map(\.description).joined(separator: ", ")
+    results.enumerated().map { "task \($0 + 1) \($1)" }.joined(separator: ", ")
   }
 }
