@@ -1,16 +1,5 @@
 internal import Foundation
 
-extension LivePage {
-  /// The kind of cluster that a live page shows.
-  public enum Mode: Sendable {
-    /// Servers that run as real processes. The page's state lists their status in `servers`.
-    case cluster
-    /// A finished simulation that the page plays back. The page's state holds the latest `run`
-    /// number and whether the most recent simulation failed.
-    case simulation
-  }
-}
-
 extension LivePage.Mode {
   var templateValues: [String: Data] {
     let sharedScript = PackageResources.elements_js

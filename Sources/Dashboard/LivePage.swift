@@ -10,6 +10,15 @@ internal import Synchronization
 /// It therefore checks the `Host` and `Origin` headers, and commands require a token that only the
 /// dashboard knows. Mutable state is confined to the event loop's thread.
 public final class LivePage: @unchecked Sendable {
+  /// The kind of cluster that a live page shows.
+  public enum Mode: Sendable {
+    /// Servers that run as real processes. The page's state lists their status in `servers`.
+    case cluster
+    /// A finished simulation that the page plays back. The page's state holds the latest `run`
+    /// number and whether the most recent simulation failed.
+    case simulation
+  }
+
   /// The outcome of a command, with the lines to show the user.
   public struct CommandResult: Sendable {
     let succeeded: Bool
@@ -38,7 +47,9 @@ public final class LivePage: @unchecked Sendable {
   private let token: String
   private var rng: any RandomNumberGenerator
   private var port: ClientPort?
-  private var streams: [ObjectIdentifier: EventStream] = [:]
+  private var streams: [ObjectIdentifier: EventStream] = [:] {
+    didSet { viewerCount.store(streams.count, ordering: .relaxed) }
+  }
   private var state = "{}"
   private var trace: String?
 
@@ -119,15 +130,18 @@ public final class LivePage: @unchecked Sendable {
 // MARK: - Requests
 
 extension LivePage {
-  private typealias ResponseHandler = @Sendable (HTTPResponse) -> Void
+  private typealias Responder = @Sendable (HTTPResponse) -> Void
 
-  private func handle(_ request: HTTPRequest, then respond: @escaping ResponseHandler) {
+  private func handle(_ request: HTTPRequest, then respond: @escaping Responder) {
     do throws(HTTPResponse) {
       try checkHostAndOrigin(of: request)
       switch (request.path, request.method) {
       case ("/", "GET"): respond(pageResponse())
       case ("/events", "GET"): respond(try eventStreamResponse())
-      case ("/trace", "GET"): respond(try traceResponse())
+      case ("/trace", "GET"):
+        guard let trace else { throw .error(.notFound, "No trace is available.") }
+        let body = HTTPResponse.Body.text(trace, type: "application/jsonl; charset=utf-8")
+        respond(HTTPResponse(.ok, body, headers: Self.securityHeaders))
       case ("/command", "POST"): try runCommand(request, respond)
       case ("/", _), ("/events", _), ("/trace", _):
         throw .error(.methodNotAllowed, "This path supports only GET.", allowedMethods: "GET")
@@ -169,12 +183,6 @@ extension LivePage {
     "Cross-Origin-Resource-Policy: same-origin",
   ]
 
-  private func traceResponse() throws(HTTPResponse) -> HTTPResponse {
-    guard let trace else { throw .error(.notFound, "No trace is available.") }
-    return HTTPResponse(
-      .ok, .text(trace, type: "application/jsonl; charset=utf-8"), headers: Self.securityHeaders)
-  }
-
   private func eventStreamResponse() throws(HTTPResponse) -> HTTPResponse {
     guard streams.count < Self.maxViewers else {
       throw .error(.unavailable, "\(streams.count) pages are already open. Close one and retry.")
@@ -182,16 +190,11 @@ extension LivePage {
     let stream = EventStream(initialEvent: state)
     let key = ObjectIdentifier(stream)
     streams[key] = stream
-    viewerCount.store(streams.count, ordering: .relaxed)
-    stream.onEnd = { [weak self] in
-      guard let self else { return }
-      streams[key] = nil
-      viewerCount.store(streams.count, ordering: .relaxed)
-    }
+    stream.onEnd = { [weak self] in self?.streams[key] = nil }
     return HTTPResponse(.ok, .events(stream), headers: Self.securityHeaders)
   }
 
-  private func runCommand(_ request: HTTPRequest, _ respond: @escaping ResponseHandler)
+  private func runCommand(_ request: HTTPRequest, _ respond: @escaping Responder)
     throws(HTTPResponse)
   {
     guard request.headers["x-workbook-token"] == token else {
@@ -204,9 +207,8 @@ extension LivePage {
     }
     Task { [commandHandler, loop] in
       let result = await commandHandler(line)
-      let body = JSON.object([
-        ("ok", .bool(result.succeeded)), ("said", .array(result.lines.map(JSON.string))),
-      ])
+      let lines = JSON.array(result.lines.map(JSON.string))
+      let body = JSON.object([("ok", .bool(result.succeeded)), ("said", lines)])
       loop.execute { respond(HTTPResponse(.ok, body)) }
     }
   }

@@ -23,8 +23,7 @@ public struct TracePage: Sendable {
   ///
   /// In JSON, "<" occurs only inside strings, where a Unicode escape means the same thing.
   static func escapedForScript(_ json: Data) -> Data {
-    Data(
-      json.split(separator: UInt8(ascii: "<"), omittingEmptySubsequences: false).joined(
-        separator: "\\u003c".utf8))
+    let pieces = json.split(separator: UInt8(ascii: "<"), omittingEmptySubsequences: false)
+    return Data(pieces.joined(separator: "\\u003c".utf8))
   }
 }

@@ -59,9 +59,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     loop.register(self)
   }
 
-  deinit {
-    if phase != .closed { Foundation.close(descriptor) }
-  }
+  deinit { if phase != .closed { Foundation.close(descriptor) } }
 
   /// Returns whether sending has made no progress for more than `timeout` nanoseconds.
   public func isStalled(timeout: Int64, now: Int64) -> Bool {

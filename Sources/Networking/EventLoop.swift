@@ -170,15 +170,11 @@ extension EventLoop {
 
   private func runEndOfTurnCallbacks() {
     guard !endOfTurnCallbacks.isEmpty else { return }
-    let callbacks = endOfTurnCallbacks
-    endOfTurnCallbacks = []
-    for body in callbacks { body() }
+    for body in exchange(&endOfTurnCallbacks, with: []) { body() }
   }
 
   private func flushWrites() {
     guard !pendingWriters.isEmpty else { return }
-    let connections = pendingWriters
-    pendingWriters = []
-    for connection in connections { connection.write() }
+    for connection in exchange(&pendingWriters, with: []) { connection.write() }
   }
 }

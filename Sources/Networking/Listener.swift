@@ -27,9 +27,7 @@ public final class Listener: Pollable, @unchecked Sendable {
     self.address = bound
   }
 
-  deinit {
-    if !isClosed { Foundation.close(descriptor) }
-  }
+  deinit { if !isClosed { Foundation.close(descriptor) } }
 
   public func start() { loop.register(self) }
 

@@ -40,8 +40,7 @@ struct Poller {
   }
 
   mutating func update(_ pollable: any Pollable) {
-    guard let index = pollable.pollIndex else { return }
-    entries[index] = Self.pollEntry(for: pollable)
+    if let index = pollable.pollIndex { entries[index] = Self.pollEntry(for: pollable) }
   }
 
   /// Returns the `poll` entry for an object.

@@ -73,8 +73,7 @@ extension ClusterRunner {
         onFailure: { fail("\($0)", code: $0.exitCode) })
       return try RaftNode(
         Server.self, chapter: chapter, commands, persistence, environment: environment
-      ) {
-        client, peer in
+      ) { client, peer in
         print(#"{"ready":1,"client":"\#(client)","peer":"\#(peer)"}"#)
       }
     }

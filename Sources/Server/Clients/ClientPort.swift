@@ -37,7 +37,7 @@ package final class ClientPort: @unchecked Sendable {
   ) {
     self.listener = listener
     self.limits = limits
-    self.redisHandler = redis
+    redisHandler = redis
     limiter = AdmissionLimiter(maxCount: limits.maxCommandsInFlight)
     self.handler = handler
   }
@@ -234,16 +234,10 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
     case .streaming: break
     case .awaitingResponse(let number, _, _):
       guard now - phaseStart > responseTimeout else { return }
-      respond(to: number, with: .unknownOutcome(after: responseTimeout))
+      let seconds = responseTimeout / 1_000_000_000
+      let message = "Timed out after \(seconds) seconds. The command may or may not take effect."
+      let body = JSON.object([("outcome", .string("unknown")), ("error", .string(message))])
+      respond(to: number, with: HTTPResponse(.gatewayTimeout, body))
     }
-  }
-}
-
-extension HTTPResponse {
-  fileprivate static func unknownOutcome(after nanoseconds: Int64) -> HTTPResponse {
-    let seconds = nanoseconds / 1_000_000_000
-    let message = "Timed out after \(seconds) seconds. The command may or may not take effect."
-    return HTTPResponse(
-      .gatewayTimeout, .object([("outcome", .string("unknown")), ("error", .string(message))]))
   }
 }

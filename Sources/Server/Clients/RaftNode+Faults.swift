@@ -5,9 +5,7 @@ extension RaftNode {
   private static let maxDelayMilliseconds = 10_000
 
   /// Injects a fault (a partition, a delay, a stuck fsync, or an election) or heals the network.
-  func handleFault(_ request: HTTPRequest, _ respond: @escaping ResponseHandler)
-    throws(HTTPResponse)
-  {
+  func handleFault(_ request: HTTPRequest, _ respond: @escaping Responder) throws(HTTPResponse) {
     try validateFaultRequest(request)
     let success = HTTPResponse(.ok, .object([("outcome", .string("ok"))]))
     switch request.path {
@@ -22,16 +20,15 @@ extension RaftNode {
       }
       folder.blockSyncs()
     case "/faults/elect":
-      let timerNotRunning = HTTPResponse.error(
-        .conflict, "\(environment.settings.id)'s election timer isn't running.")
-      return host.triggerElection { respond($0 ? success : timerNotRunning) }
+      let failure = HTTPResponse.error(.conflict, "\(settings.id)'s election timer isn't running.")
+      return host.triggerElection { respond($0 ? success : failure) }
     default: throw .error(.notFound, "Unknown fault. Use cut, slow, sync, elect, or heal.")
     }
     respond(success)
   }
 
   private func validateFaultRequest(_ request: HTTPRequest) throws(HTTPResponse) {
-    guard environment.settings.allowsFaultInjection else {
+    guard settings.allowsFaultInjection else {
       throw .error(.notFound, "Fault injection is disabled. Start the server with --faults.")
     }
     // A browser can't send this header without a CORS preflight, which this server never approves.
@@ -51,8 +48,8 @@ extension RaftNode {
     guard let peers: [ServerID] = Self.decodeField("peers", from: body) else {
       throw .error(.badRequest, #"Expected a body like {"peers":[2,3]}."#)
     }
-    for peer in peers where !environment.settings.peers.contains(peer) {
-      throw .error(.badRequest, "\(peer) is not a peer of \(environment.settings.id).")
+    for peer in peers where !settings.peers.contains(peer) {
+      throw .error(.badRequest, "\(peer) is not a peer of \(settings.id).")
     }
     return Set(peers)
   }

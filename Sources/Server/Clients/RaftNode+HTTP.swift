@@ -2,9 +2,9 @@ internal import Networking
 
 /// The server's HTTP routes: its status and, if enabled, fault injection.
 extension RaftNode {
-  typealias ResponseHandler = @Sendable (HTTPResponse) -> Void
+  typealias Responder = @Sendable (HTTPResponse) -> Void
 
-  func handle(_ request: HTTPRequest, then respond: @escaping ResponseHandler) {
+  func handle(_ request: HTTPRequest, then respond: @escaping Responder) {
     do throws(HTTPResponse) {
       try checkOrigin(of: request)
       if request.path == "/status" {
@@ -22,8 +22,7 @@ extension RaftNode {
   /// Rejects requests from websites that happen to be open in a local browser.
   private func checkOrigin(of request: HTTPRequest) throws(HTTPResponse) {
     guard let origin = request.headers["origin"] else { return }
-    let host = origin.split(separator: "/", omittingEmptySubsequences: true).last.map(String.init)
-    guard let host, Self.isLoopback(host: host) else {
+    guard let host = origin.split(separator: "/").last, Self.isLoopback(host: String(host)) else {
       throw .error(.forbidden, "Cross-origin requests aren't allowed.")
     }
   }

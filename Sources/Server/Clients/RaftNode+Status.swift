@@ -4,41 +4,33 @@ internal import Raft
 extension RaftNode {
   static let maxStatusEntries = 1_000
 
-  func handleStatus(_ request: HTTPRequest, _ respond: @escaping ResponseHandler)
-    throws(HTTPResponse)
-  {
+  func handleStatus(_ request: HTTPRequest, _ respond: @escaping Responder) throws(HTTPResponse) {
+    func parameter(_ name: String, maximum: Int) throws(HTTPResponse) -> Int? {
+      guard let text = request.query[name] else { return nil }
+      guard let number = Int(text), (0...maximum).contains(number) else {
+        throw .error(.badRequest, "\(name) must be a number from 0 to \(maximum).")
+      }
+      return number
+    }
     guard ["GET", "HEAD"].contains(request.method) else {
       throw .error(
         .methodNotAllowed, "/status supports only GET and HEAD.", allowedMethods: "GET, HEAD")
     }
-    let count = try Self.integerParameter("entries", in: request, maximum: Self.maxStatusEntries)
-    let from = try Self.integerParameter("from", in: request, maximum: 1 << 60)
-    let since = try Self.integerParameter("since", in: request, maximum: 1 << 60)
+    let count = try parameter("entries", maximum: Self.maxStatusEntries)
+    let from = try parameter("from", maximum: 1 << 60)
+    let since = try parameter("since", maximum: 1 << 60)
     guard request.query.keys.allSatisfy({ ["entries", "from", "since"].contains($0) }) else {
       throw .error(.badRequest, "/status accepts only the parameters entries, from, and since.")
     }
     host.fetchReport { [self] report in
-      let fields =
-        statusFields(report, entryCount: count, startIndex: from) + trafficFields(since: since)
+      let fields = statusFields(report, count: count, from: from) + trafficFields(since: since)
       respond(HTTPResponse(.ok, .object(fields)))
     }
   }
 
-  private static func integerParameter(
-    _ name: String, in request: HTTPRequest, maximum maxValue: Int
-  ) throws(HTTPResponse) -> Int? {
-    guard let text = request.query[name] else { return nil }
-    guard let number = Int(text), (0...maxValue).contains(number) else {
-      throw .error(.badRequest, "\(name) must be a number from 0 to \(maxValue).")
-    }
-    return number
-  }
-
-  private func statusFields(_ report: ServerReport, entryCount: Int?, startIndex: Int?) -> [(
-    String, JSON
-  )] {
+  private func statusFields(_ report: ServerReport, count: Int?, from: Int?) -> [(String, JSON)] {
     var fields: [(String, JSON)] = [
-      ("server", .number(environment.settings.id.number)), ("chapter", .number(chapter)),
+      ("server", .number(settings.id.number)), ("chapter", .number(chapter)),
       ("role", .string(report.role.rawValue)), ("term", .number(report.currentTerm.number)),
       ("votedFor", JSON(report.votedFor?.number)),
     ]
@@ -48,7 +40,7 @@ extension RaftNode {
         ("commitIndex", .number(report.commitIndex.number)),
         ("lastApplied", .number(report.lastApplied.number)),
         ("lastIndex", .number(report.log.lastIndex.number)),
-        ("log", Self.entriesJSON(log: report.log, count: entryCount, startIndex: startIndex)),
+        ("log", Self.entriesJSON(log: report.log, count: count, startIndex: from)),
       ]
     }
     if host.supportsMembershipChanges {
@@ -79,7 +71,7 @@ extension RaftNode {
     guard let sequence else { return fields }
     let messages = environment.traffic.messages(after: sequence).map { message in
       JSON.object([
-        ("id", .number(message.messageID)), ("from", .number(environment.settings.id.number)),
+        ("id", .number(message.messageID)), ("from", .number(settings.id.number)),
         ("to", .number(message.peer.number)), ("kind", .string(message.kind.request)),
         ("reply", .bool(message.kind.isReply)), ("term", .number(message.term.number)),
         ("lost", .bool(message.loss != nil)),
@@ -89,7 +81,7 @@ extension RaftNode {
     return fields + [("messages", .array(messages))]
   }
 
-  /// Returns up to `count` entries starting at `from`, or the last entries if `from` is nil.
+  /// Returns up to `count` entries starting at `startIndex`, or the last entries if that's nil.
   private static func entriesJSON(log: Log, count: Int?, startIndex: Int?) -> JSON {
     let count = count ?? (startIndex == nil ? 10 : maxStatusEntries)
     let lastIndex = log.lastIndex.number
@@ -114,18 +106,12 @@ extension RaftNode {
     let statistics = environment.storage.statistics
     let meanDuration =
       statistics.fsyncCount == 0 ? 0 : statistics.totalNanoseconds / Int64(statistics.fsyncCount)
+    // Convert nanoseconds to milliseconds with three decimal places.
     let timings = [("mean", meanDuration), ("longest", statistics.maxNanoseconds)]
     return .object([
       ("fsyncs", .number(statistics.fsyncCount)),
       ("saves", .number(environment.outbox.releasedCount)),
-      ("fsyncMilliseconds", .object(timings.map { ($0, .milliseconds($1)) })),
+      ("fsyncMilliseconds", .object(timings.map { ($0, .decimal(Double($1 / 1_000) / 1_000)) })),
     ])
-  }
-}
-
-extension JSON {
-  /// Converts nanoseconds to milliseconds with three decimal places.
-  static func milliseconds(_ nanoseconds: Int64) -> JSON {
-    .decimal(Double(nanoseconds / 1_000) / 1_000)
   }
 }

@@ -23,7 +23,7 @@ package struct HTTPResponse: Error {
 
   /// Returns an error response with `message` in a JSON body.
   ///
-  /// - Parameter allowed: The value of the `Allow` header, for a 405 response.
+  /// - Parameter allowedMethods: The value of the `Allow` header, for a 405 response.
   package static func error(_ status: HTTPStatus, _ message: String, allowedMethods: String? = nil)
     -> Self
   {

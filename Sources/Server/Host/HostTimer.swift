@@ -9,6 +9,8 @@ internal import Tracing
 /// Restarting, stopping, or firing the timer starts a new generation. An expiration takes effect
 /// only if its generation is still current when it reaches the server.
 final class HostTimer: RestartableTimer {
+  typealias ExpiryHandler = @Sendable (HostTimer, _ generation: Int) -> Void
+
   private struct State {
     var generation = 0
     var deadline: Int64?
@@ -28,12 +30,9 @@ final class HostTimer: RestartableTimer {
   let kind: TimerKind
   private let state = Mutex(State())
   private let environment: HostEnvironment
-  private let onExpiry: @Sendable (HostTimer, Int) -> Void
+  private let onExpiry: ExpiryHandler
 
-  init(
-    _ kind: TimerKind, _ environment: HostEnvironment,
-    onExpiry: @escaping @Sendable (HostTimer, _ generation: Int) -> Void
-  ) {
+  init(_ kind: TimerKind, _ environment: HostEnvironment, onExpiry: @escaping ExpiryHandler) {
     self.kind = kind
     self.environment = environment
     self.onExpiry = onExpiry

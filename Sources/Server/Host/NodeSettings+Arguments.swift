@@ -40,39 +40,34 @@ extension NodeSettings {
       id: ServerID(number), servers: servers,
       client: try Self.parseAddress(value("--client"), "--client"),
       folder: URL(fileURLWithPath: try value("--data")))
-    if let text = values["--founders"] { founders = try Self.parseFounders(text, servers: servers) }
-    if let text = values["--election-timeout"] {
-      electionTimeout = try Self.parseTimeoutRange(text)
-    }
+    if let text = values["--founders"] { founders = try parseFounders(text) }
+    if let text = values["--election-timeout"] { electionTimeout = try Self.parseTimeout(text) }
     if let text = values["--heartbeat"] { heartbeatInterval = try Self.parseMilliseconds(text) }
-    trace = try Self.parseTrace(values)
+    try configureTrace(values)
     allowsRemoteAccess = flags.contains("--open")
     logsRoleChanges = flags.contains("--tell")
     allowsFaultInjection = flags.contains("--faults")
     simulatesPowerFailures = flags.contains("--power-cuts")
-    try validateRemoteAccess()
+    if !allowsRemoteAccess, let address = addresses.first(where: { !$0.isLoopback }) {
+      throw WorkbookError(
+        "\(address) is not a loopback address. There are no passwords, so anyone who can reach it "
+          + "can read and write all data. To allow this, add --open.")
+    }
   }
 
-  private static func parseTrace(
-    _ values: [String: String]
-  ) throws(WorkbookError) -> (file: URL, start: Int64?)? {
-    let text = values["--trace-start"]
-    guard let file = values["--trace"] else {
-      if text != nil { throw WorkbookError("--trace-start requires --trace.") }
-      return nil
-    }
-    guard let text else { return (URL(fileURLWithPath: file), nil) }
+  private mutating func configureTrace(_ values: [String: String]) throws(WorkbookError) {
+    if let file = values["--trace"] { trace = (URL(fileURLWithPath: file), nil) }
+    guard let text = values["--trace-start"] else { return }
+    guard trace != nil else { throw WorkbookError("--trace-start requires --trace.") }
     guard let start = Int64(text), start >= 0 else {
       throw WorkbookError("--trace-start: \(text) is not a number of nanoseconds.")
     }
-    return (URL(fileURLWithPath: file), start)
+    trace?.start = start
   }
 
   private static let maxServerCount = 99
 
-  private static func parseFounders(
-    _ text: String, servers: [ServerID: Addresses]
-  ) throws(WorkbookError) -> [ServerID] {
+  private func parseFounders(_ text: String) throws(WorkbookError) -> [ServerID] {
     let numbers = text.split(separator: ",", omittingEmptySubsequences: false).map { Int($0) }
     let founders = numbers.compactMap { $0.map { ServerID($0) } }
     guard founders.count == numbers.count, founders.allSatisfy({ servers[$0] != nil }),
@@ -81,16 +76,6 @@ extension NodeSettings {
       throw WorkbookError("--founders must list servers from --peers, like 1,2,3, but got \(text).")
     }
     return founders.sorted()
-  }
-
-  /// Rejects any address that isn't a loopback address, unless `--open` was given.
-  private func validateRemoteAccess() throws(WorkbookError) {
-    guard !allowsRemoteAccess, let address = addresses.first(where: { !$0.isLoopback }) else {
-      return
-    }
-    throw WorkbookError(
-      "\(address) is not a loopback address. There are no passwords, so anyone who can reach it "
-        + "can read and write all data. To allow this, add --open.")
   }
 
   private var addresses: [SocketAddress] {
@@ -142,7 +127,7 @@ extension NodeSettings {
     return number
   }
 
-  private static func parseTimeoutRange(_ text: String) throws(WorkbookError) -> ClosedRange<Int> {
+  private static func parseTimeout(_ text: String) throws(WorkbookError) -> ClosedRange<Int> {
     let parts = text.split(separator: "-")
     guard parts.count == 2 else {
       throw WorkbookError(

@@ -28,6 +28,9 @@ package final class RaftNode: @unchecked Sendable {
   /// When this server last knew of a leader. Updated only if the configuration can change.
   private(set) var lastLeaderSeenTime = MonotonicClock.nanoseconds
 
+  var settings: NodeSettings { environment.settings }
+  var limits: NodeLimits { environment.limits }
+
   /// Binds the ports and starts the server.
   ///
   /// - Parameters:
@@ -88,7 +91,6 @@ package final class RaftNode: @unchecked Sendable {
     if host.supportsMembershipChanges { host.fetchReport { [self] in updateMembership($0) } }
     peers.sweep(now)
     let isIsolated = hadLostQuorum && peers.hasLostQuorum
-    let limits = environment.limits
     clientPort?.sweep(now, responseTimeout: isIsolated ? limits.isolatedResponseTimeout : nil)
   }
 }

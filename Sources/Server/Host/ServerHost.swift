@@ -66,9 +66,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     storage = environment.storage
     outbox = environment.outbox
     tracer = environment.tracer
-    let onExpiry: @Sendable (HostTimer, Int) -> Void = {
-      host.value?.handleExpiry($0, generation: $1)
-    }
+    let onExpiry: HostTimer.ExpiryHandler = { host.value?.handleExpiry($0, generation: $1) }
     electionTimer = HostTimer(.election, environment, onExpiry: onExpiry)
     heartbeatTimer = HostTimer(.heartbeat, environment, onExpiry: onExpiry)
     self.commands = commands
@@ -248,7 +246,6 @@ extension RaftServer {
     _ command: Command, using execute: @Sendable (isolated Self, Command) async -> Outcome,
     then completion: @Sendable (isolated Self, Outcome) -> Void
   ) async {
-    let outcome = await execute(self, command)
-    completion(self, outcome)
+    completion(self, await execute(self, command))
   }
 }

@@ -16,6 +16,7 @@ final class OutgoingLink: @unchecked Sendable {
   private let peer: ServerID
   private let address: SocketAddress
   private let environment: HostEnvironment
+  private var limits: NodeLimits { environment.limits }
   private var connection: Connection?
   private var queue: SendQueue?
   private var reader = FrameReader()
@@ -59,27 +60,22 @@ final class OutgoingLink: @unchecked Sendable {
   }
 
   func sendRPC(_ rpc: PendingRPC) {
-    guard !isStopped, pendingRPCs.count < environment.limits.maxPendingRPCs else {
+    guard !isStopped, pendingRPCs.count < limits.maxPendingRPCs else {
       return rpc.complete(with: .failure(Unreachable(peer)))
     }
     let requestID = environment.traffic.nextRequestID()
     pendingRPCs[requestID] = rpc
     if unreachableSince == nil { unreachableSince = MonotonicClock.nanoseconds }
-    environment.loop.after(environment.limits.replyTimeout) { [weak self] in
-      self?.timeOut(requestID)
-    }
+    environment.loop.after(limits.replyTimeout) { [weak self] in self?.timeOut(requestID) }
     let isDuplicateSnapshot = snapshotInFlight != nil && rpc.request.base is InstallSnapshot
     let loss = transmit(rpc.request, requestID: requestID)
     environment.traffic.recordSent(rpc.request, requestID, to: peer, loss)
-    if isDuplicateSnapshot { sendHeartbeat(inPlaceOf: rpc.request) }
-  }
-
-  /// Sends a heartbeat that matches any log. Otherwise, the follower's election timer could fire
-  /// while it's installing a snapshot.
-  private func sendHeartbeat(inPlaceOf request: AnyMessage) {
-    guard let leader = request.sender else { return }
-    let heartbeat = AppendEntries(term: request.term, leaderID: leader)
-    sendRPC(PendingRPC(AnyMessage(heartbeat), peer: peer))
+    // Send a heartbeat that matches any log instead. Otherwise, the follower's election timer
+    // could fire while it's installing the snapshot.
+    if isDuplicateSnapshot, let leader = rpc.request.sender {
+      let heartbeat = AppendEntries(term: rpc.request.term, leaderID: leader)
+      sendRPC(PendingRPC(AnyMessage(heartbeat), peer: peer))
+    }
   }
 
   /// Sends a request. Returns the reason if the request is lost, or nil otherwise.
@@ -128,7 +124,7 @@ extension OutgoingLink {
   /// Resets the backoff and connects immediately, because the peer is known to be up.
   func reconnectNow() {
     guard !isEstablished else { return }
-    backoff = environment.limits.backoff.lowerBound
+    backoff = limits.backoff.lowerBound
     connect()
   }
 
@@ -179,10 +175,9 @@ extension OutgoingLink {
   private func scheduleReconnect() {
     guard !isStopped, !isPartitioned else { return }
     attempt += 1
-    let thisAttempt = attempt
     let delay = environment.randomDelay(in: backoff / 2...backoff)
-    backoff = min(backoff * 2, environment.limits.backoff.upperBound)
-    environment.loop.after(delay) { [weak self] in
+    backoff = min(backoff * 2, limits.backoff.upperBound)
+    environment.loop.after(delay) { [weak self, thisAttempt = attempt] in
       guard let self, attempt == thisAttempt else { return }
       connect()
     }
@@ -191,8 +186,8 @@ extension OutgoingLink {
   /// Closes the connection if the handshake is overdue or the peer has stopped reading.
   func sweep(_ now: Int64) {
     guard let connection else { return }
-    let isOverdue = !isEstablished && now - connectStart > environment.limits.handshakeTimeout
-    if isOverdue || connection.isStalled(timeout: environment.limits.stallTimeout, now: now) {
+    let isOverdue = !isEstablished && now - connectStart > limits.handshakeTimeout
+    if isOverdue || connection.isStalled(timeout: limits.stallTimeout, now: now) {
       handleDisconnect()
     }
   }
@@ -220,7 +215,7 @@ extension OutgoingLink {
       isEstablished = true
       unreachableSince = nil
       reader.limit = PeerMessage.maxSize
-      backoff = environment.limits.backoff.lowerBound
+      backoff = limits.backoff.lowerBound
       return true
     case .raft(let requestID, let reply) where isEstablished && reply.kind.isReply:
       let rpc = removeRPC(requestID)

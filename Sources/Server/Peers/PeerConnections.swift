@@ -87,10 +87,8 @@ final class PeerConnections: @unchecked Sendable {
   // MARK: - Incoming connections
 
   private func accept(_ connection: Connection, host: any AnyServerHost) {
-    let handshakeCount = incomingLinks.values.count { $0.peer == nil }
-    guard handshakeCount < environment.limits.maxPendingHandshakes else {
-      return connection.close()
-    }
+    let pendingCount = incomingLinks.values.count { $0.peer == nil }
+    guard pendingCount < environment.limits.maxPendingHandshakes else { return connection.close() }
     let link = IncomingLink(connection, environment, host)
     incomingLinks[ObjectIdentifier(link)] = link
     link.onHello = { [weak self, unowned link] in self?.handleHello(link, $0) }

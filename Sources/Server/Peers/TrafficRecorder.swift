@@ -58,21 +58,17 @@ final class TrafficRecorder: @unchecked Sendable {
     let requester = kind.isReply ? peer : id
     let globalID = Self.messageID(requestID: requestID, requester: requester, isReply: kind.isReply)
     store(message, messageID: globalID, peer: peer, loss: loss)
-    let requestMessageID =
-      kind.isReply
-      ? Self.messageID(requestID: requestID, requester: requester, isReply: false) : nil
-    tracer?.recordSend(message, globalID, to: peer, inReplyTo: requestMessageID, loss)
+    let request = Self.messageID(requestID: requestID, requester: requester, isReply: false)
+    tracer?.recordSend(message, globalID, to: peer, inReplyTo: kind.isReply ? request : nil, loss)
   }
 
   /// Records an incoming reply and whether its RPC was still waiting.
   func recordReceived(_ reply: AnyMessage, _ requestID: Int, from peer: ServerID, isAwaited: Bool) {
     guard let tracer else { return }
-    let replyMessageID = Self.messageID(requestID: requestID, requester: id, isReply: true)
-    guard isAwaited else {
-      return tracer.recordLoss(replyMessageID, from: peer, to: id, .unawaited)
-    }
-    let requestMessageID = Self.messageID(requestID: requestID, requester: id, isReply: false)
-    tracer.recordDelivery(reply, replyMessageID, from: peer, inReplyTo: requestMessageID)
+    let globalID = Self.messageID(requestID: requestID, requester: id, isReply: true)
+    guard isAwaited else { return tracer.recordLoss(globalID, from: peer, to: id, .unawaited) }
+    let request = Self.messageID(requestID: requestID, requester: id, isReply: false)
+    tracer.recordDelivery(reply, globalID, from: peer, inReplyTo: request)
   }
 
   func recordTimeout(_ requestID: Int, peer: ServerID) {

@@ -5,8 +5,7 @@ extension RaftNode {
   ///
   /// Unlike in Redis, the command isn't atomic: another client may see a partial result.
   func submitForEachKey(
-    _ call: RedisCommand.Call,
-    _ operation: (RedisCommand.Call) throws(RedisValue) -> KeyValue.Operation
+    _ call: RedisCommand.Call, _ operation: (_ key: String) -> KeyValue.Operation
   ) throws(RedisValue) {
     let keys = call.arguments.dropFirst()
     guard keys.count == 1 || call.attachSession == nil else {
@@ -21,7 +20,7 @@ extension RaftNode {
       var subcommand = call
       subcommand.arguments = [call.arguments[0], key]
       subcommand.respond = { combiner.add($0) }
-      subcommands.append((subcommand, try operation(subcommand)))
+      subcommands.append((subcommand, operation(try RedisCommand.parseKey(subcommand))))
     }
     for (subcommand, operation) in subcommands {
       do throws(RedisValue) {
@@ -47,10 +46,9 @@ private final class MultiKeyResponse: @unchecked Sendable {
   }
 
   func add(_ response: RedisValue) {
-    if case .integer(let number) = response {
-      existingKeyCount += number
-    } else {
-      errors.append(response)
+    switch response {
+    case .integer(let number): existingKeyCount += number
+    default: errors.append(response)
     }
     responseCount += 1
     if responseCount == keyCount { call.respond(combined) }

@@ -18,8 +18,7 @@ extension RaftNode {
   /// a quorum may not know that it has been replaced.
   func reachableLeader(in report: ServerReport) -> ServerID? {
     guard let leader = report.leader else { return nil }
-    let isReachable =
-      leader == environment.settings.id ? !peers.hasLostQuorum : peers.isConnected(to: leader)
+    let isReachable = leader == settings.id ? !peers.hasLostQuorum : peers.isConnected(to: leader)
     return isReachable ? leader : nil
   }
 
@@ -28,10 +27,8 @@ extension RaftNode {
   /// If there's no leader, the response is delayed until one is elected. Most clients retry only a
   /// few times in quick succession and would give up before an election finishes.
   func redirect(_ call: RedisCommand.Call) {
-    guard rejectedCommands.count < environment.limits.maxPendingCommands else {
-      return call.respond(.noLeader)
-    }
-    let deadline = MonotonicClock.nanoseconds + environment.limits.leaderWaitTimeout
+    guard rejectedCommands.count < limits.maxPendingCommands else { return call.respond(.noLeader) }
+    let deadline = MonotonicClock.nanoseconds + limits.leaderWaitTimeout
     rejectedCommands.append(RejectedCommand(call: call, deadline: deadline))
     if !isPollingForLeader { pollForLeader() }
   }
@@ -60,19 +57,16 @@ extension RaftNode {
   private var blindRedirectTarget: ServerID? {
     let now = MonotonicClock.nanoseconds
     let mayBeRemoved =
-      host.supportsMembershipChanges
-      && now - lastLeaderSeenTime >= environment.limits.leaderWaitTimeout
+      host.supportsMembershipChanges && now - lastLeaderSeenTime >= limits.leaderWaitTimeout
     guard peers.hasLostQuorum || mayBeRemoved, let server = redirectCandidate else { return nil }
     if now - blindRedirects.since > 1_000_000_000 { blindRedirects = (now, 0) }
     blindRedirects.count += 1
-    return blindRedirects.count > environment.limits.maxBlindRedirectsPerSecond ? nil : server
+    return blindRedirects.count > limits.maxBlindRedirectsPerSecond ? nil : server
   }
 
   /// A server that might know the leader. It changes every second in case a server is down.
   var redirectCandidate: ServerID? {
-    let candidates = peers.redirectCandidates.filter {
-      environment.settings.clientAddress(of: $0) != nil
-    }
+    let candidates = peers.redirectCandidates.filter { settings.clientAddress(of: $0) != nil }
     let second = Int(MonotonicClock.nanoseconds / 1_000_000_000)
     return candidates.isEmpty ? nil : candidates[second % candidates.count]
   }
@@ -85,8 +79,8 @@ extension RaftNode {
     }
     // Redirect to this server only if it has just become the leader. Otherwise, a server that
     // wrongly claims to be the leader would cause a redirect loop.
-    guard leader != environment.settings.id || command.hasWaited else { return .noLeader }
-    guard let address = environment.settings.clientAddress(of: leader) else {
+    guard leader != settings.id || command.hasWaited else { return .noLeader }
+    guard let address = settings.clientAddress(of: leader) else {
       return .error("CLUSTERDOWN \(leader) is the leader, but its client address is unknown.")
     }
     let arguments = command.call.arguments

@@ -135,7 +135,10 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     }
     // Let further commands accumulate in the socket so they can be read as one batch.
     connection.isReading = hasCapacity && !isAwaitingAdmission && respondedCount == pipeline.count
-    closeIfDrained()
+    if isClosing, respondedCount == pipeline.count {
+      connection.closeAfterSending()
+      notifyClosed()
+    }
   }
 
   private func dispatch(_ arguments: [[UInt8]], to handler: Handler) {
@@ -173,12 +176,6 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
       respondedCount = 0
     }
     processCommands()
-  }
-
-  private func closeIfDrained() {
-    guard isClosing, respondedCount == pipeline.count else { return }
-    connection.closeAfterSending()
-    notifyClosed()
   }
 
   func sweep(_ now: Int64, responseTimeout: Int64) {

@@ -27,7 +27,7 @@ extension RedisCommand {
           # Server\r
           redis_version:\(RedisTopology.version)\r
           redis_mode:cluster\r
-          tcp_port:\(node.environment.settings.clientListenAddress.port)\r
+          tcp_port:\(node.settings.clientListenAddress.port)\r
           # Clients\r
           connected_clients:\(node.clientPort?.clientCount ?? 0)\r
           # Persistence\r
@@ -111,7 +111,7 @@ private struct RedisTopology {
   let members: [Member]
 
   init(_ node: RaftNode, _ report: ServerReport) {
-    let (settings, peers) = (node.environment.settings, node.peers)
+    let (settings, peers) = (node.settings, node.peers)
     let leader = node.reachableLeader(in: report)
     let localID = settings.id
     self.localID = localID
@@ -158,8 +158,7 @@ private struct RedisTopology {
         .text("replication-offset"), .integer(0), .text("health"), .text("online"),
       ])
     }
-    let slots = RedisValue.array(Self.slotRange)
-    return .array([.map([.text("slots"), slots, .text("nodes"), .array(members)])])
+    return .array([.map([.text("slots"), .array(Self.slotRange), .text("nodes"), .array(members)])])
   }
 
   var nodes: RedisValue {

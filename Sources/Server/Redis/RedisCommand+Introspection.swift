@@ -20,12 +20,10 @@ extension RedisCommand {
       commands: membershipCommands),
     Group(name: "connection", summary: "Manages this connection.", commands: connectionCommands),
     Group(name: "cluster", summary: "Locates the leader.", commands: clusterCommands),
-    Group(
-      name: "server", summary: "Describes the supported commands.", commands: [introspectionCommand]
-    ),
+    Group(name: "server", summary: "Describes the supported commands.", commands: [introspection]),
   ]
 
-  private static let introspectionCommand = RedisCommand("COMMAND [word [words]]", "loading") {
+  private static let introspection = RedisCommand("COMMAND [word [words]]", "loading") {
     _, call throws(RedisValue) in
     guard call.arguments.count > 1 else { return call.respond(.array(all.map(\.commandInfo))) }
     let names = Array(call.arguments[2...])

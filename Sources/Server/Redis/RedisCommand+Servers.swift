@@ -8,10 +8,14 @@ extension RedisCommand {
       guard node.host.supportsMembershipChanges else {
         throw .error("ERR Membership changes require a chapter 10 cluster.")
       }
-      if call.arguments.count == 1 { return node.respondWithServers(call) }
+      if call.arguments.count == 1 {
+        return node.host.fetchReport { report in
+          call.respond(.array(node.servers(in: report).map { .integer($0.number) }))
+        }
+      }
       let numbers = call.arguments.dropFirst().map { Int(String(decoding: $0, as: UTF8.self)) }
       let servers = numbers.compactMap { $0.map { ServerID($0) } }
-      let knownServers = node.environment.settings.servers
+      let knownServers = node.settings.servers
       guard servers.count == numbers.count, servers.allSatisfy({ knownServers[$0] != nil }) else {
         throw .error("ERR Each argument to SERVERS must be the number of a known server.")
       }
@@ -23,16 +27,9 @@ extension RedisCommand {
 extension RaftNode {
   /// Returns the servers in the latest configuration that this server knows of.
   func servers(in report: ServerReport) -> [ServerID] {
-    let settings = environment.settings
     guard host.supportsMembershipChanges else { return settings.servers.keys.sorted() }
     configurationTracker.update(with: report.persistent)
     return configurationTracker.servers
-  }
-
-  func respondWithServers(_ call: RedisCommand.Call) {
-    host.fetchReport { [self] report in
-      call.respond(.array(servers(in: report).map { .integer($0.number) }))
-    }
   }
 
   func changeConfiguration(to servers: [ServerID], _ call: RedisCommand.Call) throws(RedisValue) {
@@ -44,7 +41,7 @@ extension RaftNode {
       pendingCommandCount -= 1
       switch outcome {
       case .applied: call.respond(.ok)
-      case .refused(let leader?) where leader == environment.settings.id:
+      case .refused(let leader?) where leader == settings.id:
         call.respond(.error("TRYAGAIN The change can't start yet. \(advice)"))
       case .refused: redirect(call)
       case .unknown: call.respond(.steppedDown)

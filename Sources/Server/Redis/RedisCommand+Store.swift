@@ -11,17 +11,16 @@ extension RedisCommand {
       try node.submit(try parseSet(call), call)
     },
     RedisCommand("DEL key [key ...]", "write") { node, call throws(RedisValue) in
-      try node.submitForEachKey(call) { call throws(RedisValue) in try .delete(key: parseKey(call))
-      }
+      try node.submitForEachKey(call) { .delete(key: $0) }
     },
     RedisCommand("EXISTS key [key ...]", "readonly", "fast") { node, call throws(RedisValue) in
-      try node.submitForEachKey(call) { call throws(RedisValue) in .get(key: try parseKey(call)) }
+      try node.submitForEachKey(call) { .get(key: $0) }
     },
   ]
 
   private static let maxKeySize = 4 << 10
 
-  private static func parseKey(_ call: Call) throws(RedisValue) -> String {
+  static func parseKey(_ call: Call) throws(RedisValue) -> String {
     guard call.arguments[1].count <= maxKeySize else {
       throw .error("ERR A key can't exceed \(maxKeySize) bytes.")
     }
@@ -88,7 +87,7 @@ extension RaftNode {
   }
 
   func checkCapacity() throws(RedisValue) {
-    guard pendingCommandCount < environment.limits.maxPendingCommands else {
+    guard pendingCommandCount < limits.maxPendingCommands else {
       throw .error("TRYAGAIN \(pendingCommandCount) commands are already pending.")
     }
   }

@@ -60,10 +60,8 @@ extension RedisReader {
     }
     var index = readOffset
     guard let length = partialCommand.nextLength,
-      let argument = try bulkContent(at: &index, length: length)
-    else {
-      return nil
-    }
+      let argument = try bulkBody(at: &index, length: length)
+    else { return nil }
     readOffset = index
     partialCommand.nextLength = nil
     return argument

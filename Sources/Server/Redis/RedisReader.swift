@@ -61,7 +61,7 @@ package struct RedisReader {
       if rest.elementsEqual("-1".utf8) { return .null }
       let length = try Self.parseBulkLength(rest)
       guard index + length - readOffset <= Self.maxCommandSize else { throw Self.tooLongError }
-      return try bulkContent(at: &index, length: length).map(RedisValue.bytes)
+      return try bulkBody(at: &index, length: length).map(RedisValue.bytes)
     case "*":
       let itemCount = try Self.parseInteger(rest, "invalid multibulk length")
       if itemCount == -1 { return .null }
@@ -82,8 +82,7 @@ package struct RedisReader {
   }
 
   /// Reads the body of a bulk string whose header has already been parsed.
-  mutating func bulkContent(at index: inout Int, length: Int) throws(MalformedDataError) -> [UInt8]?
-  {
+  mutating func bulkBody(at index: inout Int, length: Int) throws(MalformedDataError) -> [UInt8]? {
     let end = index + length
     guard end + 2 <= bytes.count else {
       retryThreshold = end + 1 - readOffset

@@ -59,7 +59,7 @@ struct DiskStatistics: Hashable, Sendable {
   /// Records an fsync that took `duration` nanoseconds.
   mutating func recordSync(_ duration: Int64, batchSize saves: Int) {
     fsyncCount += 1
-    self.saveCount += saves
+    saveCount += saves
     totalNanoseconds += duration
     maxNanoseconds = max(maxNanoseconds, duration)
   }

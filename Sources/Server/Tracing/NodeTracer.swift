@@ -124,10 +124,8 @@ final class NodeTracer: Sendable {
     if let loss { recordLoss(messageID, from: id, to: peer, loss) }
   }
 
-  func recordLoss(
-    _ messageID: Int, from sender: ServerID, to receiver: ServerID, _ loss: LossReason
-  ) {
-    add(.lost(messageID, from: sender, to: receiver, loss))
+  func recordLoss(_ messageID: Int, from: ServerID, to: ServerID, _ loss: LossReason) {
+    add(.lost(messageID, from: from, to: to, loss))
   }
 
   func recordTimeout(_ messageID: Int, peer: ServerID) {

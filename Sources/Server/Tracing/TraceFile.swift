@@ -57,8 +57,8 @@ final class TraceFile: @unchecked Sendable {
       if queue.pendingEvents.count < maxPendingEvents {
         queue.pendingEvents.append(makeEvent(time))
       } else {
-        queue.pendingEvents.append(
-          truncationEvent(time, "events arrive faster than they can be written"))
+        let reason = "events arrive faster than they can be written"
+        queue.pendingEvents.append(truncationEvent(time, reason))
         queue.isClosed = true
       }
       return !exchange(&queue.isWriting, with: true)
@@ -78,9 +78,8 @@ final class TraceFile: @unchecked Sendable {
       do {
         for event in events {
           guard size + lines.count < maxBytes else {
-            let finalEvent = truncationEvent(
-              event.time, "it reached the limit of \(maxBytes) bytes")
-            try append(lines + writer.line(finalEvent))
+            let reason = "it reached the limit of \(maxBytes) bytes"
+            try append(lines + writer.line(truncationEvent(event.time, reason)))
             return close()
           }
           lines += writer.line(event)
@@ -110,7 +109,5 @@ final class TraceFile: @unchecked Sendable {
     }
   }
 
-  private func close() {
-    queue.withLock { $0 = Queue(isClosed: true) }
-  }
+  private func close() { queue.withLock { $0 = Queue(isClosed: true) } }
 }

@@ -66,10 +66,9 @@ extension PeerMessage {
         self = .hello(Hello(version: version, from: 0, to: 0, serverCount: 0))
         return
       }
-      self = .hello(
-        Hello(
-          from: ServerID(try reader.readInt()), to: ServerID(try reader.readInt()),
-          serverCount: try reader.readInt()))
+      let from = ServerID(try reader.readInt())
+      let to = ServerID(try reader.readInt())
+      self = .hello(Hello(from: from, to: to, serverCount: try reader.readInt()))
     case .welcome: self = .welcome
     case .rejection: self = .rejection(try reader.readString())
     case nil:

@@ -135,10 +135,7 @@ final class WriteAheadLog {
       remainingEntries = remainingEntries.dropFirst(entries.count)
       changes.append(.entries(Array(entries), after: lastIndex))
       lastIndex = LogIndex(lastIndex.number + entries.count)
-      if !remainingEntries.isEmpty {
-        frames.append(changes)
-        changes = []
-      }
+      if !remainingEntries.isEmpty { frames.append(exchange(&changes, with: [])) }
     }
     return changes.isEmpty ? frames : frames + [changes]
   }
