@@ -86,9 +86,8 @@ struct EmptySkeleton {
 
   /// Returns whether every bracket is closed.
   private static func isBalanced(_ lines: [String]) -> Bool {
-    lines.joined().reduce(0) { depth, character in
-      "([{".contains(character) ? depth + 1 : ")]}".contains(character) ? depth - 1 : depth
-    } == 0
+    let text = lines.joined()
+    return text.count { "([{".contains($0) } == text.count { ")]}".contains($0) }
   }
 
   private static func joined(_ lines: some Sequence<String>) -> String {

@@ -115,12 +115,10 @@ package struct ChapterSelection: Hashable {
     self.chapter = chapter
     let number = numbers.map(String.init).joined(separator: ".")
     step = chapter.steps.first { $0.number == number }
-    if numbers.count == 2, step == nil, let first = chapter.steps.first,
-      let last = chapter.steps.last
-    {
+    let steps = chapter.steps.map(\.number)
+    if numbers.count == 2, step == nil, let first = steps.first, let last = steps.last {
       throw UsageError(
-        "There is no step \(number). Chapter \(chapter.number) has steps \(first.number) to "
-          + "\(last.number).")
+        "There is no step \(number). Chapter \(chapter.number) has steps \(first) to \(last).")
     }
   }
 }

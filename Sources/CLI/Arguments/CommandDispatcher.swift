@@ -23,10 +23,9 @@ package struct CommandDispatcher {
     let executable = Bundle.main.executableURL?.realPath
     let dispatcher = CommandDispatcher(commands: commands, console: console)
     let code = await dispatcher.run(Array(CommandLine.arguments.dropFirst())) {
-      CommandContext(
-        root: try CommandContext.findRoot(from: currentDirectory, executable: executable),
-        console: console,
-        environment: environment, executable: executable)
+      let root = try CommandContext.findRoot(from: currentDirectory, executable: executable)
+      return CommandContext(
+        root: root, console: console, environment: environment, executable: executable)
     }
     exit(code)
   }
@@ -48,7 +47,7 @@ package struct CommandDispatcher {
         let learnerFolder = arguments.values[Subcommand.HelpEntry.learnerFolder.name]
         return try await command.run(arguments, learnerFolder.map(context.forLearner) ?? context)
       } catch is ToolsRequired {
-        try CurrentProcess.exec(try await Grader(context).tools(), words)
+        try CurrentProcess.exec(try await ChapterBuilder(context).tools(), words)
       }
     } catch let error as UsageError {
       let help = Subcommand.invocation("help \(topic)").trimmed

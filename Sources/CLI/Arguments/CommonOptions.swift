@@ -30,9 +30,12 @@ extension [Subcommand.HelpEntry] {
     .init("--html <file>", "When the run ends, draw its last 50,000 events as a web page."),
   ]
 
-  static let standardExitCodes: Self = [
-    .init("0", "Success."), .init("1", "An error occurred."), .usageError,
-  ]
+  static let standardExitCodes = codes(success: "Success.", failure: "An error occurred.")
+
+  /// Returns exit codes 0 and 1 with the given meanings, followed by the code for a usage error.
+  static func codes(success: String, failure: String) -> Self {
+    [.init("0", success), .init("1", failure), .usageError]
+  }
 }
 
 extension Chapter {

@@ -14,11 +14,10 @@ package struct SimulationOptions {
   package var manualFaults: ManualFaults?
 
   package var request: RunnerRequest {
-    RunnerRequest(
-      .simulate, chapter,
-      [
-        .seed: seed, .servers: serverCount, .faults: faults, .keep: keptFaults,
-        .lose: droppedMessages, .byHand: manualFaults,
-      ])
+    let options: RunOptions = [
+      .seed: seed, .servers: serverCount, .faults: faults, .keep: keptFaults,
+      .lose: droppedMessages, .byHand: manualFaults,
+    ]
+    return RunnerRequest(.simulate, chapter, options)
   }
 }

@@ -25,18 +25,16 @@ public struct CarrySource: Sendable {
 
   /// Returns the step that implements a function, or nil if the skeleton provides the function.
   func step(forKey key: String) -> StepID? {
-    guard let function = skeleton.first(where: { $0.key == key }), function.isFunction else {
-      return nil
-    }
+    let function = skeleton.first { $0.key == key }
+    guard let function, function.isFunction else { return nil }
     let todo = skeletonLines[function.lines].joined().split(separator: "todo(\"").dropFirst().first
     return todo.flatMap(StepID.init(prefixOf:))
   }
 
   /// Returns the learner's version of a function.
   func function(_ key: String) throws(FunctionCarrier.SkipReason) -> Declaration {
-    guard let found = declarations.first(where: { $0.key == key && $0.isMovable }) else {
-      throw .missing
-    }
+    let found = declarations.first { $0.key == key && $0.isMovable }
+    guard let found else { throw .missing }
     guard !found.isUnimplemented else { throw .unimplemented }
     return found
   }

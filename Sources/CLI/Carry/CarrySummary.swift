@@ -42,7 +42,7 @@ struct CarrySummary {
   /// One paragraph for each skip reason, listing the affected functions.
   private var skippedLines: [String] {
     let skipped = carrier.functions.compactMap { function in
-      function.skipReason.map { (function: function, reason: describe($0, for: function)) }
+      function.skipReason.map { (function: function, reason: describe($0, step: function.step)) }
     }
     return skipped.map(\.reason).unique.flatMap { reason in
       let titles = titles(of: skipped.filter { $0.reason == reason }.map(\.function))
@@ -62,10 +62,8 @@ struct CarrySummary {
       }.unique.joined(conjunction: "and")
   }
 
-  private func describe(
-    _ reason: FunctionCarrier.SkipReason, for function: FunctionCarrier.Function
-  ) -> String {
-    let sourcePath = Curriculum.chapter(function.step.chapter)?.statePath ?? ""
+  private func describe(_ reason: FunctionCarrier.SkipReason, step: StepID) -> String {
+    let sourcePath = Curriculum.chapter(step.chapter)?.statePath ?? ""
     let destination = "chapter \(chapter.number)"
     switch reason {
     case .missing: return "\(sourcePath) has no function with the skeleton's signature."
@@ -99,9 +97,7 @@ struct CarrySummary {
         "Now make the change described in the comment above your function. Then:",
         commands: commands)
     }
-    if carrier.functions.contains(where: {
-      $0.skipReason != nil && $0.skipReason != .requiresAdapting
-    }) {
+    if carrier.functions.compactMap(\.skipReason).contains(where: { $0 != .requiresAdapting }) {
       commands.append(("carry \(number)", "run this again when you have more to carry"))
     }
     if let step = carrier.functions.first(where: { $0.skipReason == .requiresAdapting })?.step {

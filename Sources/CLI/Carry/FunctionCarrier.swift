@@ -53,8 +53,8 @@ public struct FunctionCarrier: Sendable {
   private var placedHelpers: [(helper: Declaration, isPrivate: Bool)] = []
 
   /// - Parameters:
-  ///   - current: The learner's files by name, omitting missing and empty files.
-  ///   - solved: The solution's files by name.
+  ///   - learnerFiles: The learner's files by name, omitting missing and empty files.
+  ///   - solutionFiles: The solution's files by name.
   ///   - sources: The learner's earlier chapters by number.
   ///   - adaptedStep: If given, only the changed functions of this step are carried.
   public init(
@@ -160,7 +160,7 @@ public struct FunctionCarrier: Sendable {
       for helper in visible.used(in: next.tokens)
       where !helpers.contains(where: { $0.key == helper.key }) {
         guard helper.owner == function.owner || helper.owner == nil || function.owner == "Door",
-          try needsCopy(helper, from: source)
+          try needsCopy(helper, in: source)
         else { continue }
         helpers.append(helper)
         pending.append(helper)
@@ -171,8 +171,7 @@ public struct FunctionCarrier: Sendable {
   }
 
   /// Returns whether a helper has to be copied, or false if the later chapter already has it.
-  private func needsCopy(_ helper: Declaration, from source: CarrySource) throws(SkipReason) -> Bool
-  {
+  private func needsCopy(_ helper: Declaration, in source: CarrySource) throws(SkipReason) -> Bool {
     let text = source.file.lines[helper.line - 1].trimmed
     if helper.isMovable, solutionKeys.contains(helper.key) {
       throw .nameConflict(helper.title, line: helper.line)
@@ -218,14 +217,11 @@ public struct FunctionCarrier: Sendable {
     where seen.insert(helper.key).inserted {
       helpers.append(helper.title)
       let newLines = move.source.lines(of: helper)
+      let siblings = declarations.filter { $0.owner == helper.owner }
+      let lastInBlock = siblings.last { $0.ownerBraceIndex == move.target.ownerBraceIndex }
       if let old = declarations.first(where: { $0.key == helper.key }) {
         replace(old.lines, with: newLines)
-      } else if let last = declarations.last(where: {
-        $0.ownerBraceIndex == move.target.ownerBraceIndex
-      })
-      .flatMap({ $0.owner == helper.owner ? $0 : nil })
-        ?? declarations.last(where: { $0.owner == helper.owner })
-      {
+      } else if let last = lastInBlock ?? siblings.last {
         lines[last.lines.upperBound] += [""] + newLines
       }
     }

@@ -16,11 +16,9 @@ extension Subcommand {
       .init("bench --feedback --strict", "Check that the feedback loop meets its targets."),
       .init("bench --all --record", "Measure everything and update the published table."),
     ],
-    exitCodes: [
-      .init("0", "The measurements finished and, with --strict, met their targets."),
-      .init("1", "A measurement failed or, with --strict, missed its target."),
-      .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "The measurements finished and, with --strict, met their targets.",
+      failure: "A measurement failed or, with --strict, missed its target.") + [.interrupted],
     notes: [
       "Times and rates depend on the machine, so they have no targets. Every target is either a "
         + "size or a ratio of two measurements from the same run.",

@@ -18,10 +18,9 @@ extension Subcommand {
       .init("board --watch ../room/*", "Project the whole workshop until you press Ctrl-C."),
       .init("board ../*/raft-workbook --json", "Report everyone's results to a script."),
     ],
-    exitCodes: [
-      .init("0", "Every learner was graded, whatever the results."),
-      .init("1", "A folder isn't a workbook, or an error occurred."), .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "Every learner was graded, whatever the results.",
+      failure: "A folder isn't a workbook, or an error occurred.") + [.interrupted],
     notes: [
       "The learners' folders are never changed. Their code is graded by this workbook's graders, "
         + "not by the graders in their own copies.",
@@ -30,12 +29,14 @@ extension Subcommand {
     ],
     maxPositionals: .max
   ) { arguments, context in
-    let selectedChapters = try parseChapters(from: arguments, choices: context.chapters)
+    let selectedChapters = try arguments.value("--chapters", "a chapter or a range, such as 1-4") {
+      parseChapters($0, among: context.chapters)
+    }
     let isWatching = arguments.has("--watch")
-    guard
-      !arguments.positionals.isEmpty || isWatching || arguments.has("--json")
-        || selectedChapters != nil
-    else { return try await status.run(arguments, context) }
+    let wantsJSON = arguments.has("--json")
+    if arguments.positionals.isEmpty, !isWatching, !wantsJSON, selectedChapters == nil {
+      return try await status.run(arguments, context)
+    }
     let console = context.console
     let requested = arguments.positionals.isEmpty ? [context.root.path] : arguments.positionals
     // Report invalid folders first, because grading the others can take a while.
@@ -48,9 +49,7 @@ extension Subcommand {
     }
     guard !folders.isEmpty, !isWatching || folders.count == requested.count else { return 1 }
     if isWatching {
-      guard !arguments.has("--json") else {
-        throw UsageError("--watch and --json can't be used together.")
-      }
+      guard !wantsJSON else { throw UsageError("--watch and --json can't be used together.") }
       let chapters =
         selectedChapters ?? context.chapters.filter { $0.number <= Chapter.defaultNumber }
       try await Workshop(folders: folders, chapters: chapters, context: context).watch()
@@ -58,7 +57,7 @@ extension Subcommand {
     let workshop = Workshop(
       folders: folders, chapters: selectedChapters ?? context.chapters, context: context)
     try await workshop.refresh()
-    if arguments.has("--json") {
+    if wantsJSON {
       console.write(try ["learners": workshop.learners.map(LearnerReport.init)].json)
     } else {
       console.write(WorkshopScoreboard(learners: workshop.learners, style: console.style).table)
@@ -67,16 +66,11 @@ extension Subcommand {
   }
 
   /// Parses the value of `--chapters`, such as "2" or "1-4".
-  private static func parseChapters(from arguments: Arguments, choices allChapters: [Chapter])
-    throws
-    -> [Chapter]?
-  {
-    try arguments.value("--chapters", "a chapter or a range, such as 1-4") { text in
-      let bounds = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
-      guard bounds.count <= 2, let first = bounds[0], let last = bounds[bounds.count - 1]
-      else { return nil }
-      let chapters = allChapters.filter { first <= $0.number && $0.number <= last }
-      return chapters.isEmpty ? nil : chapters
-    }
+  private static func parseChapters(_ text: String, among choices: [Chapter]) -> [Chapter]? {
+    let bounds = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
+    guard bounds.count <= 2, let first = bounds[0], let last = bounds[bounds.count - 1]
+    else { return nil }
+    let chapters = choices.filter { first <= $0.number && $0.number <= last }
+    return chapters.isEmpty ? nil : chapters
   }
 }

@@ -19,10 +19,9 @@ extension Subcommand {
       .init("carry 4", "Use your own election code in chapter 4."),
       .init("carry 10 --adapt 3.5", "Copy your vote counting, to adapt it to configurations."),
     ],
-    exitCodes: [
-      .init("0", "Success. The summary lists any functions that weren't carried."),
-      .init("1", "Nothing could be carried, or an error occurred."), .usageError,
-    ],
+    exitCodes: .codes(
+      success: "Success. The summary lists any functions that weren't carried.",
+      failure: "Nothing could be carried, or an error occurred."),
     notes: [
       "Your code is copied without being graded, so make sure it passes its own chapter first. "
         + "Your helper functions are copied too. You can run this again at any time: it "
@@ -114,13 +113,11 @@ extension CommandContext {
       let solution = try solution(of: earlier)
       sources[earlier.number] = CarrySource(solution.withoutMarkers, skeleton: solution.skeleton)
     }
-    let generated = FunctionCarrier(
-      chapter: chapter, learnerFiles: files, solutionFiles: files, sources: sources
-    )
-    .files
-    let stale = chapter.inheritedFiles.filter { generated[$0.name] != files[$0.name] }
+    let carrier = FunctionCarrier(
+      chapter: chapter, learnerFiles: files, solutionFiles: files, sources: sources)
+    let stale = chapter.inheritedFiles.filter { carrier.files[$0.name] != files[$0.name] }
     for file in stale {
-      try write(generated[file.name] ?? "", to: chapter.solutionPath(of: file))
+      try write(carrier.files[file.name] ?? "", to: chapter.solutionPath(of: file))
       console.write("Updated \(chapter.solutionPath(of: file)).")
     }
     if stale.isEmpty { console.write("The inherited files are up to date.") }

@@ -30,13 +30,11 @@ extension Subcommand {
       .init("certify --changed --sample 20 --seed 7", "Grade 20 entries, plus whatever changed."),
       .init("certify 3 --generate", "Grade every small mutation of chapter 3's solution."),
     ],
-    exitCodes: [
-      .init(
-        "0",
+    exitCodes: .codes(
+      success:
         "Every mutant was killed by its rule and every variant was accepted. With --generate, "
-          + "every mutant was killed, doesn't compile, or is listed as equivalent."),
-      .init("1", "An entry failed, or an error occurred."), .usageError, .interrupted,
-    ],
+        + "every mutant was killed, doesn't compile, or is listed as equivalent.",
+      failure: "An entry failed, or an error occurred.") + [.interrupted],
     notes: [
       "Results are cached by content in .build/certify, so an interrupted run resumes where it "
         + "stopped, and editing a comment doesn't invalidate the cache. To start over, delete "

@@ -16,11 +16,9 @@ extension Subcommand {
       .init("check 1", "Grade all of chapter 1."), .init("check 1.3", "Grade step 1.3."),
       .init("check 3.8 --runs 1000", "Try 1,000 more clusters, each with different faults."),
     ],
-    exitCodes: [
-      .init("0", "Every step passed."),
-      .init("1", "A step failed or isn't implemented yet, or an error occurred."),
-      .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "Every step passed.",
+      failure: "A step failed or isn't implemented yet, or an error occurred.") + [.interrupted],
     notes: [
       "The first failure is shown in full, and the rest get one line each. To see another failure "
         + "in full, check its step by itself.",
@@ -28,7 +26,12 @@ extension Subcommand {
     ]
   ) { arguments, context in
     let selection = try arguments.selection(among: context.chapters)
-    let runs = try extraRuns(in: arguments, for: selection)
+    let runs = try arguments.integer("--runs", in: 1...10_000) ?? 0
+    let steps = selection.step.map { [$0] } ?? selection.chapter.steps
+    // Cluster steps have no functions of their own, because they exercise the earlier steps.
+    guard runs == 0 || steps.contains(where: \.functions.isEmpty) else {
+      throw UsageError("--runs applies only to the steps titled “The cluster”, such as 3.8.")
+    }
     let result = try await Grader(context).grade(
       selection.chapter, step: selection.step, target: arguments.gradingTarget, extraRuns: runs)
     let console = context.console
@@ -41,18 +44,6 @@ extension Subcommand {
       console.write(scoreboard.lines + [""] + scoreboard.nextSteps)
     }
     return scoreboard.isDone ? 0 : 1
-  }
-
-  private static func extraRuns(in arguments: Arguments, for selection: ChapterSelection) throws
-    -> Int
-  {
-    guard let runs = try arguments.integer("--runs", in: 1...10_000) else { return 0 }
-    let steps = selection.step.map { [$0] } ?? selection.chapter.steps
-    // Cluster steps have no functions of their own, because they exercise the earlier steps.
-    guard steps.contains(where: \.functions.isEmpty) else {
-      throw UsageError("--runs applies only to the steps titled “The cluster”, such as 3.8.")
-    }
-    return runs
   }
 }
 

@@ -35,11 +35,10 @@ extension Subcommand {
       return 0
     }
     console.write(diff.lines(for: selection.step, style: style) + [""])
-    if selection.step == nil, let pending = diff.steps.first(where: { $0.state == .unimplemented })
-    {
+    let pending = diff.steps.first { $0.state == .unimplemented }?.step
+    if selection.step == nil, let pending {
       let advice = "To see the solution to a step that you haven't implemented, ask for that step."
-      console.write(
-        style.advice(advice, commands: [("diff \(pending.step.number)", "show one step")]))
+      console.write(style.advice(advice, commands: [("diff \(pending.number)", "show one step")]))
     } else {
       let advice = "Different doesn't mean wrong. To find out whether your code is correct:"
       console.write(style.advice(advice, commands: [("check \(selection.number)", "grade it")]))

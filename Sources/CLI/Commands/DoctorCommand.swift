@@ -10,10 +10,9 @@ extension Subcommand {
       .init("doctor", "Check the machine and chapter 1."),
       .init("doctor --all", "Check every chapter. The first run builds them all."),
     ],
-    exitCodes: [
-      .init("0", "The machine is ready. Any warnings are marked with !."),
-      .init("1", "The machine isn't ready. Problems are marked with ✗."), .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "The machine is ready. Any warnings are marked with !.",
+      failure: "The machine isn't ready. Problems are marked with ✗.") + [.interrupted],
     notes: [
       "This grades sample code and never touches your files. The reference solution must pass, and "
         + "three deliberate bugs must be reported on the right lines.",

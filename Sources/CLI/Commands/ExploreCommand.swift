@@ -21,9 +21,7 @@ extension Subcommand {
       .init("--seed <seed>", "The random seed, which determines the whole run."),
       .init("--tasks <n>", "The number of concurrent tasks, from 1 to 12. (default: 2)"),
       .init("--threads", "Use real threads. These runs aren't reproducible."),
-      .init(
-        "--model <name>",
-        "The consistency model. (values: \(models.joined(separator: ", ")); default: sequential)"),
+      .init("--model <name>", "The consistency model. (values: \(modelList); default: sequential)"),
       .init("--solution", "With 2.2, use the reference solution instead of your code."),
     ],
     examples: [
@@ -51,8 +49,7 @@ extension Subcommand {
     case (6, nil):
       let model = arguments.values["--model"] ?? "sequential"
       guard models.contains(model) else {
-        throw UsageError(
-          "Unknown model '\(model)'. Choose from: \(models.joined(separator: ", ")).")
+        throw UsageError("Unknown model '\(model)'. Choose from: \(modelList).")
       }
       let request = RunnerRequest(.explore, selection.chapter, [.model: model, .seed: seed ?? 1])
       return try await client.show(request, target: .solution)
@@ -65,4 +62,5 @@ extension Subcommand {
   }
 
   private static let models = ConsistencyModel.allCases.reversed().map { "\($0)" }
+  private static let modelList = models.joined(separator: ", ")
 }

@@ -57,7 +57,9 @@ struct HintProvider {
         + style.markdown(hints[level - 1], indent: 2) + [""]
     }
     seenCounts[step.number] = max(seenCount, levels.last ?? 0)
-    let isSaved = seenCounts == savedProgress || saveProgress(seenCounts)
+    let isSaved =
+      seenCounts == savedProgress
+      || (try? context.write(seenCounts.json + "\n", to: Self.progressPath)) != nil
     return lines
       + footer(levels.last ?? 3, step: step, isSaved: isSaved, isLevelExplicit: level != nil)
   }
@@ -81,17 +83,14 @@ struct HintProvider {
   }
 
   private func footer(_ level: Int, step: Step, isSaved: Bool, isLevelExplicit: Bool) -> [String] {
-    let nextCommand =
-      "hint \(step.number)" + (isLevelExplicit || !isSaved ? " --level \(level + 1)" : "")
-    guard isSaved else {
-      let warning =
-        "Can't write \(Self.progressPath), so the workbook won't remember which hints you've seen."
-      guard level < 3 else { return style.wrapped(warning, indent: 0) }
-      return style.advice(warning, commands: [(nextCommand, "show the next hint")])
+    let warning =
+      "Can't write \(Self.progressPath), so the workbook won't remember which hints you've seen."
+    if level < 3 {
+      let option = isLevelExplicit || !isSaved ? " --level \(level + 1)" : ""
+      let command = ("hint \(step.number)\(option)", "show the next hint")
+      return style.advice(isSaved ? "Still stuck?" : warning, commands: [command])
     }
-    guard level >= 3 else {
-      return style.advice("Still stuck?", commands: [(nextCommand, "show the next hint")])
-    }
+    guard isSaved else { return style.wrapped(warning, indent: 0) }
     let commands = [
       ("hint \(step.number)", "show all three again"), ("diff \(step.number)", "see the solution"),
     ]
@@ -113,9 +112,5 @@ struct HintProvider {
   private var savedProgress: [String: Int] {
     guard let data = try? Data(contentsOf: context.url(Self.progressPath)) else { return [:] }
     return (try? JSONDecoder().decode([String: Int].self, from: data)) ?? [:]
-  }
-
-  private func saveProgress(_ seenCounts: [String: Int]) -> Bool {
-    (try? context.write(try seenCounts.json + "\n", to: Self.progressPath)) != nil
   }
 }

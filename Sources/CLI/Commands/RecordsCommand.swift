@@ -10,10 +10,9 @@ extension Subcommand {
     arguments: [.init("<folder>", "A server's data folder, such as .workbook/cluster/S1.")],
     options: [.solution],
     examples: [.init("records .workbook/finale/S1", "Show S1's files after `finale --chapter 5`.")],
-    exitCodes: [
-      .init("0", "The files were read to the end."),
-      .init("1", "A file is corrupt, or an error occurred."), .usageError,
-    ],
+    exitCodes: .codes(
+      success: "The files were read to the end.",
+      failure: "A file is corrupt, or an error occurred."),
     notes: [
       "Each record is listed with its offset in the file. A power failure or `kill -9` can leave a "
         + "torn write at the end, which the server truncates when it restarts. This command never "

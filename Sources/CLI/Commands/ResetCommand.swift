@@ -69,25 +69,22 @@ struct ChapterResetter {
       })
   }
 
-  private func install(
-    _ files: [(path: String, text: String, description: String)]
-  ) throws -> [String] {
+  private func install(_ files: [(path: String, text: String, label: String)]) throws -> [String] {
     var lines: [String] = []
     var isChanged = false
     for file in files {
       guard (try? context.read(file.path)) != file.text else {
         if file.path == chapter.statePath {
-          lines += style.wrapped("\(file.path) already matches \(file.description).", indent: 0)
+          lines += style.wrapped("\(file.path) already matches \(file.label).", indent: 0)
         }
         continue
       }
       let backupLines = try context.replace(file.path, chapter: chapter, with: file.text)
       isChanged = true
-      lines += style.wrapped("Reset \(file.path) to \(file.description).", indent: 0) + backupLines
+      lines += style.wrapped("Reset \(file.path) to \(file.label).", indent: 0) + backupLines
     }
     guard isChanged else {
-      return report(
-        "\(chapter.statePath) already matches \(files[0].description). Nothing was changed.")
+      return report("\(chapter.statePath) already matches \(files[0].label). Nothing was changed.")
     }
     return lines + nextSteps(hasBackup: lines.count > 1)
   }

@@ -15,10 +15,8 @@ extension Subcommand {
       .init("search 3", "Check elections among two, three, and four servers."),
       .init("search 4 --depth 8", "Check every state within eight steps of an initial state."),
     ],
-    exitCodes: [
-      .init("0", "No violation was found."),
-      .init("1", "A violation was found, or an error occurred."), .usageError,
-    ],
+    exitCodes: .codes(
+      success: "No violation was found.", failure: "A violation was found, or an error occurred."),
     notes: [
       "Each step of the search is a message delivery, a timeout, a client command, or a crash. "
         + "Messages can be reordered, duplicated, or lost. A violation is shown with the shortest "
@@ -27,9 +25,8 @@ extension Subcommand {
   ) { arguments, context in
     let chapter = try arguments.chapter()
     guard chapter.features.contains(.learnerImplementsServer) else {
-      throw UsageError(
-        "Only \(Curriculum.chapters(with: .learnerImplementsServer).listDescription) have clusters to search."
-      )
+      let choices = Curriculum.chapters(with: .learnerImplementsServer).listDescription
+      throw UsageError("Only \(choices) have clusters to search.")
     }
     let seconds = try arguments.integer("--seconds", in: 1...50) ?? 20
     let depth = try arguments.integer("--depth", in: 1...50)

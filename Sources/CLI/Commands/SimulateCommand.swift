@@ -74,13 +74,18 @@ extension Subcommand {
     guard chapter.simulation != nil else {
       throw UsageError("Chapter \(chapter.number) has nothing to simulate.")
     }
-    try checkClusterOptions(arguments, chapter)
+    let clusterOptions = ["--live", "--page", "--by-hand", "--lose"]
+    if chapter.scenarios.isEmpty, let option = clusterOptions.first(where: arguments.has) {
+      throw UsageError("\(option) works only with \(clusterChapters).")
+    }
     let target = arguments.gradingTarget
     let seed = try arguments.seed()
     let maxServers = chapter.scenarios.map(\.servers.upperBound).max() ?? 5
     let servers = try arguments.integer("--servers", in: 1...max(5, maxServers))
     let faults = try parseScenario(from: arguments, chapter: chapter)
-    let page = pageURL(from: arguments, chapter: chapter, context)
+    let defaultPage = context.url("\(StepRunner.pagesDirectory)/simulate-\(chapter.number).html")
+    let namedPage = arguments.values["--html"].map { URL(fileURLWithPath: $0) }
+    let page = namedPage ?? (arguments.has("--open") ? defaultPage : nil)
     let output = try outputOptions(from: arguments, chapter: chapter, page)
     let client = RunnerClient(context)
     if chapter.simulation?.kind == .clients, servers != nil {
@@ -92,7 +97,7 @@ extension Subcommand {
       }
       return try await client.showParts(of: chapter, target: target)
     }
-    let clusterSize = try serverCount(servers, scenario: faults, chapter: chapter)
+    let clusterSize = try serverCount(servers, faults: faults, chapter: chapter)
     if arguments.has("--keep"), faults != "random" {
       throw UsageError("--keep requires --faults random.")
     }
@@ -102,14 +107,13 @@ extension Subcommand {
       chapter: chapter, target: target, seed: seed ?? 1, serverCount: clusterSize, faults: faults,
       keptFaults: try arguments.value("--keep", keepSyntax, parse: FaultSelection.init),
       droppedMessages: try arguments.value("--lose", loseSyntax, parse: DroppedMessages.init),
-      manualFaults: try parseManualFaults(from: arguments, serverCount: clusterSize))
+      manualFaults: try manualFaults(arguments, servers: clusterSize))
     if let port = try livePort(from: arguments) {
       try await live(options, port, arguments.has("--open"))
       return 1
     }
     let checker = try linearizabilityChecker(from: arguments, chapter: chapter)
-    let history = FileManager.default.temporaryDirectory
-      .appendingPathComponent("workbook-\(UUID().uuidString).json")
+    let history = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID()).json")
     defer { try? FileManager.default.removeItem(at: history) }
     var request = options.request
     request.options.merge(output)
@@ -123,13 +127,6 @@ extension Subcommand {
     }
     if let page { await context.show(page, openInBrowser: arguments.has("--open")) }
     return 0
-  }
-
-  private static func checkClusterOptions(_ arguments: Arguments, _ chapter: Chapter) throws {
-    let options = ["--live", "--page", "--by-hand", "--lose"]
-    if chapter.scenarios.isEmpty, let option = options.first(where: arguments.has) {
-      throw UsageError("\(option) works only with \(clusterChapters).")
-    }
   }
 
   private static func parseScenario(from arguments: Arguments, chapter: Chapter) throws -> String {
@@ -156,21 +153,10 @@ extension Subcommand {
     return (checkerChapter, target)
   }
 
-  private static func parseManualFaults(from arguments: Arguments, serverCount: Int) throws
-    -> ManualFaults?
-  {
+  private static func manualFaults(_ arguments: Arguments, servers: Int) throws -> ManualFaults? {
     guard let text = arguments.values["--by-hand"] else { return nil }
-    if let faults = ManualFaults(text, serverCount: serverCount) { return faults }
+    if let faults = ManualFaults(text, serverCount: servers) { return faults }
     throw UsageError("Can't parse '\(text)'. \(ManualFaults.usage)")
-  }
-
-  /// Returns where to write the HTML page, or nil if none was requested.
-  private static func pageURL(
-    from arguments: Arguments, chapter: Chapter, _ context: CommandContext
-  ) -> URL? {
-    if let file = arguments.values["--html"] { return URL(fileURLWithPath: file) }
-    guard arguments.has("--open") else { return nil }
-    return context.url("\(StepRunner.pagesDirectory)/simulate-\(chapter.number).html")
   }
 
   /// Returns the port for the live page, or nil without `--live`. Port 0 means any free port.
@@ -211,9 +197,7 @@ extension Subcommand {
   }
 
   /// Validates the number of servers. The default is 3, unless the scenario needs more.
-  private static func serverCount(_ servers: Int?, scenario faults: String, chapter: Chapter) throws
-    -> Int
-  {
+  private static func serverCount(_ servers: Int?, faults: String, chapter: Chapter) throws -> Int {
     guard let sizes = chapter.scenarios.first(where: { $0.name == faults })?.servers else {
       return servers ?? 3
     }

@@ -24,10 +24,9 @@ extension Subcommand {
       .init("cluster", "Run five servers from your chapter 4, with real sockets and files."),
       .init("cluster --solution --servers 3", "Run three servers from the reference solution."),
     ],
-    exitCodes: [
-      .init("0", "You entered `quit`, or the script finished."),
-      .init("1", "A command failed, or an error occurred."), .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "You entered `quit`, or the script finished.",
+      failure: "A command failed, or an error occurred.") + [.interrupted],
     notes: [
       "Once the servers are running, enter `help` to list the commands. The servers listen only on "
         + "127.0.0.1, and always stop when this command exits. Their logs remain in "
@@ -57,10 +56,9 @@ extension Subcommand {
       .init("finale --chapter 9", "Catch up a server after the logs have been compacted."),
       .init("finale --chapter 10", "Replace every server while clients increment a counter."),
     ],
-    exitCodes: [
-      .init("0", "Every guarantee held."),
-      .init("1", "A guarantee was violated, or an error occurred."), .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "Every guarantee held.",
+      failure: "A guarantee was violated, or an error occurred.") + [.interrupted],
     notes: [
       "The code that ran in the simulator runs here unchanged, with real sockets, a real clock, "
         + "and a real disk. No two runs are alike, so this is a demonstration: `check` decides "
@@ -88,11 +86,9 @@ extension Subcommand {
     examples: [
       .init("soak --seconds 60 --seed 7", "Soak five servers from your chapter 4 for a minute.")
     ],
-    exitCodes: [
-      .init("0", "The history is linearizable, and no acknowledged write was lost."),
-      .init("1", "The check failed or was inconclusive, or an error occurred."),
-      .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "The history is linearizable, and no acknowledged write was lost.",
+      failure: "The check failed or was inconclusive, or an error occurred.") + [.interrupted],
     notes: [
       "The seed determines the faults, but the timing of real processes and networks varies. A "
         + "violation may not happen again, so it's shown in full. For reproducible runs, use "

@@ -41,16 +41,14 @@ extension Console {
     let scoreboard = ChapterScoreboard(
       chapter: selection.chapter, result: result, style: style, isSingleStep: selection.step != nil,
       isCompact: true)
-    let (lines, trailer) = (
-      scoreboard.lines, [""] + scoreboard.nextSteps + footer(watching: selection)
-    )
+    let lines = scoreboard.lines
+    let trailer = [""] + scoreboard.nextSteps + footer(watching: selection)
     // The cursor takes up the row below the last line.
     guard let height = height(), lines.count + trailer.count + 1 > height,
       height - trailer.count - 2 >= Self.minScoreboardRows
     else { return lines + trailer }
-    let truncationNotice =
-      "  … `\(Subcommand.invocation("check \(selection.number)"))` shows the rest."
-    return Array(lines.prefix(height - trailer.count - 2)) + [truncationNotice] + trailer
+    let notice = "  … `\(Subcommand.invocation("check \(selection.number)"))` shows the rest."
+    return Array(lines.prefix(height - trailer.count - 2)) + [notice] + trailer
   }
 
   fileprivate func footer(watching selection: ChapterSelection) -> [String] {

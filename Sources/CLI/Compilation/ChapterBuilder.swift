@@ -49,10 +49,11 @@ package struct ChapterBuilder: Sendable {
       .buildRunner(for: submission.chapter)
   }
 
-  /// Builds the `tools` executable, which implements the less common subcommands.
-  func buildTools() async throws -> Result<URL, BuildLog> {
-    if let tools = upToDateProduct("tools") { return .success(tools) }
-    return try await build("tools", activity: "building the tools for this command")
+  /// Returns the `tools` executable for the less common subcommands, building it if necessary.
+  func tools() async throws -> URL {
+    if let tools = upToDateProduct("tools") { return tools }
+    let result = try await build("tools", activity: "building the tools for this command")
+    return try result.mapError(Grader.buildError).get()
   }
 
   /// Tries the fast path, and returns nil if its result can't be trusted.

@@ -33,10 +33,9 @@ enum ChapterProblem: Error, Hashable, Sendable {
   private static func isAbsentFromEdition(
     _ path: String, chapter: Chapter, context: CommandContext
   ) -> Bool {
+    let addedFiles = chapter.inheritedFiles.filter(\.isAddedAfterRelease)
     guard !context.fileExists(path), let given = chapter.inheritedFiles.first,
-      chapter.inheritedFiles.contains(where: {
-        $0.isAddedAfterRelease && chapter.path(of: $0) == path
-      })
+      addedFiles.contains(where: { chapter.path(of: $0) == path })
     else { return false }
     return (try? context.read(chapter.path(of: given)))?.contains("AtMostOnce") == false
   }
@@ -91,10 +90,9 @@ enum ChapterProblem: Error, Hashable, Sendable {
       lines += excerpt.lines(width: style.width - 6).map { "      " + style.dim($0) }
     }
     if let explanation = error.explanation { lines += style.wrapped(explanation, indent: 4) }
-    let remainingCount = errors.count - 1
-    if remainingCount > 0 {
-      let errors = remainingCount == 1 ? "1 more error" : "\(remainingCount) more errors"
-      lines += style.wrapped("… and \(errors), which may be caused by this one.", indent: 4)
+    if errors.count > 1 {
+      let others = errors.count == 2 ? "1 more error" : "\(errors.count - 1) more errors"
+      lines += style.wrapped("… and \(others), which may be caused by this one.", indent: 4)
     }
     return lines
   }

@@ -70,7 +70,7 @@ package struct Grader: Sendable {
   ) async throws {
     var isDone = true
     for chapter in chapters {
-      if !isDone, let stepResults = try context.resultsIfUntouched(chapter) {
+      if !isDone, let stepResults = try resultsIfUntouched(chapter) {
         try report(chapter, .graded(stepResults))
         continue
       }
@@ -88,11 +88,6 @@ package struct Grader: Sendable {
   ) async throws -> Result<ChapterProgram, WorkbookError> {
     try await build(Submission(chapter: chapter, context: context), target: target)
       .mapError { WorkbookError($0.message(for: chapter)) }
-  }
-
-  /// Returns the `tools` executable, building it if necessary.
-  func tools() async throws -> URL {
-    try await builder.buildTools().mapError(Self.buildError).get()
   }
 
   private func build(
@@ -142,13 +137,11 @@ package struct Grader: Sendable {
       "The workbook itself failed to build. The errors aren't in any chapter:\n"
         + shown.joined(separator: "\n"))
   }
-}
 
-extension CommandContext {
   /// Returns a `todo` result for every step, or nil if the learner has edited the chapter.
-  fileprivate func resultsIfUntouched(_ chapter: Chapter) throws -> [StepResult]? {
-    let isUntouched = try starterFiles(of: chapter).allSatisfy { (try? read($0.path)) == $0.text }
-    guard isUntouched else { return nil }
+  private func resultsIfUntouched(_ chapter: Chapter) throws -> [StepResult]? {
+    let files = try context.starterFiles(of: chapter)
+    guard files.allSatisfy({ (try? context.read($0.path)) == $0.text }) else { return nil }
     return chapter.steps.map { StepResult(step: $0, status: .todo, unimplementedStep: $0.heading) }
   }
 }

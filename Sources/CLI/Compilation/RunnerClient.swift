@@ -28,8 +28,7 @@ package struct RunnerClient: Sendable {
     _ request: RunnerRequest, chapter: Chapter, target: GradingTarget
   ) async throws -> (narration: [String], trace: Data) {
     let runner = try await Grader(context).runner(for: chapter, target: target).get()
-    let file = FileManager.default.temporaryDirectory
-      .appendingPathComponent("workbook-\(UUID().uuidString).jsonl")
+    let file = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID()).jsonl")
     defer { try? FileManager.default.removeItem(at: file) }
     var request = request
     request.options[.trace] = file.path
@@ -65,14 +64,13 @@ package struct RunnerClient: Sendable {
   private func run(
     _ request: RunnerRequest, using runner: ChapterProgram, target: GradingTarget
   ) async throws -> ChildProcess.Output {
-    let console = context.console
     var environment = context.environment
     environment["SWIFT_DETERMINISTIC_HASHING"] = "1"
     environment["SWIFT_BACKTRACE"] = "enable=no"
-    let progress = ProgressIndicator("running …", console: console)
+    let progress = ProgressIndicator("running …", console: context.console)
     defer { progress.end() }
     var request = request
-    request.options.merge([.subject: target.rawValue, .width: console.style.width])
+    request.options.merge([.subject: target.rawValue, .width: context.console.style.width])
     let child = runner.process(request.arguments, environment: environment)
     return try await child.output(timeout: StepRunner.timeout)
   }

@@ -73,8 +73,7 @@ extension CommandContext {
     _ submissions: [Submission], console: Console? = nil,
     _ body: (CommandContext) async throws -> Result
   ) async throws -> Result {
-    let folder = FileManager.default.temporaryDirectory
-      .appendingPathComponent("workbook-\(UUID().uuidString)")
+    let folder = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID())")
     defer { try? FileManager.default.removeItem(at: folder) }
     for submission in submissions { try submission.write(to: folder) }
     var substituted = self

@@ -128,11 +128,10 @@ package struct SubmissionCompiler: Sendable {
     let manager = FileManager.default
     guard let names = try? manager.contentsOfDirectory(atPath: cache.path), names.count >= capacity
     else { return }
-    let entries = names.map { name -> (path: String, date: Date) in
-      let path = "\(cache.path)/\(name)"
-      let date = (try? manager.attributesOfItem(atPath: path))?[.modificationDate] as? Date
-      return (path, date ?? .distantPast)
+    func lastUse(of path: String) -> Date {
+      (try? manager.attributesOfItem(atPath: path))?[.modificationDate] as? Date ?? .distantPast
     }
+    let entries = names.map { "\(cache.path)/\($0)" }.map { (path: $0, date: lastUse(of: $0)) }
     for old in entries.sorted(by: { $0.date > $1.date }).dropFirst(capacity * 4 / 5) {
       try? manager.removeItem(atPath: old.path)
     }

@@ -22,9 +22,8 @@ struct Toolchain: Sendable {
       compiler = "\(tools)/swiftc"
       linker = "\(tools)/ld.lld"
       runtimeObjectFile = "\(libraries.path)/\(architecture)/swiftrt.o"
-      guard
-        [compiler, linker, runtimeObjectFile].allSatisfy(FileManager.default.fileExists(atPath:))
-      else { return nil }
+      let paths = [compiler, linker, runtimeObjectFile]
+      guard paths.allSatisfy(FileManager.default.fileExists(atPath:)) else { return nil }
     }
 
     /// Returns the compile and link commands.

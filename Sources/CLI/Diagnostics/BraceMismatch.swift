@@ -28,8 +28,8 @@ struct BraceMismatch {
       return declaration.depth != depth && !correctlyNested.contains(declaration.words)
     }
     let end = misplaced?.start ?? tokens.count
-    let depth =
-      misplaced.map { $0.depth - (expectedDepths[$0.words] ?? 0) } ?? Self.depth(of: tokens)
+    let finalDepth = tokens.count { $0.text == "{" } - tokens.count { $0.text == "}" }
+    let depth = misplaced.map { $0.depth - (expectedDepths[$0.words] ?? 0) } ?? finalDepth
     guard depth != 0, let last = tokens.last else { return nil }
     let precedingFunction = headers.last { $0.start < end && $0.isFunction && $0.depth == 1 }
     let type = headers.last { $0.start < precedingFunction?.start ?? 0 && $0.depth == 0 }
@@ -44,13 +44,8 @@ struct BraceMismatch {
     }
   }
 
-  private static func depth(of tokens: some Sequence<Token>) -> Int {
-    tokens.reduce(0) { $0 + ($1.text == "{" ? 1 : $1.text == "}" ? -1 : 0) }
-  }
-
   private static func describeMissing(
-    _ count: Int, function: DeclarationHeader?, type: DeclarationHeader?, tokens: [Token],
-    end: Int
+    _ count: Int, function: DeclarationHeader?, type: DeclarationHeader?, tokens: [Token], end: Int
   ) -> String {
     guard let function, let type, let outer = tokens[type.start...].first(where: { $0.text == "{" })
     else { return "A `}` is missing above this line." }

@@ -39,17 +39,17 @@ package struct BuildLog: Error, Hashable {
     let prefix = root.path.hasSuffix("/") ? root.path : root.path + "/"
     var found: [Diagnostic] = []
     // The position of the source line that the log printed most recently.
-    var current: (file: String, line: Int)?
+    var current: SourcePosition?
     for line in lines {
       if let headline = Self.parseHeadline(line, rootPrefix: prefix) {
-        current = (headline.file, headline.line)
+        current = headline.position
         if headline.kind == .note, !found.isEmpty {
           found[found.count - 1].notes.append(headline)
         } else {
           found.append(headline)
         }
       } else if let row = line.prefixMatch(of: /\s*(\d+) \|/) {
-        current?.line = Int(row.1) ?? 0
+        current = current.map { SourcePosition(file: $0.file, line: Int(row.1) ?? 0) }
       } else if let current, !found.isEmpty, let note = Self.parseInlineNote(line, at: current) {
         found[found.count - 1].notes.append(note)
       }
@@ -87,9 +87,7 @@ package struct BuildLog: Error, Hashable {
   }
 
   /// Parses a note that's drawn below the source line at `position`.
-  private static func parseInlineNote(_ line: String, at position: (file: String, line: Int))
-    -> Diagnostic?
-  {
+  private static func parseInlineNote(_ line: String, at position: SourcePosition) -> Diagnostic? {
     guard let match = line.wholeMatch(of: /\s*\| (.*?)[|`]- note: (.*?)(?: \[#[-\w:]+\])?\s*/)
     else { return nil }
     return Diagnostic(

@@ -62,18 +62,16 @@ extension DiagnosticExplainer {
         + "before the `->`."
     }
     if mentions("invalid conversion from throwing function of type") {
-      if let from = quotedNames.first, let to = quotedNames.last, from.contains("async"),
-        !to.contains("async")
-      {
+      let isAsyncType = quotedNames.map { $0.contains("async") }
+      if isAsyncType.first == true, isAsyncType.last == false {
         return "This closure can't suspend or throw. Start a task inside it: `Task { … }`."
       }
       return "This closure isn't allowed to throw. Replace `try` with `try?` to get nil on failure."
         + (chapter == 1
           ? " If this is a task group, you can use `withThrowingTaskGroup` instead." : "")
     }
-    if mentions("no exact matches in call to initializer"), lineContains("Task"),
-      lineContains("timer")
-    {
+    let isTimerTask = lineContains("Task") && lineContains("timer")
+    if mentions("no exact matches in call to initializer"), isTimerTask {
       return "The task stored in `timer` isn't allowed to throw. Handle the error inside the task, "
         + "for example with `try?`."
     }
@@ -104,8 +102,8 @@ extension DiagnosticExplainer {
       return isLazy
         ? "An `async` call can't appear to the right of `&&`, `||`, or `??`. Move it to its own "
           + "line first: `let result = await …`."
-        : "Move `\(quotedNames.first ?? "try")` to the start of the expression. It covers everything to "
-          + "its right."
+        : "Move `\(quotedNames.first ?? "try")` to the start of the expression. It covers "
+          + "everything to its right."
     }
     if mentions("'await' operation cannot occur in a defer body") {
       return
@@ -130,9 +128,8 @@ extension DiagnosticExplainer {
         + "`self.` before the name."
     }
     if mentions("reference to captured var") {
-      return
-        "`\(quotedNames.first ?? "It")` is a `var`, so a concurrent task can't capture it. Copy it "
-        + "to a `let` first."
+      return "`\(quotedNames.first ?? "It")` is a `var`, so a concurrent task can't capture it. "
+        + "Copy it to a `let` first."
     }
     if mentions("passing closure as a 'sending' parameter") {
       return "This closure runs concurrently with your function and captures one of its variables. "

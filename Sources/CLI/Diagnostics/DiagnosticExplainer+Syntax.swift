@@ -54,9 +54,8 @@ extension DiagnosticExplainer {
     }
     guard isUnknownName, let name = names.first else { return nil }
     if name == "=>" { return "Swift's closure syntax is `{ x in … }`." }
-    if let caseIndex = precedingTokens.lastIndex(of: "case"),
-      precedingTokens[caseIndex...].allSatisfy({ $0 != ":" && $0 != "=" })
-    {
+    let pattern = precedingTokens.lastIndex(of: "case").map { precedingTokens[$0...] }
+    if let pattern, !pattern.contains(":"), !pattern.contains("=") {
       return "Add `let` before each name that this `case` binds: `let \(name)`."
     }
     if isDeclared(name, with: "let") || isDeclared(name, with: "var") {
@@ -88,9 +87,8 @@ extension DiagnosticExplainer {
 
   /// Advice for loops, conditions, and literals written as in other languages.
   var syntaxAdvice: String? {
-    if let open = notes.first(where: { $0.message.contains("to match this opening") }),
-      open.line < lineNumber
-    {
+    let open = notes.first { $0.message.contains("to match this opening") }
+    if let open, open.line < lineNumber {
       let bracket = open.message.contains("'('") ? "(" : open.message.contains("'['") ? "[" : "{"
       return "The `\(bracket)` on line \(open.line) is never closed."
     }
@@ -99,10 +97,9 @@ extension DiagnosticExplainer {
     }
     if isUnexpectedToken, nextToken == "let" { return Self.patternMatchingAdvice }
     if isUnexpectedToken, nextToken == "else" { return "A `}` is missing before `else`." }
-    if mentions("unterminated '/*' comment"),
-      let start = notes.first(where: { $0.message.contains("comment started here") })
-    {
-      return "The comment starts on line \(start.line). Close it with `*/`."
+    let commentStart = notes.first { $0.message.contains("comment started here") }
+    if mentions("unterminated '/*' comment"), let commentStart {
+      return "The comment starts on line \(commentStart.line). Close it with `*/`."
     }
     if isRunOnStatement, nextToken == ",", lineContains("return") {
       return "Swift functions throw errors instead of returning them. Use `try` to propagate an "
@@ -231,9 +228,7 @@ extension DiagnosticExplainer {
       mentions("has no member")
       ? quotedNames.first : mentions("cannot convert") ? quotedNames.last : nil
     guard let type, !["T", "T?"].contains(quotedNames.first), let position = declaration(of: type)
-    else {
-      return nil
-    }
+    else { return nil }
     let name = type.split { !$0.isLetter && $0 != "." }.last ?? ""
     return "See \(position) for the definition of `\(name)`."
   }
@@ -260,9 +255,8 @@ extension DiagnosticExplainer {
       return "Give the variable an initial value: `var total = 0`."
     }
     if mentions("closure captures", "before it is declared") {
-      return
-        "`\(quotedNames.first ?? "It")` is declared later in the function. Move this code below "
-        + "its declaration."
+      return "`\(quotedNames.first ?? "It")` is declared later in the function. Move this code "
+        + "below its declaration."
     }
     if mentions("missing return") {
       return notes.contains { $0.message.contains("return the last expression") }

@@ -55,10 +55,8 @@ extension DiagnosticExplainer {
   }
 
   var conversionAdvice: String? {
-    if let type = quotedNames.first(where: { $0.hasSuffix(".Type") })?.split(separator: ".")
-      .dropLast()
-      .last, !mentions("has no member")
-    {
+    let metatype = quotedNames.first { $0.hasSuffix(".Type") }
+    if let type = metatype?.split(separator: ".").dropLast().last, !mentions("has no member") {
       return "`\(type)` is a type. Write `\(type)()` to create an instance."
     }
     if mentions("expected member name or initializer call after type name") {

@@ -88,8 +88,8 @@ struct DiagnosticExplainer {
       if tokens[token].text == "{" { openBraces.append(token) }
       if tokens[token].text == "}" { _ = openBraces.popLast() }
     }
-    return openBraces.reversed().map { tokens(before: $0, onLine: tokens[$0].line) }.filter {
-      words in
+    let prefixes = openBraces.reversed().map { tokens(before: $0, onLine: tokens[$0].line) }
+    return prefixes.filter { words in
       // A closure follows a call or an operator. Any other block follows a keyword or the end of
       // a multiline signature.
       !words.contains { Self.blockKeywords.contains($0) } && words.first != ")" && !words.isEmpty

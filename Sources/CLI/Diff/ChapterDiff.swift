@@ -74,14 +74,11 @@ struct ChapterDiff {
       let legend = "\(minus) \(chapter.statePath)   \(plus) \(chapter.solutionPath)"
       lines += style.wrapped(legend, indent: 0) + [""]
     }
-    for step in shown {
-      lines += self.lines(for: step, isSingleStep: selectedStep != nil, style: style)
-    }
+    lines += shown.flatMap { self.lines(for: $0, isSingleStep: selectedStep != nil, style: style) }
     guard selectedStep == nil else { return lines }
     lines += inherited.flatMap { self.lines(for: $0, style: style) }
     if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
-    return lines + [style.bold("Elsewhere: differs")]
-      + Self.render(elsewhere.lines(context: 2), style: style)
+    return lines + [style.bold("Elsewhere: differs")] + Self.render(elsewhere, style: style)
   }
 
   private var hasOtherEdits: Bool { !elsewhere.isEmpty || inherited.contains { !$0.edits.isEmpty } }
@@ -93,8 +90,7 @@ struct ChapterDiff {
         "\(file.name): \(file.carriedSteps.isEmpty ? "same" : carried)", indent: 0)
     }
     let heading = "\(file.name): \(file.carriedSteps.isEmpty ? "" : "\(carried); ")edited here"
-    return style.wrapped(heading, indent: 0).map(style.bold)
-      + Self.render(file.edits.lines(context: 2), style: style)
+    return style.wrapped(heading, indent: 0).map(style.bold) + Self.render(file.edits, style: style)
   }
 
   private func lines(for diff: StepDiff, isSingleStep: Bool, style: TextStyle) -> [String] {
@@ -108,14 +104,13 @@ struct ChapterDiff {
         + diff.functions.flatMap { name, diff, isMissing -> [String] in
           let note = isMissing ? " (missing from your file, or its braces are unbalanced)" : ""
           return style.wrapped(name + note, indent: 2)
-            + Self.render(diff.lines(context: 100), style: style)
+            + Self.render(diff, context: 100, style: style)
         } + [""]
     }
   }
 
-  private static func render(
-    _ lines: [(sign: Character, text: String)], style: TextStyle
-  ) -> [String] {
+  private static func render(_ diff: LineDiff, context: Int = 2, style: TextStyle) -> [String] {
+    let lines = diff.lines(context: context)
     let margin =
       lines.filter { !$0.text.isEmpty && $0.text != "…" }
       .map { $0.text.prefix { $0 == " " }.count }.min() ?? 0

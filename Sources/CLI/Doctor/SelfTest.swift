@@ -159,34 +159,33 @@ struct SelfTest {
   private func checkSwiftTest(of chapter: Chapter) async throws -> Diagnosis {
     let copy = try ScratchCopy.shared(root: context.root)
     try copy.install(Submission(chapter.solvedSources(in: context), chapter: chapter))
-    var environment = context.environment
-    environment["CHAPTER"] = "\(chapter.number)"
-    environment["OWN_TESTS"] = nil
-    return try await checkProgram(
-      "tests", URL(fileURLWithPath: "/usr/bin/env"),
-      ["swift", "test", "--filter", "Chapter\(chapter.number)"], environment, in: copy.folder,
-      success: "`swift test` works.",
+    var context = context
+    context.environment["CHAPTER"] = "\(chapter.number)"
+    context.environment["OWN_TESTS"] = nil
+    let arguments = ["test", "--filter", "Chapter\(chapter.number)"]
+    return try await check(
+      "tests", context.program("swift", arguments, in: copy.folder), success: "`swift test` works.",
       remedy: "Use `swift run workbook check` instead. On macOS, tests may need Xcode.")
   }
 
   private func checkFinale() async throws -> Diagnosis {
     let tools: URL
-    do { tools = try await Grader(context).tools() } catch let error as WorkbookError {
+    do { tools = try await ChapterBuilder(context).tools() } catch let error as WorkbookError {
       return Self.buildFailure("finale", error.description)
     }
-    return try await checkProgram(
-      "finale", tools, ["finale", "--solution"], context.environment, in: context.root,
-      success: "A five-server cluster met every guarantee.", remedy: "Please send the report.")
+    let child = ChildProcess(
+      executable: tools, arguments: ["finale", "--solution"], environment: context.environment,
+      directory: context.root)
+    return try await check(
+      "finale", child, success: "A five-server cluster met every guarantee.",
+      remedy: "Please send the report.")
   }
 
-  private func checkProgram(
-    _ topic: String, _ program: URL, _ arguments: [String], _ environment: [String: String],
-    in folder: URL, success: String, remedy: String
+  private func check(
+    _ topic: String, _ child: ChildProcess, success: String, remedy: String
   ) async throws -> Diagnosis {
     let progress = ProgressIndicator("checking \(topic) …", console: context.console)
     defer { progress.end() }
-    let child = ChildProcess(
-      executable: program, arguments: arguments, environment: environment, directory: folder)
     let (lines, status) = try await child.output(timeout: .seconds(1_800))
     guard status != .exited(0) else { return Diagnosis(topic, .ok, success) }
     return Diagnosis(topic, .error, "Failed.", remedy: remedy, details: ["\(status)"] + lines)

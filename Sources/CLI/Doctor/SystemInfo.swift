@@ -27,6 +27,11 @@ struct SystemInfo: Sendable {
   #endif
 
   static func collect(in context: CommandContext) async -> SystemInfo {
+    /// Returns a program's output, or nil if the program is missing or fails.
+    func output(of program: String, _ argument: String) async -> String? {
+      let result = try? await context.program(program, [argument]).output(timeout: .seconds(60))
+      return result?.status == .exited(0) ? result?.lines.joined(separator: "\n") : nil
+    }
     let manager = FileManager.default
     let root = context.root
     let build = context.url(".build").path
@@ -35,24 +40,15 @@ struct SystemInfo: Sendable {
     let disk = try? manager.attributesOfFileSystem(forPath: root.path)
     return SystemInfo(
       machine: .current, isMac: Self.isMac,
-      swiftVersionOutput: await output(of: "swift", "--version", context),
+      swiftVersionOutput: await output(of: "swift", "--version"),
       requiredSwiftVersion: String(toolsVersion ?? ""),
-      developerFolder: Self.isMac ? await output(of: "xcode-select", "-p", context) : nil,
-      gitVersionOutput: await output(of: "git", "--version", context),
+      developerFolder: Self.isMac ? await output(of: "xcode-select", "-p") : nil,
+      gitVersionOutput: await output(of: "git", "--version"),
       freeDiskBytes: (disk?[.systemFreeSize] as? NSNumber)?.intValue, root: root,
       home: manager.homeDirectoryForCurrentUser.realPath,
       isWritable: manager.isWritableFile(atPath: root.path)
         && (!manager.fileExists(atPath: build) || manager.isWritableFile(atPath: build)),
       networkProblem: networkProblem)
-  }
-
-  /// Returns a program's output, or nil if the program is missing or fails.
-  private static func output(
-    of program: String, _ argument: String, _ context: CommandContext
-  ) async -> String? {
-    let child = context.program(program, [argument])
-    guard let (lines, status) = try? await child.output(timeout: .seconds(60)) else { return nil }
-    return status == .exited(0) ? lines.joined(separator: "\n") : nil
   }
 
   /// The error from listening on a loopback port and connecting to it, if any.
@@ -86,9 +82,8 @@ extension SystemInfo {
     guard machine.memory < 3 << 30 else { return Diagnosis("machine", .ok, "\(machine)") }
     return Diagnosis(
       "machine", .warning, "\(machine)",
-      remedy:
-        "The compiler may run out of memory. If a build is killed, close other programs and try "
-        + "again.")
+      remedy: "The compiler may run out of memory. If a build is killed, close other programs and "
+        + "try again.")
   }
 
   private var compilerDiagnosis: Diagnosis {
@@ -159,8 +154,7 @@ extension SystemInfo {
     }
     return Diagnosis(
       "network", .warning, "Can't connect to 127.0.0.1. \(networkProblem)",
-      remedy:
-        "`check` still works, but `cluster` and `finale` won't. See whether a firewall or sandbox "
-        + "is blocking local connections.")
+      remedy: "`check` still works, but `cluster` and `finale` won't. See whether a firewall or "
+        + "sandbox is blocking local connections.")
   }
 }

@@ -60,57 +60,56 @@ struct ChapterScoreboard {
   /// Whether consecutive passed or unimplemented steps share a row.
   var isCompact = false
 
+  private var stepResults: [StepResult] { result.stepResults }
+
   var isDone: Bool {
-    guard case .graded(let stepResults) = result else { return false }
+    guard case .graded = result else { return false }
     return stepResults.allSatisfy { isSingleStep ? $0.status == .passed : $0.isComplete }
   }
 
   /// Whether the learner has implemented a step or broken the build.
   var isStarted: Bool {
-    guard case .graded(let stepResults) = result else { return true }
+    guard case .graded = result else { return true }
     return !stepResults.allSatisfy { $0.status == .todo }
   }
 
   /// The optional steps that are still unimplemented. Steps that the short track skips don't count.
   var remainingOptionalSteps: [Step] {
-    result.stepResults.filter { $0.isComplete && $0.status != .passed }.map(\.step)
+    stepResults.filter { $0.isComplete && $0.status != .passed }.map(\.step)
       .filter { Curriculum.step($0.number)?.step.isOptional == true }
   }
 
   /// The heading and the steps' rows. Only the first failure is shown in full.
   var lines: [String] {
-    switch result {
-    case .problem(let problem):
+    if case .problem(let problem) = result {
       let lines = [heading(progress: nil)] + problem.lines(for: chapter, style: style)
       return lines.flatMap(style.fitted)
-    case .graded(let results):
-      let heading = heading(progress: isSingleStep ? nil : progress(of: results))
-      let rows =
-        isCompact ? compactRows(results) : results.flatMap { self.rows(for: $0, among: results) }
-      return ([heading] + rows + outputNotice(results)).flatMap(style.fitted)
     }
+    let heading = heading(progress: isSingleStep ? nil : progress)
+    let rows = isCompact ? compactRows : stepResults.flatMap(self.rows(for:))
+    return ([heading] + rows + outputNotice).flatMap(style.fitted)
   }
 
-  private func rows(for stepResult: StepResult, among stepResults: [StepResult]) -> [String] {
+  private func rows(for stepResult: StepResult) -> [String] {
     if stepResult.isFailure, stepResult != stepResults.first(where: \.isFailure) {
       return [briefRow(stepResult)]
     }
     if stepResult.status == .passed, !isSingleStep {
       return [ResultFormatter.headline(for: stepResult, style: style)]
     }
-    return blockedRow(stepResult, among: stepResults).map { [$0] }
+    return blockedRow(stepResult).map { [$0] }
       ?? ResultFormatter.lines(for: stepResult, style: style)
   }
 
-  /// Returns the steps' rows, merging consecutive passed or unimplemented steps.
-  private func compactRows(_ stepResults: [StepResult]) -> [String] {
+  /// The steps' rows, with consecutive passed or unimplemented steps merged.
+  private var compactRows: [String] {
     var rows: [String] = []
     var rest = stepResults[...]
     while let first = rest.first {
       let group = rest.prefix { $0.status == first.status && !$0.isFailure }
       rest = rest.dropFirst(max(1, group.count))
       guard group.count > 1, let last = group.last else {
-        rows += self.rows(for: first, among: stepResults)
+        rows += self.rows(for: first)
         continue
       }
       let numbers = "\(first.step.number) to \(last.step.number)"
@@ -120,24 +119,18 @@ struct ChapterScoreboard {
     return rows
   }
 
-  /// Returns a note on how to see a passing step's output, which the scoreboard omits.
-  private func outputNotice(_ stepResults: [StepResult]) -> [String] {
-    guard !isSingleStep,
-      let step = stepResults.first(where: { $0.status == .passed && !$0.printedLines.isEmpty })?
-        .step
-    else { return [] }
+  /// A note on how to see a passing step's output, which the scoreboard omits.
+  private var outputNotice: [String] {
+    let step = stepResults.first { $0.status == .passed && !$0.printedLines.isEmpty }?.step
+    guard !isSingleStep, let step else { return [] }
     return ["  `\(Subcommand.invocation("check \(step.number)"))` shows what your code printed."]
   }
 
   /// The chapter's heading and progress on one line.
-  var summary: String {
-    switch result {
-    case .problem(let problem): heading(progress: problem.summary)
-    case .graded(let stepResults): heading(progress: progress(of: stepResults))
-    }
-  }
+  var summary: String { heading(progress: progress) }
 
-  private func progress(of stepResults: [StepResult]) -> String {
+  private var progress: String {
+    if case .problem(let problem) = result { return problem.summary }
     func passed(isOptional: Bool) -> Int {
       stepResults.count { $0.status == .passed && $0.step.isOptional == isOptional }
     }
@@ -148,7 +141,7 @@ struct ChapterScoreboard {
   }
 
   /// Returns a short row for a step that's blocked by another step on this scoreboard.
-  private func blockedRow(_ stepResult: StepResult, among stepResults: [StepResult]) -> String? {
+  private func blockedRow(_ stepResult: StepResult) -> String? {
     guard stepResult.isBlockedByAnotherStep, let blocker = stepResult.unimplementedStepID,
       stepResults.contains(where: { $0.step.id == blocker })
     else { return nil }
@@ -159,10 +152,8 @@ struct ChapterScoreboard {
   /// Returns a failure on one line: the step, as much of the summary as fits, and the position.
   private func briefRow(_ stepResult: StepResult) -> String {
     let position = stepResult.position.map { " (\($0.file.fileName):\($0.line))" } ?? ""
-    let usedWidth = ResultFormatter.headline(for: stepResult).count + 2 + position.count
-    let summary = stepResult.violation.flatMap {
-      truncated($0.summary, to: style.width - usedWidth)
-    }
+    let used = ResultFormatter.headline(for: stepResult).count + 2 + position.count
+    let summary = stepResult.violation.flatMap { truncated($0.summary, to: style.width - used) }
     let headline = ResultFormatter.headline(for: stepResult, style: style)
     return headline + (summary.map { ": \($0)" } ?? "") + position
   }
@@ -193,7 +184,7 @@ struct ChapterScoreboard {
     case .problem(let problem):
       let file = problem.path(in: chapter) == chapter.statePath ? "the skeleton" : "the file"
       return style.advice("Next:", commands: [(problem.remedy(for: chapter), "restore \(file)")])
-    case .graded(let stepResults):
+    case .graded:
       let unfinished = stepResults.first { isSingleStep ? $0.status != .passed : !$0.isComplete }
       return unfinished.map(advice(for:)) ?? chapterDoneAdvice
     }
@@ -216,7 +207,7 @@ struct ChapterScoreboard {
         "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",
         commands: [(check, "check your work"), hint])
     }
-    let nextFailure = result.stepResults.first { $0.isFailure && $0.step != step }
+    let nextFailure = stepResults.first { $0.isFailure && $0.step != step }
     return style.advice(
       "Next: fix \(step.heading).",
       commands: [(check, "check your fix"), hint]
@@ -228,20 +219,18 @@ struct ChapterScoreboard {
     var commands =
       chapter.suggestions.map { ($0.command, $0.purpose) }
       + remainingOptionalSteps.map { ("hint \($0.number)", "optional: \($0.title)") }
-    let nextChapter = Curriculum.chapter(chapter.number + 1)
-    if let nextChapter {
-      commands.append(
-        ("check \(nextChapter.number)", "start the next chapter: \(nextChapter.title)"))
-    } else {
-      commands.append(("", "see your overall progress"))
+    let done = "Chapter \(chapter.number) is done."
+    guard let next = Curriculum.chapter(chapter.number + 1) else {
+      return style.advice(done, commands: commands + [("", "see your overall progress")])
     }
-    let pointer = nextChapter.map { " Continue with Chapters/\($0.folder)/README.md." } ?? ""
-    return style.advice("Chapter \(chapter.number) is done.\(pointer)", commands: commands)
+    commands.append(("check \(next.number)", "start the next chapter: \(next.title)"))
+    return style.advice(
+      "\(done) Continue with Chapters/\(next.folder)/README.md.", commands: commands)
   }
 
   private var stepDoneAdvice: [String] {
     let checkChapter = ("check \(chapter.number)", "check the whole chapter")
-    let laterSteps = chapter.steps.drop { $0 != result.stepResults.last?.step }.dropFirst()
+    let laterSteps = chapter.steps.drop { $0 != stepResults.last?.step }.dropFirst()
     guard let next = laterSteps.first(where: { !$0.isOptional }) else {
       return style.advice("Passed.", commands: [checkChapter])
     }

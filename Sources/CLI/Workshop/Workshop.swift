@@ -54,8 +54,7 @@ final class Workshop: Sendable {
   ) async throws {
     let progress = ProgressIndicator("grading \(folder) …", console: context.console)
     defer { progress.end() }
-    let submissionsByChapter = Dictionary(
-      uniqueKeysWithValues: submissions.map { ($0.chapter, $0) })
+    let byChapter = Dictionary(uniqueKeysWithValues: submissions.map { ($0.chapter, $0) })
     // The learner may save during grading, so grade a snapshot of their folder.
     try await context.withSubmissions(submissions) { snapshot in
       let grader = Grader(snapshot, drawsDiagrams: false) { chapter, stepResult in
@@ -63,9 +62,9 @@ final class Workshop: Sendable {
         onUpdate()
       }
       try await grader.gradeAll(chapters) { chapter in
-        submissionsByChapter[chapter].flatMap(cachedResult)
+        byChapter[chapter].flatMap(cachedResult)
       } _: { chapter, result in
-        let entry = GradedChapter(submission: submissionsByChapter[chapter], result: result)
+        let entry = GradedChapter(submission: byChapter[chapter], result: result)
         graded.withLock { $0[folder, default: [:]][chapter.number] = entry }
         onUpdate()
       }

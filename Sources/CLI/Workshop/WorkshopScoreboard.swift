@@ -42,29 +42,26 @@ struct WorkshopScoreboard {
 
   /// Returns the learner's first problem and how to inspect it, or their next step otherwise.
   private func firstProblem(of learner: LearnerProgress) -> [String] {
+    func lines(_ summary: String, diffing selection: String) -> [String] {
+      let invocation = Subcommand.invocation("diff \(selection) --of \(learner.name)")
+      return style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
+        + style.wrapped(style.dim(invocation), indent: 4, hanging: 6)
+    }
     for (chapter, result) in learner.results {
       switch result {
       case .problem(let problem):
-        return problemLines(problem.message(for: chapter), "diff \(chapter.number)", learner)
+        return lines(problem.message(for: chapter), diffing: "\(chapter.number)")
       case .graded(let stepResults):
         guard let stepResult = stepResults.first(where: \.isFailure) else { continue }
         let rule = stepResult.violation.map { " \($0.rule.id)" } ?? ""
         let position = stepResult.position.map { ", \($0)" } ?? ""
         let summary = stepResult.violation.map { " \($0.summary)" } ?? ""
         let message = "\(stepResult.status.rawValue)\(rule)\(position).\(summary)"
-        return problemLines(message, "diff \(stepResult.step.number)", learner)
+        return lines(message, diffing: stepResult.step.number)
       }
     }
     let next = learner.results.flatMap(\.result.stepResults).first { !$0.isComplete }?.step
     return style.wrapped(next.map { "next: \($0.heading)" } ?? "every chapter is done", indent: 2)
-  }
-
-  private func problemLines(_ summary: String, _ command: String, _ learner: LearnerProgress)
-    -> [String]
-  {
-    let invocation = Subcommand.invocation("\(command) --of \(learner.name)")
-    return style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
-      + style.wrapped(style.dim(invocation), indent: 4, hanging: 6)
   }
 
   /// Returns one row per learner, with one mark per step. Failure details are omitted.
