@@ -49,8 +49,7 @@ package enum CertifyCommand {
 
   /// Certifies a sample, then the steps that have changed since the last full run.
   private static func certifyChanges(
-    in chapters: [Chapter], sample: EntrySample?, timeLimit: Duration?,
-    _ context: CommandContext
+    in chapters: [Chapter], sample: EntrySample?, timeLimit: Duration?, _ context: CommandContext
   ) async throws -> Int32 {
     let console = context.console
     let steps = try await changedSteps(in: chapters, seed: sample?.seed ?? 1, context)
@@ -101,9 +100,8 @@ package enum CertifyCommand {
       return steps
     }
     let sources = GraderSources(context: context)
-    let roots = Dictionary(
-      uniqueKeysWithValues: try chapters.map { ($0, try sources.roots(for: $0)) })
-    let changed = ChangedSteps(changes, graderRoots: roots)
+    let roots = try chapters.map { ($0, try sources.roots(for: $0)) }
+    let changed = ChangedSteps(changes, graderRoots: Dictionary(uniqueKeysWithValues: roots))
     context.console.writeWrapped(
       "Steps changed since \(commit): \(changed.directSteps.count) directly, "
         + "\(changed.indirectSteps.count) through shared code.", indent: 0)

@@ -26,11 +26,8 @@ struct ChangedSteps {
       for change in changes {
         guard let steps = Self.steps(of: chapter, affectedBy: change, graderRoots: roots)
         else { continue }
-        if steps.isEmpty {
-          indirectSteps.formUnion(chapter.steps)
-        } else {
-          directSteps.formUnion(steps)
-        }
+        directSteps.formUnion(steps)
+        if steps.isEmpty { indirectSteps.formUnion(chapter.steps) }
       }
     }
     indirectSteps.subtract(directSteps)
@@ -65,6 +62,7 @@ struct ChangedSteps {
   /// A catalog entry without its description and its position in the file.
   private struct EntryContent: Hashable {
     let step: Step
+    let options: [String?]
     let parts: [[String]]
   }
 
@@ -77,10 +75,8 @@ struct ChangedSteps {
         let experiments = mutant.experiments.map {
           [$0.command, "\($0.exitCode)"] + $0.input + $0.phrases + $0.transcripts.map(\.firstLine)
         }
-        let options = [
-          mutant.brokenRule ?? "", mutant.replacementFolder ?? "", "\(mutant.extraRuns)",
-        ]
-        return EntryContent(step: mutant.step, parts: [options] + patches + experiments)
+        let options = [mutant.brokenRule, mutant.replacementFolder, "\(mutant.extraRuns)"]
+        return EntryContent(step: mutant.step, options: options, parts: patches + experiments)
       })
   }
 

@@ -18,6 +18,8 @@ final class ChapterCertifier: Sendable {
     let job: GradingJob
     let digest: String
     var stepRunner: StepRunner?
+
+    func key(for step: Step) -> String { "\(digest) \(step.number) \(job.extraRuns)" }
   }
 
   let maxConcurrency: Int
@@ -83,7 +85,7 @@ final class ChapterCertifier: Sendable {
     }
     var results: [StepResult] = []
     for step in job.steps {
-      let key = Self.key(for: candidate, step)
+      let key = candidate.key(for: step)
       // The last step always runs, which also shows that the entry compiles.
       if cache[key] == nil, step != job.steps.last, job.extraRuns == 0, let stubCandidate,
         try await passes(stubCandidate, step)
@@ -105,12 +107,8 @@ final class ChapterCertifier: Sendable {
   /// The outcome of a step that passed without reaching a `todo`.
   private static let passed = Outcome.graded(.passed, violation: nil, unimplementedStep: nil)
 
-  private static func key(for candidate: Candidate, _ step: Step) -> String {
-    "\(candidate.digest) \(step.number) \(candidate.job.extraRuns)"
-  }
-
   private func passes(_ stub: Candidate, _ step: Step) async throws -> Bool {
-    let key = Self.key(for: stub, step)
+    let key = stub.key(for: step)
     let run = stubRuns.withLock { runs in
       if let run = runs[key] { return run }
       let run = Task {
@@ -124,7 +122,7 @@ final class ChapterCertifier: Sendable {
   }
 
   private func outcome(of candidate: inout Candidate, on step: Step) async throws -> Outcome {
-    let (key, job) = (Self.key(for: candidate, step), candidate.job)
+    let (key, job) = (candidate.key(for: step), candidate.job)
     if let cached = cache[key] { return cached }
     try Task.checkCancellation()
     let stepRunner: StepRunner

@@ -44,10 +44,8 @@ struct Experiment: Hashable, Sendable {
     let missingText =
       phrases.first { !unwrapped.contains(collapsed($0)) }
       ?? quotedLines.first { !lines.contains($0) }
-    guard actualCode != exitCode || missingText != nil else { return nil }
-    let problem =
-      actualCode != exitCode
-      ? "exited with \(actualCode) instead of \(exitCode)" : "didn't print '\(missingText ?? "")'"
+    let badExit = actualCode == exitCode ? nil : "exited with \(actualCode) instead of \(exitCode)"
+    guard let problem = badExit ?? missingText.map({ "didn't print '\($0)'" }) else { return nil }
     let tail = lines.suffix(30).joined(separator: "\n").trimmed
     return "`\(command)` \(problem). Its output ends with:\n\(tail)"
   }
@@ -80,9 +78,8 @@ struct ExperimentRunner {
       let key = ContentHash.digest(of: inputs.map(ContentHash.digest(of:)))
       guard passedExperiments[key] == nil else { continue }
       context.console.showProgress("running `\(experiment.command)` …", isMilestone: false)
-      let (exitCode, output) = try await run(experiment, job: job)
-      let mismatch = experiment.mismatch(
-        exitCode: exitCode, output: output, quotedLines: quotedLines)
+      let (code, output) = try await run(experiment, job: job)
+      let mismatch = experiment.mismatch(exitCode: code, output: output, quotedLines: quotedLines)
       if let mismatch { return mismatch }
       try passedExperiments.store(true, for: key)
     }
@@ -93,16 +90,15 @@ struct ExperimentRunner {
     let output = Mutex("")
     let console = Console.capturing { text in output.withLock { $0 += text } }
     let submission = Submission(job.files, chapter: job.chapter)
-    let exitCode = try await context.withSubmissions([submission], console: console) {
-      learnerContext in
+    let exitCode = try await context.withSubmissions([submission], console: console) { sandbox in
       var arguments = experiment.command.split(separator: " ").map(String.init)
       if !experiment.input.isEmpty {
         let script = ".workbook/script"
-        try learnerContext.write(experiment.input.joined(separator: "\n") + "\n", to: script)
-        arguments += ["--script", learnerContext.url(script).path]
+        try sandbox.write(experiment.input.joined(separator: "\n") + "\n", to: script)
+        arguments += ["--script", sandbox.url(script).path]
       }
       return await CommandDispatcher(commands: ClusterCommands.all, console: console)
-        .run(arguments) { learnerContext }
+        .run(arguments) { sandbox }
     }
     return (exitCode, output.withLock { $0 })
   }

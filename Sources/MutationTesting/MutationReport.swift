@@ -64,11 +64,9 @@ struct MutationReport: Hashable {
 
   /// The report as a Markdown table, with a row for each chapter and each step.
   var lines: [String] {
-    func cells(_ catalog: CatalogCounts?, _ undetected: Int?, _ generated: GeneratedCounts?)
-      -> [String]
-    {
+    func cells(_ catalog: CatalogCounts?, _ bugs: Int?, _ generated: GeneratedCounts?) -> [String] {
       let catalogCells = [
-        catalog.map { "\($0.killed) of \($0.mutants)" } ?? "not run", "\(undetected ?? 0)",
+        catalog.map { "\($0.killed) of \($0.mutants)" } ?? "not run", "\(bugs ?? 0)",
         catalog.map { "\($0.accepted) of \($0.variants)" } ?? "not run",
       ]
       let counts = generated.map { [$0.total, $0.killed, $0.stillborn, $0.equivalent] }
@@ -77,12 +75,9 @@ struct MutationReport: Hashable {
     let rows = Curriculum.chapters.flatMap { chapter -> [[String]] in
       let numbers = chapter.steps.map(\.number)
       let sums = cells(
-        sum(
-          numbers.map { catalogCounts[$0] }, fields: [\.killed, \.mutants, \.accepted, \.variants]),
+        sum(numbers.map { catalogCounts[$0] }, [\.killed, \.mutants, \.accepted, \.variants]),
         numbers.reduce(0) { $0 + (undetected[$1] ?? 0) },
-        sum(
-          numbers.map { generatedCounts[$0] },
-          fields: [\.total, \.killed, \.stillborn, \.equivalent]))
+        sum(numbers.map { generatedCounts[$0] }, [\.total, \.killed, \.stillborn, \.equivalent]))
       let chapterRow = (["\(chapter.number) \(chapter.title)"] + sums).map { "**\($0)**" }
       return [chapterRow]
         + numbers.map { [$0] + cells(catalogCounts[$0], undetected[$0], generatedCounts[$0]) }
@@ -93,7 +88,7 @@ struct MutationReport: Hashable {
   }
 
   /// Adds up the given fields, or returns nil if any part is missing.
-  private func sum<Part>(_ parts: [Part?], fields: [WritableKeyPath<Part, Int>]) -> Part? {
+  private func sum<Part>(_ parts: [Part?], _ fields: [WritableKeyPath<Part, Int>]) -> Part? {
     guard var sum = parts.first ?? nil else { return nil }
     for part in parts.dropFirst() {
       guard let part else { return nil }
@@ -132,9 +127,7 @@ extension MutationReport {
     }
   }
 
-  mutating func record(
-    _ results: [(mutant: GeneratedMutant, outcome: GeneratedOutcome)], chapters: [Chapter]
-  ) {
+  mutating func record(_ results: [GeneratedResult], chapters: [Chapter]) {
     for step in chapters.flatMap(\.steps) {
       let outcomes = results.filter { $0.mutant.step == step }.map(\.outcome)
       generatedCounts[step.number] = GeneratedCounts(

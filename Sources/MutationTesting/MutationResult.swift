@@ -51,10 +51,8 @@ struct MutationResult: Sendable {
     case (let failure?, nil):
       status = .rejected(
         step: failure.step.number, rule: rule, message: failure.violation?.summary ?? "")
-    case (let failure?, let brokenRule?):
-      status =
-        failure.step == mutant.step && rule == brokenRule
-        ? .killed : .misattributed(step: failure.step.number, rule: rule)
+    case (let failure?, rule?) where failure.step == mutant.step: status = .killed
+    case (let failure?, _?): status = .misattributed(step: failure.step.number, rule: rule)
     }
   }
 

@@ -22,11 +22,9 @@ final class ResultCache<Value: Codable & Sendable>: Sendable {
     let url = folder.appendingPathComponent("\(version).jsonl")
     let oldFiles = try manager.contentsOfDirectory(atPath: folder.path)
       .filter { $0 != url.lastPathComponent }.map { "\(folder.path)/\($0)" }
-      .map {
-        (path: $0, date: try manager.attributesOfItem(atPath: $0)[.modificationDate] as? Date)
-      }
-      .sorted { $0.date ?? .distantPast > $1.date ?? .distantPast }
-    for old in oldFiles.dropFirst(Self.maxVersions - 1) { try manager.removeItem(atPath: old.path) }
+      .map { ($0, try manager.attributesOfItem(atPath: $0)[.modificationDate] as? Date) }
+      .sorted { $0.1 ?? .distantPast > $1.1 ?? .distantPast }.map(\.0)
+    for path in oldFiles.dropFirst(Self.maxVersions - 1) { try manager.removeItem(atPath: path) }
     if !manager.fileExists(atPath: url.path) { try Data().write(to: url) }
     let decoder = JSONDecoder()
     // A line truncated by a crash doesn't decode, and its result is computed again.

@@ -5,7 +5,7 @@ internal import Foundation
 #endif
 
 /// The properties of a machine that affect benchmark results.
-public struct MachineInfo: Hashable, Codable, Sendable {
+public struct MachineInfo: Hashable, Codable, Sendable, CustomStringConvertible {
   /// The processor's name, or its architecture if the name is unavailable.
   public let processor: String
   public let cores: Int
@@ -56,9 +56,7 @@ public struct MachineInfo: Hashable, Codable, Sendable {
       "unknown architecture"
     #endif
   }
-}
 
-extension MachineInfo: CustomStringConvertible {
   public var description: String {
     let gigabytes = (memory + 500_000_000) / 1_000_000_000
     return "\(processor), \(cores) \(cores == 1 ? "core" : "cores"), \(gigabytes) GB, \(system)"

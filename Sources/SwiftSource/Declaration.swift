@@ -35,9 +35,8 @@ extension [Declaration] {
     var words: Set<String> = []
     for index in tokens.indices {
       let isMember = index > tokens.startIndex && tokens[index - 1].text == "."
-      guard !isMember || (index - 2 >= tokens.startIndex && owners.contains(tokens[index - 2].text))
-      else { continue }
-      words.insert(tokens[index].text)
+      let hasOwner = index - 2 >= tokens.startIndex && owners.contains(tokens[index - 2].text)
+      if !isMember || hasOwner { words.insert(tokens[index].text) }
     }
     return filter { words.contains($0.name) }
   }
@@ -99,8 +98,8 @@ extension SourceFile {
     return Declaration(
       name: name, owner: scope?.owner, ownerBraceIndex: scope?.block, isFunction: function != nil,
       title: function?.labeledName ?? name, signature: function?.signature ?? name,
-      isMovable: isMovable,
-      line: first + 1, tokens: tokens[index...end.index], lines: start(of: first)...last)
+      isMovable: isMovable, line: first + 1, tokens: tokens[index...end.index],
+      lines: start(of: first)...last)
   }
 
   /// Returns the last token of the declaration at `index`, and whether it's a closing brace.
@@ -109,14 +108,10 @@ extension SourceFile {
   ) -> (index: Int, isClosed: Bool, isComputed: Bool) {
     if let function { return (function.tokens.endIndex - 1, true, false) }
     let isProperty = ["var", "let"].contains(tokens[index].text)
-    var position = index + 1
-    while position < tokens.count, tokens[position].text != "{",
-      !isProperty || tokens[position].line == tokens[index].line
-    {
-      if isProperty, tokens[position].text == "=" { break }
-      position += 1
+    let position = tokens[(index + 1)...].firstIndex {
+      $0.text == "{" || isProperty && ($0.text == "=" || $0.line != tokens[index].line)
     }
-    guard position < tokens.count, tokens[position].text == "{",
+    guard let position, tokens[position].text == "{",
       let close = SourceFile.closingBracket(for: position, in: tokens)
     else {
       let last = tokens[index...].lastIndex { $0.line == tokens[index].line } ?? index

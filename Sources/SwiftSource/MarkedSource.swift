@@ -22,7 +22,7 @@ public struct MarkedSource: Sendable {
     /// The code that the skeleton has instead of a `todo`, if any.
     let placeholder: String?
     /// The name of the enclosing function, with its argument labels.
-    public internal(set) var function: String?
+    public let function: String?
 
     /// The step's number, such as "1.1".
     public var step: String { String(heading.prefix { $0 != " " }) }
@@ -58,17 +58,13 @@ public struct MarkedSource: Sendable {
   public init(_ text: String) throws(WorkbookError) {
     let source = SourceFile(text)
     lines = source.lines
-    regions = try Self.findRegions(in: lines).map { region in
-      var region = region
-      region.function = source.function(containingLine: region.begin)
-      return region
-    }
+    regions = try Self.findRegions(in: source)
   }
 
-  private static func findRegions(in lines: [String]) throws(WorkbookError) -> [Region] {
+  private static func findRegions(in source: SourceFile) throws(WorkbookError) -> [Region] {
     var regions: [Region] = []
     var open: (heading: String, line: Int, indent: String)?
-    for (index, line) in lines.enumerated() {
+    for (index, line) in source.lines.enumerated() {
       let indent = String(line.prefix { $0 == " " })
       let text = line.dropFirst(indent.count)
       if let heading = text.after("// BEGIN ") {
@@ -86,7 +82,8 @@ public struct MarkedSource: Sendable {
         }
         let region = Region(
           heading: begin.heading, begin: begin.line - 1, end: index, indent: begin.indent,
-          placeholder: parts.dropFirst().first)
+          placeholder: parts.dropFirst().first,
+          function: source.function(containingLine: begin.line - 1))
         guard region.step == number else {
           throw WorkbookError(
             "line \(index + 1): END \(number) doesn't match BEGIN \(region.step) on line "

@@ -6,11 +6,8 @@ extension SourceFile {
   ///
   /// The name includes argument labels, and also types if the labels alone are ambiguous.
   public func function(containingLine line: Int) -> String? {
-    guard
-      let function = functions.last(where: {
-        ($0.openBraceLine...$0.closeBraceLine).contains(line + 1)
-      })
-    else { return nil }
+    let enclosing = functions.last { ($0.openBraceLine...$0.closeBraceLine).contains(line + 1) }
+    guard let function = enclosing else { return nil }
     return isAmbiguous(function.labeledName) ? function.signature : function.labeledName
   }
 

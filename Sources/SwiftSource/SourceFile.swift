@@ -43,19 +43,13 @@ public struct SourceFile: Sendable {
 
   /// Returns the lines with an `await` in the named functions and the functions that they call.
   package func awaitLines(reachableFrom names: [String]) -> [Int] {
-    Set(
-      reachableFunctions(from: names).flatMap {
-        $0.tokens.filter { $0.text == "await" }.map(\.line)
-      }
-    )
-    .sorted()
+    let tokens = reachableFunctions(from: names).flatMap(\.tokens)
+    return Set(tokens.filter { $0.text == "await" }.map(\.line)).sorted()
   }
 
   /// Returns the named functions and every function in this file that they call, directly or not.
   package func reachableFunctions(from names: [String]) -> [Function] {
-    var found = functions.indices.filter { index in
-      names.contains { functions[index].matches($0) }
-    }
+    var found = functions.indices.filter { names.contains(where: functions[$0].matches) }
     var position = 0
     while position < found.count {
       let called = Set(functions[found[position]].tokens.map(\.text))
@@ -72,9 +66,7 @@ public struct SourceFile: Sendable {
   }
 
   /// The tokens that end a signature: its body's brace or, in a protocol, whatever comes next.
-  private static let signatureTerminators: Set = [
-    "{", "}", "func", "init", "var", "associatedtype",
-  ]
+  private static let signatureEnds: Set = ["{", "}", "func", "init", "var", "associatedtype"]
 
   private static func findFunctions(in tokens: [Token]) -> [Function] {
     var functions: [Function] = []
@@ -83,28 +75,25 @@ public struct SourceFile: Sendable {
       guard nameIndex < tokens.count, index == 0 || tokens[index - 1].text != ".",
         let open = tokens[nameIndex...].firstIndex(where: { $0.text == "(" }),
         let close = closingBracket(for: open, in: tokens),
-        let body = tokens[close...].firstIndex(where: { signatureTerminators.contains($0.text) }),
+        let body = tokens[close...].firstIndex(where: { signatureEnds.contains($0.text) }),
         tokens[body].text == "{", let end = closingBracket(for: body, in: tokens)
       else { continue }
       let baseName = tokens[nameIndex].text
-      let parameters = tokens[(open + 1)..<close]
+      let parameters = split(tokens[(open + 1)..<close])
+      // A parameter's first token is its argument label.
+      let labels = parameters.map { $0[0].text + ":" }.joined()
       functions.append(
         Function(
-          name: baseName, labeledName: "\(baseName)(\(labels(parameters)))",
+          name: baseName, labeledName: "\(baseName)(\(labels))",
           signature: "\(baseName)(\(signature(parameters)))", line: token.line, start: index,
           tokens: tokens[body...end]))
     }
     return functions
   }
 
-  /// Returns a parameter list's argument labels, which are the first token of each parameter.
-  private static func labels(_ parameters: ArraySlice<Token>) -> String {
-    split(parameters).map { $0[0].text + ":" }.joined()
-  }
-
   /// Returns a parameter list's labels and types, such as `_: RequestVote, from: ServerID`.
-  private static func signature(_ parameters: ArraySlice<Token>) -> String {
-    split(parameters).map { parameter in
+  private static func signature(_ parameters: [[Token]]) -> String {
+    parameters.map { parameter in
       let type = parameter.drop { $0.text != ":" }.dropFirst().prefix { $0.text != "=" }
       return parameter[0].text + ": " + spelling(type)
     }.joined(separator: ", ")
@@ -114,10 +103,10 @@ public struct SourceFile: Sendable {
   private static func spelling(_ tokens: ArraySlice<Token>) -> String {
     var text = ""
     for token in tokens {
-      let isWord = token.text.first.map { $0.isLetter || $0 == "_" } ?? false
-      if text.last == "," || (isWord && (text.last.map { $0.isLetter || $0 == "_" } ?? false)) {
-        text += " "
+      let needsSpace = [text.last, token.text.first].allSatisfy {
+        $0?.isLetter == true || $0 == "_"
       }
+      if text.last == "," || needsSpace { text += " " }
       text += token.text
     }
     return text

@@ -21,14 +21,9 @@ struct Lexer {
   private var tokens: [Token] = []
 
   static func tokens(of source: String) -> [Token] {
-    var lexer = Lexer(bytes: Array(source.utf8))
+    var lexer = Lexer(bytes: Array(source.utf8), count: source.utf8.count)
     lexer.run()
     return lexer.tokens
-  }
-
-  private init(bytes: [UInt8]) {
-    self.bytes = bytes
-    count = bytes.count
   }
 
   private static let quote = UInt8(ascii: "\"")

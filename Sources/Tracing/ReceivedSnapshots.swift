@@ -26,9 +26,8 @@ public struct ReceivedSnapshots: Sendable {
     let (commitIndex, baseIndex) = (before.commitIndex ?? 0, after.baseIndex ?? 0)
     receivedRequests[id] = requests.filter { $0.lastIncludedIndex > after.commitIndex ?? 0 }
     // If two leaders sent the same snapshot, the server installed the later request.
-    let installedIndex = requests.map(\.lastIncludedIndex).filter {
-      $0 > commitIndex && $0 <= baseIndex
-    }.max()
+    let indexes = requests.map(\.lastIncludedIndex)
+    let installedIndex = indexes.filter { $0 > commitIndex && $0 <= baseIndex }.max()
     return requests.last { $0.lastIncludedIndex == installedIndex }
   }
 }

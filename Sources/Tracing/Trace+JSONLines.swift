@@ -13,9 +13,8 @@ extension Trace {
 
     private func encoded(_ value: some Encodable) -> Data {
       // Encoding can't fail, because a trace contains no floating-point numbers.
-      guard var line = try? encoder.encode(value) else { return Data() }
-      line.append(UInt8(ascii: "\n"))
-      return line
+      guard let json = try? encoder.encode(value) else { return Data() }
+      return json + [UInt8(ascii: "\n")]
     }
   }
 

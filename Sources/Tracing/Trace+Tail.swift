@@ -8,8 +8,7 @@ extension Trace {
     guard events.count > count else { return self }
     var servers: [ServerID: ServerSummary] = [:]
     for event in events.dropLast(count) {
-      guard let id = event.server else { continue }
-      servers[id, default: ServerSummary()].apply(event)
+      if let id = event.server { servers[id, default: ServerSummary()].apply(event) }
     }
     let keptEvents = events.suffix(count)
     let time = keptEvents.first?.time ?? 0

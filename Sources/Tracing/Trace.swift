@@ -255,8 +255,8 @@ extension Trace.Message: Codable {
 
   public init(from decoder: any Decoder) throws {
     message = try AnyMessage(from: decoder)
-    count = try decoder.container(keyedBy: CodingKeys.self).decodeIfPresent(
-      Int.self, forKey: .count)
+    let container = try decoder.container(keyedBy: CodingKeys.self)
+    count = try container.decodeIfPresent(Int.self, forKey: .count)
   }
 
   public func encode(to encoder: any Encoder) throws {

@@ -66,8 +66,7 @@ extension Catalog {
         do {
           let files: [String: String]
           if let folder = mutant.replacementFolder {
-            files = try replacementFiles(
-              folder, chapter: chapter, mutant, solutionFiles, in: context)
+            files = try replacementFiles(folder, chapter, mutant, solutionFiles, in: context)
           } else {
             let texts = try mutant.applied(to: solution).components(separatedBy: fileSeparator)
             files = Dictionary(uniqueKeysWithValues: zip(paths, texts))
@@ -93,7 +92,7 @@ extension Catalog {
 
   /// Returns the chapter's files from a folder, using the solution for any missing file.
   private static func replacementFiles(
-    _ folder: String, chapter: Chapter, _ mutant: Mutant, _ solutionFiles: [String: String],
+    _ folder: String, _ chapter: Chapter, _ mutant: Mutant, _ solutionFiles: [String: String],
     in context: CommandContext
   ) throws -> [String: String] {
     var files = solutionFiles
@@ -109,10 +108,7 @@ extension Catalog {
   }
 
   /// Returns the code without indentation or blank lines, for detecting duplicate mutants.
-  private static func normalized(_ files: [String: String]) -> String {
-    files.sorted { $0.key < $1.key }.map { path, text in
-      let lines = text.split(separator: "\n").map(\.trimmed)
-      return path + "\n" + lines.filter { !$0.isEmpty }.joined(separator: "\n")
-    }.joined(separator: "\n")
+  private static func normalized(_ files: [String: String]) -> [String: [String]] {
+    files.mapValues { $0.split(separator: "\n").map(\.trimmed).filter { !$0.isEmpty } }
   }
 }

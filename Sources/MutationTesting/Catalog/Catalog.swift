@@ -55,10 +55,8 @@ struct Catalog: Sendable {
         isInEntry = false
         let title = line.dropFirst(3).trimmed
         section = Section(rawValue: title) ?? section
-        if section?.rawValue != title {
-          addError(
-            "unknown section '\(title)': expected Mutants, Variants or Experiments", at: position)
-        }
+        let problem = "unknown section '\(title)': expected Mutants, Variants or Experiments"
+        if section?.rawValue != title { addError(problem, at: position) }
       } else if line.hasPrefix("- "), isInEntry {
         readAttribute(line.dropFirst(2), at: position)
       }
@@ -134,9 +132,8 @@ struct Catalog: Sendable {
       }
       mutants[mutants.count - 1].extraRuns = runs
     case "run":
-      mutants[mutants.count - 1].experiments.append(
-        Experiment(command: parts[1], position: position))
-    case "exit", "input", "says", "shows": readExpectation(parts[0], parts[1], at: position)
+      mutants[mutants.count - 1].experiments.append(.init(command: parts[1], position: position))
+    case "exit", "input", "says", "shows": readRunOption(parts[0], parts[1], at: position)
     case let key where !key.contains(" "):
       // A misspelled expectation would never be checked.
       addError("unknown key '\(key)'", at: position)
@@ -145,8 +142,7 @@ struct Catalog: Sendable {
   }
 
   /// Reads a line that belongs to the `run` line above it.
-  private mutating func readExpectation(_ key: String, _ value: String, at position: SourcePosition)
-  {
+  private mutating func readRunOption(_ key: String, _ value: String, at position: SourcePosition) {
     guard var experiment = mutants[mutants.count - 1].experiments.popLast() else {
       return addError("'\(key)' needs a 'run' line before it", at: position)
     }

@@ -53,7 +53,7 @@ struct Patch: Hashable, Sendable {
       throw hunks[0].position.error("the solution has no function \(function)")
     }
     let replacesBody = hunks[0].oldLines.isEmpty
-    _ = source.replaceBody(
+    source.replaceBody(
       of: function, with: replacesBody ? hunks[0].newLines.map { "    " + $0 } : try patched(body))
   }
 

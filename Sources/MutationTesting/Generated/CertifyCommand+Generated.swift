@@ -20,8 +20,7 @@ extension CertifyCommand {
     let problems = equivalents.errors.map(\.description) + staleErrors
     guard problems.isEmpty else { throw WorkbookError(problems.joined(separator: "\n")) }
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
-    let isPartial = sample != nil || only != nil
-    guard !arguments.has("--record") || !isPartial && !arguments.has("--list") else {
+    if arguments.has("--record"), sample != nil || only != nil || arguments.has("--list") {
       throw UsageError("--record can't be used with --sample, --only or --list.")
     }
     let mutants =

@@ -42,25 +42,18 @@ struct FunctionBody: Sendable {
     self.lines = lines
     var lexemes: [Lexeme] = []
     for token in tokens {
-      let line = token.line - 1
-      let lexeme = Lexeme(
-        text: token.text, line: line, columns: token.column..<token.column + token.text.count)
+      let (line, end) = (token.line - 1, token.column + token.text.count)
+      // Join adjacent tokens that form one lexeme, as in `<=` or `$0`.
       if let last = lexemes.last, last.line == line, last.columns.upperBound == token.column,
-        Self.isJoined(last.text, token.text)
+        last.text == "$" || Self.isOperator(last.text + token.text)
       {
         lexemes[lexemes.count - 1] = Lexeme(
-          text: last.text + token.text, line: line,
-          columns: last.columns.lowerBound..<lexeme.columns.upperBound)
+          text: last.text + token.text, line: line, columns: last.columns.lowerBound..<end)
       } else {
-        lexemes.append(lexeme)
+        lexemes.append(Lexeme(text: token.text, line: line, columns: token.column..<end))
       }
     }
     self.lexemes = lexemes
-  }
-
-  /// Returns whether two adjacent tokens form one lexeme, as in `<=` or `$0`.
-  private static func isJoined(_ first: String, _ second: String) -> Bool {
-    first == "$" || (isOperator(first) && isOperator(second))
   }
 
   private static func isOperator(_ text: String) -> Bool {
@@ -111,6 +104,14 @@ struct FunctionBody: Sendable {
 
   func change(_ index: Int, to replacement: String) -> Change {
     change(index..<index + 1, to: replacement)
+  }
+
+  /// Returns the affected lines before and after the change.
+  func lines(affectedBy change: Change) -> (old: [String], new: [String]) {
+    let (start, end) = (change.start, change.end)
+    let head = lines[start.line].prefix(start.column)
+    let line = String(head + change.replacement + lines[end.line].dropFirst(end.column))
+    return (Array(lines[start.line...end.line]), line.allSatisfy(\.isWhitespace) ? [] : [line])
   }
 
   /// Returns whether the lexeme has a space on both sides, like a binary operator.
@@ -193,9 +194,8 @@ extension FunctionBody {
   /// All statements, including those nested in blocks and closures.
   var statements: [Range<Int>] {
     lexemes.indices.filter(beginsStatement).map { start in
-      let end = nextIndex(from: start) { index in
-        index > start
-          && (beginsStatement(index) || [")", "]", "}", ";"].contains(lexemes[index].text))
+      let end = nextIndex(from: start) {
+        $0 > start && (beginsStatement($0) || [")", "]", "}", ";"].contains(text(at: $0)))
       }
       return start..<(end ?? lexemes.count)
     }
@@ -212,9 +212,9 @@ extension FunctionBody {
   var conditionLists: [ConditionList] {
     lexemes.indices.compactMap { index in
       let keyword = lexemes[index].text
+      let terminator = keyword == "guard" ? "else" : "{"
       guard ["if", "guard", "while"].contains(keyword), index + 1 < lexemes.count,
-        let end = nextIndex(
-          from: index + 1, where: { lexemes[$0].text == (keyword == "guard" ? "else" : "{") }),
+        let end = nextIndex(from: index + 1, where: { lexemes[$0].text == terminator }),
         let open = nextIndex(from: end, where: { lexemes[$0].text == "{" }),
         let close = closingBracket(of: open)
       else { return nil }

@@ -39,7 +39,7 @@ struct GeneratedMutant: Sendable {
   static func all(for chapter: Chapter, solution: String) throws -> [GeneratedMutant] {
     let marked = try MarkedSource(solution)
     let tokens = SourceFile(solution).tokens
-    var seenSources: Set<String> = [marked.replacingBodies { Array(marked.lines[$0.body]) }]
+    var seenSources: Set<String> = [marked.withoutMarkers]
     var idCounts: [String: Int] = [:]
     var mutants: [GeneratedMutant] = []
     for region in marked.regions {
@@ -47,7 +47,7 @@ struct GeneratedMutant: Sendable {
       let body = FunctionBody(
         tokens.filter { region.body.contains($0.line - 1) }, lines: marked.lines)
       for (name, change) in changes(in: body) {
-        let (old, new) = lines(of: change, in: marked.lines)
+        let (old, new) = body.lines(affectedBy: change)
         let text = marked.replacingBodies { other in
           guard other == region else { return Array(marked.lines[other.body]) }
           return marked.lines[other.body.lowerBound..<change.start.line] + new
@@ -77,9 +77,8 @@ struct GeneratedMutant: Sendable {
     return String(("000" + String(hash ^ (hash >> 32), radix: 16)).suffix(4))
   }
 
-  private static func changes(in body: FunctionBody) -> [(
-    name: String, change: FunctionBody.Change
-  )] {
+  /// Returns every change and its operator's name, in source order.
+  private static func changes(in body: FunctionBody) -> [(String, FunctionBody.Change)] {
     let allChanges = MutationOperator.all.flatMap { mutation in
       mutation.changes(body).map { (name: mutation.name, change: $0) }
     }
@@ -87,16 +86,5 @@ struct GeneratedMutant: Sendable {
     return allChanges.enumerated().sorted {
       ($0.element.change.start, $0.offset) < ($1.element.change.start, $1.offset)
     }.map(\.element)
-  }
-
-  /// Returns the affected lines before and after the change.
-  private static func lines(
-    of change: FunctionBody.Change, in lines: [String]
-  ) -> (old: [String], new: [String]) {
-    let old = lines[change.start.line...change.end.line]
-    let line =
-      old[change.start.line].prefix(change.start.column) + change.replacement
-      + old[change.end.line].dropFirst(change.end.column)
-    return (Array(old), line.allSatisfy(\.isWhitespace) ? [] : [String(line)])
   }
 }

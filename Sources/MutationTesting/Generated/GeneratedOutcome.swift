@@ -1,6 +1,8 @@
 internal import Grading
 internal import Platform
 
+typealias GeneratedResult = (mutant: GeneratedMutant, outcome: GeneratedOutcome)
+
 enum GeneratedOutcome: Hashable, Sendable {
   /// The given step rejected the mutant. The mutant's own step is tried first.
   case killed(Step)
@@ -45,9 +47,7 @@ enum GeneratedOutcome: Hashable, Sendable {
     }
   }
 
-  static func table(
-    results: [(mutant: GeneratedMutant, outcome: Self)], chapters: [Chapter], style: TextStyle
-  ) -> [String] {
+  static func table(results: [GeneratedResult], chapters: [Chapter], style: TextStyle) -> [String] {
     let columns: [(title: String, isCounted: (Step, Self) -> Bool)] = [
       ("total", { _, _ in true }), ("killed", { $1.isKilled }),
       ("by another step", { $1.isKilled && $1 != .killed($0) }),
@@ -58,7 +58,7 @@ enum GeneratedOutcome: Hashable, Sendable {
       let padded = zip(cells, columns).map { "  " + $0.rightAligned(to: $1.title.count) }
       return "  " + name.padded(to: 6) + padded.joined()
     }
-    func counts(_ results: [(mutant: GeneratedMutant, outcome: Self)]) -> [String] {
+    func counts(_ results: [GeneratedResult]) -> [String] {
       columns.map { column in "\(results.count { column.isCounted($0.mutant.step, $0.outcome) })" }
     }
     let rows = chapters.flatMap(\.steps).compactMap { step in

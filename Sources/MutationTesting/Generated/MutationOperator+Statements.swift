@@ -35,9 +35,8 @@ extension MutationOperator {
 
   /// Negates a condition, unless `comparison` already makes the same change.
   static let negate = MutationOperator(name: "negate") { body in
-    body.conditionLists.flatMap(\.conditions).filter {
-      body.isExpression($0) && !body.isEqualityTest($0)
-    }.map {
+    let expressions = body.conditionLists.flatMap(\.conditions).filter(body.isExpression)
+    return expressions.filter { !body.isEqualityTest($0) }.map {
       body.lexemes[$0.lowerBound].text == "!" && !body.isCompound($0)
         ? body.change($0, to: body.source($0.dropFirst()))
         : body.change($0, to: "!(\(body.source($0)))")
@@ -50,9 +49,8 @@ extension MutationOperator {
       zip(list.conditions, list.conditions.dropFirst()).filter { awaited, check in
         body.contains("await", in: awaited) && !body.contains("await", in: check)
       }.map { awaited, check in
-        body.change(
-          awaited.lowerBound..<check.upperBound,
-          to: "\(body.source(check)), \(body.source(awaited))")
+        let span = awaited.lowerBound..<check.upperBound
+        return body.change(span, to: "\(body.source(check)), \(body.source(awaited))")
       }
     }
   }

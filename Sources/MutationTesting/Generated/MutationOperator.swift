@@ -57,8 +57,7 @@ struct MutationOperator: Sendable {
         ]
       }
       guard !isMember, lexeme.isNumber, let number = Int(lexeme.text) else { return [] }
-      return [body.change(index, to: "\(number + 1)")]
-        + (number > 0 ? [body.change(index, to: "\(number - 1)")] : [])
+      return [number + 1, number - 1].filter { $0 >= 0 }.map { body.change(index, to: "\($0)") }
     }
   }
 

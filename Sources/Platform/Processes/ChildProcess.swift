@@ -157,9 +157,7 @@ public enum ChildRegistry {
 
   /// Sends a signal to a child unless it has exited, in which case its PID may have been reused.
   static func send(_ signal: Int32, to child: RunningChild) {
-    running.withLock { running in
-      if running?.contains(child.pid) == true { kill(child.pid, signal) }
-    }
+    running.withLock { if $0?.contains(child.pid) == true { _ = kill(child.pid, signal) } }
   }
 
   /// Kills every child and its descendants, and prevents new children from starting.

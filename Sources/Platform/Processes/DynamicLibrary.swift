@@ -1,6 +1,5 @@
 internal import Foundation
 
-/// The dynamic loader.
 public enum DynamicLibrary {
   /// The loader's error message for a library that couldn't be loaded.
   public struct LoadError: Error, CustomStringConvertible {

@@ -20,25 +20,25 @@ public enum ProcessGuard {
       FileHandle.standardError.write(Data((memoryLimitMessage + "\n").utf8))
       thread.trap()
     }.start()
-    #if canImport(Glibc)
-      limit(Resource(RLIMIT_CORE.rawValue), to: 0)
-      limit(Resource(RLIMIT_FSIZE.rawValue), to: fileSize)
-    #else
-      limit(RLIMIT_CORE, to: 0)
-      limit(RLIMIT_FSIZE, to: fileSize)
-    #endif
+    limit(RLIMIT_CORE, to: 0)
+    limit(RLIMIT_FSIZE, to: fileSize)
     signal(SIGXFSZ, SIG_IGN)
   }
 
   #if canImport(Glibc)
-    private typealias Resource = __rlimit_resource_t
+    private typealias Resource = __rlimit_resource
+
+    /// Converts a resource to the type that `setrlimit` takes, which differs in Glibc.
+    private static func id(_ resource: Resource) -> __rlimit_resource_t { .init(resource.rawValue) }
   #else
     private typealias Resource = Int32
+
+    private static func id(_ resource: Resource) -> Int32 { resource }
   #endif
 
   private static func limit(_ resource: Resource, to bytes: Int) {
     var limit = rlimit(rlim_cur: rlim_t(bytes), rlim_max: rlim_t(bytes))
-    setrlimit(resource, &limit)
+    setrlimit(id(resource), &limit)
   }
 
   /// Exits the process as soon as its standard input closes.
@@ -68,20 +68,15 @@ public enum ProcessGuard {
 
   /// Raises the limit on open files and connections as far as the system allows.
   public static func raiseOpenFileLimit() {
-    #if canImport(Glibc)
-      let resource = Resource(RLIMIT_NOFILE.rawValue)
-    #else
-      let resource = RLIMIT_NOFILE
-    #endif
     var limit = rlimit()
-    getrlimit(resource, &limit)
+    getrlimit(id(RLIMIT_NOFILE), &limit)
     #if os(Linux)
       limit.rlim_cur = min(limit.rlim_max, 65_536)
     #else
       // macOS reports an unlimited maximum, but the real maximum is OPEN_MAX.
       limit.rlim_cur = min(limit.rlim_max, rlim_t(OPEN_MAX))
     #endif
-    setrlimit(resource, &limit)
+    setrlimit(id(RLIMIT_NOFILE), &limit)
   }
 
   /// The process's peak resident memory in bytes.

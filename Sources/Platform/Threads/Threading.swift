@@ -75,9 +75,8 @@ public struct WatchedThread: @unchecked Sendable {
   }
 }
 
-/// Looks up symbols in the Swift runtime.
 public enum RuntimeSymbol {
-  /// Returns the address of the named symbol, or nil if this runtime doesn't have it.
+  /// Returns the address of a Swift runtime symbol, or nil if this runtime doesn't have it.
   public static func address(of name: String) -> UnsafeMutableRawPointer? {
     dlsym(dlopen(nil, RTLD_LAZY), name)
   }

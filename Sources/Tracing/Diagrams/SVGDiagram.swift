@@ -52,6 +52,8 @@ public struct SVGDiagram {
 
   private func x(_ time: Int64) -> Int { xPositions[time] ?? Self.leftMargin }
 
+  private func isUnoccupied(_ box: Box) -> Bool { !labelBoxes.contains(where: box.overlaps) }
+
   // MARK: Time
 
   private mutating func layOutTimeAxis() {
@@ -67,9 +69,9 @@ public struct SVGDiagram {
         drawText("\(Int(gap.rounded())) ms later", middle, bottomEdge + 14, "muted centered")
       }
       x += drawnGap * Self.pixelsPerMillisecond
-      xPositions[time] = Int(x.rounded())
+      let tickX = Int(x.rounded())
+      xPositions[time] = tickX
       if Int(x) >= nextTick {
-        let tickX = Int(x.rounded())
         drawVerticalLine(at: tickX, "tick")
         drawText(Trace.formatTime(time), tickX, 16, "muted centered")
         nextTick = tickX + 58
@@ -118,13 +120,10 @@ public struct SVGDiagram {
       let start = x(note.time)
       if note.text == "crashes" { drawCross(start, y(note.server)) }
       // Use the first row below the lane that has room.
-      for row in 0..<3 {
-        let box = Box(note.text, x: start, y: y(note.server) + 23 + row * 13)
-        guard !labelBoxes.contains(where: box.overlaps) else { continue }
-        labelBoxes.append(box)
-        drawText(note.text, start, box.y, note.text == "crashes" ? "fault" : "note")
-        break
-      }
+      let boxes = (0..<3).map { Box(note.text, x: start, y: y(note.server) + 23 + $0 * 13) }
+      guard let box = boxes.first(where: isUnoccupied) else { continue }
+      labelBoxes.append(box)
+      drawText(note.text, start, box.y, note.text == "crashes" ? "fault" : "note")
     }
   }
 
@@ -146,11 +145,10 @@ public struct SVGDiagram {
   private mutating func draw(_ arrow: SVGDiagramModel.Arrow) {
     let (x1, y1, x2, y2) = endpoints(of: arrow)
     let style = style(of: arrow)
-    add(
-      "line", style + (arrow.isReply ? " reply" : ""),
-      "x1='\(x1)' y1='\(y1)' x2='\(x2)' y2='\(y2)'"
-        + (arrow.isLost ? "" : " marker-end='url(#\(style))'")
-        + (arrow.message.base is InstallSnapshot ? " style='stroke-width: 5px'" : ""))
+    var attributes = "x1='\(x1)' y1='\(y1)' x2='\(x2)' y2='\(y2)'"
+    if !arrow.isLost { attributes += " marker-end='url(#\(style))'" }
+    if arrow.message.base is InstallSnapshot { attributes += " style='stroke-width: 5px'" }
+    add("line", style + (arrow.isReply ? " reply" : ""), attributes)
     if arrow.isLost { drawCross(x2, y2) }
   }
 
@@ -164,7 +162,7 @@ public struct SVGDiagram {
       let labelY = y1 + (y2 - y1) * percent / 100 + 4
       let box = Box(text, x: middle - text.count * 3, y: labelY)
       let isOnLane = (1...model.segments.count).contains { abs(y($0) + 4 - labelY) < 16 }
-      guard !isOnLane, !labelBoxes.contains(where: box.overlaps) else { continue }
+      guard !isOnLane, isUnoccupied(box) else { continue }
       labelBoxes.append(box)
       return drawText(text, middle, labelY, style(of: arrow) + " centered")
     }
@@ -210,10 +208,8 @@ public struct SVGDiagram {
       "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 \(rightEdge) \(height)' role='img'>",
       "<title>\(Self.escape(title))</title>", "<style>\(Self.stylesheet)</style>", "<defs>",
     ]
-    let background = [
-      "</defs>", "<rect class='background' width='\(rightEdge)' height='\(height)' rx='6'/>",
-    ]
+    let background = "<rect class='background' width='\(rightEdge)' height='\(height)' rx='6'/>"
     let footer = ["<text class='muted' x='8' y='\(height - 8)'>\(legend)</text>", "</svg>", ""]
-    return (head + markers + background + elements + footer).joined(separator: "\n")
+    return (head + markers + ["</defs>", background] + elements + footer).joined(separator: "\n")
   }
 }

@@ -31,8 +31,7 @@ struct SVGDiagramModel {
   private(set) var segments: [[Segment]]
   private(set) var notes: [Note] = []
   private(set) var networkEvents: [(time: Int64, text: String)] = []
-  private var sentMessages: [Int: (event: Trace.Event, message: Trace.Message, isHeartbeat: Bool)] =
-    [:]
+  private var sentMessages: [Int: (event: Trace.Event, isHeartbeat: Bool)] = [:]
 
   init(trace: Trace, span: ClosedRange<Int64>) {
     self.span = span
@@ -50,9 +49,14 @@ struct SVGDiagramModel {
 
   private mutating func add(_ event: Trace.Event) {
     switch event.kind {
-    case .sent: recordSend(event)
+    case .sent:
+      guard let number = event.number, let message = event.message else { return }
+      let request = event.inReplyTo.flatMap { sentMessages[$0] }
+      sentMessages[number] = (event, message.isHeartbeat || request?.isHeartbeat == true)
     case .delivered, .lost: addArrow(event)
-    case .cut, .healed: addNetworkEvent(event.time, event.kind == .cut ? "partition" : "healed")
+    case .cut, .healed:
+      guard span.contains(event.time), networkEvents.last?.time != event.time else { return }
+      networkEvents.append((event.time, event.kind == .cut ? "partition" : "healed"))
     default:
       guard let server = event.server?.number, segments.indices.contains(server - 1) else { return }
       addSegment(for: event, server: server)
@@ -70,25 +74,14 @@ struct SVGDiagramModel {
     segments[server - 1].append(Segment(time: event.time, lane: lane, term: term))
   }
 
-  private mutating func recordSend(_ event: Trace.Event) {
-    guard let number = event.number, let message = event.message else { return }
-    let request = event.inReplyTo.flatMap { sentMessages[$0] }
-    sentMessages[number] = (event, message, message.isHeartbeat || request?.isHeartbeat == true)
-  }
-
   private mutating func addArrow(_ event: Trace.Event) {
-    guard let number = event.number, let (start, message, isHeartbeat) = sentMessages[number],
-      let from = start.server?.number, let to = start.peer?.number,
+    guard let number = event.number, let (start, isHeartbeat) = sentMessages[number],
+      let message = start.message, let from = start.server?.number, let to = start.peer?.number,
       span.contains(start.time), span.contains(event.time)
     else { return }
     arrows.append(
       Arrow(
         from: from, to: to, start: start.time, end: event.time, message: message,
         isReply: start.inReplyTo != nil, isHeartbeat: isHeartbeat, isLost: event.kind == .lost))
-  }
-
-  private mutating func addNetworkEvent(_ time: Int64, _ text: String) {
-    guard span.contains(time), networkEvents.last?.time != time else { return }
-    networkEvents.append((time, text))
   }
 }

@@ -7,9 +7,8 @@ extension SequenceDiagram {
   public func lines(width: Int) -> [String] {
     guard let last = rows.last else { return [] }
     let layout = TextLayout(width: width, servers: last.lanes.count)
-    let omittedCount = total - rows.count
-    let note =
-      omittedCount > 0 ? ["… \(omittedCount) earlier \(omittedCount == 1 ? "row" : "rows")"] : []
+    let omitted = total - rows.count
+    let note = omitted > 0 ? ["… \(omitted) earlier \(omitted == 1 ? "row" : "rows")"] : []
     return note + [layout.header] + rows.map(layout.line)
   }
 
@@ -88,14 +87,13 @@ private struct TextLayout {
   }
 
   /// Draws a label to the right of its lane, or to the left if there's room only on the left.
-  private func drawLabel(_ line: inout [Character], _ symbol: String, _ text: String, at lane: Int)
-  {
-    line.overwrite(symbol, at: lane)
+  private func drawLabel(_ line: inout [Character], _ mark: String, _ text: String, at lane: Int) {
+    line.overwrite(mark, at: lane)
     let maxLength = width - lane - 2
-    if text.count <= maxLength || lane - TextLayout.margin < text.count + 2 {
-      line.overwrite(
-        " \(text.count <= maxLength ? text : text.prefix(max(0, maxLength - 1)) + "…") ",
-        at: lane + 1)
+    if text.count <= maxLength {
+      line.overwrite(" \(text) ", at: lane + 1)
+    } else if lane - Self.margin < text.count + 2 {
+      line.overwrite(" \(text.prefix(max(0, maxLength - 1)))… ", at: lane + 1)
     } else {
       line.overwrite(" \(text) ", at: lane - text.count - 2)
     }

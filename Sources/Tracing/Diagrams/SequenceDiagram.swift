@@ -58,7 +58,7 @@ private struct RowBuilder {
   /// The heartbeats and lost snapshots already shown, by sender, receiver, term and kind.
   private var shownRepeats: Set<[Int]> = []
   private var omittedCount = 0
-  private var pendingPartitions: [String] = []
+  private var pendingCuts: [String] = []
   private var partitionTime: Int64 = 0
 
   init(_ trace: Trace) {
@@ -79,9 +79,7 @@ private struct RowBuilder {
       requestForReply[number] = event.inReplyTo
     case .delivered, .lost: addArrival(event)
     case .cut:
-      if let from = event.server, let to = event.peer {
-        pendingPartitions.append("\(from) → \(to)")
-      }
+      if let from = event.server, let to = event.peer { pendingCuts.append("\(from) → \(to)") }
       partitionTime = event.time
     case .healed: addRow(event.time, .network("the network heals"))
     case .conditions: addRow(event.time, .network(event.sentence ?? ""))
@@ -97,9 +95,9 @@ private struct RowBuilder {
 
   /// Combines the links that were cut together into one row.
   private mutating func flushPartitions() {
-    guard !pendingPartitions.isEmpty else { return }
-    addRow(partitionTime, .network("partition: " + pendingPartitions.joined(separator: ", ")))
-    pendingPartitions = []
+    guard !pendingCuts.isEmpty else { return }
+    addRow(partitionTime, .network("partition: " + pendingCuts.joined(separator: ", ")))
+    pendingCuts = []
   }
 
   private mutating func addRow(_ time: Int64, _ content: SequenceDiagram.Content) {
