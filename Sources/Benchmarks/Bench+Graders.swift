@@ -1,6 +1,5 @@
 internal import CLI
 internal import Curriculum
-internal import Foundation
 internal import Grading
 internal import Platform
 internal import Simulator
@@ -13,11 +12,9 @@ extension Bench {
   /// Measures the explorer's throughput with empty jobs. The result is the median of five runs.
   private func explorerThroughput() throws -> Metric {
     let rates = try (0..<5).map { _ -> Double in
-      var jobCount = 0
-      let time = try ContinuousClock().measure {
-        jobCount = try SchedulerBenchmark.countJobs(calls: 300_000)
-      }
-      return Double(jobCount) / time.inSeconds / 1_000_000
+      let start = ContinuousClock.now
+      let jobCount = try SchedulerBenchmark.countJobs(calls: 300_000)
+      return Double(jobCount) / (ContinuousClock.now - start).inSeconds / 1_000_000
     }
     return Metric("explorer throughput", .init(number: rates.median, unit: "M jobs/s", digits: 2))
   }
@@ -38,10 +35,9 @@ extension Bench {
     }
     guard peak.bytes > 0 else { throw WorkbookError("No grading process reported its memory use.") }
     // The target is in whole megabytes, so a few extra pages shouldn't count as a miss.
-    let megabytes = Metric.Value.megabytes(peak.bytes).number.rounded()
-    return Metric(
-      "peak memory of a grading process (step \(peak.step))", .init(number: megabytes, unit: "MB"),
-      target: .atMost(67))
+    let memory = Metric.Value(number: (Double(peak.bytes) / 1_000_000).rounded(), unit: "MB")
+    let name = "peak memory of a grading process (step \(peak.step))"
+    return Metric(name, memory, target: .atMost(67))
   }
 
   /// Times chapter 6's linearizability checker in an unoptimized build.

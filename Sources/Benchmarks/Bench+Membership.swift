@@ -13,11 +13,10 @@ extension Bench {
       guard try await counter.longestPause(timeout: .seconds(30), during: {}) != nil else {
         throw WorkbookError("No server acknowledged a write within 30 s.")
       }
-      let server = try await cluster.startSpare()
-      try cluster.slow(server, milliseconds: 200)
-      let start = ContinuousClock.now
-      try await cluster.addToConfiguration(server)
-      let time = ContinuousClock.now - start
+      let spare = try await cluster.startSpare()
+      try cluster.slow(spare, milliseconds: 200)
+      let clock = ContinuousClock()
+      let time = try await clock.measure { try await cluster.addToConfiguration(spare) }
       _ = try await counter.verify(cluster)
       return Metric("adding a server 100 ms away, under steady writes", .seconds(time))
     }

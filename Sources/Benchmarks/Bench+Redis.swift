@@ -83,14 +83,12 @@ extension Bench {
     let redisRate = try await redisThroughput(workload)
     var metrics =
       redisRate.map { [Metric("writes, 1 Redis with appendfsync always", .rate($0))] } ?? []
-    for (chapter, name) in [
-      (Self.replicationChapter, "writes, 3 servers"),
-      (
-        Curriculum.chapters(with: .persistence)[0],
-        "writes, 3 servers with their own write-ahead logs"
-      ),
-      (Curriculum.chapters(with: .snapshots)[0], "writes, 3 servers with snapshots"),
+    for (chapter, suffix) in [
+      (Self.replicationChapter, ""),
+      (Curriculum.chapters(with: .persistence)[0], " with their own write-ahead logs"),
+      (Curriculum.chapters(with: .snapshots)[0], " with snapshots"),
     ] {
+      let name = "writes, 3 servers" + suffix
       let rate = try await throughput(workload, chapter: chapter)
       let ratio = redisRate.map { Metric.Value.ratio(rate / $0, to: "Redis", digits: 2) }
       metrics.append(ratio.map { Metric(name, .rate(rate), $0) } ?? Metric(name, .rate(rate)))

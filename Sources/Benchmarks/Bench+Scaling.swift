@@ -7,10 +7,9 @@ extension Bench {
 
   func scalingMetrics() async throws -> [Metric] {
     var metrics = try [2, 3, 4].map { tasks in
-      var coverage = Coverage(schedules: 0, isComplete: false)
-      let time = try ContinuousClock().measure {
-        coverage = try SchedulerBenchmark.exploreSchedules(tasks: tasks)
-      }
+      let start = ContinuousClock.now
+      let coverage = try SchedulerBenchmark.exploreSchedules(tasks: tasks)
+      let time = ContinuousClock.now - start
       return Metric("explorer, \(tasks) increments, \(coverage)", .milliseconds(time))
     }
     for servers in [3, 7] {
@@ -37,10 +36,9 @@ extension Bench {
         .ratio(lowestCosts[index].microseconds / lowestCosts[index - 1].microseconds, digits: 2),
         target: .under(1.5))
     }
-    return zip(lowestCosts, counts).map { metric(for: $0, commands: $1, servers: 5) } + ratios + [
-      Metric(
-        "peak memory for 50000 commands", .megabytes(lowestCosts[2].memory), target: .under(200))
-    ]
+    let costs = zip(lowestCosts, counts).map { metric(for: $0, commands: $1, servers: 5) }
+    let memory = Metric.Value.megabytes(lowestCosts[2].memory)
+    return costs + ratios + [Metric("peak memory for 50000 commands", memory, target: .under(200))]
   }
 
   private func metric(for cost: Cost, commands: Int, servers: Int) -> Metric {

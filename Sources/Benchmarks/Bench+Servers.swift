@@ -1,7 +1,6 @@
 internal import CLI
 internal import ClusterTools
 internal import Contracts
-internal import Foundation
 internal import Grading
 internal import Platform
 
@@ -13,11 +12,10 @@ extension Bench {
       metrics += try await withCluster(serverCount: servers, Self.replicationChapter) { cluster in
         var metrics: [Metric] = []
         for clients in servers == 3 ? [1, 10, 100, 1_000] : [1, 1_000] where hasRedisBenchmark {
-          metrics += try await writeMetrics(for: cluster, clientCount: clients)
+          metrics += try await writeMetrics(for: cluster, clients: clients)
         }
         guard servers == 3 else { return metrics }
-        metrics.append(try await livePageLatency(in: cluster))
-        metrics.append(try await failoverTime(in: cluster))
+        metrics += [try await livePageLatency(in: cluster), try await failoverTime(in: cluster)]
         return hasRedisBenchmark ? metrics + (try await restartMetrics(for: cluster)) : metrics
       }
     }
@@ -38,9 +36,7 @@ extension Bench {
   }
 
   /// Measures 256-byte writes. Each client waits until its write is durable on a quorum.
-  private func writeMetrics(for cluster: LocalCluster, clientCount clients: Int) async throws
-    -> [Metric]
-  {
+  private func writeMetrics(for cluster: LocalCluster, clients: Int) async throws -> [Metric] {
     let totalsBefore = fsyncTotals(of: cluster)
     // More clients finish more writes in the same time.
     let workload = Workload(
@@ -49,8 +45,7 @@ extension Bench {
     let totalsAfter = fsyncTotals(of: cluster)
     let fsyncs = max(1, totalsAfter.fsyncs - totalsBefore.fsyncs)
     let fsyncTime = (totalsAfter.milliseconds - totalsBefore.milliseconds) / Double(fsyncs)
-    let load =
-      "\(cluster.plan.serverCount) servers, \(clients) \(clients == 1 ? "client" : "clients")"
+    let load = "\(cluster.plan.serverCount) servers, \(clients) client\(clients == 1 ? "" : "s")"
     let batchSize = Double(workload.requestCount) / Double(fsyncs)
     return [
       Metric("writes, \(load)", .rate(writes.requestsPerSecond)),
@@ -78,10 +73,9 @@ extension Bench {
     let deadline = ContinuousClock.now + .seconds(30)
     while ContinuousClock.now < deadline {
       for server in cluster.runningServers {
-        let response = client.send(
-          .put(key: "bench", value: value), port: cluster.clientPorts[server - 1],
-          timeout: .seconds(6))
-        if response == .answered(.done) { return server }
+        let port = cluster.clientPorts[server - 1]
+        let result = client.send(.put(key: "bench", value: value), port: port, timeout: .seconds(6))
+        if result == .answered(.done) { return server }
       }
       try await Task.sleep(for: .milliseconds(5))
     }

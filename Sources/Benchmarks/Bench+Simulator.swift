@@ -3,24 +3,22 @@ internal import Grading
 extension Bench {
   func simulatorSpeed() async throws -> [Metric] {
     var metrics: [Metric] = []
-    for servers in [3, 5, 7] {
-      let (time, _) = try await timeRunner(
-        chapter: 3, [.runs: 1, .seconds: 400, .servers: servers])
-      metrics.append(
-        Metric("\(servers) servers, invariants checked", speed(virtualSeconds: 400, elapsed: time)))
+    for count in [3, 5, 7] {
+      let (time, _) = try await timeRunner(chapter: 3, [.runs: 1, .seconds: 400, .servers: count])
+      metrics.append(Metric("\(count) servers, invariants checked", speed(elapsed: time)))
     }
     let (timeWithFaults, _) = try await timeRunner(chapter: 4, [.runs: 20, .seconds: 20])
     let (timeForSeeds, _) = try await timeRunner(chapter: 3, [.runs: 1000, .seconds: 10])
     return metrics + [
-      Metric(
-        "5 servers with clients and faults", speed(virtualSeconds: 400, elapsed: timeWithFaults)),
+      Metric("5 servers with clients and faults", speed(elapsed: timeWithFaults)),
       Metric("1,000 seeds of 10 virtual seconds each", .seconds(timeForSeeds)),
       try await tracingOverhead(),
     ]
   }
 
-  private func speed(virtualSeconds: Double, elapsed time: Duration) -> Metric.Value {
-    .init(number: virtualSeconds / time.inSeconds, unit: "virtual s/s")
+  /// Returns the speed of a workload that simulates 400 seconds in total.
+  private func speed(elapsed time: Duration) -> Metric.Value {
+    .init(number: 400 / time.inSeconds, unit: "virtual s/s")
   }
 
   /// Measures the overhead of recording every event, from the best of three runs each way.

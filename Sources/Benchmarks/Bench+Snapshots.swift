@@ -23,12 +23,10 @@ extension Bench {
       guard let follower = cluster.statuses.first(where: { !$0.isLeader }),
         let snapshot = follower.snapshot
       else { throw WorkbookError("No server has taken a snapshot.") }
-      try await cluster.kill(follower.server)
-      let diskBytes = try size(
-        of: cluster.plan.folder.appendingPathComponent("S\(follower.server)"))
-      let start = ContinuousClock.now
-      try await cluster.restart(follower.server)
-      let time = ContinuousClock.now - start
+      let server = follower.server
+      try await cluster.kill(server)
+      let diskBytes = try size(of: cluster.plan.folder.appendingPathComponent("S\(server)"))
+      let time = try await ContinuousClock().measure { try await cluster.restart(server) }
       return [
         Metric("200,000 writes to 1,000 keys", .rate(writeRate)),
         Metric(
@@ -49,10 +47,10 @@ extension Bench {
   /// Measures the slowest write while 10 MB snapshots are saved and sent to a lagging server.
   private func snapshotStall() async throws -> Metric {
     try await withCluster(serverCount: 3, snapshotChapter, startsLastServerLate: true) { cluster in
-      let preload = Workload(
+      var load = Workload(
         clientCount: 10, pipelineDepth: 16, valueSize: 1_000, requestCount: 60_000, keyCount: 10_000
       )
-      _ = try await benchmark(preload, on: cluster)
+      _ = try await benchmark(load, on: cluster)
       let threads = ClientThreads()
       let maxLatency = Mutex(Duration.zero)
       threads.start(1) { _ in
@@ -67,9 +65,8 @@ extension Bench {
         }
       }
       // Write enough to trigger the next snapshot.
-      _ = try await benchmark(
-        Workload(clientCount: 1, pipelineDepth: 16, valueSize: 1_000, requestCount: 25_000),
-        on: cluster)
+      load = Workload(clientCount: 1, pipelineDepth: 16, valueSize: 1_000, requestCount: 25_000)
+      _ = try await benchmark(load, on: cluster)
       try await cluster.restart(3)
       while cluster.status(of: 3)?.snapshot == nil { try await Task.sleep(for: .milliseconds(20)) }
       try await threads.finish()

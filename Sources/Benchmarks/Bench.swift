@@ -74,9 +74,8 @@ final class Bench: Sendable {
   ///
   /// - Throws: `WorkbookError` with the relevant lines of output if the program fails.
   @discardableResult
-  func run(
-    _ program: String, _ arguments: [String], in folder: URL? = nil
-  ) async throws -> [String] {
+  func run(_ program: String, _ arguments: [String], in folder: URL? = nil) async throws -> [String]
+  {
     let name = URL(fileURLWithPath: program).lastPathComponent
     let command = ([name] + arguments).joined(separator: " ")
     let progress = ProgressIndicator("\(command) …", console: context.console)
@@ -135,9 +134,8 @@ package enum BenchCommand {
     context.console.write(
       arguments.has("--json") ? [try report.json] : report.lines(style: context.console.style))
     if arguments.has("--record") {
-      let previousTable = try RecordedTable.benchmarkResults.lines(in: context)
-      try RecordedTable.benchmarkResults.write(
-        report.markdown(mergingInto: previousTable), in: context)
+      let table = RecordedTable.benchmarkResults
+      try table.write(report.markdown(mergingInto: table.lines(in: context)), in: context)
     }
     if arguments.has("--strict") { try report.requireTargets() }
     return 0

@@ -33,9 +33,8 @@ struct BenchReport: Encodable {
       return "  \(metric.name): \(metric.formattedValues) (target: \(target))"
     }
     guard !misses.isEmpty else { return }
-    let summary =
-      misses.count == 1 ? "1 target was missed:" : "\(misses.count) targets were missed:"
-    throw WorkbookError(([summary] + misses).joined(separator: "\n"))
+    let subject = misses.count == 1 ? "1 target was" : "\(misses.count) targets were"
+    throw WorkbookError((["\(subject) missed:"] + misses).joined(separator: "\n"))
   }
 
   func lines(style: TextStyle) -> [String] {

@@ -30,10 +30,9 @@ struct FeedbackLoop {
   /// An empty directory for the baseline program and the clone.
   let folder: URL
 
+  private var clock: ContinuousClock { .continuous }
   private var cloneFolder: URL { folder.appendingPathComponent("workbook") }
-  private var workbookExecutable: URL {
-    cloneFolder.appendingPathComponent(".build/debug/workbook")
-  }
+  private var executable: String { cloneFolder.appending(path: ".build/debug/workbook").path }
 
   func metrics() async throws -> [Metric] {
     try write(Self.baselineProgram, to: folder.appendingPathComponent("main.swift"))
@@ -53,7 +52,7 @@ struct FeedbackLoop {
       try await measureWatch(step: "4.4", chapter: replication, target: 8),
       try await compare("`.build/debug/workbook check 4`", rounds: 3, target: 25) {
         try edit(step: "4.4", chapter: replication)
-        return try await time(workbookExecutable.path, ["check", "4"], in: cloneFolder)
+        return try await time(executable, ["check", "4"], in: cloneFolder)
       },
       try await measureCertify(),
     ]
@@ -62,9 +61,8 @@ struct FeedbackLoop {
   // MARK: - Measurements
 
   private func timeFirstResult() async throws -> Duration {
-    let root = bench.context.root
-    let cloneTime = try await time(
-      "git", ["clone", "--quiet", root.path, cloneFolder.path], in: folder)
+    let arguments = ["clone", "--quiet", bench.context.root.path, cloneFolder.path]
+    let cloneTime = try await time("git", arguments, in: folder)
     try edit(step: "1.1", chapter: Curriculum.chapters[0])
     return try await cloneTime + timeWorkbook("check", "1.1")
   }
@@ -93,7 +91,7 @@ struct FeedbackLoop {
     try edit(step: step, chapter: chapter)
     let (output, continuation) = AsyncStream<String>.makeStream()
     // Run the executable directly: on Linux, the baseline hangs while a `swift run` is active.
-    let child = bench.makeProcess(workbookExecutable.path, ["watch", step], in: cloneFolder)
+    let child = bench.makeProcess(executable, ["watch", step], in: cloneFolder)
     let watcher = Task {
       defer { continuation.finish() }
       // Without a timeout, a save that `watch` misses would hang the benchmark.
@@ -104,9 +102,7 @@ struct FeedbackLoop {
       try await Self.waitUntilPassed(step, output: &lines)
       return try await compare("`watch \(step)`", rounds: 5, target: target) {
         try edit(step: step, chapter: chapter)
-        let start = ContinuousClock.now
-        try await Self.waitUntilPassed(step, output: &lines)
-        return ContinuousClock.now - start
+        return try await clock.measure { try await Self.waitUntilPassed(step, output: &lines) }
       }
     }
     // Stop `watch`, or it would also grade the next benchmark's edits.
@@ -200,16 +196,12 @@ struct FeedbackLoop {
   private func time(_ program: String, _ arguments: [String], in folder: URL) async throws
     -> Duration
   {
-    let start = ContinuousClock.now
-    try await bench.run(program, arguments, in: folder)
-    return ContinuousClock.now - start
+    try await clock.measure { try await bench.run(program, arguments, in: folder) }
   }
 
-  private func median(runs count: Int, _ measure: () async throws -> Duration) async throws
-    -> Duration
-  {
+  private func median(runs: Int, _ measure: () async throws -> Duration) async throws -> Duration {
     var times: [Duration] = []
-    for _ in 0..<count { times.append(try await measure()) }
+    for _ in 0..<runs { times.append(try await measure()) }
     return times.median
   }
 }

@@ -29,19 +29,6 @@ struct ComposeProject {
     isInsideWorkbook ? String(folder.path.dropFirst(root.path.count + 1)) : folder.path
   }
 
-  /// The workbook's root, relative to the output folder if possible.
-  private var buildContext: String {
-    isInsideWorkbook
-      ? path.split(separator: "/").map { _ in ".." }.joined(separator: "/") : root.path
-  }
-
-  private var peers: String {
-    allServers.map {
-      // Servers reach each other by container name, but redirect clients to the host's ports.
-      "\($0)=node\($0):\(Self.peerPort)/127.0.0.1:\(Self.firstClientPort + $0 - 1)"
-    }.joined(separator: ",")
-  }
-
   var dockerfile: String {
     let runner = chapter.runnerName
     return """
@@ -63,26 +50,22 @@ struct ComposeProject {
       """
   }
 
-  static let dockerignore = """
-    .build
-    .git
-    .swiftpm
-    .workbook
-
-    """
+  static let dockerignore = ".build\n.git\n.swiftpm\n.workbook\n"
 
   var composeFile: String {
-    var lines = [
-      "# Written by `swift run workbook compose`: \(serverCount) servers for chapter "
-        + "\(chapter.number).", "name: raft", "", "services:",
-    ]
-    for server in allServers { lines += service(server) }
+    let summary = "\(serverCount) servers for chapter \(chapter.number)"
+    var lines = ["# Written by `swift run workbook compose`: \(summary).", "name: raft", ""]
+    lines += ["services:"] + allServers.flatMap(service)
     lines += ["", "networks:", "  raft:", "", "volumes:"]
     lines += allServers.map { "  \(volumeName(for: $0)):" }
     return lines.joined(separator: "\n") + "\n"
   }
 
   private func service(_ server: Int) -> [String] {
+    // Servers reach each other by container name, but redirect clients to the host's ports.
+    let peers = allServers.map {
+      "\($0)=node\($0):\(Self.peerPort)/127.0.0.1:\(Self.firstClientPort + $0 - 1)"
+    }.joined(separator: ",")
     let foundersOption = ["--founders", (1...serverCount).map(String.init).joined(separator: ",")]
     let command =
       [
@@ -93,6 +76,9 @@ struct ComposeProject {
         // Lets `docker logs` show the elections.
         "--tell",
       ] + (allServers.count > serverCount ? foundersOption : [])
+    // The workbook's root, relative to the output folder if possible.
+    let parents = path.split(separator: "/").map { _ in ".." }
+    let buildContext = isInsideWorkbook ? parents.joined(separator: "/") : root.path
     let build = [
       "    build:", "      context: \(Self.quoted(buildContext))",
       "      dockerfile: \(Self.quoted(path + "/Dockerfile"))",

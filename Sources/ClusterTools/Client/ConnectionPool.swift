@@ -23,7 +23,7 @@ final class ConnectionPool {
         if let response = try parse(chunk) { return response }
       }
     } catch {
-      close(port)
+      connections[port] = nil
       throw .lost
     }
   }
@@ -45,11 +45,9 @@ final class ConnectionPool {
       guard bytes.count <= Self.maxResponseSize else { throw LoopbackConnection.Failure.lost }
       return nil
     }
-    if response?.isKeepAlive != true { close(port) }
+    if response?.isKeepAlive != true { connections[port] = nil }
     return response
   }
-
-  private func close(_ port: Int) { connections[port] = nil }
 
   private func connection(
     to port: Int, until deadline: Int64

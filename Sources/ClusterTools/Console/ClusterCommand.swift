@@ -135,10 +135,8 @@ enum ClusterCommand: Hashable {
     let groups = try words.joined(separator: " ")
       .split(separator: "|", omittingEmptySubsequences: false)
       .map { try parseTarget($0.split(separator: " ").map(String.init), command: "cut", servers) }
-    let listedServers = groups.flatMap {
-      if case .servers(let numbers) = $0 { numbers } else { [] as [Int] }
-    }
-    guard Set(listedServers).count == listedServers.count else {
+    let listed = groups.flatMap { if case .servers(let numbers) = $0 { numbers } else { [Int]() } }
+    guard Set(listed).count == listed.count else {
       throw WorkbookError("A server can be on only one side, as in `cut 1,2 | 3,4,5`.")
     }
     return groups

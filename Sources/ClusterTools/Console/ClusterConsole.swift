@@ -143,9 +143,9 @@ struct ClusterConsole: Sendable {
 
 extension ClusterCommands {
   static func cluster(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
+    let chapters = Curriculum.chapters(with: .cluster)
     let plan = try LocalCluster.Plan(
-      command: "cluster", arguments, chapters: Curriculum.chapters(with: .cluster), context: context
-    )
+      command: "cluster", arguments, chapters: chapters, context: context)
     let console = context.console
     let script = try arguments.values["--script"].map { try ClusterScript(file: $0) }
     try script?.validate(servers: 1...plan.serverCount + plan.spareCount)
@@ -153,9 +153,8 @@ extension ClusterCommands {
     let recorder = try LocalClusterRecorder(arguments, context: context)
     let wantsPage = script == nil && !isJSON && !arguments.has("--no-page")
     let port = try arguments.integer("--page", in: 0...65_535) ?? (wantsPage ? 0 : nil)
-    let cluster = try await LocalCluster(
-      plan, context: context, keepingData: arguments.has("--keep")
-    ) {
+    let keepsData = arguments.has("--keep")
+    let cluster = try await LocalCluster(plan, context: context, keepingData: keepsData) {
       if !isJSON { console.writeError($0.message) }
     }
     let session = ClusterSession(cluster: cluster, style: console.style)

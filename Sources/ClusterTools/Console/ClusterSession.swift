@@ -40,11 +40,10 @@ package struct ClusterSession: Sendable {
       switch try ClusterCommand(line, servers: cluster.servers) {
       case nil: throw WorkbookError("Enter a command.")
       case .quit: throw WorkbookError("`quit` works only in the terminal that started the cluster.")
-      case let command?:
-        return LivePage.CommandResult(succeeded: true, lines: try await run(command))
+      case let command?: return .init(succeeded: true, lines: try await run(command))
       }
     } catch {
-      return LivePage.CommandResult(succeeded: false, lines: ["\(error)"])
+      return .init(succeeded: false, lines: ["\(error)"])
     }
   }
 
@@ -103,9 +102,7 @@ package struct ClusterSession: Sendable {
     return style.table(ClusterCommand.helpLines) + style.wrapped(redisNote, indent: 2)
   }
 
-  private func names(_ servers: [Int]) -> String {
-    servers.map { "S\($0)" }.joined(separator: ", ")
-  }
+  private func names(_ ids: [Int]) -> String { ids.map { "S\($0)" }.joined(separator: ", ") }
 
   private func serverNumbers(for target: ClusterCommand.Target) async throws -> [Int] {
     switch target {
@@ -143,7 +140,14 @@ package struct ClusterSession: Sendable {
 
   private func run(_ operation: KeyValue.Operation) async throws -> String {
     let index = (cluster.leader?.server ?? cluster.runningServers.first ?? 1) - 1
-    switch await send(operation, firstServerIndex: index) {
+    // Use a new thread, since many requests may block waiting for a leader.
+    let response: StoreClient.Response = await withCheckedContinuation { continuation in
+      Thread { [ports = cluster.clientPorts] in
+        let client = StoreClient(ports: ports, firstServerIndex: index)
+        continuation.resume(returning: client.run(operation, timeout: Self.storeTimeout))
+      }.start()
+    }
+    switch response {
     case .answered(.value(let value)): return value?.escapingControlCharacters ?? "(no value)"
     case .answered(.deleted(false)): return "There was nothing to delete."
     case .answered(.done), .answered(.deleted(true)): return "Acknowledged."
@@ -153,18 +157,6 @@ package struct ClusterSession: Sendable {
     case .rejected(let reason), .mismatched(let reason): throw WorkbookError(reason)
     case .unknown(let reason):
       throw WorkbookError("The outcome is unknown; use `get` to check. \(reason)")
-    }
-  }
-
-  /// Sends an operation on a new thread, since many requests may block waiting for a leader.
-  private func send(
-    _ operation: KeyValue.Operation, firstServerIndex index: Int
-  ) async -> StoreClient.Response {
-    await withCheckedContinuation { continuation in
-      Thread { [ports = cluster.clientPorts] in
-        let client = StoreClient(ports: ports, firstServerIndex: index)
-        continuation.resume(returning: client.run(operation, timeout: Self.storeTimeout))
-      }.start()
     }
   }
 

@@ -36,11 +36,10 @@ extension LocalCluster {
   ///
   /// A server that exited unexpectedly is reported as the cause, even if another error came first.
   func failureReport(for error: any Error, style: TextStyle) -> [String] {
-    let exit = unexpectedExits.withLock { $0.first }
     let option = plan.target == .solution ? " --solution" : ""
     let checkTip = ("check \(plan.chapter.number)\(option)", "grade each step to locate the bug")
     let clusterTip = (plan.clusterCommandLine, "explore the same servers interactively")
-    if let exit {
+    if let exit = unexpectedExits.withLock({ $0.first }) {
       let message = "Chapter \(plan.chapter.number) isn't finished yet. \(exit.message)"
       if exit.isUnimplemented { return [""] + style.advice(message, commands: [checkTip]) }
       return ["", "    \(style.failure("✗")) " + exit.message]

@@ -1,6 +1,5 @@
 internal import CLI
 internal import Contracts
-internal import Foundation
 internal import Grading
 internal import Synchronization
 
@@ -12,16 +11,15 @@ extension Finale {
   /// Isolates the leader, checks that it can't acknowledge a write, and then kills it.
   mutating func killIsolatedLeader() async throws {
     try await restartStoppedServers()
-    reportPass("All \(cluster.plan.serverCount) servers are running again.")
-    let oldLeader = try await leader()
+    reportPass("All \(serverCount) servers are running again.")
+    let oldLeader = try await self.leader()
     try cluster.partition([[oldLeader.server]])
     reportPass("S\(oldLeader.server), the leader in term \(oldLeader.term), is now isolated.")
     try writeToIsolatedLeader(oldLeader.server)
     try await cluster.kill(oldLeader.server)
     try cluster.heal()
-    let newLeader = try await waitForNewLeader(replacing: oldLeader)
-    reportPass(
-      "S\(oldLeader.server) is down, and S\(newLeader.server) leads term \(newLeader.term).")
+    let leader = try await waitForNewLeader(replacing: oldLeader)
+    reportPass("S\(oldLeader.server) is down, and S\(leader.server) leads term \(leader.term).")
   }
 
   private mutating func writeToIsolatedLeader(_ server: Int) throws {
@@ -60,13 +58,9 @@ extension Finale {
       try await restartStoppedServers()
       let leader = try await leader()
       reportPass("All servers are back, and S\(leader.server) leads term \(leader.term).")
-      if let lostWrite = try findLostWrite() {
-        throw cluster.violation(
-          lostWrite.summary,
-          "Steps 5.5 and 5.7: a server saves its state and calls fsync before it responds, so an "
-            + "acknowledged write survives a power failure.", "Figure 2",
-          powerFailureLosses, expected: lostWrite.expected, actual: lostWrite.actual)
-      }
+      try checkForLostWrites(
+        "Steps 5.5 and 5.7: a server saves its state and calls fsync before it responds, so an "
+          + "acknowledged write survives a power failure.", "Figure 2", facts: powerFailureLosses)
       reportPass(noLossMessage)
     }
   }

@@ -28,23 +28,22 @@ extension Finale {
     beginSection("All \(originalIDs.count) original servers are gone")
     reportPass(try await counter.verify(cluster))
     client = StoreClient(ports: cluster.clientPorts)
-    let leaderBeforeReads = try await leader()
+    let lastIndexBeforeReads = try await leader().lastIndex
     try verifyWrites()
-    let finalLeader = try await leader()
+    let leader = try await leader()
     reportPass(
-      finalLeader.lastIndex == leaderBeforeReads.lastIndex
+      leader.lastIndex == lastIndexBeforeReads
         ? "These reads added nothing to the log." : "Reads go through the log until step 10.11.")
-    guard finalLeader.servers?.sorted() == cluster.members,
+    guard leader.servers?.sorted() == cluster.members,
       Set(cluster.members).isDisjoint(with: originalIDs)
     else {
       throw cluster.violation(
-        "The configuration on leader S\(finalLeader.server) doesn't match the running servers.",
+        "The configuration on leader S\(leader.server) doesn't match the running servers.",
         "Each server uses the latest configuration in its log.", "dissertation, §4.1",
         expected: "configuration \(cluster.members.names)",
-        actual: "configuration \((finalLeader.servers ?? []).names)")
+        actual: "configuration \((leader.servers ?? []).names)")
     }
-    reportPass(
-      "S\(finalLeader.server) is the leader. The configuration is \(cluster.members.names).")
+    reportPass("S\(leader.server) is the leader. The configuration is \(cluster.members.names).")
   }
 
   private mutating func writeUntilCompacted() throws {
@@ -65,18 +64,16 @@ extension Finale {
   }
 
   /// Replaces one of the original servers, preferring the leader, while another server is down.
-  private func replaceServer(from originalIDs: [Int], _ counter: SoakCounter) async throws -> String
-  {
+  private func replaceServer(from originals: [Int], _ counter: SoakCounter) async throws -> String {
     let progress = ProgressIndicator("replacing …", console: console)
     defer { progress.end() }
     var summary = ""
     let pause = try await counter.longestPause(timeout: Self.timeout) {
       let newServer = try await cluster.addServer()
       let leader = try await leader().server
-      let oldServer = originalIDs.contains(leader) ? leader : cluster.members.first ?? leader
-      let crashedServer = cluster.runningServers.last {
-        ![oldServer, newServer, leader].contains($0)
-      }
+      let oldServer = originals.contains(leader) ? leader : cluster.members.first ?? leader
+      let involvedServers = [oldServer, newServer, leader]
+      let crashedServer = cluster.runningServers.last { !involvedServers.contains($0) }
       if let crashedServer { try await cluster.kill(crashedServer) }
       try await cluster.remove(oldServer)
       if let crashedServer { try await cluster.restart(crashedServer) }

@@ -1,5 +1,4 @@
 internal import CLI
-internal import Grading
 
 /// Chapter 9's finale, in which a server starts late and has to catch up from a snapshot.
 extension Finale {
@@ -9,7 +8,7 @@ extension Finale {
 
   /// Starts the last server once all the others have compacted their logs.
   mutating func startLastServer() async throws {
-    let lastServer = cluster.plan.serverCount
+    let lastServer = serverCount
     beginSection("S\(lastServer) stays down while the others accept writes and crash in turn")
     try await compactLogsWithCrashes()
     let logs = cluster.statuses.map { ($0.snapshot?.lastIncludedIndex ?? 0, $0.lastIndex ?? 0) }
@@ -86,12 +85,9 @@ extension Finale {
   func readFromEachServer() async throws {
     for server in cluster.servers {
       try await makeLeader(server)
-      if let lostWrite = try findLostWrite() {
-        throw cluster.violation(
-          "S\(server) is the leader. \(lostWrite.summary)",
-          "A snapshot includes the effects of every entry it replaces.", "§7",
-          expected: lostWrite.expected, actual: lostWrite.actual)
-      }
+      try checkForLostWrites(
+        "A snapshot includes the effects of every entry it replaces.", "§7",
+        preface: "S\(server) is the leader. ")
     }
     reportPass("Each server took a turn as leader. \(noLossMessage)")
   }
@@ -103,8 +99,7 @@ extension Finale {
         throw cluster.violation(
           "S\(server) started many elections but never won, although all servers are running.",
           "A server votes for a candidate whose log is at least as up to date as its own.",
-          "§5.4.1",
-          expected: "S\(server) is the leader", actual: "S\(currentLeader) is the leader")
+          "§5.4.1", expected: "S\(server) is the leader", actual: "S\(currentLeader) is the leader")
       }
       // This fails if the server has just won, because a leader has no election timer.
       try? cluster.fireElectionTimer(server)

@@ -1,6 +1,5 @@
 internal import CLI
 internal import Contracts
-internal import Foundation
 internal import Grading
 internal import Raft
 
@@ -51,15 +50,16 @@ extension Finale {
 
   /// Checks that every acknowledged write can still be read.
   func verifyWrites() throws {
-    guard let lostWrite = try findLostWrite() else { return reportPass(noLossMessage) }
-    throw cluster.violation(
-      lostWrite.summary,
+    try checkForLostWrites(
       "Every later leader has all committed entries, so an acknowledged write is never lost.",
-      "§5.4", expected: lostWrite.expected, actual: lostWrite.actual)
+      "§5.4")
+    reportPass(noLossMessage)
   }
 
-  /// Reads every key, and describes the first acknowledged write that was lost.
-  func findLostWrite() throws -> (summary: String, expected: String, actual: String)? {
+  /// Reads every key, and reports the first lost write as a violation of `rule`.
+  func checkForLostWrites(
+    _ rule: String, _ section: String, preface: String = "", facts: @autoclosure () -> [Fact] = []
+  ) throws {
     let progress = ProgressIndicator("reading …", console: console)
     defer { progress.end() }
     for (key, value) in acknowledgedValues.sorted(by: { $0.key < $1.key }) {
@@ -71,9 +71,10 @@ extension Finale {
         case .answered(let answer): "\(answer)"
         default: "no response: \(response.reason?.dropLast() ?? "")"
         }
-      return ("An acknowledged write to \"\(key)\" can't be read back.", "\"\(value)\"", actual)
+      throw cluster.violation(
+        preface + "An acknowledged write to \"\(key)\" can't be read back.", rule, section, facts(),
+        expected: "\"\(value)\"", actual: actual)
     }
-    return nil
   }
 
   var noLossMessage: String {
@@ -102,11 +103,10 @@ extension Finale {
       for status in cluster.statuses { try check(status, against: statusesBefore) }
       try await Task.sleep(for: .milliseconds(100))
     }
-    let statusesAfter = cluster.statuses
     reportPass(
       "None of \(attempts) writes in \(duration) was acknowledged, and nothing was committed.")
     guard let oldTerm = statusesBefore.map(\.term).max(),
-      let newTerm = statusesAfter.map(\.term).max()
+      let newTerm = cluster.statuses.map(\.term).max()
     else { return }
     guard newTerm > oldTerm else {
       throw cluster.violation(
@@ -119,7 +119,7 @@ extension Finale {
   }
 
   private var runningDescription: String {
-    "\(cluster.runningServers.count) of \(cluster.plan.serverCount) servers running"
+    "\(cluster.runningServers.count) of \(serverCount) servers running"
   }
 
   private func check(_ status: ServerStatus, against earlierStatuses: [ServerStatus]) throws {
@@ -130,10 +130,8 @@ extension Finale {
         "A candidate needs votes from a majority of all servers, even if some don't reply.",
         "§5.2", expected: "no leader", actual: "S\(status.server) is the leader")
     }
-    let oldStatus = earlierStatuses.first { $0.server == status.server }
-    if let oldStatus, let newIndex = status.commitIndex, let oldIndex = oldStatus.commitIndex,
-      newIndex > oldIndex
-    {
+    let oldIndex = earlierStatuses.first { $0.server == status.server }?.commitIndex
+    if let oldIndex, let newIndex = status.commitIndex, newIndex > oldIndex {
       throw cluster.violation(
         "S\(status.server) advanced its commitIndex, although there's no leader.",
         "A follower advances its commitIndex only when a leader tells it to.", "§5.3",
@@ -149,7 +147,7 @@ extension Finale {
     repeat {
       try cluster.checkForUnexpectedExit()
       logs = cluster.servers.compactMap { ServerStatus.fetchLog(port: cluster.clientPorts[$0 - 1]) }
-      if logs.count == cluster.plan.serverCount, Set(logs).count == 1 {
+      if logs.count == serverCount, Set(logs).count == 1 {
         return reportPass(
           "All \(logs.count) servers have the same log of \(logs[0].count) entries.")
       }
@@ -158,7 +156,7 @@ extension Finale {
     throw cluster.violation(
       "The logs didn't converge within \(Self.timeoutDescription), with all servers running.",
       "The leader sends each follower its missing entries until their logs match.", "§5.3",
-      expected: "\(cluster.plan.serverCount) identical logs",
+      expected: "\(serverCount) identical logs",
       actual: "\(logs.count) readable logs, \(Set(logs).count) distinct")
   }
 }

@@ -1,5 +1,4 @@
 internal import CLI
-internal import Foundation
 internal import Grading
 
 /// An end-to-end test that kills and restarts real servers, and checks Raft's guarantees from a
@@ -29,7 +28,7 @@ struct Finale {
     client = StoreClient(ports: cluster.clientPorts)
   }
 
-  private var serverCount: Int { cluster.plan.serverCount }
+  var serverCount: Int { cluster.plan.serverCount }
   var quorumSize: Int { serverCount / 2 + 1 }
 
   /// Runs every section, and throws a `RuleViolation` for the first guarantee that doesn't hold.
@@ -41,14 +40,13 @@ struct Finale {
     try await verifyStableTerm(of: firstLeader)
     try verifyWrites()
 
-    if cluster.plan.simulatesPowerFailure {
+    let losesPower = cluster.plan.simulatesPowerFailure
+    if losesPower {
       beginSection("All \(serverCount) servers lose power during an fsync")
       try await runPowerFailures()
     }
 
-    beginSection(
-      cluster.plan.simulatesPowerFailure
-        ? "The leader loses power" : "The leader is killed, as with `kill -9`")
+    beginSection(losesPower ? "The leader loses power" : "The leader is killed, as with `kill -9`")
     try await killLeader()
     try write(20)
     try verifyWrites()

@@ -31,11 +31,8 @@ extension LivePage {
     }
     // Send the remaining time, because the page doesn't share this clock.
     let timer = status?.timer.map {
-      let remaining = max(0, $0.due - MonotonicClock.nanoseconds)
-      return object([
-        ("full", .number(Int($0.period / 1_000_000))),
-        ("left", .number(Int(remaining / 1_000_000))),
-      ])
+      let remaining = Int(max(0, $0.due - MonotonicClock.nanoseconds) / 1_000_000)
+      return object([("full", .number(Int($0.period / 1_000_000))), ("left", .number(remaining))])
     }
     return object([
       ("cut", .array(view.blockedPeers.sorted().map(JSON.number))),

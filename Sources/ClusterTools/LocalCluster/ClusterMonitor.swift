@@ -95,7 +95,7 @@ extension LocalCluster {
 
   /// Polls a server once, including any messages that it sent after `cursor`.
   func view(
-    of server: Int, using connections: ConnectionPool = ConnectionPool(), since cursor: Int? = nil
+    of server: Int, using pool: ConnectionPool = ConnectionPool(), since cursor: Int? = nil
   ) -> ServerView {
     let (blockedPeers, delay) = networkFaults(of: server)
     func makeView(_ state: String, _ status: ServerStatus? = nil) -> ServerView {
@@ -109,12 +109,11 @@ extension LocalCluster {
     case .starting: return makeView("starting")
     case .running:
       let query = "?entries=\(LivePage.maxFetchedEntries)" + (cursor.map { "&since=\($0)" } ?? "")
-      let port = clientPorts[server - 1]
-      let status = ServerStatus.fetch(port: port, using: connections, query: query)
+      let status = ServerStatus.fetch(port: clientPorts[server - 1], using: pool, query: query)
       if let status { return makeView(status.role, status) }
       // The server may have been killed during the request.
       return state(of: server) == .running
-        ? makeView("silent") : view(of: server, using: connections, since: cursor)
+        ? makeView("silent") : view(of: server, using: pool, since: cursor)
     }
   }
 

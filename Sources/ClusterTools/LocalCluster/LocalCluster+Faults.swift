@@ -1,4 +1,3 @@
-internal import Foundation
 internal import Platform
 internal import Synchronization
 internal import Tracing
@@ -9,21 +8,23 @@ extension LocalCluster {
   /// Sends SIGKILL to the servers at nearly the same moment, and waits for them to exit.
   func kill(_ servers: [Int]) async throws {
     for server in servers where state(of: server) != .paused { try requireRunning(server) }
-    for server in servers {
-      let child = processes.withLock { processes in
-        processes[server - 1].state = .killed
-        return processes[server - 1].child
-      }
-      child?.kill()
+    await terminate(servers)
+  }
+
+  private func terminate(_ servers: [Int]) async {
+    let children = processes.withLock { processes in
+      for server in servers { processes[server - 1].state = .killed }
+      return servers.map { processes[$0 - 1].child }
     }
+    for child in children { child?.kill() }
     for server in servers { await waitForExit(server) }
   }
 
   /// Simulates a power failure during an fsync, so that no data from `write` reaches a disk.
   func simulatePowerFailure(_ servers: [Int], during write: () -> Void) async throws {
     for server in servers {
-      try requireSuccess(
-        injectFault("sync", "", server: server), "Can't stall the disk of S\(server)")
+      let response = injectFault("sync", "", server: server)
+      try requireSuccess(response, "Can't stall the disk of S\(server)")
     }
     write()
     try await kill(servers)
@@ -70,8 +71,7 @@ extension LocalCluster {
 
   private func transition(
     _ server: Int, from oldState: ProcessState, to newState: ProcessState,
-    orFailWith problem: String,
-    _ action: (RunningChild) -> Void
+    orFailWith problem: String, _ action: (RunningChild) -> Void
   ) throws {
     let child = processes.withLock { processes -> RunningChild? in
       guard processes[server - 1].state == oldState else { return nil }
@@ -87,11 +87,11 @@ extension LocalCluster {
   /// A server that isn't in any group can reach every server. If there's only one group, it's
   /// isolated from all the other servers.
   func partition(_ groups: [[Int]]) throws {
-    let listedIDs = Set(groups.joined())
-    let groups = groups.count == 1 ? groups + [servers.filter { !listedIDs.contains($0) }] : groups
+    let unlisted = servers.filter { !groups.joined().contains($0) }
+    let groups = groups.count == 1 ? groups + [unlisted] : groups
     var blocked: [Int: Set<Int>] = [:]
     for group in groups {
-      for server in group { blocked[server] = listedIDs.union(groups.joined()).subtracting(group) }
+      for server in group { blocked[server] = Set(groups.joined()).subtracting(group) }
     }
     if !networkFaults.withLock({ $0.blockedPeers.isEmpty }) { trace?.record(.healed) }
     networkFaults.withLock { [blocked] in $0.blockedPeers = blocked }
@@ -173,12 +173,7 @@ extension LocalCluster {
   /// Kills all servers and waits for them to exit. That's safe because their state is durable.
   func stop() async {
     trace?.finish()
-    let children = processes.withLock { processes in
-      for index in processes.indices { processes[index].state = .killed }
-      return processes.map(\.child)
-    }
-    for child in children { child?.kill() }
-    for server in servers { await waitForExit(server) }
+    await terminate(Array(servers))
     folderLock.withLock { $0 = nil }
   }
 }

@@ -56,9 +56,7 @@ extension LocalCluster {
   func remove(_ server: Int) async throws {
     guard plan.spareCount > 0 else { throw membershipUnsupportedError }
     guard !isRemoved(server) else { throw WorkbookError("S\(server) was already removed.") }
-    guard members.count > 1 else {
-      throw WorkbookError("Can't remove S\(server), the last server.")
-    }
+    if members.count <= 1 { throw WorkbookError("Can't remove S\(server), the last server.") }
     let oldLeader = leader
     try await removeFromConfiguration(server)
     if [.running, .paused].contains(state(of: server)) { try await kill(server) }
@@ -100,9 +98,8 @@ extension LocalCluster {
         // bypass the log, so the barrier is a write that changes nothing.
         let request: any StoreRequest =
           desiredServers == currentServers ? Self.barrier : ConfigurationRequest(desiredServers)
-        let response = client.attempt(request, timeout: .seconds(2))
-        if case .answered = response { return }
-        reason = response.reason ?? reason
+        guard let failure = client.attempt(request, timeout: .seconds(2)).reason else { return }
+        reason = failure
         client.moveToNextServer()
       }
       try await Task.sleep(for: .milliseconds(20))

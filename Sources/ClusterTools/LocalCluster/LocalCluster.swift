@@ -109,8 +109,7 @@ package final class LocalCluster: Sendable {
       return copy
     }
     program = ChapterProgram(executable: runner, plugin: copy)
-    trace =
-      plan.isTraced ? try LocalClusterTrace(plan.folder.appendingPathComponent("traces")) : nil
+    trace = plan.isTraced ? try LocalClusterTrace(plan.folder.appending(path: "traces")) : nil
     var rng = SystemRandomNumberGenerator()
     let count = plan.serverCount + plan.spareCount
     guard let ports = LoopbackPort.allocate(2 * count, using: &rng) else {
@@ -187,21 +186,21 @@ package final class LocalCluster: Sendable {
   }()
 
   private func arguments(for server: Int) -> [String] {
-    let peers = ports.enumerated().map {
-      "\($0 + 1)=127.0.0.1:\($1.peer)/127.0.0.1:\($1.client)"
-    }
+    let peers = zip(1..., ports).map { "\($0)=127.0.0.1:\($1.peer)/127.0.0.1:\($1.client)" }
     let initialMembers = (1...plan.serverCount).map { "\($0)" }.joined(separator: ",")
     let milliseconds = { (time: Duration) in "\(Int(time / .milliseconds(1)))" }
+    let timeouts = [Self.electionTimeout.lowerBound, Self.electionTimeout.upperBound]
+    let traceArguments = trace.map {
+      ["--trace", $0.makeFile(for: server).path, "--trace-start", "\($0.startTime)"]
+    }
     return [
       "node", "\(plan.chapter.number)", "--subject", plan.target.rawValue, "--id", "\(server)",
       "--data", plan.folder.appendingPathComponent("S\(server)").path,
       "--peers", peers.joined(separator: ","), "--client", "127.0.0.1:\(ports[server - 1].client)",
-      "--election-timeout",
-      milliseconds(Self.electionTimeout.lowerBound) + "-"
-        + milliseconds(Self.electionTimeout.upperBound),
+      "--election-timeout", timeouts.map(milliseconds).joined(separator: "-"),
       "--heartbeat", milliseconds(Self.heartbeatInterval), "--faults",
     ] + (plan.spareCount > 0 ? ["--founders", initialMembers] : [])
-      + (plan.simulatesPowerFailure ? ["--power-cuts"] : []) + (trace?.arguments(for: server) ?? [])
+      + (plan.simulatesPowerFailure ? ["--power-cuts"] : []) + (traceArguments ?? [])
   }
 
   /// Runs one server process, and records how it exited.
@@ -241,11 +240,10 @@ package final class LocalCluster: Sendable {
 
   private func handleOutput(_ line: String, from server: Int) {
     processes.withLock { processes in
-      let process = processes[server - 1]
       if !line.hasPrefix(#"{"ready""#) {
-        processes[server - 1].outputLines =
-          process.outputLines.suffix(Self.maxOutputLines - 1) + [line]
-      } else if process.state == .starting {
+        let recentLines = processes[server - 1].outputLines.suffix(Self.maxOutputLines - 1)
+        processes[server - 1].outputLines = recentLines + [line]
+      } else if processes[server - 1].state == .starting {
         processes[server - 1].state = .running
       }
     }

@@ -33,11 +33,6 @@ final class LocalClusterTrace: Sendable {
     }
   }
 
-  /// Returns the arguments that make a server write its trace to a new file.
-  func arguments(for server: Int) -> [String] {
-    ["--trace", makeFile(for: server).path, "--trace-start", "\(startTime)"]
-  }
-
   /// Records a fault or a recovery.
   ///
   /// - Parameter delay: The server's new outgoing delay in nanoseconds, if the delay changed.

@@ -13,10 +13,11 @@ package struct ServerExit: Hashable, Sendable {
   init(_ server: Int, status: ProcessExit, lines: [String], root: URL, chapter: Chapter? = nil) {
     let lastLine = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(relativeTo: root)
     isUnimplemented = status == .exited(3)
+    let isCrash = lines.contains { $0.contains("Fatal error") || $0.hasPrefix("*** ") }
     switch status {
     case .exited(3): message = "S\(server) exited: \(lastLine)."
     case .exited(0): message = "S\(server) shut down on request."
-    case .exited(let code) where !Self.isCrash(lines):
+    case .exited(let code) where !isCrash:
       message =
         lastLine.isEmpty ? "S\(server) exited with code \(code)." : "S\(server) exited: \(lastLine)"
     case .exited, .signaled, .timedOut:
@@ -27,9 +28,5 @@ package struct ServerExit: Hashable, Sendable {
       let location = log.position.map { " (\($0))" } ?? ""
       message = "S\(server) crashed: \(log.reason)\(location)."
     }
-  }
-
-  private static func isCrash(_ lines: [String]) -> Bool {
-    lines.contains { $0.contains("Fatal error") || $0.hasPrefix("*** ") }
   }
 }

@@ -26,25 +26,23 @@ struct Soak: Sendable {
     counter?.start()
     let progress = ProgressIndicator("running …", console: console)
     do {
+      defer { progress.end() }
       for number in rounds.indices {
         try await runRound(number)
         try cluster.checkForUnexpectedExit()
       }
     } catch {
-      progress.end()
       try? await clients.finish()
       throw error
     }
-    progress.end()
     try await clients.finish()
     try await expectLeader()
     if let counter { console.writeWrapped(try await counter.verify(cluster), indent: 0) }
     if cluster.plan.spareCount > 0 {
-      let addedCount = cluster.servers.count - cluster.plan.serverCount
-      let removedCount = cluster.servers.count(where: cluster.isRemoved)
+      let added = cluster.servers.count - cluster.plan.serverCount
+      let removed = cluster.servers.count(where: cluster.isRemoved)
       console.writeWrapped(
-        "During the faults, \(addedCount) servers joined and \(removedCount) were removed.",
-        indent: 0)
+        "During the faults, \(added) servers joined and \(removed) were removed.", indent: 0)
     }
     let readProgress = ProgressIndicator("reading every key one last time …", console: console)
     defer { readProgress.end() }
@@ -179,13 +177,12 @@ struct Soak: Sendable {
 extension ClusterCommands {
   static func soak(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
     let plan = try LocalCluster.Plan(testCommand: "soak", arguments, context: context)
-    let seconds = try arguments.integer("--seconds", in: 1...3600) ?? 30
+    let duration = Duration.seconds(try arguments.integer("--seconds", in: 1...3600) ?? 30)
     let seed = try arguments.seed() ?? UInt64.random(in: 1...9_999)
     let console = context.console
     let recorder = try LocalClusterRecorder(arguments, context: context)
     let cluster = try await LocalCluster(plan, context: context)
-    let rounds = SoakRound.generate(
-      seed: seed, servers: plan.serverCount, duration: .seconds(seconds))
+    let rounds = SoakRound.generate(seed: seed, servers: plan.serverCount, duration: duration)
     let clients = SoakClients(ports: cluster.allClientPorts, seed: seed)
     let soak = Soak(cluster: cluster, rounds: rounds, clients: clients, console: console)
     console.writeWrapped(

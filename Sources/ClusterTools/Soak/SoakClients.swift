@@ -43,8 +43,7 @@ final class SoakClients: Sendable {
     while threads.shouldContinue {
       let index = startedCount.add(1, ordering: .relaxed).oldValue
       count += 1
-      let value = "\(number)-\(count)"
-      let operation = Self.operation(index, value, lastReadValues, using: &rng)
+      let operation = Self.operation(index, "\(number)-\(count)", lastReadValues, using: &rng)
       let completed = record(operation, client: clientID) {
         store.attempt(operation, timeout: Self.timeout)
       }.operation
@@ -96,9 +95,8 @@ final class SoakClients: Sendable {
   func readAllKeys() -> (key: String, reason: String)? {
     let store = StoreClient(ports: ports)
     for key in Set(history.operations.map(\.operation.key)).sorted() {
-      let read = record(.get(key: key), client: 0) {
-        store.run(.get(key: key), timeout: .seconds(15))
-      }
+      let get = KeyValue.Operation.get(key: key)
+      let read = record(get, client: 0) { store.run(get, timeout: .seconds(15)) }
       if let reason = read.response.reason { return (key, reason) }
     }
     return nil

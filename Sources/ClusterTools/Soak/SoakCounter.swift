@@ -96,27 +96,26 @@ package final class SoakCounter: Sendable {
     var clientID: Int?
     var number = 0
     func call(_ operation: KeyValue.Operation) throws -> KeyValue.Answer {
-      if clientID == nil, case .registered(let id) = try send(ClientRequest.register, using: store)
-      {
+      if clientID == nil, case .registered(let id) = try send(ClientRequest.register, to: store) {
         clientID = id
       }
       number += 1
       let command = NumberedCommand(
         client: clientID ?? 0, number: number, firstAwaited: number, operation)
-      let answer = try send(ClientRequest.command(command), using: store)
+      let answer = try send(ClientRequest.command(command), to: store)
       guard answer == .expired else { return answer }
       throw WorkbookError("Client \(command.client)'s session expired while it was still active.")
     }
     while threads.shouldContinue {
       let (get, minimum) = (KeyValue.Operation.get(key: Self.key), tally.withLock { $0.increments })
-      let read = readsWithoutSession ? try send(get, using: store) : try call(get)
+      let read = readsWithoutSession ? try send(get, to: store) : try call(get)
       guard case .value(let value) = read else { continue }
-      guard !readsWithoutSession || value.flatMap(Int.init) ?? 0 >= minimum else {
+      let count = value.flatMap(Int.init) ?? 0
+      guard !readsWithoutSession || count >= minimum else {
         throw WorkbookError(
           "A read returned \(value ?? "nothing") after the counter had reached \(minimum).")
       }
-      let nextValue = "\((value.flatMap(Int.init) ?? 0) + 1)"
-      let answer = try call(.compareAndSet(key: Self.key, expected: value, value: nextValue))
+      let answer = try call(.compareAndSet(key: Self.key, expected: value, value: "\(count + 1)"))
       guard answer == .swapped(true) else { continue }
       tally.withLock { tally in
         let now = ContinuousClock.now
@@ -128,9 +127,7 @@ package final class SoakCounter: Sendable {
   }
 
   /// Retries a request until it gets an answer.
-  private func send(_ request: some StoreRequest, using store: StoreClient) throws
-    -> KeyValue.Answer
-  {
+  private func send(_ request: some StoreRequest, to store: StoreClient) throws -> KeyValue.Answer {
     let deadline = ContinuousClock.now + Self.retryTimeout
     while ContinuousClock.now < deadline {
       switch store.attempt(request, timeout: Self.attemptTimeout) {

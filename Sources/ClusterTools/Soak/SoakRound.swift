@@ -44,7 +44,7 @@ struct SoakRound: Hashable, Sendable {
       let count = min(Int.random(in: 1...2, using: &rng), servers)
       let faults =
         isPowerFailure
-        ? [.killAll] : (0..<count).map { _ in Self.randomFault(servers: servers, using: &rng) }
+        ? [.killAll] : (0..<count).map { _ in randomFault(servers: servers, using: &rng) }
       let faultTime = milliseconds(300...1_500)
       rounds.append(SoakRound(quietTime: quietTime, faults: faults, faultTime: faultTime))
       totalTime += quietTime + faultTime
