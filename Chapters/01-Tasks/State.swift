@@ -68,7 +68,7 @@ public actor State: TasksChapter {
     todo("1.6 Continuations")
   }
 
-  /// Counts down from `start` to 0. The first number is immediate, then one comes per `interval`.
+  /// Counts down to 0, yielding `start` immediately and then one number per `interval`.
   public func countdown(from start: Int, every interval: Duration) -> AsyncStream<Int> {
     todo("1.7 Async streams")
   }

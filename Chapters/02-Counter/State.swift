@@ -93,13 +93,13 @@ public actor State: CounterChapter {
     todo("2.7 A counter per peer")
   }
 
-  /// Records a peer's count unless a higher one is already known, and replies with this server's
+  /// Records a peer's count unless a higher count is already known, and replies with this server's
   /// own count, which doesn't change.
   public func receive(_ request: Count) -> Count.Reply {
     todo("2.7 A counter per peer")
   }
 
-  /// Records the count in a peer's reply unless a higher one is already known.
+  /// Records the count in a peer's reply unless a higher count is already known.
   public func receive(_ reply: Count.Reply, from peer: ServerID) {
     todo("2.7 A counter per peer")
   }

@@ -9,7 +9,7 @@ public actor State: DisksChapter {
   let id: ServerID
   let peers: [ServerID]
   let electionTimer, heartbeatTimer: any RestartableTimer
-  /// The underlying transport. Requests sent on `network` pass through your `Door` to reach it.
+  /// The underlying transport. Requests sent on `network` pass through your `Door` first.
   let wire: any Network
   nonisolated var network: Door { Door(server: self) }
 
@@ -83,7 +83,7 @@ public actor State: DisksChapter {
 
   // MARK: - Persistence and recovery
 
-  /// Persists the current state, returning once everything known at the call is durable.
+  /// Persists the current state, and returns once the state at the time of the call is durable.
   public func save() async throws {
     todo("5.5 Persisting state")
   }
@@ -110,7 +110,7 @@ public actor State: DisksChapter {
     todo("5.8 The leader's own disk")
   }
 
-  /// Atomically replaces the log file with one that contains only the current state.
+  /// Atomically replaces the log file with a new file that contains only the current state.
   public func rewrite() async throws {
     todo("5.9 Rewriting the log file")
   }

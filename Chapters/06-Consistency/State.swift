@@ -61,7 +61,7 @@ public struct State: ConsistencyChapter {
     todo("6.6 Session guarantees")
   }
 
-  /// Returns the earlier operations of the client whose put `get` observed.
+  /// Finds the put that `get` observed, and returns the operations its client performed before it.
   func behind(_ get: ClientOperation, in history: [ClientOperation]) -> [ClientOperation] {
     todo("6.6 Session guarantees")
   }

@@ -1,15 +1,15 @@
 import Contracts
 import Raft
 
-/// Chapter 7, server side: a state machine that wraps another one and deduplicates commands, so
-/// that each is applied at most once.
+/// Chapter 7, server side: a state machine wrapper that deduplicates commands, so that each command
+/// is applied at most once.
 public struct AtMostOnce<Store: StateMachine>: SessionMachine {
   var store = Store()
   /// The session of each client, keyed by client ID.
   var sessions: [Int: Session] = [:]
   /// The maximum number of sessions to keep.
   let most: Int
-  /// The number of clients that have ever registered, including evicted ones.
+  /// The number of clients that have ever registered, including evicted clients.
   var registered = 0
   /// The number of requests applied from the log so far.
   var requests = 0

@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// The functions of chapter 3, word for word: solved, until `carry 8` puts your own here.
+/// The reference solution to chapter 3. Run `carry 8` to replace it with your own.
 extension State {
   /// Adopts `term` and steps down if it's higher than `currentTerm` (§5.1).
   public func observe(_ term: Term) {

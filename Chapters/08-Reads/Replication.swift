@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// The functions of chapter 4, word for word: solved, until `carry 8` puts your own here.
+/// The reference solution to chapter 4. Run `carry 8` to replace it with your own.
 extension State {
   /// Whether the candidate's log is at least as up to date as this server's (§5.4.1).
   public func isUpToDate(_ request: RequestVote) -> Bool {

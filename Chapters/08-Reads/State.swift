@@ -88,7 +88,7 @@ public actor State: ReadsChapter {
     todo("8.2 The read index")
   }
 
-  /// Sends a round of heartbeats to all peers concurrently and schedules the next, if leading.
+  /// If this server is the leader, schedules the next round and sends all heartbeats concurrently.
   public func heartbeatIntervalElapsed() async {
     todo("8.3 Confirming leadership")
   }

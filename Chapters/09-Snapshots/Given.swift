@@ -37,7 +37,7 @@ extension State {
     try await write(changes.flatMap(record), toNew: file)
   }
 
-  /// Rewrites the log file when the host asks. Taking a snapshot and saving it does the job.
+  /// Rewrites the log file at the host's request, by taking a snapshot and saving it.
   public func rewrite() async throws {
     takeSnapshot()
     try await save()

@@ -4,27 +4,27 @@ import Raft
 /// The client sessions from the solution to chapter 7. `carry 9` replaces them with your own.
 public struct AtMostOnce<Store: StateMachine>: SessionMachine {
   var store = Store()
-  /// What it remembers of each client, by the client's number.
+  /// The session of each client, keyed by client ID.
   var sessions: [Int: Session] = [:]
-  /// How many clients it remembers at most.
+  /// The maximum number of sessions to keep.
   let most: Int
-  /// How many clients have registered, with those that are forgotten.
+  /// The number of clients that have ever registered, including evicted clients.
   var registered = 0
-  /// How many requests have come to it through the log.
+  /// The number of requests applied from the log so far.
   var requests = 0
 
   struct Session {
-    /// The answers that the client may ask for again, by the numbers of its commands.
+    /// Cached responses for commands that the client may retry, keyed by sequence number.
     var answers: [Int: KeyValue.Answer] = [:]
-    /// The client awaits no answer to any command below this number.
+    /// The lowest sequence number for which the client may still need a response.
     var firstAwaited = 1
-    /// What `requests` was when the client was last heard of.
+    /// The value of `requests` at this client's most recent request.
     var lastRequest = 0
   }
 
   public init(most: Int) { self.most = most }
 
-  /// Does what a client has asked for. Each request in the log comes here.
+  /// Applies a client request. Every request in the log goes through this method.
   public mutating func apply(_ request: ClientRequest) -> KeyValue.Answer {
     requests += 1
     switch request {

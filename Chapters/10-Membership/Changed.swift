@@ -144,7 +144,7 @@ extension State {
   }
 }
 
-/// A network wrapper that holds each request back until its term is durable.
+/// A network wrapper that delays each request until the current term is durable.
 struct Door: Network {
   let server: State
 
@@ -159,7 +159,7 @@ struct Door: Network {
   }
 }
 
-/// The helpers that those changes call.
+/// Helpers for the changed functions above.
 extension State {
   /// Returns once the current term is on disk.
   func persistTerm() async throws {
@@ -206,13 +206,13 @@ extension State {
       && Set(new).count == new.count && mayChange(to: servers + [another])
   }
 
-  /// Whether the last applied configuration is a joint one, which a snapshot can't record (10.10).
+  /// Whether the last applied configuration is joint. A snapshot can't record that (10.10).
   var hasAppliedJointConfiguration: Bool {
     let applied = log.entries.prefix(lastApplied.number - log.baseIndex.number).map(\.command)
     return applied.last { $0.servers != nil || $0.bothLists != nil }?.bothLists != nil
   }
 
-  /// Prepares a round of heartbeats and returns its number, which only reads need (10.11).
+  /// Prepares a round of heartbeats and returns its number. Only reads use the number (10.11).
   func beginRound() -> Int {
     if !next.isEmpty { goOnWithNewServers() }
     // No client is waiting for the leader's own entries, so nothing else would save them.
@@ -230,7 +230,7 @@ extension State {
     if Self.readsAside { noteAnswer(of: peer, in: round) }
   }
 
-  /// Steps down if this leader's removal is committed. The heartbeats have just announced that.
+  /// Steps down if this leader's removal is committed. The heartbeats just announced the commit.
   func stepDownIfRemoved() {
     if !servers.contains(id), !isMember() { role = .follower }
   }

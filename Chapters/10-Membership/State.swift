@@ -58,9 +58,9 @@ public actor State: MembershipChapter {
   var goal: LogIndex = 0, roundStart = Duration.zero
   /// Whether the previous catch-up round took less than an election timeout (10.4).
   var lastRoundWasFast = false
-  /// This leader and the servers that have replied to it since its election timer last restarted.
+  /// The servers that have replied since the election timer last restarted, plus the leader itself.
   var answered: Set<ServerID> = []
-  /// The servers this one sends to: the other voters and, on a leader, the non-voting member.
+  /// The servers to send requests to: the other voters and, on a leader, the non-voting member.
   var peers: [ServerID] {
     let others = (servers + next.filter { !servers.contains($0) }).filter { $0 != id }
     guard role == .leader, let newcomer, !others.contains(newcomer) else { return others }
@@ -121,14 +121,14 @@ public actor State: MembershipChapter {
   /// Ends a catch-up round as soon as the reply arrives, even if no client is retrying the change.
   func newcomerReplied() { if let newcomer { _ = teach(newcomer) } }
 
-  /// Returns whether this server is a member. A removed server stays one until its removal commits.
+  /// Returns whether this server is a member. Membership lasts until its removal is committed.
   public func isMember() -> Bool {
     todo("10.5 Joining and leaving")
   }
 
   // MARK: - Pre-vote and CheckQuorum
 
-  /// Returns whether this server is the leader or has heard from one recently.
+  /// Returns whether this server is the leader or has recently heard from a leader.
   public func hearsLeader() -> Bool {
     todo("10.6 Granting pre-votes")
   }
@@ -138,7 +138,7 @@ public actor State: MembershipChapter {
     todo("10.6 Granting pre-votes")
   }
 
-  /// Requests a pre-vote from every peer, and returns true as soon as a quorum grants one.
+  /// Requests a pre-vote from every peer, and returns true as soon as a quorum has agreed.
   public func wouldWin() async -> Bool {
     todo("10.7 Requesting pre-votes")
   }
