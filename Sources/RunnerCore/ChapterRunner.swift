@@ -71,9 +71,8 @@ extension ChapterRunner {
     case .search:
       guard let checker = grader as? any ModelCheckProvider.Type else { return nil }
       // A search is slow, so it prints each line as it goes.
-      let isSafe = try checker.modelCheck(options, clock: { MonotonicClock.nanoseconds }) {
-        print($0)
-      }
+      let isSafe = try checker.modelCheck(
+        options, clock: { MonotonicClock.nanoseconds }, report: { print($0) })
       exit(isSafe ? 0 : 1)
     case .records: return nil
     }

@@ -11,8 +11,8 @@ public enum RacyCounter {
     let style = TextStyle(width: width, usesColor: false)
     let found = try seed.map { try run(seed: $0, tasks: tasks) } ?? search(tasks: tasks)
     var lines = style.wrapped(
-      "A counter starts at 0, with \(pluralize(tasks, "task")) incrementing it. Each task reads the "
-        + "counter, waits, and writes the value it read plus one. \(found.caption)", indent: 0)
+      "A counter starts at 0, with \(pluralize(tasks, "task")) incrementing it. Each task reads "
+        + "the counter, waits, and writes the value it read plus one. \(found.caption)", indent: 0)
     lines +=
       [""] + TraceTable(found.trace, width: width - 2, maxRows: .max).lines.map { "  " + $0 } + [""]
     lines += style.wrapped(summary(of: found, tasks: tasks), indent: 0)
@@ -56,7 +56,7 @@ public enum RacyCounter {
       let origin =
         value < tasks
         ? "This is schedule \(scheduleCount) in an exhaustive search:"
-        : "No update was lost in \(pluralize(scheduleCount, "schedule")). This is the last schedule:"
+        : "No update was lost in \(pluralize(scheduleCount, "schedule")). Here is the last one:"
       lastRun = Run(value: value, trace: simulation.trace, caption: origin)
       return value == tasks
     }

@@ -20,7 +20,7 @@ public enum RealThreads {
     let lockedTotal = locked.withLock { $0 }
     let expected = threadCount * incrementsPerThread
     return [
-      "\(threadCount) real threads each increment a counter \(formatted(incrementsPerThread)) times.",
+      "\(threadCount) threads each increment a counter \(formatted(incrementsPerThread)) times.",
       "",
       line("load, then store", unlockedTotal, expected),
       line("Mutex.withLock", lockedTotal, expected),

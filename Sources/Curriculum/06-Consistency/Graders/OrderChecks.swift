@@ -10,13 +10,15 @@ extension ConsistencyChecks {
         summary: {
           "Your checker is wrong about whether \($0[0].summary) precedes \($0[1].summary)."
         }, actual: { $0.isBefore($1[0], $1[1]) },
-        expected: { ConsistencyOracle.isBefore($0[0], $0[1]) }
-      ) {
-        (HistoryEnumerator.overlapping(upTo: 2)
-          + HistoryEnumerator.serial(upTo: 2, isSingleWriter: false)
-          + HistoryEnumerator.sampled(upTo: 2, clients: 2, pendingPercent: 50))
-          .filter { $0.count == 2 && $0.isComplete == isComplete }.flatMap { [$0, $0.reversed()] }
-      }
+        expected: { ConsistencyOracle.isBefore($0[0], $0[1]) },
+        histories: {
+          (HistoryEnumerator.overlapping(upTo: 2)
+            + HistoryEnumerator.serial(upTo: 2, isSingleWriter: false)
+            + HistoryEnumerator.sampled(upTo: 2, clients: 2, pendingPercent: 50))
+            .filter { $0.count == 2 && $0.isComplete == isComplete }.flatMap {
+              [$0, $0.reversed()]
+            }
+        })
     }
     return [
       check(
@@ -40,12 +42,12 @@ extension ConsistencyChecks {
           let name = order.isSerial ? "this order" : "the order \(order.summary)"
           return flaw(order).map { "Your checker accepted \(name), but \($0)." }
             ?? "Your checker rejected \(name), although it explains every response."
-        }, actual: { $0.explains($1) }, expected: { flaw($0) == nil }
-      ) {
-        ([[]] + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false) + mixedHistories)
-          .flatMap { [$0, $0.map { $0.isGet ? $0 : $0.unanswered }] }
-          .filter { $0.isComplete == isComplete }
-      }
+        }, actual: { $0.explains($1) }, expected: { flaw($0) == nil },
+        histories: {
+          ([[]] + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false) + mixedHistories)
+            .flatMap { [$0, $0.map { $0.isGet ? $0 : $0.unanswered }] }
+            .filter { $0.isComplete == isComplete }
+        })
     }
     return [
       check(

@@ -10,14 +10,14 @@ extension ConsistencyChecks {
         summary: { _ in "Your checker is wrong about whether .\(guarantee) holds here." },
         actual: { $0.keeps(guarantee, $1) },
         expected: { ConsistencyOracle.satisfies(guarantee, $0) },
-        shrinking: History.removingAndRenumbering
-      ) {
-        HistoryEnumerator.singleWriterHistories.filter {
-          $0.count < 5 || guarantee == .writesFollowReads
-        }
-          + HistoryEnumerator.distantDependencies + HistoryEnumerator.tenVersionHistories
-          + HistoryEnumerator.longCausalHistories
-      }
+        shrinking: History.removingAndRenumbering,
+        histories: {
+          HistoryEnumerator.singleWriterHistories.filter {
+            $0.count < 5 || guarantee == .writesFollowReads
+          }
+            + HistoryEnumerator.distantDependencies + HistoryEnumerator.tenVersionHistories
+            + HistoryEnumerator.longCausalHistories
+        })
     }
     return [
       check("6.6.read-your-writes", "A client sees its own writes.", .readYourWrites),

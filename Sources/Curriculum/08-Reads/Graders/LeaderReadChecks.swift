@@ -173,8 +173,10 @@ extension ServerHarness where State: ReadsChapter {
   /// Starts a read alongside another client's write. The result is true if the read succeeds.
   fileprivate var readProbe: PendingCall<Bool> {
     simulation.spawn { [server] in _ = await server.submit("put a 1") }
-    return PendingCall(self, "read(\"a\")", describe: { $0 ? "read served" : "read rejected" }) {
-      if case .applied = await $0.read("a") { true } else { false }
-    }
+    return PendingCall(
+      self, "read(\"a\")", describe: { $0 ? "read served" : "read rejected" },
+      {
+        if case .applied = await $0.read("a") { true } else { false }
+      })
   }
 }

@@ -7,9 +7,11 @@ internal import Simulator
 extension ServerHarness where State: ReadsChapter {
   /// Starts a ReadIndex request from S3. The result is true if S1 returns an index.
   var readIndexProbe: PendingCall<Bool> {
-    PendingCall(self, "receive(ReadIndex(…))", describe: { $0 ? "an index" : "no index" }) {
-      await $0.requestReadIndexAsS3() != nil
-    }
+    PendingCall(
+      self, "receive(ReadIndex(…))", describe: { $0 ? "an index" : "no index" },
+      {
+        await $0.requestReadIndexAsS3() != nil
+      })
   }
 
   /// Starts a ReadIndex request from S3. The result is true if S1's index may be stale.
@@ -18,13 +20,13 @@ extension ServerHarness where State: ReadsChapter {
   /// its leadership.
   var staleReadIndexProbe: PendingCall<Bool> {
     PendingCall(
-      self, "receive(ReadIndex(…))", describe: { $0 ? "a stale index" : "no stale index" }
-    ) { server in
-      guard let index = await server.requestReadIndexAsS3() else { return false }
-      let report = await server.report
-      let term = report.log.term(at: max(index, report.log.baseIndex))
-      return report.role != .leader || term != report.currentTerm
-    }
+      self, "receive(ReadIndex(…))", describe: { $0 ? "a stale index" : "no stale index" },
+      { server in
+        guard let index = await server.requestReadIndexAsS3() else { return false }
+        let report = await server.report
+        let term = report.log.term(at: max(index, report.log.baseIndex))
+        return report.role != .leader || term != report.currentTerm
+      })
   }
 
   /// Starts an `isStillLeader()` call, then delivers a request from S2 that may be long delayed.
