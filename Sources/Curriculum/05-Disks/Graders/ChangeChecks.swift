@@ -26,7 +26,7 @@ extension DisksChecks {
         let changes = server.changes(from: earlier, to: later)
         let replayed = changes.reduce(into: earlier) { $0.apply($1) }
         try check.expect(
-          replayed == later, "The changes from changes(from:to:) lead to the wrong state.",
+          replayed == later, "changes(from:to:) returned changes that produce the wrong state.",
           [Fact("from", earlier.shortDescription), Fact("changes", describeSequence(changes))],
           expected: later.shortDescription, actual: replayed.shortDescription)
       }
@@ -42,7 +42,7 @@ extension DisksChecks {
         let commonIndex = later.log.lastCommonIndex(with: earlier.log)
         for change in server.changes(from: earlier, to: later) {
           state.apply(change)
-          var failure: String { "A power failure right after “\(change.shortDescription)”" }
+          var failure: String { "Losing power after the change “\(change.shortDescription)”" }
           var facts: [Fact] {
             [Fact("from", earlier.shortDescription), Fact("to", later.shortDescription)]
           }
@@ -75,9 +75,8 @@ extension DisksChecks {
           let expected = DiskFixtures.state(after: changes)
           let state = Result { try server.replay(changes) }
           try check.expect(
-            (try? state.get()) == expected,
-            "Replaying \(changes.count) changes gave the wrong state.",
-            [Fact("last changes", describeSequence(changes.suffix(3)))],
+            (try? state.get()) == expected, "replay(_:) didn't reproduce the saved state.",
+            [Fact("input", (changes.count > 3 ? "…, " : "") + describeSequence(changes.suffix(3)))],
             expected: expected.shortDescription, actual: describeReplay(state))
         }
       }
@@ -97,7 +96,7 @@ extension DisksChecks {
         let expected = Gap(after: last, before: index.next)
         if case .failure(let error) = state, error as? Gap ?? expected == expected { continue }
         throw check.violation(
-          "replay(_:) didn't correctly report a gap in the log.",
+          "replay(_:) \(state.isFailure ? "reported the wrong" : "missed a") gap in the log.",
           [Fact("history", "the log ends at index \(last); a change appends after index \(index)")],
           expected: describeReplay(.failure(expected)), actual: describeReplay(state))
       }

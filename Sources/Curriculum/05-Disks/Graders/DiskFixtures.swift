@@ -8,7 +8,7 @@ extension Change: Describable {
     switch self {
     case .promise(let term, let votedFor):
       "term \(term), votedFor \(votedFor.map { "\($0)" } ?? "none")"
-    case .entries(let entries, let index): "\(Log(entries).fullDescription) after index \(index)"
+    case .entries(let new, let index): "entries \(Log(new).fullDescription) after index \(index)"
     }
   }
 

@@ -37,11 +37,11 @@ extension DisksChecks {
                 index == 0 || Quorum(of: servers).isReached(by: replicaCount),
                 "S1 committed entry \(index) before it was durable on a quorum.",
                 [
-                  Fact("peers", "\(responsivePeers) of \(servers - 1) respond"),
+                  Fact("reachable", "\(responsivePeers + 1) of \(servers), including S1"),
                   Fact("history", history), Fact("S1", report.shortDescription),
-                  Fact("on disk", diskState.diskDescription),
-                ], expected: "on \(Quorum(of: servers).size) of \(servers) disks",
-                actual: "on \(replicaCount) of \(servers) disks")
+                  Fact("S1 has", diskState.diskDescription),
+                ], expected: "durable copies: at least \(Quorum(of: servers).size)",
+                actual: "durable copies: \(replicaCount)")
             }
           }
         }
@@ -70,8 +70,8 @@ extension DisksChecks {
           throw check.violation(
             "S1 didn't complete four client commands within 400 ms, although it had a quorum.",
             [Fact("cluster size", "\(servers)"), Fact("S1", report.shortDescription)],
-            expected: "committed 4, answered 4",
-            actual: "committed \(committedCount), answered \(applied.count)")
+            expected: "4 committed, 4 answered",
+            actual: "\(committedCount) committed, \(applied.count) answered")
         }
       }
     }
@@ -110,7 +110,7 @@ extension DisksChecks {
         let followerOutcome = await harness.submit("x")
         guard case .refused = followerOutcome else {
           throw check.violation(
-            "S1 didn't reject a command although it's a follower.", expected: "refused",
+            "S1 is a follower, but it didn't reject a client's command.", expected: "refused",
             actual: followerOutcome.shortDescription)
         }
         await harness.base.makeLeader()
@@ -164,7 +164,7 @@ extension DisksChecks {
           let save = Task {
             try await harness.save(index + 1)
             try await harness.expectDurable(
-              index, check, "Save \(index + 1) returned too early.",
+              index, check, "Save \(index + 1) returned before its state was durable.",
               history: "50 saves were in flight")
           }
           saves.append(save)

@@ -103,7 +103,7 @@ extension DisksChecks {
         }
         try check.expect(
           !harness.base.sentAppendEntries.isEmpty,
-          "S1 didn't win an election within 300 ms, although S2 and S3 grant every vote.",
+          "S1 didn't win an election within 300 ms, although S2 and S3 always grant their votes.",
           [Fact("sent requests to", harness.base.recipientsDescription)],
           expected: "RequestVote to S2 and S3, then heartbeats", actual: "no heartbeats")
       }

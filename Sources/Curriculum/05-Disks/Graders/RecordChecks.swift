@@ -16,11 +16,8 @@ extension DisksChecks {
         if let otherIndex = records[..<index].firstIndex(of: record) {
           throw check.violation(
             "Two different changes were encoded as the same record.",
-            [
-              Fact(
-                "changes",
-                "\(DiskFixtures.changes[otherIndex].shortDescription); \(change.shortDescription)")
-            ], expected: "different records", actual: "identical records")
+            [DiskFixtures.changes[otherIndex], change].map { Fact("change", $0.shortDescription) },
+            expected: "different records", actual: "identical records")
         }
         try check.expect(
           record.count >= change.bytes.count, "The record is too short to contain its change.",
@@ -85,7 +82,7 @@ extension DisksChecks {
           let (written, size) = (length - starts[count], end - starts[count])
           try check.expect(
             matches(read, Array(DiskFixtures.changes.prefix(count)), length: starts[count]),
-            "records(in:) mishandled a file that ends in a torn write.",
+            "records(in:) didn't return just the complete records that precede a torn write.",
             [Fact("last record", "\(written) of \(size) bytes written")],
             expected: describeRead(count: count, length: starts[count]),
             actual: describeRead(read, written: DiskFixtures.changes))
@@ -165,7 +162,7 @@ extension DisksChecks {
     // Some formats have padding, where corruption is harmless.
     if matches(read, changes, length: corrupted.count) { return }
     throw check.violation(
-      "records(in:) didn't correctly report a corrupt record.",
+      "records(in:) \(read.isFailure ? "threw the wrong error for" : "missed") a corrupt record.",
       [
         Fact("file", "\(corrupted.count) bytes"),
         Fact("corruption", "\(fault) at byte \(offset - start) of the record at offset \(start)"),

@@ -59,7 +59,7 @@ extension DisksChecks {
             var files = Dictionary(uniqueKeysWithValues: after.map { ($0.name, $0.bytes) })
             files[new.name] = Array(new.bytes[..<length])
             let history =
-              "the power failed with \(length - old.bytes.count) of a save's "
+              "the power failed mid-save, with \(length - old.bytes.count) of "
               + "\(new.bytes.count - old.bytes.count) bytes written"
             let restarted = try await recover(
               from: DiskContents(files), expecting: Array(harness.states[count...]), history, check,
@@ -95,7 +95,7 @@ extension DisksChecks {
           let isUntouched = next.folder.contents.files.allSatisfy { files[$0.name] == $0.bytes }
           try check.expect(
             didThrow && isUntouched,
-            "S1 \(didThrow ? "modified" : "started from") an unusable file.",
+            "S1 \(didThrow ? "modified" : "started from") a corrupt or unreadable log file.",
             [Fact("history", history)], expected: "open() throws and leaves the file unchanged",
             actual: didThrow ? "open() throws and modifies the file" : "open() returns")
         }
@@ -234,8 +234,8 @@ extension DisksChecks {
       return harness
     } catch let violation as RuleViolation { throw violation } catch {
       throw check.violation(
-        "S1 failed to recover.", [Fact("history", history)], expected: states.shortDescription,
-        actual: "open() throws: \(error)")
+        "S1 couldn't start because open() threw an error.", [Fact("history", history)],
+        expected: states.shortDescription, actual: "open() throws: \(error)")
     }
   }
 

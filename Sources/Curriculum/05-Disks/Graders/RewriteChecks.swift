@@ -17,7 +17,7 @@ extension DisksChecks {
           let harness = try await makeHarness(savedRequests: count, in: simulation)
           try await harness.server.rewrite()
           try await harness.expectRecovery(
-            of: harness.states[count], "S1 rewrote its file (earlier saves: \(count))", check)
+            of: harness.states[count], "S1 rewrote its file (saves so far: \(count))", check)
           try await harness.persist(
             RequestVote(term: 99, candidateID: 3, lastLogIndex: 99, lastLogTerm: 98))
           try await harness.expectRecovery(
@@ -27,7 +27,7 @@ extension DisksChecks {
       try check.runOnce { simulation in
         let (harness, state) = try await makeHarnessWithLongLog(in: simulation)
         try await harness.server.rewrite()
-        try await harness.expectRecovery(of: state, "S1 rewrote a long log and its own vote", check)
+        try await harness.expectRecovery(of: state, "S1 rewrote a file with a long log", check)
       }
     }
 
@@ -43,7 +43,7 @@ extension DisksChecks {
         // Allow some slack, because a higher term may take more bytes to encode.
         try check.expect(
           harness.byteCount <= 2 * singleVoteSize + 16,
-          "The files are too large after a rewrite: only the last of S1's 40 votes matters.",
+          "S1 uses too much disk space after rewrite(). Only the last of its 40 votes matters.",
           expected: "about \(singleVoteSize) bytes", actual: "\(harness.byteCount) bytes")
       }
     }
@@ -63,9 +63,9 @@ extension DisksChecks {
           try await recover(
             from: harness.folder.contents.afterPowerFailure(),
             expecting: Array(harness.states[saved...]),
-            "disk operation \(operation) failed, counting from the start of rewrite(); "
-              + (saved > 4 ? "S1 continued and saved" : "S1 threw") + "; the power failed", check,
-            in: simulation)
+            "S1 called rewrite(), and disk operation \(operation) after that call failed; "
+              + (saved > 4 ? "S1 continued and saved" : "S1 threw an error") + "; the power failed",
+            check, in: simulation)
         }
         for survivingWrites in [.nothing, .everything] + DiskFixtures.partialWrites {
           try check.runOnce { simulation in

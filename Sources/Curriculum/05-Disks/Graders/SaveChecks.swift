@@ -91,7 +91,7 @@ extension DisksChecks {
             let state = await harness.durableState(survivingWrites: survivingWrites)
             if let state, state.covers(stateAt: 0, in: harness.states) { return }
             throw check.violation(
-              "A power failure before disk operation \(operation) of a save lost earlier state.",
+              "Losing power mid-save, before disk operation \(operation), destroyed earlier state.",
               expected: "at least \(harness.states[0].shortDescription) on disk",
               actual: state.diskDescription)
           }

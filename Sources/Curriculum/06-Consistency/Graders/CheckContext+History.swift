@@ -11,7 +11,7 @@ extension CheckContext {
   ) -> RuleViolation {
     // Show only the end of a long history. The earlier operations are usually repetitive.
     let omitted =
-      history.count > 12 ? [Fact("earlier", "\(history.count - 12) more, not shown")] : []
+      history.count > 12 ? [Fact("history", "last 12 of \(history.count) operations")] : []
     let facts = omitted + Timeline(history.suffix(12)).facts
     return violation(summary, facts, expected: expected, actual: actual)
   }

@@ -50,7 +50,7 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
             try body(check, State(steps: steps), testCase)
           } catch is Undecided where !mayGiveUp {
             throw check.violation(
-              "Your checker gave up on a history that needs few steps.", history(testCase),
+              "Your checker gave up too soon on this history.", history(testCase),
               actual: "Undecided after \(steps) steps", expected: "a result within the step limit")
           } catch is Undecided {
           } catch var violation as RuleViolation {
@@ -76,7 +76,7 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
   /// Creates a check that compares the learner's result with the oracle's for each history.
   static func oracleCheck<Answer: Equatable & Sendable>(
     _ id: String, _ statement: String, calling call: String, steps: Int = maxSteps,
-    mayGiveUp: Bool = false, summary: @escaping @Sendable (History) -> String,
+    mayGiveUp: Bool = false, summary: @escaping @Sendable (History, _ actual: Answer) -> String,
     actual result: @escaping @Sendable (State, History) throws -> Answer,
     expected oracle: @escaping @Sendable (History) -> Answer,
     describe: @escaping @Sendable (Answer) -> String = { "\($0)" },
@@ -90,7 +90,7 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
       let (actual, expected) = (try result(checker, history), oracle(history))
       if actual == expected { return }
       throw check.violation(
-        summary(history), history, actual: describe(actual), expected: describe(expected))
+        summary(history, actual), history, actual: describe(actual), expected: describe(expected))
     }
   }
 }

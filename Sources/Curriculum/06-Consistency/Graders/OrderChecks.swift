@@ -8,7 +8,7 @@ extension ConsistencyChecks {
       oracleCheck(
         id, statement, calling: "isBefore(first, second)",
         summary: {
-          "Your checker is wrong about whether \($0[0].summary) precedes \($0[1].summary)."
+          "isBefore \($1 ? "claims" : "denies") that \($0[0].summary) precedes \($0[1].summary)."
         }, actual: { $0.isBefore($1[0], $1[1]) },
         expected: { ConsistencyOracle.isBefore($0[0], $0[1]) },
         histories: {
@@ -38,7 +38,7 @@ extension ConsistencyChecks {
       }
       return oracleCheck(
         id, statement, calling: "explains(order)",
-        summary: { order in
+        summary: { order, _ in
           let name = order.isSerial ? "this order" : "the order \(order.summary)"
           return flaw(order).map { "Your checker accepted \(name), but \($0)." }
             ?? "Your checker rejected \(name), although it explains every response."

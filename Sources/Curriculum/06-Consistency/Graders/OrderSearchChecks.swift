@@ -146,12 +146,12 @@ extension ConsistencyChecks {
   ) -> Check {
     oracleCheck(
       id, statement, calling: "firstImpossible(in: history)", steps: steps, mayGiveUp: mayGiveUp,
-      summary: { _ in "Your checker misidentified the first impossible response." },
+      summary: { "Your checker \($1 == nil ? "missed a violation" : "blamed the wrong call")." },
       actual: { try $0.firstImpossible(in: $1) },
       expected: ConsistencyOracle.firstImpossibleOperation,
       // Include the time, because a client can repeat the same operation.
       describe: {
-        $0.map { "\($0.summary), returning at time \($0.returned)" } ?? "nil (no violation)"
+        $0.map { "\($0.summary), which returned at time \($0.returned)" } ?? "nil (no violation)"
       }, shrinking: History.removingOperation, histories: histories)
   }
 
@@ -176,7 +176,7 @@ extension ConsistencyChecks {
       ) { histories(2) },
       searchCheck(
         "6.5.no-answer",
-        "An order must explain every response, but an unanswered call may apply late, or never.",
+        "An order must explain every response, but unanswered calls can take effect late or never.",
         search: .sequentialOrder
       ) {
         HistoryEnumerator.serial(upTo: 3, isSingleWriter: false).map { history in
@@ -188,7 +188,7 @@ extension ConsistencyChecks {
         steps: 100_000
       ) { [true, false].map { StressHistories.rounds(10, isConsistent: $0) } },
       searchCheck(
-        "6.5.gives-up", "This search also throws Undecided when it runs out of steps.",
+        "6.5.gives-up", "A search that runs out of steps throws Undecided.",
         search: .sequentialOrder, steps: 200, mayGiveUp: true
       ) { [Array(1...8), (1...8).reversed()].map(StressHistories.concurrentPuts) },
     ]

@@ -7,7 +7,7 @@ extension ConsistencyChecks {
     func check(_ id: String, _ statement: String, _ guarantee: SessionGuarantee) -> Check {
       oracleCheck(
         id, statement, calling: "keeps(.\(guarantee), history)",
-        summary: { _ in "Your checker is wrong about whether .\(guarantee) holds here." },
+        summary: { "Your checker wrongly says .\(guarantee) \($1 ? "holds" : "is violated")." },
         actual: { $0.keeps(guarantee, $1) },
         expected: { ConsistencyOracle.satisfies(guarantee, $0) },
         shrinking: History.removingAndRenumbering,
@@ -51,7 +51,7 @@ extension ConsistencyChecks {
   ) -> Check {
     oracleCheck(
       id, statement, calling: "isCausal(history)",
-      summary: { _ in "Your checker is wrong about whether this history is causally consistent." },
+      summary: { "Your checker wrongly says this history \($1 ? "is" : "isn't") causal." },
       actual: { $0.isCausal($1) }, expected: { ConsistencyOracle.satisfies(nil, $0) },
       shrinking: History.removingAndRenumbering, histories: histories)
   }
@@ -123,7 +123,7 @@ extension ConsistencyChecks {
       let actual = try checker.strongestModel(of: store.histories)
       if matches(actual, store.model) { return }
       throw check.violation(
-        "Your checker misclassified a store whose weakest history is shown below.",
+        "Your checker chose the wrong model for a store. Here is the store's weakest history.",
         store.histories.first { ConsistencyOracle.strongestModel(of: $0) == store.model } ?? [],
         actual: ".\(actual)", expected: ".\(store.model)")
     }

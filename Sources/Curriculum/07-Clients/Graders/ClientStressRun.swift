@@ -95,13 +95,13 @@ extension ClientStressRun {
       guard ids.count > 1 || operations.count > 1 else { continue }
       return Problem(
         summary: ids.count > 1
-          ? "The client sent one operation under \(ids.count) sequence numbers."
+          ? "The client sent one operation with \(ids.count) different client/number pairs."
           : "The client used one sequence number for \(operations.count) different operations.",
         facts: [
           Fact("operations", operations.sorted().commaSeparated),
           Fact("client/number", ids.sorted().commaSeparated),
-        ], expected: ids.count > 1 ? "1 number" : "1 operation",
-        actual: ids.count > 1 ? "\(ids.count) numbers" : "\(operations.count) operations",
+        ], expected: ids.count > 1 ? "1 pair" : "1 operation",
+        actual: ids.count > 1 ? "\(ids.count) pairs" : "\(operations.count) operations",
         commands: commands.filter { ids.contains($0.id) })
     }
     return nil
@@ -112,7 +112,7 @@ extension ClientStressRun {
     for number in 1...Self.callCount where !Self.isCanceled(number) {
       guard let answer = results[number], answer != responses[number] else { continue }
       return Problem(
-        summary: "A call's result doesn't match the servers' response.",
+        summary: "A call returned a result that doesn't match what the servers sent.",
         facts: [Fact("call", Self.operation(number).command.text)],
         expected: responses[number]?.shortDescription ?? "nil",
         actual: answer?.shortDescription ?? "nil",
@@ -133,12 +133,12 @@ extension ClientStressRun {
     let lastCall = Self.callCount + 2
     guard results[lastCall] ?? nil != nil, let command = harness.servers.commands.last else {
       return Problem(
-        summary: "The client's second call after the cluster recovered still failed.",
+        summary: "The cluster had recovered, but even the client's second call after that failed.",
         expected: "a response", actual: results[lastCall].resultDescription)
     }
     guard command.firstAwaited < command.number else { return nil }
     return Problem(
-      summary: "The client still awaits an earlier call, although all earlier calls have finished.",
+      summary: "firstAwaited still points to an earlier call, but all of those have finished.",
       facts: [Fact("sequence number", "\(command.number)")],
       expected: "firstAwaited \(command.number)", actual: "firstAwaited \(command.firstAwaited)",
       commands: [command])

@@ -176,7 +176,7 @@ extension ClientsChecks {
         cached != nil
           ? "The last command below is a duplicate, but it didn't get its original response."
           : sawLateDuplicate
-            ? "The last response below is wrong, which suggests that a late duplicate was applied."
+            ? "The last response below is wrong, possibly because of the earlier late duplicate."
             : "The last command below got the wrong response.",
         facts.suffix(12) + [Fact(label, result.shortDescription)],
         expected: expected.shortDescription, actual: result.shortDescription)

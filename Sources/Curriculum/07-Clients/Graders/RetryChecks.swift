@@ -57,7 +57,7 @@ extension ClientsChecks {
 
     Check(
       "7.4.asked-before",
-      "The client follows a hint to a server it already tried, since that server may now lead."
+      "The client follows a hint to a server it already tried, which may now be the leader."
     ) { check in
       try check.runOnce { simulation in
         let first = SharedVariable<ServerID?>(nil)
@@ -68,7 +68,7 @@ extension ClientsChecks {
         let result = await harness.outcome { await $0.ask(request) }
         try check.expect(
           result == .some(.done) && harness.servers.received.count <= 3,
-          "A server rejected the request and then became leader, but the client ignored the hints.",
+          "The client ignored hints to a server that rejected the request but then became leader.",
           [Fact("sent to", harness.servers.contactOrder)],
           expected: "done after at most 3 requests",
           actual: result.description(afterRequests: harness.servers.received.count))
@@ -117,7 +117,7 @@ extension ClientsChecks {
             let result = await harness.outcome { await $0.ask(request) }
             try check.expect(
               result == .some(.done) && simulation.now < .seconds(10),
-              "The last allowed attempt would have succeeded, but the call didn't return in time.",
+              "The client gave up early or was too slow. Its last attempt would have succeeded.",
               [Fact("cluster size", "\(servers)"), Fact("attempts", "\(attempts)")],
               expected: "done on request \(attempts), within 10 s",
               actual: result.description(afterRequests: harness.servers.received.count)
@@ -158,7 +158,7 @@ extension ClientsChecks {
         guard times.count > 3, let last = times.last, last < .milliseconds(60) else { return }
         throw check.violation(
           "The client retried too quickly while no server knew the leader, as during an election.",
-          expected: "about 200 ms, with network.pause() between requests",
+          expected: "10 requests in about 200 ms, with network.pause() between them",
           actual: "\(times.count) requests in \(ResultFormatter.describe(last))")
       }
     }
@@ -192,7 +192,7 @@ extension ClientsChecks {
           }
           try check.expect(
             results.inOrder.allSatisfy({ $0 == .done }),
-            "Not all of \(count) concurrent requests reached the leader, \(leader).",
+            "Of \(count) concurrent requests, at least one didn't reach the leader, \(leader).",
             [Fact("cluster size", "\(count)"), Fact("sent to", harness.servers.contactOrder)],
             expected: Array(repeating: "done", count: count).commaSeparated,
             actual: results.inOrder.map { $0?.shortDescription ?? "nil" }.commaSeparated)
@@ -217,7 +217,7 @@ extension ClientsChecks {
           let extraCount = harness.servers.received.count - earlierCount
           try check.expect(
             "The client didn't stop when its task was canceled.",
-            equal: ComparedValue("further requests", expected: 0, actual: extraCount),
+            equal: ComparedValue("additional requests:", expected: 0, actual: extraCount),
             ComparedValue("returned within 250 ms:", expected: true, actual: hasReturned.value))
         }
       }
@@ -251,7 +251,7 @@ extension ClientsChecks {
             let servers = (0..<count).map { ServerID(firstID + $0) }
             try check.expect(
               result == .some(.swapped(false)) && harness.servers.received.count <= limit ?? .max,
-              "The client didn't \(limit == nil ? "find" : "go straight to") leader \(leader).",
+              "The client didn't \(limit == nil ? "find" : "go right to") \(leader), the leader.",
               [Fact("cluster", servers.listed), Fact("sent to", harness.servers.contactOrder)],
               expected: KeyValue.Answer.swapped(false).shortDescription
                 + (limit.map { " after at most \($0) requests" } ?? ""),

@@ -23,7 +23,7 @@ extension ClientsChecks {
         let registrations = harness.servers.received.count { $0.request == .register }
         let clients = Set(harness.servers.commands.map(\.client)).sorted()
         try check.expect(
-          "The client didn't use a single session for three consecutive calls.",
+          "The client didn't register once and then use that session for all three calls.",
           [harness.servers.requestsFact],
           equal: ComparedValue("registrations", expected: 1, actual: registrations),
           ComparedValue("client IDs", expected: [5], actual: clients))
@@ -74,7 +74,7 @@ extension ClientsChecks {
             [
               harness.servers.requestsFact,
               Fact("results", results.inOrder.map { $0?.shortDescription ?? "nil" }.commaSeparated),
-            ], expected: "5 distinct responses", actual: "\(distinctCount) distinct")
+            ], expected: "5 distinct responses", actual: "only \(distinctCount)")
         }
       }
     }
@@ -110,11 +110,11 @@ extension ClientsChecks {
           guard let latest = harness.servers.commands.last else { return }
           try check.expect(
             latest.firstAwaited >= latest.number,
-            "The client still awaits an earlier call, although all three earlier calls "
+            "firstAwaited still points to an earlier call, but all three earlier calls "
               + (getsResponses ? "got responses." : "gave up."),
             [Fact("sequence number", "\(latest.number)")],
-            expected: "firstAwaited \(latest.number)", actual: "firstAwaited \(latest.firstAwaited)"
-          )
+            expected: "firstAwaited \(latest.number)",
+            actual: "firstAwaited \(latest.firstAwaited)")
         }
       }
       try check.runOnce { simulation in
@@ -150,7 +150,7 @@ extension ClientsChecks {
         let result = await harness.outcome { await $0.call(put(1)) }
         let numberCount = Set(harness.servers.commands.map(\.id)).count
         try check.expect(
-          "The client mishandled a retry that failed because its session had expired.",
+          "The client didn't stop and return nil when a retry found its session expired.",
           [harness.servers.requestsFact], equal: expectedNil(result),
           ComparedValue("numbers used", expected: 1, actual: numberCount))
         let nextResult = await harness.outcome { await $0.call(put(2)) }
@@ -163,8 +163,8 @@ extension ClientsChecks {
 
     Check(
       "7.5.in-trouble",
-      "These rules also hold while servers are down, sessions expire, and calls are canceled. Once "
-        + "the faults end, the next call succeeds."
+      "Sequence numbers and results stay correct through outages, expired sessions, and "
+        + "cancellation. Once the faults end, calls succeed again."
     ) { check in
       try check.runSeeds(40) { simulation in
         guard let problem = await ClientStressRun<State>(simulation).problem else { return }
@@ -214,7 +214,8 @@ extension ScriptedServers {
     let requests = received.map { request in
       request.command.map { "\($0.id) \($0.operation.command.text)" } ?? "register"
     }
-    return Fact("sent", ((requests.count > 8 ? ["…"] : []) + requests.suffix(8)).commaSeparated)
+    let shown = (requests.count > 8 ? ["…"] : []) + requests.suffix(8)
+    return Fact("sent (client/number)", shown.commaSeparated)
   }
 }
 

@@ -31,9 +31,12 @@ extension ClientsChecks {
         }
         return contents(of: machine)
       }
+      let values = states.map { $0.split(separator: ",") }
+      let commonCount = zip(values[0], values[1]).prefix { $0 == $1 }.count
+      let shown = values.map { "stored value \($0.dropFirst(commonCount).first ?? "missing")" }
       try check.expect(
-        states[0] == states[1], "Two state machines applied the same log, and the second diverged.",
-        expected: states[0], actual: states[1])
+        states[0] == states[1], "Two state machines applied the same log but ended up different.",
+        expected: shown[0] + " in both", actual: shown[1] + " in the second")
     }
 
     memoryCheck("7.3.memory", "An evicted session uses no memory.", calling: call) {
@@ -80,7 +83,7 @@ extension ClientsChecks {
         let result = machine.apply(.register)
         guard case .registered(let id) = result, !ids.contains(id) else {
           throw check.violation(
-            "A new client didn't get a fresh ID.", facts, expected: "an ID other than \(ids)",
+            "A new client didn't get a fresh ID.", facts, expected: "an ID that hasn't been used",
             actual: result.shortDescription)
         }
         ids.append(id)
@@ -93,13 +96,13 @@ extension ClientsChecks {
       let result = machine.apply(.command(command))
       let expected =
         !hasSession ? KeyValue.Answer.expired : command.isGet ? .value(nil) : .swapped(true)
-      let fact = Fact("client \(ids[access])", result.shortDescription)
+      let fact = Fact(command.summary, result.shortDescription)
       try check.expect(
         result == expected,
         hasSession
           ? "Client \(ids[access]) should still have its session, but its command failed."
             + (repeats ? " A retry counts as use, too." : "")
-          : "Client \(ids[access]) should have been evicted by now.",
+          : "Client \(ids[access]) should have been evicted, but the response wasn't `expired`.",
         facts.prefix(1) + facts.dropFirst().suffix(12) + [fact],
         expected: expected.shortDescription, actual: result.shortDescription)
       facts.append(fact)
