@@ -149,7 +149,7 @@ import Testing
         if (haveLanded()) send("tell " + (number += 2));
         return isSeen();
       };
-      await waitFor("no reported messages", () => byId("legend").textContent.includes("not drawn"));
+      await waitFor("no reported messages", () => byId("legend").textContent.includes("aren't drawn"));
       send("tell 2");
       await waitFor("both kinds", retrying(() => classes.has("message AppendEntries")
         && classes.has("message RequestVote reply")));

@@ -159,7 +159,7 @@ import Testing
         == "S2 asked for its vote in term 1")
     #expect(
       await runner.execute(path.withServerID(3)).transitions.map { $0.call.narration }
-        == ["S1 asked for its vote in term 1", "S2 asked for S3's vote in term 2"])
+        == ["S1 asked for its vote in term 1", "S2 asked for its vote in term 2"])
   }
 
   @Test func `the logs for Figures 7 and 8 match the paper`() {

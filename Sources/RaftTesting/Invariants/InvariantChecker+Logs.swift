@@ -68,7 +68,8 @@ extension InvariantChecker {
     if staysLeader, isTruncated {
       report(
         .leaderAppendOnly,
-        "\(id) changed its log after index \(lastKeptIndex) as leader of term \(after.currentTerm).",
+        "\(id) changed its own log after index \(lastKeptIndex) "
+          + "as leader of term \(after.currentTerm).",
         [id], expected: "entries up to index \(before.log.lastIndex) unchanged",
         actual: "index \(lastKeptIndex.next) removed or replaced")
     }

@@ -55,6 +55,7 @@ extension LinearizabilityChecker {
     case (.delete, .ok(.deleted(false))): ("found nothing to delete", nil)
     case (.get, .ok(.value(nil))): ("found nothing", nil)
     case (.get, .ok(.value(let value))): ("read \(quoted(value))", nil)
+    case (.compareAndSet(_, nil, let value), .ok(.swapped(true))): ("stored \(quoted(value))", nil)
     case (.compareAndSet(_, let expected, let value), .ok(.swapped(true))):
       ("replaced \(quoted(expected)) with \(quoted(value))", nil)
     case (.compareAndSet(_, nil, _), .ok(.swapped(false))): ("found a value", nil)
