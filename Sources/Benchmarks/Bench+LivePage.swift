@@ -45,7 +45,7 @@ extension Bench {
     var text = ""
     let deadline = MonotonicClock.nanoseconds + 10_000_000_000
     while !text.contains(marker) {
-      // Keep some text, because the marker can be split across two reads.
+      // Keep the end of the buffer, because the marker can be split across two reads.
       text = String(text.suffix(1 << 14))
       let bytes = try connection.receive(atMost: 64 << 10, until: deadline)
       guard !bytes.isEmpty else { throw WorkbookError("The page closed the connection.") }

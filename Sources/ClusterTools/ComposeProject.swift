@@ -24,7 +24,7 @@ struct ComposeProject {
 
   private var isInsideWorkbook: Bool { folder.path.hasPrefix(root.path + "/") }
 
-  /// The output folder's path. Inside the workbook, the path is relative to the root.
+  /// The output folder's path, relative to the workbook root if the folder is inside it.
   private var path: String {
     isInsideWorkbook ? String(folder.path.dropFirst(root.path.count + 1)) : folder.path
   }

@@ -86,7 +86,7 @@ final class ChapterCertifier: Sendable {
     var results: [StepResult] = []
     for step in job.steps {
       let key = candidate.key(for: step)
-      // The last step always runs, which also shows that the entry compiles.
+      // Never skip the last step, so that the entry is always compiled and graded at least once.
       if cache[key] == nil, step != job.steps.last, job.extraRuns == 0, let stubCandidate,
         try await passes(stubCandidate, step)
       {
@@ -136,7 +136,7 @@ final class ChapterCertifier: Sendable {
           files: job.files)
       case .failure(let log):
         try Task.checkCancellation()
-        // If the compiler crashed or was killed, the entry may still be valid.
+        // A failure without an error means that the compiler died, so don't blame the entry.
         guard let error = log.errors.first else {
           throw WorkbookError(
             "Can't build \(job.name):\n\(log.lines.suffix(20).joined(separator: "\n"))")
@@ -155,7 +155,7 @@ final class ChapterCertifier: Sendable {
     violation?.diagram = nil
     let outcome = Outcome.graded(
       result.status, violation: violation, unimplementedStep: result.unimplementedStep)
-    // Overload can cause a crash or a timeout, so cache these outcomes only if they're expected.
+    // A busy machine can cause a crash or a timeout, so cache those only if they're expected.
     if ![.crashed, .timeout].contains(result.status)
       || job.expectedRule != nil && result.violation?.rule.id == job.expectedRule
     {
@@ -170,7 +170,7 @@ final class ChapterCertifier: Sendable {
       .map { ChapterProgram(executable: $0) }
   }
 
-  /// Describes an error with its source line, because there's no file that a reader could open.
+  /// Describes an error and quotes its source line, since the mutated file isn't kept.
   private static func describe(_ error: Diagnostic, in job: GradingJob) -> String {
     let lines = job.files[error.file]?.components(separatedBy: "\n") ?? []
     guard lines.indices.contains(error.line - 1) else { return error.message }

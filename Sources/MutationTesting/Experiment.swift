@@ -58,7 +58,7 @@ struct ExperimentRunner {
 
   init(toolchain: String, context: CommandContext) throws {
     self.context = context
-    // A command can use any part of the workbook.
+    // A command can use any part of the workbook, so any source change invalidates the cache.
     let code = try GraderSources(context: context)
       .digest(of: ["Package.swift", "Sources", "Solutions"])
     passedExperiments = try ResultCache(
@@ -70,7 +70,7 @@ struct ExperimentRunner {
   func firstFailure(in experiments: [Experiment], job: GradingJob) async throws -> String? {
     for experiment in experiments {
       let quotedLines = try experiment.quotedLines(in: context)
-      // Comments count here, because a transcript may have a line number in it.
+      // Hash the comments too, because they affect the line numbers in a transcript.
       let inputs = [
         job.files.sorted { $0.key < $1.key }.map(\.value), experiment.input, experiment.phrases,
         quotedLines, [experiment.command, "\(experiment.exitCode)"],

@@ -4,7 +4,7 @@ internal import SwiftSource
 /// The source files of a mutant or variant, and the steps to grade.
 struct GradingJob: Sendable {
   let name: String
-  /// The files, by their paths in the learner's folder.
+  /// File contents, keyed by path relative to the learner's folder.
   let files: [String: String]
   let chapter: Chapter
   /// The steps to grade, in order. Grading stops at the first failure.
@@ -16,8 +16,8 @@ struct GradingJob: Sendable {
 
   /// Returns the files with `todo` in place of each function body that differs from the reference.
   ///
-  /// Grading is deterministic. If this stub passes a step without reaching a `todo`, every job with
-  /// the same stub passes too, so those jobs can skip the step.
+  /// If the stubbed files pass a step without reaching a `todo`, the step never runs the changed
+  /// code. Grading is deterministic, so every job with the same stub can skip that step.
   func stub(reference: [String: SourceFile]) -> [String: String]? {
     var stub: [String: String] = [:]
     for (path, text) in files {

@@ -28,7 +28,7 @@ struct MutationResult: Sendable {
 
   var isSuccess: Bool { problem == nil }
 
-  /// Interprets a grade, which covers all steps for a variant and ends at a mutant's own step.
+  /// Interprets a grade. A variant is graded on every step, and a mutant up to its own step.
   init(mutant: Mutant, grade: Certifier.Grade) {
     self.mutant = mutant
     let results: [StepResult]

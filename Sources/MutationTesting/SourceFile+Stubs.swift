@@ -4,7 +4,7 @@ internal import SwiftSource
 extension SourceFile {
   /// Returns the text with a `todo` in place of each function body that `original` doesn't have.
   ///
-  /// Returns nil if a changed body has a forbidden call, which fails a step even if it never runs.
+  /// Returns nil if a changed body has a forbidden call. Such a call fails the step even if unused.
   func stubbingChanges(from original: SourceFile) -> String? {
     let originalFunctions = Set(original.functions.map(original.wholeLines(of:)))
     let declared = Set(functions.map(\.name))

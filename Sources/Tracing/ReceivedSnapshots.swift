@@ -25,7 +25,7 @@ public struct ReceivedSnapshots: Sendable {
     let after = event.after ?? before
     let (commitIndex, baseIndex) = (before.commitIndex ?? 0, after.baseIndex ?? 0)
     receivedRequests[id] = requests.filter { $0.lastIncludedIndex > after.commitIndex ?? 0 }
-    // If two leaders sent the same snapshot, the server installed the later request.
+    // If two leaders sent the same snapshot, attribute the installation to the later request.
     let indexes = requests.map(\.lastIncludedIndex)
     let installedIndex = indexes.filter { $0 > commitIndex && $0 <= baseIndex }.max()
     return requests.last { $0.lastIncludedIndex == installedIndex }

@@ -43,7 +43,7 @@ extension Trace.Event {
     }
   }
 
-  /// Returns a role change event, if any. For a candidate or leader, a new term is also a change.
+  /// Returns a role change event, if any. A candidate or leader in a new term counts as a change.
   package static func roleChange(
     _ id: ServerID, from before: ServerReport, to after: ServerReport
   ) -> Self? {

@@ -25,6 +25,11 @@ public struct Trace: Hashable, Sendable {
     /// The server that runs the learner's code, if all the others run the reference solution.
     public var seat: ServerID?
 
+    private enum CodingKeys: String, CodingKey {
+      case version, chapter, servers, seed, scenario, command
+      case seat = "seat"
+    }
+
     public init(
       chapter: Int, servers: Int, seed: UInt64?, scenario: String, command: String? = nil,
       seat: ServerID? = nil
@@ -59,7 +64,7 @@ public struct Trace: Hashable, Sendable {
     public var peer: ServerID?
     /// The message's sequence number in the run, or the client's number for a command.
     ///
-    /// A message shares its number with its duplicates and any calls and violations that it causes.
+    /// Duplicates of a message, and any calls or violations it causes, all use its number.
     public var number: Int?
     /// The number of the request that this message replies to.
     public var inReplyTo: Int?
@@ -75,10 +80,11 @@ public struct Trace: Hashable, Sendable {
     public var delay: Int64?
     /// The server's state before and after a handler call or a change made by its own tasks.
     ///
-    /// `after` is nil if nothing changed. For `saved`, it's the state on disk.
+    /// `after` is nil if nothing changed. For `saved` events, both describe the state on disk.
     public var before: State?
     public var after: State?
-    /// The change to the log. For `saved`, the change on disk, if the server manages its storage.
+    /// The change to the log. For `saved` events, it's the change to the log on disk, and is set
+    /// only if the server manages its own storage.
     public var log: Log.Change?
     /// The last index of the snapshot that the server installed in this event, if any.
     public var installedSnapshotIndex: LogIndex?
@@ -87,14 +93,15 @@ public struct Trace: Hashable, Sendable {
     public var command: String?
     /// The index of the entry that was proposed or applied.
     public var index: LogIndex?
-    /// A machine-readable detail: a loss reason, "refused", a handler's name or a broken rule.
+    /// A machine-readable detail: a loss reason, "refused", a handler's name or a violated rule.
     public var detail: String?
     /// A human-readable description.
     public var sentence: String?
 
     private enum CodingKeys: String, CodingKey {
       case time, kind, server, peer, number, message, timer, due, delay, before, after, log
-      case votes, command, index, sentence
+      case votes, command, index
+      case sentence = "sentence"
       case inReplyTo = "answers"
       case installedSnapshotIndex = "installed"
       case detail = "word"
@@ -117,31 +124,35 @@ public struct Trace: Hashable, Sendable {
   public enum Kind: String, Hashable, Codable, Sendable, CaseIterable {
     /// The server's lifecycle. `started` carries `after` and the whole `log`.
     case started, crashed, paused, resumed
-    /// Network changes. `cut` blocks the link from `server` to `peer`; `healed` restores all links.
-    /// `conditions` changes latency or loss (see `sentence`) for `server` or for the whole network.
-    case cut, healed, conditions
+    /// Partitions. `cut` blocks the link from `server` to `peer`; `healed` restores all links.
+    case cut, healed
+    /// Latency or loss changed for `server` or for the whole network, as `text` describes.
+    case conditions = "conditions"
     /// A message's progress. For `lost`, `detail` is the reason.
     case sent, delivered, duplicated, lost
     /// A request timed out.
     case unreachable
-    case timerSet, timerStopped, timerFired, timerElapsed
+    case timerSet, timerStopped
+    /// The timer was fired early, as by a call to `fire()`.
+    case timerFired = "timerFired"
+    case timerElapsed = "timerElapsed"
     /// The host called the handler named by `detail`, and `message` is its reply.
     case called
     /// The server's own tasks changed its state.
     case changed
-    case role
+    case role = "role"
     case saved
     /// A client submits a command, a client gets its response, or an entry is applied.
     case submitted, answered, applied
     case consumerBlocked, consumerUnblocked
-    /// The server misused its host, as `sentence` describes.
+    /// The server misused its host, as `text` describes.
     case misuse
     /// The invariant named by `detail` was violated. `number` is the message at fault, if any.
-    case broken
+    case broken = "broken"
     /// The run failed the graded rule whose ID is `detail`.
     case failed
-    /// The server's events are no longer recorded, for the reason in `sentence`.
-    case untold
+    /// The server's events are no longer recorded, for the reason in `text`.
+    case untold = "untold"
   }
 
   public struct State: Hashable, Codable, Sendable {
@@ -251,7 +262,7 @@ extension InstallSnapshot {
 }
 
 extension Trace.Message: Codable {
-  private enum CodingKeys: CodingKey { case count }
+  private enum CodingKeys: String, CodingKey { case count = "count" }
 
   public init(from decoder: any Decoder) throws {
     message = try AnyMessage(from: decoder)

@@ -119,7 +119,7 @@ extension RecordedRun {
 
   /// Whether a server stops during startup or a save, without a power failure.
   ///
-  /// A trace has no event for a disk error, so this is the only evidence of the error.
+  /// A trace has no event for a disk error, so such a stop is the only evidence of one.
   fileprivate var stopsServerOnDiskError: Bool {
     guard powerFailures.isEmpty, crashes.count == 1, let crash = crashes.first else { return false }
     let isStarting = crash.start.states[crash.server] == nil

@@ -14,7 +14,7 @@ struct ScenarioExpectation: Sendable {
 
   let scenario: String
   let summary: String
-  /// The runs to check: the runs that the chapter suggests, or else the default run.
+  /// The runs that the chapter suggests, or the default run if it suggests none.
   let runs: [Options]
   let holds: @Sendable (RecordedRun) -> Bool
 

@@ -9,7 +9,7 @@ final class ConnectionPool {
   /// Sends a request to the server at `port`, and waits for the response.
   ///
   /// - Parameter parse: Receives each chunk of bytes, and returns the response once it's complete.
-  /// - Throws: `.refused` if the request definitely didn't arrive, or `.lost` if that's unknown.
+  /// - Throws: `.refused` if the request definitely didn't arrive, or `.lost` if it might have.
   func send<Response>(
     _ request: [UInt8], port: Int, timeout: Duration, parse: ([UInt8]) throws -> Response?
   ) throws(LoopbackConnection.Failure) -> Response {

@@ -42,8 +42,8 @@ extension Finale {
 
   /// Simulates a power failure on every server at once, which loses all unsynced writes.
   ///
-  /// Some bugs take three failures to appear. The second failure loses records that were appended
-  /// after a torn write. By the third failure, the server has rewritten its log.
+  /// It does so three times, because some bugs appear late. The second failure can lose records
+  /// appended after a torn write, and the third tests a log file that the server has rewritten.
   mutating func runPowerFailures() async throws {
     for _ in 1...3 {
       try write(5)

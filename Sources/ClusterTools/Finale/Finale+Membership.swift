@@ -100,6 +100,5 @@ extension LocalCluster {
 }
 
 extension [Int] {
-  /// The servers' names, such as "S1, S2 and S3".
   fileprivate var names: String { map { ServerID($0) }.listed }
 }

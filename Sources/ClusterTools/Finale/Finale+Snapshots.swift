@@ -101,7 +101,7 @@ extension Finale {
           "A server votes for a candidate whose log is at least as up to date as its own.",
           "§5.4.1", expected: "S\(server) is the leader", actual: "S\(currentLeader) is the leader")
       }
-      // This fails if the server has just won, because a leader has no election timer.
+      // This fails if the server has just become leader, since leaders have no election timer.
       try? cluster.fireElectionTimer(server)
       try await Task.sleep(for: .milliseconds(50))
     }

@@ -55,7 +55,8 @@ extension LivePage {
 
   /// Returns the values written by a server's recent committed entries, newest first.
   ///
-  /// A key is omitted if its last write is a compare-and-set, which depends on older entries.
+  /// A key is omitted if its last write is a compare-and-set, whose result depends on older
+  /// entries.
   private static func recentWrites(in status: ServerStatus) -> [JSON] {
     var items: [JSON] = []
     var seenKeys: Set<String> = []

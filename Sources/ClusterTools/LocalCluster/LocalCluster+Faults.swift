@@ -47,7 +47,7 @@ extension LocalCluster {
     await waitForExit(server)
     launch(server)
     try await waitUntilReady(server)
-    // A new process starts without network faults, and may still be replaying a long log.
+    // Reapply the network faults. Allow extra time, since the server might be replaying a long log.
     let (blockedPeers, delay) = networkFaults(of: server)
     guard !blockedPeers.isEmpty || delay > 0 else { return }
     try applyNetworkFaults(to: server, timeout: plan.startTimeout)
@@ -170,7 +170,7 @@ extension LocalCluster {
     throw WorkbookError("\(message): \(problem).")
   }
 
-  /// Kills all servers and waits for them to exit. That's safe because their state is durable.
+  /// Kills all servers and waits for them to exit. Their state is durable, so nothing is lost.
   func stop() async {
     trace?.finish()
     await terminate(Array(servers))

@@ -94,8 +94,8 @@ extension LocalCluster {
       try checkForUnexpectedExit()
       if let currentServers = leader?.servers {
         let desiredServers = transform(currentServers)
-        // A configuration that's already in the leader's log commits with the next entry. Reads may
-        // bypass the log, so the barrier is a write that changes nothing.
+        // If the leader's log already has this configuration, committing any later entry commits it
+        // too. The barrier is a no-op write, since a read might bypass the log.
         let request: any StoreRequest =
           desiredServers == currentServers ? Self.barrier : ConfigurationRequest(desiredServers)
         guard let failure = client.attempt(request, timeout: .seconds(2)).reason else { return }

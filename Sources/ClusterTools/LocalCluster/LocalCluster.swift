@@ -102,7 +102,7 @@ package final class LocalCluster: Sendable {
     self.plan = plan
     self.onExit = onExit
     folderLock = Mutex(try Self.prepareFolder(for: plan, keepingData: keepingData))
-    // Copy the library, because the cache may evict it before a server restarts hours from now.
+    // Copy the library, since the build cache might evict it before a server is restarted.
     let copy = try plugin.map { plugin in
       let copy = plan.folder.appendingPathComponent(".chapter.so")
       try Data(contentsOf: plugin).write(to: copy, options: .atomic)

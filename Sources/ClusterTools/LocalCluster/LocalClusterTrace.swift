@@ -109,7 +109,6 @@ private struct MergedMessages {
       addMissingSend(for: event)
       (event.message, event.inReplyTo) = (nil, nil)
     case .lost:
-      // Skip this event if the message has no send event.
       guard let number = event.number, sentMessages.contains(number) else { return }
     case .cut: if let link = Link(event: event) { blockedLinks.insert(link) }
     case .healed: blockedLinks = []

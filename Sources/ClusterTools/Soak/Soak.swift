@@ -6,20 +6,20 @@ internal import Platform
 internal import Raft
 internal import RaftTesting
 
-/// A soak test, which injects random faults while clients run and then checks their history.
+/// A soak test, which injects random faults while clients run and then checks the client history.
 struct Soak: Sendable {
   let cluster: LocalCluster
   let rounds: [SoakRound]
   let clients: SoakClients
   let console: Console
-  let history = SoakHistory()
+  let history = SoakTimeline()
 
   private static let timeout = Duration.seconds(30)
 
   /// Runs every round, then reads every key. Throws a `RuleViolation` if a check fails.
   func run() async throws {
     try await expectLeader()
-    // The counter's retries are safe only with client sessions.
+    // Retrying an increment is safe only with client sessions.
     let hasSessions = cluster.plan.chapter.features.contains(.sessions)
     let counter = hasSessions ? SoakCounter(ports: cluster.allClientPorts) : nil
     clients.start()

@@ -31,7 +31,7 @@ package final class SoakCounter: Sendable {
   private let tally = Mutex(Tally())
   private let readsWithoutSession: Bool
 
-  /// Creates the clients. A read without a session is a plain get, which can use ReadIndex.
+  /// With `readsWithoutSession`, the clients read with a plain get, which can use ReadIndex.
   package init(ports: [Int], readsWithoutSession: Bool = false) {
     self.ports = ports
     self.readsWithoutSession = readsWithoutSession
@@ -50,8 +50,8 @@ package final class SoakCounter: Sendable {
   /// Stops the clients without waiting, since a broken cluster may never respond to them.
   package func stop() { threads.stop() }
 
-  /// Returns the longest gap between increments while `body` runs and until the next increment.
-  /// Returns nil if there's no increment within `timeout` after `body` returns.
+  /// Returns the longest gap between increments, measured through the first increment after `body`.
+  /// Returns nil if that increment doesn't happen within `timeout`.
   package func longestPause(
     timeout: Duration, during body: () async throws -> Void
   ) async throws -> Duration? {
@@ -65,8 +65,8 @@ package final class SoakCounter: Sendable {
     return tally.withLock { $0.longestPause }
   }
 
-  /// Waits for the clients, checks the counter against their increments, and returns a summary.
-  package func verify(_ cluster: LocalCluster) async throws -> String {
+  /// Waits for the clients, checks that the counter equals the number of increments, and returns a
+  /// Waits for the clients, checks that each increment counted once, and returns a summary.
     try await threads.finish()
     let tally = tally.withLock { $0 }
     func failure(_ summary: String, expected: String, actual: String) -> RuleViolation {

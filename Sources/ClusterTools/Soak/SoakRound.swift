@@ -11,9 +11,7 @@ struct SoakRound: Hashable, Sendable {
   }
 
   enum Fault: Hashable, Sendable {
-    /// Sends SIGKILL.
     case kill(Target)
-    /// Sends SIGSTOP.
     case pause(Target)
     /// Partitions a running server from the healthy servers.
     case isolate(Target)

@@ -14,7 +14,7 @@ internal import Platform
 ///     - votedFor = nil
 ///     ```
 ///
-/// A mutant's heading names the rule that it breaks. Any other heading names a step.
+/// A mutant's heading names the rule that it violates. Any other heading names a step.
 /// Solutions/TESTING.md describes the whole format.
 struct Catalog: Sendable {
   private(set) var mutants: [Mutant] = []

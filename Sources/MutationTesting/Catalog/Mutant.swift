@@ -27,7 +27,7 @@ struct Mutant: Hashable, Sendable {
   var extraRuns = 0
   var experiments: [Experiment] = []
 
-  /// The ID of the rule that the entry breaks, or nil if the entry isn't a bug.
+  /// The ID of the rule that the entry violates, or nil if the entry isn't a bug.
   var brokenRule: String? { if case .mutant(let rule) = kind { rule } else { nil } }
   var isVariant: Bool { kind == .variant }
 

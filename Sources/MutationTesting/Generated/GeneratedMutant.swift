@@ -21,7 +21,7 @@ struct GeneratedMutant: Sendable {
   func job(solutionFiles: [String: String]) -> GradingJob {
     var files = solutionFiles
     files[chapter.statePath] = source
-    // Grade the mutant's own step first. It usually kills the mutant, and misses are reported.
+    // Grade the mutant's own step first, so that the report shows if only another step kills it.
     let steps = [step] + chapter.steps.filter { $0 != step }
     return GradingJob(name: id, files: files, chapter: chapter, steps: steps)
   }

@@ -4,7 +4,7 @@ internal import Raft
 ///
 /// Time runs from left to right, each server has a lane, and messages are arrows. Idle periods are
 /// shortened and labeled with their length. Coordinates are whole pixels, so the same trace always
-/// produces the same text.
+/// produces the same SVG.
 public struct SVGDiagram {
   private static let leftMargin = 92
   private static let topMargin = 46

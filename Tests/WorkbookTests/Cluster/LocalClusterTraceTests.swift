@@ -53,7 +53,7 @@ import Tracing
     try write([delivered(1, at: 12, from: 1, to: 2)], for: 2, to: trace)
     let merged = try trace.merged(header)
     #expect(summaries(merged) == ["sent S1 S2 1", "sent S1 S3 2", "delivered S2 S1 1"])
-    // Only the send event keeps the message.
+    // Only the send event keeps the message's contents.
     #expect(merged.events[0].message == vote && merged.events[2].message == nil)
   }
 

@@ -63,16 +63,16 @@ import Testing
   }
 
   @Test func `a failure report shows the faults injected near the failing operations`() {
-    let history = SoakHistory(start: 0)
-    for second in 1...6 { history.record("fault \(second)", at: Int64(second) * 1_000_000_000) }
-    #expect(history.lines.count == 6)
-    history.add([
+    let timeline = SoakTimeline(start: 0)
+    for second in 1...6 { timeline.record("fault \(second)", at: Int64(second) * 1_000_000_000) }
+    #expect(timeline.lines.count == 6)
+    timeline.add([
       ClientOperation(
         client: 3, .put(key: "k", value: "v"), called: 3_500_000_000, returned: 3_512_000_000,
         ending: .ok(.done))
     ])
     #expect(
-      history.lines == [
+      timeline.lines == [
         "       …", "  2.000 s  fault 2", "  3.000 s  fault 3",
         "  3.500 s  client 3: put k v → done, after 12 ms", "  4.000 s  fault 4",
         "  5.000 s  fault 5", "       …",

@@ -5,9 +5,9 @@ internal import Synchronization
 internal import Tracing
 
 /// A timeline of the injected faults, shown when a soak test fails.
-final class SoakHistory: Sendable {
+final class SoakTimeline: Sendable {
   private struct Event {
-    /// A reading of the monotonic clock that also times the clients' operations.
+    /// A `MonotonicClock` reading, so that faults and client operations can be sorted together.
     let time: Int64
     let text: String
     /// Whether this is a client operation involved in the failure.
