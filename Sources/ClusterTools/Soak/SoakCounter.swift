@@ -65,8 +65,8 @@ package final class SoakCounter: Sendable {
     return tally.withLock { $0.longestPause }
   }
 
-  /// Waits for the clients, checks that the counter equals the number of increments, and returns a
   /// Waits for the clients, checks that each increment counted once, and returns a summary.
+  package func verify(_ cluster: LocalCluster) async throws -> String {
     try await threads.finish()
     let tally = tally.withLock { $0 }
     func failure(_ summary: String, expected: String, actual: String) -> RuleViolation {
