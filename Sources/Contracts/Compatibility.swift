@@ -5,8 +5,8 @@ public import Raft
 
 /// Defaults for the members that chapter 10's first skeleton didn't declare.
 ///
-/// The provided files refer to these members. If a `State` declares them, it shadows the defaults.
-/// Otherwise, its `readsAside` is false, so the code that depends on them never runs.
+/// The provided files refer to these members. A newer `State` declares them, shadowing these
+/// defaults. In an older `State`, `readsAside` is false, so the code that uses them never runs.
 extension MembershipChapter {
   public var termStart: LogIndex {
     get { 0 }
@@ -58,8 +58,8 @@ public struct SessionRow {
 
   /// Returns the sessions stored in a snapshot's rows, keyed by client.
   ///
-  /// A first-edition snapshot has no row for a client that has only registered, and doesn't record
-  /// recency. In that case, the newest `most` clients get sessions, in order of registration.
+  /// A first-edition snapshot omits clients that have only registered, and doesn't record when each
+  /// client was last active. For such a snapshot, the last `most` clients to register get sessions.
   public static func sessions(in rows: [Int: Row], registered: Int, most: Int) -> [Int: Self] {
     let packed = rows.compactMapValues(Self.init(packed:))
     guard packed.isEmpty, registered > 0 else { return packed }

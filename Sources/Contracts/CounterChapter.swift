@@ -22,7 +22,7 @@ public protocol CounterChapter: Actor {
   /// Returns whether the counter was incremented.
   func increment(upTo limit: Int, asking permission: any Permission) async -> Bool
 
-  /// Acquires the async lock, waiting until another task calls `release` if needed (step 2.4).
+  /// Acquires the async lock. If another task holds it, this waits for `release` (step 2.4).
   func acquire() async throws
   func release()
 
@@ -96,7 +96,7 @@ public protocol Account: Sendable {
   ///   doesn't hold the lock.
   func acquire() async throws
 
-  /// Releases the lock. Only the task that holds it may call this.
+  /// Releases the lock. Call this only from the task that holds the lock.
   func release()
 
   func read() async -> Int

@@ -24,7 +24,7 @@ public protocol DataFolder: Sendable {
   /// recover them, even if it succeeds.
   nonisolated(nonsending) func sync(_ file: String) async throws
 
-  /// Renames the temporary file `draft` to `file`, replacing any existing file with that name.
+  /// Renames the temporary file `draft` to `file`, replacing `file` if it already exists.
   ///
   /// The rename is atomic: after a power failure, `file` has either the old or the new contents.
   nonisolated(nonsending) func replace(_ file: String, with draft: String) async throws

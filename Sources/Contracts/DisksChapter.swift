@@ -12,7 +12,7 @@ public protocol DisksChapter: ReplicationChapter {
   /// Encodes a change as a write-ahead log record that `records(in:)` can decode.
   func record(of change: Change) -> [UInt8]
 
-  /// Decodes a write-ahead log, returning its changes and its length without any torn final write.
+  /// Decodes a write-ahead log into its changes and its valid length. Both exclude any torn write.
   ///
   /// - Throws: `Damage` if the file has corruption that a power failure can't explain.
   func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int)
@@ -35,7 +35,7 @@ public protocol DisksChapter: ReplicationChapter {
   /// - Throws: An error if the disk fails during this call or has ever failed before.
   func save() async throws
 
-  /// Passes a request to its handler and returns the reply once the resulting state is durable.
+  /// Passes a request to its handler, and returns the reply once the server's state is durable.
   func answer(_ request: AnyMessage) async throws -> AnyMessage?
 
   /// Replaces the write-ahead log with a new file that contains only the current state.

@@ -107,7 +107,7 @@ public enum Outcome: Hashable, Codable, Sendable {
   /// This server isn't the leader, so it didn't append the command. `leader` is the current leader,
   /// if known.
   case refused(leader: ServerID?)
-  /// The server lost leadership before it saw the commit. The command may or may not be applied.
+  /// The server lost leadership while the command was pending. The command might still be applied.
   case unknown
 }
 
@@ -143,7 +143,7 @@ extension KeyValue.Operation {
 
   /// Splits a command into at most four unescaped words, or returns nil if it's invalid.
   ///
-  /// This makes a single pass over the bytes, because a restarting server applies its whole log.
+  /// This makes a single pass over the bytes, because recovery decodes every command in the log.
   private static func words(in bytes: UnsafeBufferPointer<UInt8>) -> [String]? {
     var words: [String] = []
     var start = 0

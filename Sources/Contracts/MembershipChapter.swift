@@ -23,7 +23,7 @@ public protocol MembershipChapter: SnapshotsChapter {
   /// Returns whether this server is in the configuration, or its removal is still uncommitted.
   func isMember() -> Bool
 
-  /// Returns whether this server believes there's a current leader, which may be itself.
+  /// Returns whether this server is the leader, or believes that there's a current leader.
   ///
   /// While this is true, the server neither grants votes nor adopts a candidate's higher term.
   func hearsLeader() -> Bool

@@ -6,8 +6,8 @@ public protocol Network: Sendable {
   ///
   /// Send only to peers. The grader fails a server that sends to itself or to an unknown server.
   ///
-  /// - Throws: `Unreachable` if no reply arrives before the host's timeout, even though the request
-  ///   may have been delivered, or `CancellationError` if the calling task is canceled.
+  /// - Throws: `CancellationError` if the calling task is canceled, or `Unreachable` if no reply
+  ///   arrives before the host's timeout. The peer might still have received the request.
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply
 }
 
@@ -23,13 +23,13 @@ public struct Unreachable: Error, Hashable, Sendable, CustomStringConvertible {
 /// A one-shot timer provided by the host.
 ///
 /// The host chooses the timeout and calls the server when the timer fires. The election timer gets
-/// a new random timeout on every restart (§5.2). These methods never suspend, so handlers can call
-/// them.
+/// a new random timeout on every call to `restart()` (§5.2). These methods never suspend, so
+/// handlers can call them.
 public protocol RestartableTimer: Sendable {
   /// Starts a full timeout from now, replacing any countdown in progress.
   func restart()
 
-  /// Stops the timer. If it has just fired, the host discards the pending call.
+  /// Stops the timer. If it has just fired, the host discards the pending callback.
   func stop()
 
   /// Fires the timer immediately. The host calls the server after the current handler returns.

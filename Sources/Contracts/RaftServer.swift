@@ -22,7 +22,7 @@ public protocol RaftServer: Actor {
   func receive(_ request: AppendEntries) -> AppendEntries.Reply
   /// Starts an election in the next term, and returns the request to send to each peer.
   func becomeCandidate() -> RequestVote
-  /// Counts a peer's reply to `request`, which may belong to an earlier election.
+  /// Counts a peer's vote. `request` might be from an earlier election.
   func receive(_ reply: RequestVote.Reply, from peer: ServerID, to request: RequestVote)
   /// Handles a peer's reply to a heartbeat or to new entries.
   func receive(_ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries)
@@ -41,8 +41,8 @@ public protocol RaftServer: Actor {
   func deliver(_ request: AnyMessage) -> AnyMessage?
   /// Handles a request whose reply may take time. By default, this calls `deliver`.
   func answer(_ request: AnyMessage) async throws -> AnyMessage?
-  /// The host's entry point for a request. By default, this calls `answer`. Chapter 10 replaces the
-  /// default, because its `answer` comes from chapter 5 and doesn't handle reads.
+  /// The host's entry point for a request. By default, this calls `answer`. Chapter 10 overrides
+  /// this to handle reads, because the `answer` that it inherits from chapter 5 doesn't.
   func route(_ request: AnyMessage) async throws -> AnyMessage?
   /// Passes a reply to its handler, along with the original request.
   func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage)

@@ -3,7 +3,7 @@ public import Raft
 /// The requirements for your `State` in chapter 8: reads that bypass the log but are never stale
 /// (Raft, §8).
 public protocol ReadsChapter: ReplicationChapter {
-  /// Returns the index that this leader must apply before it can serve a read that starts now.
+  /// Returns the index through which this leader must apply its log to serve a read starting now.
   func readIndex() -> LogIndex
 
   // MARK: Async methods
@@ -20,8 +20,8 @@ public protocol ReadsChapter: ReplicationChapter {
   ///   the leader or loses its leadership. Reads have no side effects, so they're safe to retry.
   func read(_ key: String) async -> Outcome
 
-  /// Replies with the read index. A follower must apply that index before it serves any read that
-  /// began before this call.
+  /// Replies with the read index. A follower must apply its log through that index before it serves
+  /// any read that began before this call.
   func receive(_ request: ReadIndex) async -> ReadIndex.Reply
 
   /// Performs a linearizable read of `key` on a follower, using a read index from the leader.

@@ -7,7 +7,7 @@ public protocol ReplicationChapter: RaftServer {
   /// The state machine: a key-value store that reflects every command this server has applied.
   var store: Store { get }
 
-  /// The committed entries in log order, each delivered once between restarts (§5.3).
+  /// The committed entries in log order, each delivered once per run of the server (§5.3).
   ///
   /// The consumer may be slow or stop reading, so handlers and replies must never wait for it.
   nonisolated var commits: AsyncStream<Commit> { get }
@@ -20,14 +20,14 @@ public protocol ReplicationChapter: RaftServer {
   func propose(_ command: Command) -> Proposal
   /// Returns the next request to send to `peer`.
   func entries(for peer: ServerID) -> AppendEntries
-  /// Commits the last entry from this term that a quorum has stored (§5.4.2).
+  /// Commits the log through the last current-term entry that a quorum has stored (§5.4.2).
   func advanceCommitIndex()
 
   // MARK: Async methods
 
   /// Proposes a client's command and waits for its outcome.
   ///
-  /// This may wait for as long as the server remains leader. A client that gives up doesn't cancel
+  /// This can wait for as long as the server remains leader. A client that gives up doesn't cancel
   /// the call.
   func submit(_ command: Command) async -> Outcome
 
@@ -61,7 +61,8 @@ public struct Commit: Hashable, Codable, Sendable {
 
 /// A server's immediate response to a proposed command (Raft, §8).
 public enum Proposal: Hashable, Codable, Sendable {
-  /// The leader appended the command. It commits if and only if this index commits with this term.
+  /// The leader appended the command. It's committed if and only if an entry with this index and
+  /// term is committed.
   case accepted(index: LogIndex, term: Term)
   /// This server rejected the command. `leader` is the current leader, if known.
   case refused(leader: ServerID?)

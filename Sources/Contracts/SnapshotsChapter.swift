@@ -7,7 +7,7 @@ public import Raft
 public protocol SnapshotsChapter: DisksChapter where Store: SnapshotMachine {
   /// Takes a snapshot of everything applied so far, and removes those entries from the log.
   ///
-  /// The host may call this at any time, and calls `save` immediately afterward.
+  /// The host can call this at any time, and calls `save` immediately afterward.
   func takeSnapshot()
 
   /// Returns whether the log has grown enough to make a snapshot worthwhile.
@@ -18,12 +18,12 @@ public protocol SnapshotsChapter: DisksChapter where Store: SnapshotMachine {
   /// - Throws: `Damage` if the file is corrupt.
   func snapshot(in bytes: [UInt8]) throws -> Snapshot
 
-  /// Returns the request without the entries that this server's snapshot already covers.
+  /// Returns a copy of `request`, minus the entries that this server's snapshot already covers.
   ///
   /// This is called when the request starts before the first entry in the log.
   func withoutCompacted(_ request: AppendEntries) -> AppendEntries
 
-  /// Returns a request to install the snapshot if `peer` needs compacted entries, or nil otherwise.
+  /// Returns an `InstallSnapshot` request if `peer` needs compacted entries, or nil otherwise.
   func snapshot(for peer: ServerID) -> InstallSnapshot?
 
   /// Installs a snapshot from the leader.
@@ -40,8 +40,8 @@ extension SnapshotsChapter {
   public func deliverOfSnapshots(_ request: AnyMessage) -> AnyMessage? {
     switch request.base {
     case let request as AppendEntries:
-      // After a power failure, the snapshot's term can be higher than the server's current term. A
-      // leader from before that term may have different entries, so its request isn't trimmed.
+      // After a power failure, `baseTerm` can be higher than `currentTerm`. Don't trim a request
+      // from a term below `baseTerm`, because its entries might conflict with the snapshot.
       let log = report.log
       let canTrim = request.prevLogIndex < log.baseIndex && request.term >= log.baseTerm
       return AnyMessage(receive(canTrim ? withoutCompacted(request) : request))

@@ -56,7 +56,7 @@ public protocol TasksChapter: Actor {
 
   /// Starts or replaces the timer, to run `action` once on this actor after `period` (step 1.9).
   ///
-  /// The action may start the timer again.
+  /// The action is allowed to start the timer again.
   func startTimer(_ period: Duration, _ action: @escaping @Sendable () -> Void)
 
   /// Restarts the countdown, so the action doesn't run until a full period has passed (step 1.9).

@@ -155,7 +155,7 @@ public struct Log: Sendable {
 extension Log {
   /// The difference between two versions of a log: the prefix kept, and the entries after it.
   ///
-  /// Compacted entries in either version count as kept, since only committed entries are compacted.
+  /// Entries that either version has compacted count as kept, because they're committed.
   public struct Change: Hashable, Codable, Sendable {
     /// The index of the last entry that both versions share.
     public let kept: LogIndex
@@ -224,7 +224,7 @@ extension Log: Hashable, Codable, ExpressibleByArrayLiteral, CustomStringConvert
 
 /// The entries and base shared by copies of a log.
 ///
-/// Storage is append-only, because entries that one copy truncates may be visible in another.
+/// Storage is append-only: when one copy truncates its entries, other copies might still need them.
 private final class Storage: Sendable {
   let baseIndex: LogIndex
   let baseTerm: Term

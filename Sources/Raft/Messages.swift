@@ -98,8 +98,8 @@ public struct AppendEntries: RaftRequest {
   }
 }
 
-/// A follower's request for the index it must apply before it can serve a read (Ongaro's
-/// dissertation, §6.4).
+/// A follower's request for the index through which it must apply its log before serving a read
+/// (Ongaro's dissertation, §6.4).
 public struct ReadIndex: RaftRequest {
   public let term: Term
   /// The server that wants to serve the read.

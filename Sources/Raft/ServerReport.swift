@@ -9,7 +9,7 @@ public struct ServerReport: Hashable, Sendable {
   /// The servers that voted for this candidate in its current term, including itself (§5.2).
   /// Meaningful only for a candidate.
   public var votes: Set<ServerID>
-  /// The leader of the current term, which may be this server, or nil if it's unknown.
+  /// The leader of the current term (possibly this server), or nil if the leader is unknown.
   public var leader: ServerID?
   public var commitIndex: LogIndex
   public var lastApplied: LogIndex

@@ -12,7 +12,7 @@ package struct MalformedDataError: Error, Hashable, CustomStringConvertible {
 package struct ByteReader {
   private var remaining: ArraySlice<UInt8>
 
-  /// The largest magnitude accepted. The limit keeps additions to decoded numbers from overflowing.
+  /// The largest magnitude accepted, so that adding to a decoded number can't overflow.
   package static let maxMagnitude = 1 << 60
 
   package init(_ bytes: ArraySlice<UInt8>) { remaining = bytes }

@@ -54,7 +54,7 @@ extension SnapshotsChecks {
 
     Check("9.2.drops", "Taking a snapshot removes the entries it covers from the log.") { check in
       try withSnapshot(check, index: 1_000, lastIndex: 1_000) { report, _ in
-        // A server may keep some entries for peers that are slightly behind.
+        // A server is allowed to keep some entries for peers that are slightly behind.
         try check.expect(
           report.log.baseIndex >= 500,
           "S1 took a snapshot of 1,000 applied entries, but kept most of them in its log.",

@@ -22,7 +22,7 @@ extension SnapshotsChecks {
             guard let report = try? await harness.restarted(disk: disk).server.report else {
               return
             }
-            // The server may have a second copy of everything, in its log or in another file.
+            // Starting is fine if S1 lost nothing, because another file might hold a second copy.
             if await report.persistent == harness.persistentState { return }
             try check.expectOpenThrew(
               unless: report.firstMismatch(after: 0, upTo: last) == nil, fault, [report.stateFact])
@@ -43,7 +43,8 @@ extension SnapshotsChecks {
             corrupted[index].bytes[5] ^= 4
             try await expectError(corrupted, "a bit was flipped in “\(files[index].name)”")
           }
-          // If the log was renamed too, the check can't tell which new file is the snapshot.
+          // If the log file has a new name too, the check can't tell which new file is the
+          // snapshot.
           guard let snapshotFileIndex = files.firstIndex(where: { oldDisk[$0.name] == nil }),
             files.count(where: { oldDisk[$0.name] == nil }) == 1
           else { return }

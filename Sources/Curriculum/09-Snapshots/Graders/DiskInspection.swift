@@ -6,8 +6,8 @@ internal import RaftTesting
 extension SnapshotsChapter {
   /// Returns every state that a server could recover from a disk.
   ///
-  /// Solutions choose their own file names, so this pairs each readable log with each readable
-  /// snapshot, and with no snapshot.
+  /// Solutions choose their own file names, so this tries every file that decodes as a log, both on
+  /// its own and with every file that decodes as a snapshot.
   func recoverableStates(from contents: DiskContents) -> [PersistentState] {
     let files = contents.files.map(\.bytes)
     let snapshots = files.compactMap { try? snapshot(in: $0) }
@@ -78,7 +78,7 @@ extension ServerHarness where State: SnapshotsChapter {
 
   /// Returns whether `state` would survive a power failure right now.
   ///
-  /// This assumes that the directory has been fsynced, because `open` does that in step 9.6.
+  /// This assumes that the directory has been fsynced, because that's the job of `open` (step 9.6).
   func isDurable(
     _ state: PersistentState, survivingWrites writes: DiskContents.SurvivingWrites = .nothing
   ) async -> Bool {
@@ -89,7 +89,6 @@ extension ServerHarness where State: SnapshotsChapter {
     return await server.visit { $0.recoverableStates(from: disk).contains { $0.includes(state) } }
   }
 
-  /// S1's persistent state.
   var persistentState: PersistentState { get async { await server.report.persistent } }
 
   /// Returns a new incarnation of S1 that has recovered from the given disk.

@@ -5,8 +5,8 @@ internal import RaftTesting
 
 /// The log of a cluster that S2 leads.
 ///
-/// It mixes puts, deletes, registrations and session commands, so the store reveals any entry
-/// that's skipped or applied twice.
+/// It mixes puts, deletes, registrations and session commands, so skipping an entry or applying it
+/// twice leaves the store in a different state.
 enum LogFixture {
   /// The term that S2 leads. Every entry is from an earlier term.
   static let currentTerm: Term = 9
@@ -17,7 +17,7 @@ enum LogFixture {
     let put = KeyValue.Operation.put(key: "k\(index % 5)", value: "\(index)")
     let command =
       switch index % 10 {
-      // Limit the clients, because once the session table is full, every registration scans it.
+      // Stop registering after index 2,000, because registration is slow with a full session table.
       case 0 where index <= 2_000, 5 where index <= 2_000: ClientRequest.register.command
       case 6: KeyValue.Operation.delete(key: "k1").command
       case 7: sessionCommand(1, index, put)
@@ -118,7 +118,7 @@ extension CheckContext {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Delivers S1's missing entries through `last` from S2, with the given commit index.
+  /// Has S2 send S1 any entries that S1 lacks through `last`, with `commit` as `leaderCommit`.
   @discardableResult
   func replicate(through last: Int, commitIndex commit: Int) async -> AppendEntries.Reply? {
     let (log, term) = (await log, await server.report.currentTerm)

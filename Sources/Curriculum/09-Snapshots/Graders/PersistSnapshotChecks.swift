@@ -116,7 +116,7 @@ extension SnapshotsChecks {
         try check.expect(
           snapshotWrite[1] == nil, "S1 rewrote its unchanged snapshot to save one new entry.",
           expected: "writing only the log", actual: snapshotWrite[1] ?? "")
-        // This check would always pass if `SimulatedFolder` reworded its description of a write.
+        // Make sure that the "writing snapshot" prefix still matches, or this check can never fail.
         try await harness.folder?.append([0], to: "snapshot")
         precondition(snapshotWrite[1] != nil, "9.5.once no longer recognizes a snapshot write.")
       }
@@ -149,11 +149,11 @@ extension SnapshotsChecks {
             harness.simulation.spawn {
               didSucceed[1] = (try? await harness.server.save()) != nil
               operationCounts[1] = folder.operationCount
-              // The kernel may have dropped the unwritten data, so later saves must fail too.
+              // An I/O error can drop unsynced data for good, so later saves must fail too.
               didSucceed[2] = (try? await harness.server.save()) != nil
             }
             await harness.wait(until: harness.simulation.now + .milliseconds(200))
-            // The save may have finished before reaching the faulty operation.
+            // Skip this run if `save` finished before it reached the faulty operation.
             guard operationCounts[1] ?? .max >= priorOperationCount + operation,
               folder.operationCount >= priorOperationCount + operation
             else { return }

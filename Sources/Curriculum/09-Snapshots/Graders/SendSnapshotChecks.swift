@@ -143,7 +143,7 @@ extension SnapshotsChecks {
     let log = await harness.log
     for sent in harness.sentAppendEntries where !sent.isSlice(of: log) {
       let previous = sent.message.prevLogIndex
-      // Every log matches at index 0, and S1 may have compacted again since it sent the request.
+      // Allow an empty request at index 0, and a request whose entries S1 has since compacted.
       if previous == 0 && sent.message.entries.isEmpty { continue }
       if baseIndex..<max(baseIndex, log.baseIndex) ~= previous { continue }
       throw check.violation(

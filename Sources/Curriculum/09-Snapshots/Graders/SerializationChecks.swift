@@ -44,7 +44,7 @@ extension SnapshotsChecks {
     roundTripCheck("9.1.eviction", "The restored store evicts the same sessions as the original.") {
       run in
       guard run == 1 else { return ([], []) }
-      // Fill the table. Clients 1...20 are active before the snapshot, and 1...10 after it.
+      // Fill the session table. Clients 1...20 are active before the snapshot, and 1...10 after it.
       let poll = { (client: Int) in LogFixture.sessionCommand(client, 1, .get(key: "x")) }
       let registrations = { (count: Int) in [Command](repeating: registerCommand, count: count) }
       return (
@@ -94,7 +94,7 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Commands with too many clients and keys for a UInt8, and a value too long for a UInt16.
+  /// Commands that overflow a UInt8 count of clients or keys, and a UInt16 value length.
   private static var largeWorkload: [Command] {
     (1...300).flatMap { client in
       let value = String(repeating: "v", count: client == 7 ? 70_000 : client)

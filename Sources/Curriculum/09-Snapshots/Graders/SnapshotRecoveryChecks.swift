@@ -46,7 +46,7 @@ extension SnapshotsChecks {
       }
       try withOpenServer(check, seeds: 40) { harness, _ in
         try await harness.runRandomSaves { history, state in
-          // Startup rewrites the log file, so a second restart may recover something different.
+          // Startup rewrites the log file, so a second restart could recover something different.
           let firstRestart = try await harness.restarted(disk: harness.disk())
           for restarted in [firstRestart, try await harness.restarted(disk: firstRestart.disk())] {
             let recovered = await restarted.persistentState
@@ -97,8 +97,8 @@ extension SnapshotsChecks {
       }
     }
 
-    // The leader's snapshot overwrote a conflicting entry, and the power failed between writing the
-    // snapshot and rewriting the log file.
+    // S1 installed a snapshot that conflicts with its log. The power failed after S1 wrote the
+    // snapshot, but before it rewrote the log file.
     Check(
       "9.6.other-entries",
       "If the log file conflicts with the snapshot's last entry, later entries are discarded."
@@ -128,7 +128,7 @@ extension SnapshotsChecks {
           let report = await restarted.server.report
           // S1 never acknowledged the snapshot, so recovering only the old log is also correct.
           if report.persistent.snapshot == nil, report.log.entries == conflicting { return }
-          // If each snapshot has its own log file, the term may come from the second server.
+          // A solution with one log file per snapshot can recover the second server's higher term.
           let keepsVote = report.currentTerm == 5 && report.votedFor == 3 || report.currentTerm > 5
           let diskFact = Fact(
             "on disk", "\(count) entries from term \(term), and a snapshot at index 6, term 2")
@@ -141,7 +141,7 @@ extension SnapshotsChecks {
             ComparedValue(
               "term", isValid: keepsVote, expected: "5, votedFor S3",
               actual: "\(report.currentTerm), votedFor \(report.votedFor.shortDescription)"))
-          // If new entries follow the conflicting entries in the file, recovery discards both.
+          // If S1 left the conflicting entries in the file, a restart discards the new entries too.
           await restarted.replicate(through: 8, commitIndex: 6)
           try await restarted.server.save()
           let recovered = try await restarted.restarted(disk: restarted.disk()).server.report
@@ -258,7 +258,7 @@ extension CheckContext {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Saves one snapshot, then cuts the power at the given disk operation of a second snapshot.
+  /// Saves one snapshot, then cuts the power at disk operation `operation` while saving another.
   ///
   /// - Returns: The state that was durable before the second save.
   fileprivate func interruptSecondSnapshot(
@@ -275,7 +275,7 @@ extension ServerHarness where State: SnapshotsChapter {
     await interrupt(folder, operation: operation) { _ = try await restarted(folder: folder) }
   }
 
-  /// Runs `work` until the given disk operation, counting from now, and then cuts the power.
+  /// Runs `work`, and cuts the power at disk operation `operation`, counting from now.
   fileprivate func interrupt(
     _ folder: SimulatedFolder, operation: Int,
     _ work: @escaping @Sendable () async throws -> Void

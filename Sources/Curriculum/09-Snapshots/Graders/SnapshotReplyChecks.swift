@@ -50,7 +50,7 @@ extension SnapshotsChecks {
       logLengths: [0, 3, 9], replies: true)
   }
 
-  /// Returns a check in which S1 sent S2 a snapshot at index 12 and has since compacted to 18.
+  /// Returns a check in which S1 sent S2 a snapshot at index 12, then took another at index 18.
   ///
   /// - Parameter deliverReplies: Delivers S2's replies, and returns the expected `matchIndex` and
   ///   `nextIndex`, or nil if S1 should step down.
@@ -95,7 +95,6 @@ extension SnapshotsChecks {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Delivers S2's reply to a snapshot.
   fileprivate func reply(to request: InstallSnapshot, term: Term) async {
     await invoke(handler: "S2's reply to a snapshot") {
       $0.receive(InstallSnapshot.Reply(term: term), from: 2, to: request)

@@ -67,8 +67,8 @@ extension SnapshotsScenario: ClusterScenario {
 
   /// Cuts one server's power before one of its disk operations.
   ///
-  /// The run ends soon afterward, since later events don't depend on the power failure. If the
-  /// victim is the last of several servers, it first falls behind and has to install a snapshot.
+  /// The run ends soon afterward, since running longer wouldn't test recovery. If the victim is the
+  /// last of several servers, it first falls behind so that it has to install a snapshot.
   private func cutPower(_ harness: ClusterHarness) async throws {
     let (operation, offset) = Int(harness.seed).quotientAndRemainder(
       dividingBy: harness.servers.count)

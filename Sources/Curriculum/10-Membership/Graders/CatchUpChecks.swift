@@ -34,7 +34,7 @@ extension MembershipChecks {
         await harness.propose(50)
         for event in ["committed 50 more entries", "was elected again"] {
           await harness.acknowledge(from: [2, 3])
-          // S4's last fast round would still count for one election timeout.
+          // Wait out the election timeout during which S4 still counts as caught up.
           await harness.wait(until: harness.simulation.now + .milliseconds(400))
           let isAccepted = await harness.requestChange(
             to: [1, 2, 3, 4], until: harness.simulation.now + .seconds(3))

@@ -41,7 +41,6 @@ extension CheckContext {
 }
 
 extension ComparedValue {
-  /// Compares two optional server IDs.
   init(_ name: String, expected: ServerID?, server actual: ServerID?) {
     self.init(name, expected: expected, actual: actual) { $0.shortDescription }
   }

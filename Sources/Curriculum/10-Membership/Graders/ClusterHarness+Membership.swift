@@ -23,9 +23,9 @@ extension ClusterHarness {
 
   /// Runs two competing changes whose quorums don't overlap.
   ///
-  /// The first leader adds S5 and can reach only S5. A second leader, which can reach only one
-  /// other server, tries to remove the first leader. Then S5 and the server that saw neither change
-  /// reelect the first leader.
+  /// The first leader adds S5 while it can reach only S5. A second leader tries to remove the first
+  /// while it can reach only one follower. Then S5 and the server that saw neither change reelect
+  /// the first leader.
   func runCompetingChanges() async throws -> [String] {
     let firstLeader = try await waitForLeader("after the cluster started")
     let initialMembers = Array(servers.prefix(4))
@@ -54,10 +54,10 @@ extension ClusterHarness {
     return []
   }
 
-  /// Makes a server the only voter. In an earlier term, that server had started catching up S3.
+  /// Has a former leader that was catching up S3 become the only voter, and then lose power.
   ///
-  /// The server wins without sending RequestVote, so it hasn't had to persist its term. If it sends
-  /// entries to S3 anyway and loses power, it leads the same term twice, with different entries.
+  /// The server wins without sending RequestVote, so nothing has made it persist its term. If it
+  /// sends S3 entries before the term is durable, it later reuses that term for different entries.
   func runSoleLeader() async throws -> [String] {
     let firstLeader = try await waitForLeader("after the cluster started")
     let secondLeader: ServerID = firstLeader == 1 ? 2 : 1

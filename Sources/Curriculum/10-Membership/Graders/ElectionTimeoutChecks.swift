@@ -132,7 +132,7 @@ extension MembershipChecks {
           await harness.fireElectionTimer(waitingUntil: 9)
           // S1 is now a candidate that hasn't received any votes.
           await harness.fireElectionTimer(waitingUntil: 70)
-          // A correct server may abandon the first election when its timer fires.
+          // A server is allowed to abandon the first election when its timer fires.
           guard await harness.server.report.role == .leader else { return }
           await harness.wait(until: .milliseconds(300))
           try check.expect(
@@ -189,7 +189,7 @@ extension MembershipChecks {
   ///
   /// At first, every peer replies. Then some go silent, and S1's election timer fires repeatedly.
   ///
-  /// - Parameter newServers: The new configuration during joint consensus, or an empty array.
+  /// - Parameter newServers: The new half of a joint configuration, or empty if there is none.
   static func checkQuorumCheck(
     _ id: String, _ statement: String, remainsLeader: Bool, newServers: [ServerID] = []
   ) -> Check {

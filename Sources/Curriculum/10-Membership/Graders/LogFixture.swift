@@ -5,7 +5,7 @@ internal import RaftTesting
 
 /// A log that S1 has received from its leader, S2, and the configuration that it defines.
 ///
-/// This chapter's rules must hold for any history, so most checks run against every fixture.
+/// This chapter's rules must hold for any log, so most checks run against every fixture.
 struct LogFixture: Sendable {
   let founders: [ServerID]
   let commands: [Command]
@@ -33,7 +33,7 @@ struct LogFixture: Sendable {
     }
   }()
 
-  /// Logs with a single configuration entry, more than one batch from either end of the log.
+  /// Logs whose only configuration entry is more than one `Log.batch` away from either end.
   static let longLogs: [LogFixture] = [0, 2_201].map { committed in
     let puts = [Command](repeating: "put x 1", count: 1_100)
     return LogFixture(

@@ -63,7 +63,7 @@ extension MembershipScenario: ClusterScenario {
     if self == .random || self == .reads && seed.isMultiple(of: 2) {
       options.conditions = .unreliable
     }
-    // Continue past the first violation, so that the run shows the entry being overwritten.
+    // Continue past the first violation, so that the trace shows a committed entry being lost.
     if self == .competingChanges {
       (options.stopsAtFirstFailure, options.snapshotInterval) = (false, nil)
     }
@@ -130,7 +130,7 @@ extension MembershipScenario: ClusterScenario {
     }
   }
 
-  /// Removes a follower, which never learns of its removal and keeps timing out.
+  /// Removes a follower. It never learns of its removal, so its election timer keeps firing.
   private func removeFollower(_ harness: ClusterHarness) async throws {
     let leader = try await harness.waitForLeader("after the cluster started")
     let removed = harness.otherServers(excluding: leader)[

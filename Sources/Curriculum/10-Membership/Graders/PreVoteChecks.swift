@@ -33,7 +33,7 @@ extension MembershipChecks {
       "10.6.changes-nothing", "Handling a pre-vote never changes the receiver's state or timers."
     ) { check in
       for state in VoterState.allCases {
-        // The leader's own pre-vote request may arrive after its first heartbeat.
+        // Include S2, because a leader's pre-vote request can arrive after its first heartbeat.
         for (term, id) in [(2, 3), (10, 3), (15, 3), (8, 2), (9, 2)] as [(Term, ServerID)] {
           try check.withServer(State.self) { harness in
             await harness.replicate(["put x 1", "put x 2"])

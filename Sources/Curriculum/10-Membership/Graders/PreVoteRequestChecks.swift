@@ -126,7 +126,7 @@ extension MembershipChecks {
               ? .unreachable(after: .milliseconds(rejectionDelay))
               : .preVote(false, after: rejectionDelay)
           }
-          // A pre-vote doesn't raise the peer's term, so a grant may carry a lower one.
+          // A pre-vote doesn't raise the peer's term, so S2 replies with a lower term than S1's.
           return .preVote(true, after: delay, term: peer == 2 ? 2 : 3)
         } _: { harness in
           await harness.server.observe(3)

@@ -132,8 +132,8 @@ extension MembershipChecks {
     }
   }
 
-  /// Returns a check in which S1 leads an uncommitted configuration, and its peers acknowledge
-  /// random prefixes of its log.
+  /// Returns a check in which S1 is the leader, its latest configuration is uncommitted, and its
+  /// peers acknowledge random prefixes of its log.
   ///
   /// - Parameters:
   ///   - nonVoters: Servers outside the configuration that also acknowledge entries.
@@ -155,7 +155,7 @@ extension MembershipChecks {
         ) { harness in
           let configuration = Command(servers, newServers: next)
           let peers = (servers + next).filter { $0 != 1 } + nonVoters
-          // Save entries that will be overwritten, so that the saved log's length is misleading.
+          // Save entries that S3 overwrites, to catch a server that trusts the saved log's length.
           await harness.replicate(Array(repeating: "no-op", count: 12))
           try await harness.server.save()
           await harness.deliverEntryFromS3(after: 0, command: configuration)
@@ -170,7 +170,7 @@ extension MembershipChecks {
             if peer != 1 { durableIndexes[peer] = max(durableIndexes[peer] ?? 0, index) }
             await harness.acknowledge(from: [peer], upTo: index)
             let report = await harness.server.report
-            // Once the joint configuration is committed, S1 may append the new configuration.
+            // Stop if S1 has left joint consensus, because the quorum is different from then on.
             if report.log.entries.last?.command.servers != nil { return }
             let expected =
               durableIndexes.values.filter { index in

@@ -104,7 +104,7 @@ extension MembershipChecks {
   /// Starts a read while S1 leads `servers` and is catching up S6. From then on, only the servers
   /// in `responders` reply.
   ///
-  /// - Parameter meanwhile: Runs while the replies to the read's round are in flight.
+  /// - Parameter meanwhile: Runs while the heartbeat replies that confirm the read are in flight.
   private static func verifyRead(
     _ check: CheckContext, servers: [ServerID], responders: [ServerID],
     expecting expected: Bool,
@@ -112,7 +112,7 @@ extension MembershipChecks {
     meanwhile: @escaping @Sendable (ServerHarness<State>) async -> Void = { _ in }
   ) throws {
     let isReading = TaskResults<Bool>()
-    // A leader that's removing itself remains the leader only while the change is uncommitted.
+    // If S1 is removing itself, peers reject its entries so that the removal stays uncommitted.
     let isLeaving = !servers.contains(1)
     try check.withServer(State.self, servers: 6, disk: DiskContents()) { message, peer in
       guard isReading[1] == nil || responders.contains(peer) else { return .unreachable() }

@@ -5,7 +5,7 @@ internal import Simulator
 
 /// Setup for chapter 10's checks. S2 starts as the leader of term 9, with entries from term 8.
 extension ServerHarness where State: MembershipChapter {
-  /// Delivers these commands to S1 from S2, with the given commit index.
+  /// Has S2 append `commands` to S1's log, with `commit` as `leaderCommit`.
   func replicate(_ commands: [Command], commitIndex commit: Int = 0) async {
     let log = await log
     await deliver(
@@ -31,7 +31,7 @@ extension ServerHarness where State: MembershipChapter {
 
   /// Proposes `count` commands. Each uses a new key, so a snapshot never becomes due.
   func propose(_ count: Int) async {
-    // Propose in batches, because a solution may be slow when it has many uncommitted entries.
+    // Propose in batches, because some solutions slow down with many uncommitted entries.
     for first in stride(from: 1, through: count, by: 50) {
       await invoke(handler: "propose") { server in
         for number in first..<min(first + 50, count + 1) {
@@ -42,7 +42,7 @@ extension ServerHarness where State: MembershipChapter {
     }
   }
 
-  /// Makes S1 the leader of a committed configuration.
+  /// Commits the configuration `servers` on S1, and then makes S1 the leader.
   ///
   /// - Parameter committingOwnEntry: Whether S1 also commits an entry from its own term.
   func becomeLeader(_ servers: [ServerID], committingOwnEntry: Bool = true) async {

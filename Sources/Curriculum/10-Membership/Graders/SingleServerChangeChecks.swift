@@ -22,7 +22,7 @@ extension MembershipChecks {
       expecting: false
     ) { new, changeCount in changeCount == 0 || new.isEmpty }
 
-    // This is the bug that was reported in 2015. The chapter describes it.
+    // This catches the single-server change bug from 2015, which the chapter describes.
     Check(
       "10.3.own-term", "A leader commits an entry from its own term before it starts a change.",
       section: "chapter 10, Single-server changes"

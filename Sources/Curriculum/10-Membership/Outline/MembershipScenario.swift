@@ -11,8 +11,8 @@ public enum MembershipScenario: String, Hashable, Sendable, CaseIterable {
   case removedServer = "removed-server"
   /// A follower is isolated for a while and then returns, without deposing the leader.
   case followerReturns = "follower-returns"
-  /// A partial partition leaves the leader connected to just one server, which can reach all the
-  /// others.
+  /// A partial partition leaves the leader connected to just one follower. That follower can still
+  /// reach every server.
   case partialPartition = "partly-cut"
   /// Two leaders start competing changes, which reproduces the bug reported in 2015 (10.3).
   case competingChanges = "run-of-2015"
