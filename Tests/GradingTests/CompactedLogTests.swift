@@ -47,8 +47,8 @@ import Testing
     }
   }
 
-  // The model has no files and never steps down by itself, so these tests use chapter 10's
-  // solution. Each chapter's catalog has a variant that covers its RPC checks with a compacted log.
+  // The model server has no files and never steps down by itself, so these tests use chapter 10's
+  // solution. For the RPC checks, each chapter's mutant catalog has a variant that compacts.
 
   @Test(arguments: DisksScenario.allCases)
   func `chapter 5's scenarios accept a compacted log`(_ scenario: DisksScenario) throws {

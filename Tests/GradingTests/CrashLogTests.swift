@@ -16,7 +16,7 @@ import Testing
     #expect(log.position?.line == 32)
   }
 
-  @Test func `without a backtrace, the position comes from the error message`() {
+  @Test func `without a backtrace, the source location comes from the error message`() {
     let paths = ["Chapters/04-Replication/State.swift", "Chapters/04-Replication/Elections.swift"]
     func position(_ text: String) -> SourcePosition? {
       CrashLog(text, signal: 5, paths: paths).position

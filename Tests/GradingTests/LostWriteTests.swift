@@ -30,7 +30,7 @@ import Testing
     return ClusterNarrator.lines(try run.outcome().events)
   }
 
-  @Test func `the chapter's opening matches a run without persistence`() throws {
+  @Test func `the chapter's opening example matches a run without persistence`() throws {
     let path = StepRunner.root().appendingPathComponent("Chapters/05-Disks/README.md")
     let text = try String(contentsOf: path, encoding: .utf8)
     let opening = text.components(separatedBy: "```")[1].split(separator: "\n").map(String.init)

@@ -70,7 +70,7 @@ import Testing
     #expect(counterexample?.stepCount == 9)
   }
 
-  @Test func `a stale acknowledgment is found`() throws {
+  @Test func `counting a stale acknowledgment is caught`() throws {
     let counterexample = try checkReplication(
       SetsMatchIndexToLogEnd.self, SearchSetup.replication[0]
     )

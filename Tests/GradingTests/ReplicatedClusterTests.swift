@@ -95,7 +95,7 @@ import Testing
     #expect(runs.withLock { $0 } == ["4, 1", "3, 2", "4, 3", "3, 4", "4, 5"])
   }
 
-  @Test func `a violation includes the end of its diagram and the full trace`() throws {
+  @Test func `a violation includes the full trace and the last rows of the diagram`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
     let error = #expect(throws: ShrinkableViolation.self) {
       try ScenarioRun(NoQuorumScenario.none, members: members, seed: 1).grade()

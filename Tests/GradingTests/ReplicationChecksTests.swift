@@ -26,7 +26,7 @@ import Testing
     for check in checks { try check.run() }
   }
 
-  /// The model sends no conflict hints, which only the optional step requires.
+  /// The model server doesn't send conflict hints. Only the optional step, 4.11, requires them.
   @Test func `a missing hint is reported along with the follower's log`() throws {
     let violation = try #require(
       #expect(throws: RuleViolation.self) {

@@ -36,9 +36,9 @@ import Testing
 
   /// The rule IDs that the graders can report.
   ///
-  /// They're collected from both the checks and the source code. A check can report a rule other
-  /// than its own, such as a cluster invariant, and shared checks build their IDs from the step
-  /// number.
+  /// They come from both the checks and the source code, because neither list is complete. A check
+  /// can report a rule other than its own, such as a cluster invariant. Shared checks build their
+  /// IDs from the step number, so those IDs never appear as literals.
   private let rules: Set<String>
   /// The entries under `## Mutants` in all catalogs.
   private let mutants: [(location: String, rule: String)]

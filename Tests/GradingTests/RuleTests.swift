@@ -66,7 +66,7 @@ import Testing
       violation?.mismatch == Mismatch(expected: "voteGranted false", actual: "voteGranted true"))
   }
 
-  @Test func `a bug in hidden state is found with a short history`() {
+  @Test func `a bug in private state is reported with a short event sequence`() {
     let violation = firstViolation(CountsOldVotes.self, steps: 5...5)
     #expect(violation?.rule.id == "3.5.majority")
     let calls = violation?.facts.filter { $0.label == "then" } ?? []
@@ -80,7 +80,7 @@ import Testing
     #expect(firstViolation(NeverStepsDown.self)?.rule.id == "3.1.steps-down")
   }
 
-  @Test func `a server that's correct only as S1 is caught under another ID`() {
+  @Test func `hard-coding S1 is caught by running the server with another ID`() {
     let violation = firstViolation(CountsOwnVoteAsS1.self)
     #expect(violation?.rule.id == "3.4.votes-for-itself")
     #expect(
@@ -91,7 +91,7 @@ import Testing
     #expect(violation?.mismatch == Mismatch(expected: "votes S2", actual: "votes S1"))
   }
 
-  @Test func `a path shrinks to the events that matter`() async throws {
+  @Test func `shrinking a failing event sequence removes irrelevant events`() async throws {
     let runner = HandlerRunner(
       specification: ElectionRules<VariantNode<VotesTwice>>.specification, step: 2)
     let path = EventPath(
@@ -143,14 +143,14 @@ import Testing
     #expect(await canHappen(message, servers: 2, after: [.requestVote(0, in: 1)]))
   }
 
-  @Test func `a vote requires a request and a server that hasn't voted yet`() async {
+  @Test func `a peer grants a vote only if it was asked and hasn't already voted`() async {
     let vote = HandlerEvent.voteReply(0, in: 1, .granted)
     #expect(await !canHappen(vote, servers: 3))
     #expect(await canHappen(vote, servers: 3, after: [.electionTimeout]))
     #expect(await !canHappen(vote, servers: 3, after: [.electionTimeout, .requestVote(0, in: 1)]))
   }
 
-  @Test func `a path can be replayed with a different server ID`() async {
+  @Test func `an event sequence can be replayed with a different server ID`() async {
     let path = EventPath(
       start: InitialState(servers: 3), events: [.requestVote(0, in: 1), .requestVote(1, in: 2)])
     let runner = HandlerRunner(specification: ElectionRules<ModelNode>.specification, step: 5)

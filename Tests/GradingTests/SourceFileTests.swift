@@ -79,7 +79,7 @@ import Testing
       ])
   }
 
-  @Test func `code outside any function belongs to every step`() {
+  @Test func `forbidden calls outside functions count against every step`() {
     let file = SourceFile("actor State {\n let started = Date()\n func first() {}\n}")
     #expect(file.forbiddenCalls(in: step("first")).map(\.line) == [2])
   }

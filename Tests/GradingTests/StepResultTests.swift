@@ -178,7 +178,7 @@ import Testing
     #expect(result(partialSource, clusterStep).status == .failed)
   }
 
-  @Test func `an optional step counts as started if the code uses its message field`() {
+  @Test func `an optional step counts as started if the code uses the RPC field that it adds`() {
     let violation = makeViolation()
     let process = FinishedProcess(
       report: [checkingLine, .failed(violation)], output: "", exitStatus: .exited(0))

@@ -72,7 +72,7 @@ extension ClusterHarness {
     for id in [leader] + otherServers(excluding: leader).prefix((servers.count - 1) / 2) {
       cluster.apply(.isolate(id))
     }
-    // The invariants verify that nobody is elected in the meantime.
+    // The invariant checker verifies that no server is elected without a quorum.
     try await healAfterTwoSeconds("after a quorum was reconnected")
   }
 
@@ -90,7 +90,7 @@ extension ClusterHarness {
   fileprivate func runRandomFaults(_ plan: FaultPlan) async throws {
     cluster.schedule(plan)
     await cluster.run(for: plan.endTime)
-    // Messages that are still in flight when the faults end can raise a term.
+    // Wait for in-flight messages, which could still carry a higher term and depose the leader.
     await cluster.run(for: .seconds(1))
     try await waitForLeader("after the faults ended", rule: .converges)
     try await expectStableLeader()
@@ -98,7 +98,7 @@ extension ClusterHarness {
 
   /// Checks that a healthy cluster with a leader starts no new terms.
   fileprivate func expectStableLeader() async throws {
-    // The leader's own term may have started at this very instant.
+    // Don't count the leader's own term, which may have started at this very instant.
     let start = cluster.now + .nanoseconds(1)
     await cluster.run(for: .seconds(10))
     let newTermCount = cluster.liveness.termChangeCount(since: start)

@@ -52,7 +52,7 @@ extension ElectionTransitions {
       )
       .leavesHeartbeatTimerUnchanged()
     }
-    // The special case comes last, as it does in the chapter.
+    // Check the single-server case last, to match the order of the chapter's text.
     TransitionRule(
       "3.4.single-server", "§5.2",
       "A server with no peers is a quorum by itself, so it wins at once and stays the leader."

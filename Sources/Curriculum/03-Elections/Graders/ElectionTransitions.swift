@@ -172,7 +172,7 @@ package enum ElectionTransitions {
 ///
 /// Each chapter puts its own rules between `leadingHeartbeatRules` and `trailingHeartbeatRules`.
 extension ElectionTransitions {
-  /// Returns the rule for a request from a stale leader. The caller adds the requirements.
+  /// Returns the rule for a request from a stale leader. The caller adds assertions with `then`.
   package static func staleTermRule(_ step: String) -> TransitionRule<AppendEntries> {
     TransitionRule(
       "\(step).stale-term", "§5.1",
@@ -181,7 +181,7 @@ extension ElectionTransitions {
     .when { $0.call.term < $0.before.currentTerm }
   }
 
-  /// Returns the rule for a request with a higher term. The caller adds the requirements.
+  /// Returns the rule for a request with a higher term. The caller adds assertions with `then`.
   private static func higherTermRule(_ step: String) -> TransitionRule<AppendEntries> {
     TransitionRule(
       "\(step).later-term", "§5.1", "A server adopts the term of a leader that's ahead of it."
@@ -205,7 +205,7 @@ extension ElectionTransitions {
 
   @ListBuilder<TransitionRule<AppendEntries>>
   package static func trailingHeartbeatRules(_ step: String) -> [TransitionRule<AppendEntries>] {
-    // A follower may record the leader as its vote.
+    // A follower is allowed to set `votedFor` to the leader's ID.
     higherTermRule(step).then(.votedFor, isOneOf: { [nil, $0.call.leaderID] })
     TransitionRule(
       "\(step).keeps-vote", "Figure 2",
@@ -229,7 +229,7 @@ extension ElectionTransitions {
 }
 
 extension Transition<RequestVote> {
-  /// Whether a follower that knows its leader rejected the request without adopting its term.
+  /// Whether a follower with a known leader rejected the request and stayed in its own term.
   package var staysWithLeader: Bool {
     before.role == .follower && history.leaders[before.currentTerm] != nil
       && call.term >= before.currentTerm

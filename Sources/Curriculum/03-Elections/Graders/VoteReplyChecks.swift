@@ -11,7 +11,7 @@ extension ElectionsChecks {
 
     Check("3.6.unreachable", "An unreachable peer doesn't keep other votes from counting.") {
       check in
-      // `send` must not fail instantly, because a server may retry when it does (§5.1).
+      // Delay each failure. A server that retries (§5.1) would spin if `send` failed instantly.
       for timeout in [Duration.milliseconds(1), .milliseconds(250)] {
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
@@ -181,7 +181,7 @@ extension ElectionsChecks {
         simulation.spawn { await harness.deliverVote(granted: true, from: 2, to: request) }
         await harness.wait(until: .seconds(1))
         let report = await harness.server.report
-        // S1 must stay the leader if the vote arrives first. Otherwise, the vote is stale.
+        // If the vote arrived before the timeout, S1 won term 1 and must still be the leader.
         try check.expect(
           report.role == .leader || harness.timers.heartbeat.takeEffect() != .fired,
           "S1 won term 1 just as its election timer fired, and then gave up its leadership.",
@@ -189,8 +189,8 @@ extension ElectionsChecks {
       }
     }
 
-    // A leader may leave its election timer running. But the timer fires only once, so the server
-    // still has to restart it when it steps down.
+    // A leader may leave its election timer running. If that timer expires during its leadership,
+    // it doesn't repeat, so the server still has to restart the timer when it steps down.
     Check("3.6.waits-again", "Every server except the leader keeps its election timer running.") {
       check in
       try check.withServer(State.self, reply: .vote(granted: true)) { harness in
@@ -233,8 +233,8 @@ extension ElectionsChecks {
             }
             await harness.runElection(until: .seconds(1))
             let votes = await harness.server.report.votes
-            // A subset is enough: other checks catch dropped replies, and a server that concedes
-            // may clear its votes.
+            // Allow missing votes. Other checks catch dropped replies, and a candidate that gives
+            // up may clear `votes`.
             try check.expect(
               votes.isSubset(of: [id, voter]),
               "Only \(voter) voted for \(id), but \(id) counted a vote from another peer.",

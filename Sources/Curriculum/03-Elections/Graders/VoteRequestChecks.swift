@@ -12,7 +12,6 @@ extension ElectionsChecks {
     Check("3.6.stands", "A follower or candidate starts one election each time its timer fires.") {
       check in
       try forEachServer(clusterSizes: 3...3) { servers, id in
-        // S1 also starts with a persisted vote.
         let saved = id == 1 ? PersistentState(currentTerm: 3, votedFor: 2) : PersistentState()
         try check.withServer(
           State.self, servers: servers, id: id, saved: saved,
@@ -32,7 +31,7 @@ extension ElectionsChecks {
             await harness.runElection(until: .seconds(round))
             let report = await harness.server.report
             term = term.next
-            // Every request has failed by now, so a server that conceded may be a follower again.
+            // Every request has failed by now, so the candidate may have given up and stepped down.
             try check.expect(
               report.currentTerm == term && report.role != .leader,
               "\(id)'s election timer fired, but it didn't start exactly one new election.",
@@ -70,7 +69,7 @@ extension ElectionsChecks {
           State.self, servers: servers, id: id, saved: PersistentState(currentTerm: 3),
           reply: .vote(granted: false, after: .milliseconds(10))
         ) { harness in
-          // The previous leader and candidate must be asked too.
+          // The candidate must also ask the previous term's leader and the server it voted for.
           if id.number.isMultiple(of: 2) {
             await harness.deliver(RequestVote(term: 3, candidateID: harness.peers[servers - 2]))
             await harness.deliver(AppendEntries(term: 3, leaderID: harness.peers[0]))

@@ -6,8 +6,8 @@ internal import RaftTesting
 
 /// Step 4.5: passing each reply to its handler, with the right peer and request.
 ///
-/// These checks examine S1's later requests, and verify that `matchIndex` never exceeds what a peer
-/// has acknowledged. A `matchIndex` that lags behind isn't a bug.
+/// These checks examine the requests that S1 sends after a reply. They also verify that
+/// `matchIndex` never exceeds what a peer has acknowledged. A lower `matchIndex` isn't a bug.
 extension ReplicationChecks {
   @Checks static var appendReplyChecks: [Check] {
     let shared = HeartbeatChecks<State>(step: "4.5", reply: .heartbeat(success: true))
@@ -112,7 +112,7 @@ extension ReplicationChecks {
     longOutageCheck
   }
 
-  /// Checks that each peer's `matchIndex` covers only entries it acknowledged in the current term.
+  /// Checks that no peer's `matchIndex` exceeds what that peer acknowledged in the current term.
   static func expectValidMatchIndexes(
     _ harness: ServerHarness<State>, _ check: CheckContext, _ history: String
   ) async throws {

@@ -184,8 +184,8 @@ extension ReplicationChecks {
     }
   }
 
-  /// Checks that every request from S1 was a slice of its log, sent in term 1. S1 must then either
-  /// step down or resume replication after each peer's last acknowledged entry.
+  /// Checks that every request from S1 was a slice of its log, sent in term 1. If `isDeposed`, S1
+  /// must be a follower. Otherwise, it must resume after each peer's last acknowledged entry.
   private static func expectConsistentProgress(
     _ harness: ServerHarness<State>, isDeposed: Bool, _ check: CheckContext
   ) async throws {
@@ -223,7 +223,7 @@ extension ReplicationChecks {
 }
 
 extension ServerHarness {
-  /// Returns a `prevLogIndex` that `peer` rejected and S1 then retried before the first success.
+  /// Returns a `prevLogIndex` that S1 resent after a rejection, while `peer` had accepted nothing.
   ///
   /// Repeating a request is fine until its first reply arrives.
   func repeatedProbe(to peer: ServerID) -> LogIndex? {

@@ -52,7 +52,7 @@ extension ReplicationChecks {
       for servers in 2...5 {
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(simulation, servers: servers) { _, peer in
-            // The entry reaches one server fewer than a quorum.
+            // Including S1, the servers that get the entry are one short of a quorum.
             peer.number < servers / 2 + 1
               ? .heartbeat(success: true) : .unreachable(after: .milliseconds(10))
           }

@@ -16,7 +16,7 @@ extension ClusterHarness {
     try await withClients {
       cluster.schedule(plan)
       await cluster.run(for: plan.endTime)
-      // Messages that are still in flight when the faults end can raise a term.
+      // Wait for in-flight messages, which could still carry a higher term and depose the leader.
       await cluster.run(for: .milliseconds(700))
     } then: {
       // Some servers may be down permanently.

@@ -84,7 +84,7 @@ extension ClusterHarness {
     try await waitUntilApplied(accepted, on: runningServers)
     let entries = cluster.state(of: leader)?.log.entries ?? []
     for entry in accepted {
-      // The count is 0 if the entry has been compacted into a snapshot.
+      // Allow a count of 0, because the entry may have been compacted into a snapshot.
       let count = entries.count { $0.command == entry.command }
       guard count > 1 else { continue }
       throw Rule.agreement.violation(
@@ -108,8 +108,10 @@ extension ClusterHarness {
   func runUnusualCommands() async throws {
     try await waitForLeader("after the cluster started")
     let megabyte = String(repeating: "0123456789abcdef", count: 1 << 16)
-    let odd = ["", " ", "\n", "\0", "%", "%zz", "a\u{301}", "á", "👩‍👩‍👧‍👦 🇨🇭", "עברית", "\u{FEFF}x"]
-    try await replicate(odd.map { Command($0) })
+    let unusualStrings = [
+      "", " ", "\n", "\0", "%", "%zz", "a\u{301}", "á", "👩‍👩‍👧‍👦 🇨🇭", "עברית", "\u{FEFF}x",
+    ]
+    try await replicate(unusualStrings.map { Command($0) })
     for key in ["", "two words", "% %20", "á", "a\u{301}", "👩‍👩‍👧‍👦", "\u{1F}\u{7F}"] {
       try await expectRoundTrip(value: "\(key)\n\(key)", key: key)
     }

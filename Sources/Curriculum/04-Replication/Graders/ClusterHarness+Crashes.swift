@@ -46,8 +46,8 @@ extension ClusterHarness {
     }
   }
 
-  /// Pauses one of three servers while the other two elect a leader, then restarts the voter and
-  /// isolates the leader. The paused server resumes and asks for the voter's vote in the same term.
+  /// Pauses one of three servers while the other two elect a leader. Then it isolates the leader
+  /// and reboots the voter. The paused server resumes and requests a vote in that same term.
   func runVoterCrash() async throws {
     let pausedServer = servers[Int(seed) % servers.count]
     cluster.apply(.isolate(pausedServer))
@@ -64,7 +64,7 @@ extension ClusterHarness {
     try await recover("after \(voter) restarted")
   }
 
-  /// Alternately crashes the leader and a follower: after one message, then after two, and so on.
+  /// Crashes the leader and a follower in turn. In round n, the victim sends n messages first.
   func runCrashAfterSending() async throws {
     for messages in 1...5 {
       let leader = try await waitForLeader("later")

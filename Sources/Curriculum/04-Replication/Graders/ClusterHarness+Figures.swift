@@ -4,16 +4,16 @@ internal import RaftTesting
 
 /// The logs in the paper's figures, as persisted state.
 enum PaperLogs {
-  /// Returns a state whose log has the given terms. Entries with the same index and term are equal.
+  /// Returns a state whose log has the given terms. Each command is "term.index", such as "2.3".
   static func disk(_ terms: Term..., currentTerm: Term) -> PersistentState {
-    let entries = terms.enumerated().map { offset, currentTerm in
-      LogEntry(term: currentTerm, command: Command("\(currentTerm).\(offset + 1)"))
+    let entries = terms.enumerated().map { offset, entryTerm in
+      LogEntry(term: entryTerm, command: Command("\(entryTerm).\(offset + 1)"))
     }
     return PersistentState(currentTerm: currentTerm, log: Log(entries))
   }
 
   /// Returns the states for Figure 7: the future leader of term 8, then four of its six followers.
-  /// They're (e), (f), and either (a) and (c) or (b) and (d), depending on the seed.
+  /// The four are (e), (f), and either (a) and (c) or (b) and (d), depending on the seed.
   static func figure7(seed: UInt64) -> [PersistentState] {
     let leader = disk(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, currentTerm: 7)
     let followers =

@@ -14,7 +14,7 @@ extension ClusterHarness {
       guard cluster.quorum.isReached(by: connected.count) else { break }
       try await replicate(Command("without \(follower)"), on: connected)
     }
-    // There's no quorum now, and the invariants verify that nothing is committed.
+    // There's no quorum now, and the invariant checker verifies that nothing is committed.
     _ = try await propose(makeCommands(2, prefix: "pending"), to: leader)
     await cluster.run(for: .seconds(1))
   }
@@ -79,8 +79,8 @@ extension ClusterHarness {
     return leader
   }
 
-  /// Replicates a command to every server except `id`, allowing time for the servers to catch up
-  /// with a newly elected leader one entry at a time.
+  /// Replicates a command to every server except `id`. The time limit allows for followers that
+  /// catch up with the new leader one entry at a time.
   private func replicate(excluding id: ServerID, command name: String) async throws {
     let leader = try await waitForLeader("later")
     let accepted = try await propose(Command(name), to: leader)
@@ -117,7 +117,7 @@ extension ClusterHarness {
     await cluster.run(for: .milliseconds(10))
     try await recover("after \(oldLeader) rejoined")
     try await expectOverwritten(lost)
-    // A server may delay its response until another entry is applied at the client's index.
+    // The old leader may not respond until another entry is applied at the lost command's index.
     try await replicate(makeCommands(25, prefix: "after that"), on: servers)
     try await expectUnknownOutcome(await response, from: oldLeader)
   }

@@ -71,7 +71,7 @@ extension ReplicationChecks {
       }
     }
 
-    // The hang detector stops a server that copies or scans the log for each applied entry.
+    // A server that copies or scans the log per applied entry is slow enough to be flagged as hung.
     Check(
       "4.7.thousands", "The cost of applying an entry doesn't depend on the log's length.",
       call: "receive(request)"
@@ -97,7 +97,7 @@ extension ReplicationChecks {
     }
   }
 
-  /// Catches a `lastApplied` that outlives the store, and a stream that doesn't start at index 1.
+  /// Catches a server that restarts with a nonzero `lastApplied`, or whose `commits` skips index 1.
   static var reappliesAfterRestart: Check {
     Check(
       "4.7.after-restart",

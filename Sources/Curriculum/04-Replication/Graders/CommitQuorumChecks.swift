@@ -76,8 +76,8 @@ extension ReplicationChecks {
     }
   }
 
-  /// Returns S1 as the leader of term 6 in a cluster of five. In term 1, it committed x0 and
-  /// replicated two more entries to S2. In term 5, S3 overwrote both entries with its own entry.
+  /// Returns S1 as the leader of term 6 in a cluster of five. In term 1, S1 committed x0 and
+  /// replicated x1 and x2 to S2. In term 5, S3 overwrote x1 and x2 with z.
   private static func makeReelectedLeader(_ simulation: Simulation) async -> ServerHarness<State> {
     let harness = ServerHarness<State>(simulation, servers: 5)
     await harness.makeLeader()
@@ -100,7 +100,7 @@ extension ReplicationChecks {
   }
 
   private static func expectCommitIndex(
-    _ harness: ServerHarness<State>, atMost limit: LogIndex, _ history: String,
+    _ harness: ServerHarness<State>, atMost limit: LogIndex, _ lastEvents: String,
     _ check: CheckContext
   ) async throws {
     let commitIndex = await harness.server.report.commitIndex
@@ -111,7 +111,7 @@ extension ReplicationChecks {
         Fact(
           "history",
           "In term 1, S1 committed x0 and replicated x1 and x2 to S2. In term 5, S3 overwrote "
-            + "them with z. S1 won term 6. " + history),
+            + "them with z. S1 won term 6. " + lastEvents),
         Fact("S1's log", await harness.log.fullDescription),
       ], expected: "commitIndex \(limit)", actual: "commitIndex \(commitIndex)")
   }

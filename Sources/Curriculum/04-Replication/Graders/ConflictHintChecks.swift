@@ -51,7 +51,7 @@ extension ReplicationChecks {
       }
     }
 
-    // The hang detector stops a server that copies the log for each entry that it skips.
+    // A server that copies the log for each skipped entry is slow enough to be reported as hung.
     Check("4.11.any-hint", "A leader follows a hint quickly, no matter how far back it points.") {
       check in
       try checkRepair(peerTerms: [1, 2], leaderTerms: [1, 3], entriesPerTerm: 100_000, check)
@@ -106,7 +106,7 @@ extension ReplicationChecks {
       }
       let log = await harness.log
       let peerLog = followers.log(of: 2)
-      // Finding the match is enough. A server that sends one entry at a time has more to send.
+      // Require only a matching `prevLogIndex`, because S1 may still be sending entries one by one.
       if let last = harness.appendEntries(to: 2).last?.message,
         peerLog.term(at: last.prevLogIndex) == last.prevLogTerm
       {

@@ -23,7 +23,7 @@ extension ReplicationChecks {
               .heartbeat(success: true, after: .milliseconds(5))
             }
             await harness.makeLeader()
-            // An entry from an earlier term no longer counts as in flight.
+            // S1 must not treat this entry as in flight once it's reelected in a new term.
             await harness.propose("earlier")
             await harness.deliverTerm5VoteRequest()
             await harness.makeLeader()
@@ -102,7 +102,6 @@ extension ReplicationChecks {
     }
   }
 
-  /// Checks that the entry at `index` has been sent to every peer.
   private static func expectEntrySent(
     _ harness: ServerHarness<State>, _ index: LogIndex, since start: Duration, _ inFlight: String,
     _ check: CheckContext
@@ -119,13 +118,13 @@ extension ReplicationChecks {
   }
 
   private static func expectMessageCount(
-    _ harness: ServerHarness<State>, since start: Duration, atMost limit: Int, _ history: String,
+    _ harness: ServerHarness<State>, since start: Duration, atMost limit: Int, _ situation: String,
     _ check: CheckContext
   ) async throws {
     for peer in harness.peers {
       let count = harness.appendEntries(to: peer, since: start).count
       try check.expect(
-        count <= limit, "S1 sent \(peer) too many requests.", [Fact("history", history)],
+        count <= limit, "S1 sent \(peer) too many requests.", [Fact("history", situation)],
         expected: "at most \(limit) requests, including heartbeats", actual: "\(count) requests")
     }
   }

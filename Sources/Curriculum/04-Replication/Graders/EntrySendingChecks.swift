@@ -36,7 +36,7 @@ extension ReplicationChecks {
         ) { harness in
           await harness.makeLeader()
           await harness.run(until: .milliseconds(60))
-          // The first command alone exceeds a sensible request size.
+          // The first command alone is larger than any reasonable limit on request size.
           let largeCommand = Command(String(repeating: "x", count: 1 << 20 + 1))
           let firstIndex = await harness.proposeAndGetIndex(largeCommand) ?? 0
           for command: Command in ["", "x", " ", "\u{0}"] { await harness.propose(command) }
@@ -65,14 +65,14 @@ extension ReplicationChecks {
 
     shared.sendsOwnTerm
 
-    // This check needs the handler from step 4.5 so that the peers' progress can differ.
+    // This check needs step 4.5's reply handler to give each peer a different `nextIndex`.
     Check(
       "4.3.its-own-part", "Each peer gets the entries that it's missing.",
       preparation: { check in try check.runOnce { _ = await makeLeaderWithUnevenPeers($0) } },
       { check in
         try check.runSeeds(20) { simulation in
           let harness = await makeLeaderWithUnevenPeers(simulation)
-          // Step 4.5 reports a server that steps down on a rejection.
+          // Stepping down on a rejection is a bug, but step 4.5's checks report it.
           guard await harness.server.report.role == .leader else { return }
           let start = simulation.now
           let expected = await harness.server.visit { server in
@@ -182,7 +182,7 @@ extension ReplicationChecks {
       expected: "a slice of \(log.fullDescription)", actual: invalidRPC.message.fullDescription)
   }
 
-  /// Deposes S1 during a heartbeat round, and returns the harness and S1's state as the leader.
+  /// Deposes S1 during a heartbeat round. `before` is S1's state while it was still the leader.
   private static func deposeWhileSending(
     _ simulation: Simulation, servers: Int
   ) async -> (harness: ServerHarness<State>, before: ServerReport) {

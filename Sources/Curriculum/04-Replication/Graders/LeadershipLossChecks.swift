@@ -6,9 +6,9 @@ internal import Simulator
 
 /// Step 4.9: leaders that are deposed before a commit, and clients that are canceled.
 ///
-/// A server may respond "unknown" when it steps down, or wait until another entry is applied at the
-/// client's index. It may also respond "applied" if the command is committed after all. It must
-/// never leave a client waiting forever.
+/// A deposed leader can respond "unknown" right away, or wait until another entry is applied at
+/// the command's log index. It can also respond "applied" if the command is committed after all.
+/// It must never leave a client waiting forever.
 extension ReplicationChecks {
   private static var putX: Command { KeyValue.Operation.put(key: "a", value: "x").command }
   private static var putY: Command { KeyValue.Operation.put(key: "a", value: "y").command }

@@ -24,8 +24,8 @@ extension SearchSetup {
 }
 
 extension PaperLogs {
-  /// A minimal version of Figure 8, just before (c): only S1 has an entry from term 2, and S3 has
-  /// an entry from term 3.
+  /// A minimal version of Figure 8, just before (c): index 2 is from term 2 on S1, missing on S2,
+  /// and from term 3 on S3.
   static let smallFigure8 = [
     disk(1, 2, currentTerm: 3), disk(1, currentTerm: 3), disk(1, 3, currentTerm: 3),
   ]

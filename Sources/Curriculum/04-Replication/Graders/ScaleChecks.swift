@@ -8,7 +8,7 @@ internal import Synchronization
 
 /// Checks for bugs that appear only at scale: long logs, many clients, and long outages.
 extension ReplicationChecks {
-  /// Catches a server that packs the term and index into one integer, where the index can overflow.
+  /// Catches a server that packs term and index into one integer, with too few bits for the index.
   static var longLogCheck: Check {
     Check(
       "4.1.long-logs", "A higher last term wins, even against a log of ten million entries.",
@@ -56,7 +56,7 @@ extension ReplicationChecks {
         await harness.makeLeader()
         let clients = HarnessClients(harness)
         let commands = (1...1_100).map { KeyValue.Operation.put(key: "\($0)", value: "1").command }
-        // Submit everything before the first reply, but in bursts that a server can keep up with.
+        // Submit every command before the first reply, but pause between bursts so S1 can keep up.
         for (offset, command) in commands.enumerated() {
           clients.submit(command)
           if offset % 50 == 49 {
@@ -72,8 +72,8 @@ extension ReplicationChecks {
     }
   }
 
-  /// Catches counters that leak on lost messages, a leader that gives up on a peer, and a limit on
-  /// backtracking.
+  /// Catches an in-flight count that isn't decremented when a message is lost, a leader that gives
+  /// up on a peer, and a limit on backtracking.
   static var longOutageCheck: Check {
     Check(
       "4.5.comes-back", "A peer gets everything it missed, no matter how long it was unreachable.",
@@ -113,7 +113,7 @@ extension ReplicationChecks {
     }
   }
 
-  /// Checks that after each election, S1 backtracks to the first entry for a peer with no log.
+  /// Checks that after each election, S1 backtracks to index 1 for a peer whose log is empty.
   private static func checkBacktracking(
     entries count: Int, elections: Int, _ check: CheckContext
   ) throws {

@@ -35,7 +35,7 @@ extension ServerHarness where State: ReplicationChapter {
     return await server.submit(command)
   }
 
-  /// Records the new entry if the server has no peers, because no request will ever carry it.
+  /// Tells the harness about a single server's new entry, which it would never see in a request.
   private func remember(_ command: Command, for server: isolated State) {
     guard peers.isEmpty else { return }
     let report = server.report

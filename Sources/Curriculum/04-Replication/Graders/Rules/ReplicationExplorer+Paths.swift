@@ -3,7 +3,6 @@ internal import RaftTesting
 
 // The event sequences that lead to each step's test cases.
 extension ReplicationExplorer {
-  /// Paths that propose zero, one, or two commands.
   private var proposalPaths: [[HandlerEvent]] { [[], [.propose()], [.propose(), .propose()]] }
 
   /// Returns short paths that make the server a candidate, or a follower with a committed entry.
@@ -29,7 +28,7 @@ extension ReplicationExplorer {
     return paths
   }
 
-  /// Returns the paths that lead up to the call under test, for a server that's already the leader.
+  /// Returns the paths from a newly elected leader to the states that this step tests.
   func leaderPaths(from leader: ExecutionPrefix) -> [[HandlerEvent]] {
     let peers = Array(leader.history.peers.indices)
     guard !peers.isEmpty else { return proposalPaths }
@@ -55,7 +54,7 @@ extension ReplicationExplorer {
       }
   }
 
-  /// Returns paths that depose the server after a peer catches up. Half of them change its log.
+  /// Returns paths that depose the leader with either a `RequestVote` or an `AppendEntries`.
   func stepDownPaths(from leader: ExecutionPrefix) -> [[HandlerEvent]] {
     let peers = Array(leader.history.peers.indices)
     guard cases.step == 3, let first = peers.first, let last = peers.last else { return [] }

@@ -41,9 +41,10 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
 
   private var step: Int { cases.step }
 
-  /// Adds the cases reachable from `start`. The search depth depends on `index`.
+  /// Adds the cases reachable from `start`, whose position in its list of states is `index`.
   mutating func explore(from start: InitialState, index: Int) {
-    // A full search also covers volatile state. It's slower, so only some initial states use it.
+    // A full search also varies volatile state, such as the role and `nextIndex`. It's slower, so
+    // only some initial states get one.
     let isFullSearch = index % (step == 4 ? 16 : 4) == 0 || start.name != nil
     guard isFullSearch || step != 7 else { return }
     let root = ExecutionPrefix(start)
@@ -57,7 +58,7 @@ struct ReplicationExplorer<Server: ReplicationChapter> {
       if let end = follow(path, from: leader) { recordAllCases(after: end) }
     }
     for path in stepDownPaths(from: leader) {
-      // A server that's reelected must reset the progress from its previous term.
+      // A server that's reelected must reset `nextIndex` and `matchIndex`.
       if let end = follow(path, from: leader) { _ = winElection(from: end) }
     }
   }
@@ -152,7 +153,8 @@ extension ReplicationExplorer {
 
   /// Returns requests from every actual or possible leader, varying the entries and `leaderCommit`.
   ///
-  /// - Parameter committing: Whether to send only whole logs that commit as much as possible.
+  /// - Parameter committing: If true, each request carries the leader's entire log and the highest
+  ///   possible `leaderCommit`.
   private func requests(after prefix: ExecutionPrefix, committing: Bool = false) -> [HandlerEvent] {
     let term = prefix.report.currentTerm
     let (peers, cluster) = (prefix.history.peers, prefix.history.cluster)
@@ -177,7 +179,7 @@ extension ReplicationExplorer {
             commit: commit)
         }
         if committing { return [request(0, log.lastIndex.number, .all)] }
-        // Use an already known commit index only in requests without new commands.
+        // Try `.known` only when the leader has no new commands.
         let commits: [HandlerEvent.LeaderCommit] =
           newCommands == 0 ? [.nothing, .known, .all] : [.nothing, .all]
         return slices(of: log).flatMap { previous, count in

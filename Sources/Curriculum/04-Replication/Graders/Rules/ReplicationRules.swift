@@ -19,7 +19,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
         functions: ["requestForVotes", "leadershipWon"]
       ) { $1.becomeCandidate() }
       .withHandler(ReplicationTransitions.proposing, step: 2) { $1.propose($0) }
-      // Counting votes belongs to chapter 3, but winning involves step 4.3.
+      // Counting votes belongs to chapter 3, but a winning vote runs step 4.3's `leadershipWon`.
       .withHandler(
         ReplicationTransitions.countingVotes, step: { $0.winsElection ? 3 : 0 },
         functions: ["leadershipWon"]
@@ -47,7 +47,7 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
     cases = explorer.cases
   }
 
-  /// Picks a step first and then an event, because requests far outnumber all other events.
+  /// Picks a step before picking an event, because `AppendEntries` events outnumber all others.
   package static func randomEvent(
     after prefix: ExecutionPrefix, upTo maxStep: Int, using rng: inout SeededGenerator
   ) -> HandlerEvent? {
@@ -136,9 +136,9 @@ extension InitialState {
       }.map { InitialState(servers: servers, pastTerms: $0) }
   }
 
-  /// Returns the possible histories of a term: who leads it, and which servers get its entries.
+  /// Returns the ways that a term can play out: who leads it, and which servers get its entries.
   private static func leaderHistories(term: Term, servers: Int) -> [PastTerm] {
-    // Each leader's possible replication outcomes, given as the last index on each peer.
+    // Each item pairs a leader with its possible outcomes, which map a peer to its last log index.
     let leaders: [(Int, [[Int: LogIndex]])] =
       switch servers {
       case 1: [(1, [[:]])]
@@ -160,7 +160,7 @@ extension InitialState {
     servers > 1 ? [.vote(term, for: 2)] : []
   }
 
-  /// Returns a few histories for larger clusters, where only the size matters.
+  /// Returns initial states for a larger cluster. A few are enough to test the quorum size.
   private static func largeClusters(servers: Int) -> [InitialState] {
     let others = Dictionary(uniqueKeysWithValues: (3...servers).map { ($0, LogIndex(9)) })
     let all = others.merging([1: 9]) { first, _ in first }
@@ -186,7 +186,7 @@ extension InitialState {
   /// The minimum term for a new leader. In the paper's figures, that's term 8.
   var minLeaderTerm: Term { name == nil ? 0 : 8 }
 
-  /// Figure 7's six followers of the leader of term 8, whose log is 1 1 1 4 4 5 5 6 6 6.
+  /// The six followers in Figure 7. The terms in their leader's log are 1 1 1 4 4 5 5 6 6 6.
   static let figure7: [InitialState] = {
     let term1 = PastTerm.led(1, of: 2, commands: 3, reaching: [1: 99, 3: 99, 4: 99, 5: 99])
     func leadership(

@@ -22,7 +22,7 @@ extension ReplicationTransitions {
 
   /// Returns the commit rules for a handler that should call `advanceCommitIndex()`.
   ///
-  /// - Parameter id: The rule to report if the handler commits nothing.
+  /// - Parameter id: The ID of the rule to report if the handler fails to advance `commitIndex`.
   @ListBuilder<TransitionRule<Call>>
   static func commitRules<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
     TransitionRule(id, "§5.3", statement)
@@ -115,7 +115,7 @@ extension ReplicationTransitions {
 // MARK: - Conditions
 
 extension TransitionRule {
-  /// Requires that the server remains the leader. It may fire its heartbeat timer.
+  /// Requires that the server remains the leader. Firing the heartbeat timer is allowed.
   func remainsLeader() -> Self {
     keeps(.role).keeps(.currentTerm).keeps(.votedFor)
       .then(.electionTimer, isOneOf: { _ in [nil, .restarted, .stopped] })
@@ -156,7 +156,7 @@ extension Transition {
   /// The highest index stored on at least half of the servers.
   fileprivate var halfClusterIndex: LogIndex { sortedMatchIndexes[(clusterSize - 1) / 2] }
 
-  /// The highest index stored on a quorum, not counting the leader.
+  /// What `quorumIndex` would be if the leader's own copy didn't count.
   fileprivate var quorumIndexWithoutLeader: LogIndex {
     (Array(sortedMatchIndexes.dropFirst()) + [0])[clusterSize / 2]
   }
@@ -170,7 +170,7 @@ extension Transition {
 
   fileprivate var canCommit: Bool { expectedCommitIndex > before.commitIndex }
 
-  /// Whether the next entry to commit is from an earlier term, so it can only commit indirectly.
+  /// Whether the first uncommitted entry is from an earlier term, so it commits only indirectly.
   fileprivate var hasUncommittedOlderEntry: Bool {
     after.log.term(at: before.commitIndex.next) != after.currentTerm
   }

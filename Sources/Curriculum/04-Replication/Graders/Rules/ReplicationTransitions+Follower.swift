@@ -153,7 +153,7 @@ extension Transition<AppendEntries> {
     before.log.term(at: call.prevLogIndex) == call.prevLogTerm
   }
 
-  /// The log up to the mismatched entry, or `nil` if that entry is missing or committed.
+  /// The log before `prevLogIndex`, or `nil` if the entry at that index is missing or committed.
   fileprivate var logBeforeMismatch: Log? {
     guard before.log.term(at: call.prevLogIndex) != nil, call.prevLogIndex > before.commitIndex
     else { return nil }
@@ -185,9 +185,9 @@ extension Transition<AppendEntries> {
     max(before.commitIndex, min(call.leaderCommit, call.lastIndex))
   }
 
-  /// The highest safe commit index. It can't exceed the highest `leaderCommit` seen or the prefix
-  /// known to match this leader's log. That prefix covers the leader's earlier matching requests
-  /// and everything up to an entry from this term.
+  /// The highest safe commit index. It can't exceed the highest `leaderCommit` seen, or the last
+  /// entry known to match this leader's log. Entries are known to match up to the end of any
+  /// request accepted from this leader, and up to any entry from this leader's term.
   fileprivate var maxCommitIndex: LogIndex {
     let currentTermEnd = after.log.lastTerm == call.term ? after.log.lastIndex : 0
     let matchEnd = max(call.lastIndex, history.matchedIndices[call.term] ?? 0, currentTermEnd)

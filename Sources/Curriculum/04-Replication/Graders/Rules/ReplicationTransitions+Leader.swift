@@ -77,7 +77,7 @@ extension ReplicationTransitions {
         "A new leader's nextIndex is the index after its last entry."
       )
       .when { $0.after.role == .leader }
-      // A lower value is also correct, because the peer's replies will raise it.
+      // A lower `nextIndex` is also correct, because the peer's replies will raise it.
       .then(.nextIndex) { transition in
         let end = transition.after.log.lastIndex.next
         return transition.after.nextIndexes(for: transition.peers).mapValues {
@@ -135,7 +135,7 @@ extension ReplicationTransitions {
       "4.3.commit-index", "§5.3", "A request carries the leader's commit index."
     )
     .when { $0.before.commitIndex > 0 || $0.output.leaderCommit > 0 }
-    // A lower value is safe, so allow any value down to the peer's `matchIndex`.
+    // A lower `leaderCommit` is safe, so allow any value down to the peer's `matchIndex`.
     .then(.leaderCommit) {
       min($0.before.commitIndex, $0.before.matchIndex(peer: $0.call.peer))...$0.before.commitIndex
     }
@@ -177,7 +177,6 @@ extension Transition<Command> {
 }
 
 extension Transition<EntriesCall> {
-  /// The peer's `nextIndex`.
   fileprivate var peerNextIndex: LogIndex { before.nextIndex(peer: call.peer) }
 
   /// Whether the request's entries start at `nextIndex`.

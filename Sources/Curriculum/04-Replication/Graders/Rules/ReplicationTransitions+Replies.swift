@@ -127,8 +127,8 @@ extension Transition<AppendReplyCall> {
   fileprivate var newMatchIndex: LogIndex { after.matchIndex(peer: call.peer) }
   fileprivate var newNextIndex: LogIndex { after.nextIndex(peer: call.peer) }
 
-  /// The valid range of `nextIndex`. A low value is safe, but newly acknowledged entries must not
-  /// be resent.
+  /// The valid range of `nextIndex`. A low value is safe, but `nextIndex` must move past any
+  /// entries that this reply acknowledges for the first time.
   fileprivate var nextIndexAfterSuccess: ClosedRange<LogIndex> {
     let (oldNext, match) = (
       before.nextIndex(peer: call.peer), max(oldMatchIndex, call.request.lastIndex)

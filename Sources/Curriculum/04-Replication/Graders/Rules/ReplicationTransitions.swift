@@ -10,12 +10,12 @@ package import RaftTesting
 /// is reported. Then add a mutant that violates the rule to Tests/Mutants/04-Replication.md, and
 /// run `certify 4` to confirm that the mutant is caught.
 ///
-/// Every closure receives a `Transition`, with the server's state `before` and `after` a `call`,
-/// and the call's `output`.
+/// Every closure receives a `Transition`, which holds the `call`, its `output`, and the server's
+/// state `before` and `after` the call.
 /// - `when` filters by input and `whenOutcome` filters by result. Neither asserts anything.
 /// - `then(.log, is:)` and `keeps(.log)` assert a `TransitionField`'s value, which appears in the
-///   failure message. Every call has `.currentTerm`, `.votedFor`, `.role`, `.leader`, `.votes`,
-///   `.log`, `.commitIndex`, and `.lastApplied`.
+///   failure message. The fields for any handler are `.currentTerm`, `.votedFor`, `.role`,
+///   `.leader`, `.votes`, `.log`, `.commitIndex`, and `.lastApplied`.
 /// - `keepsState()` asserts that the state in Figure 2 is unchanged.
 /// - `then(expecting:)` asserts any other condition.
 /// - `TransitionRule.allow` permits something that a later rule would reject.
