@@ -15,7 +15,7 @@ struct RestartsTimerOnHigherTerm: ModelVariant {
   }
 }
 
-/// Keeps its election timer running as leader, so the timer needs no restart after stepping down.
+/// Keeps its election timer running as leader, so it needn't restart the timer on stepping down.
 struct KeepsElectionTimerRunning: ModelVariant {
   func observe(_ term: Term, on server: inout ModelServer) {
     server.observe(term)

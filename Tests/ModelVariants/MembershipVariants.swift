@@ -15,7 +15,7 @@ struct ChangesMembership: ModelVariant {
 
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
     guard let servers = command.servers else { return server.propose(command) }
-    // An earlier leader's change may still be pending until an entry from this term is committed.
+    // Until an entry from this term is committed, an earlier leader's change might be pending.
     guard server.log.term(at: server.report.commitIndex) == server.term else {
       return .refused(leader: server.report.leader)
     }

@@ -14,7 +14,7 @@ struct CompactsUncommittedEntries: ModelVariant {
   }
 }
 
-/// Keeps the entries after a snapshot it installs, even if its log conflicted with the snapshot.
+/// Keeps the entries that follow an installed snapshot, even if its log conflicted with it.
 struct KeepsConflictingSuffix: ModelVariant {
   func shouldTakeSnapshot(_ server: ModelServer) -> Bool { true }
   func receive(_ request: InstallSnapshot, on server: inout ModelServer) -> InstallSnapshot.Reply {

@@ -93,7 +93,7 @@ final class SimulatedClient: @unchecked Sendable {
   private var presumedLeader: ServerID
   private var writeCount = 0
   private(set) var hasEnded = false
-  /// The last value seen at each key, which `compareAndSet` expects to find there.
+  /// The last value seen for each key, used as the expected value in `compareAndSet`.
   private var lastSeenValues: [String: String] = [:]
 
   init(number: Int, cluster: Cluster, workload: ClientWorkload, seed: UInt64) {
@@ -144,7 +144,7 @@ final class SimulatedClient: @unchecked Sendable {
         return .unknown
       case .answered(.refused(let leader?)) where leader != recipient:
         presumedLeader = leader
-        // The server may be pointing to a leader that's down, so pause before retrying.
+        // The server's leader hint might name a server that's down, so pause before retrying.
         await sleep(5)
       case .answered(.refused), .unreachable:
         presumedLeader = nextServer(after: recipient)

@@ -5,7 +5,7 @@ public import Tracing
 
 /// A simulated cluster of one to five servers on a faulty network, in virtual time.
 ///
-/// All randomness comes from `seed` and the simulation's schedule, so they're enough to replay a
+/// All randomness comes from `seed` and the simulation's schedule, so those two can replay a
 /// run. Confined to the simulation's thread.
 ///
 /// For an incoming request, the host calls the handler, persists the state and sends the reply in
@@ -167,7 +167,7 @@ extension Cluster {
     crashedTasks.end()
   }
 
-  /// Records a misuse, at most once per server and kind.
+  /// Records a violation of the host contract, at most once per server and kind.
   func recordMisuse(_ kind: HostMisuse.Kind, by server: ServerID) {
     guard !misuses.contains(where: { $0.server == server && $0.kind == kind }) else { return }
     let misuse = HostMisuse(server: server, kind: kind, time: now)

@@ -43,7 +43,7 @@ public struct ClusterNarrator {
     let simultaneous = laterEvents.lazy.prefix { $0.time == event.time }
     let isPartitionNext = simultaneous.first?.kind == .cut
     guard let id = event.server else {
-      // A new partition first heals every link, which isn't worth reporting.
+      // Creating a partition starts by healing every link. Don't report that as a separate event.
       return event.kind == .healed && !isPartitionNext ? "the network heals" : event.sentence
     }
     let isFirstStart =

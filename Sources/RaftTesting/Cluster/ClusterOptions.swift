@@ -34,7 +34,7 @@ public struct ClusterOptions: Hashable, Sendable {
 
   public init() {}
 
-  /// Also used as the lease: after hearing from its leader, a server won't vote for this long.
+  /// Also the lease duration: how long a server withholds its vote after hearing from its leader.
   var minElectionTimeout: Duration { .milliseconds(electionTimeout.lowerBound) }
 
   public var maxElectionTimeout: Duration { .milliseconds(electionTimeout.upperBound) }

@@ -18,7 +18,7 @@ final class CommitConsumer: @unchecked Sendable {
   /// The highest index received, either as a commit or in a snapshot.
   var lastApplied: LogIndex { max(lastConsumed, snapshotIndices.max() ?? 0) }
 
-  /// Records a snapshot that extends past `applied`, which explains a gap in the commit stream.
+  /// Records a snapshot past `applied`, so that the resulting gap in the commit stream is allowed.
   func recordSnapshot(_ snapshot: Snapshot?, lastApplied applied: LogIndex) {
     guard let index = snapshot?.lastIncludedIndex, index > applied else { return }
     snapshotIndices.insert(index)
@@ -28,7 +28,7 @@ final class CommitConsumer: @unchecked Sendable {
     task = incarnation.cluster.spawn { [self] in
       for await commit in commits {
         while isBlocked(incarnation) { await suspend() }
-        // The entry may have been committed since the host last observed the server.
+        // The entry might have been committed since the host last observed the server.
         if !isStopped, incarnation.cluster.hasNotObserved(commit) {
           await incarnation.host?.observeNow()
         }

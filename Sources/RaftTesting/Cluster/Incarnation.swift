@@ -41,7 +41,7 @@ final class Incarnation: @unchecked Sendable {
   init(_ machine: SimulatedMachine) {
     self.machine = machine
     crashedTasks = machine.cluster.crashedTasks
-    // The server may have heard from its leader just before it crashed.
+    // Start with a full lease, in case the server heard from a leader just before it crashed.
     leaseExpiration = machine.cluster.now + machine.cluster.options.minElectionTimeout
     electionTimer = SimulatedTimer(.election, incarnation: self)
     heartbeatTimer = SimulatedTimer(.heartbeat, incarnation: self)
@@ -181,7 +181,7 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
   private let incarnation: Incarnation
   private(set) var generation = 0
   private var due: Int64?
-  /// When the timer next checks whether it's due. One wake-up covers many restarts.
+  /// When the timer next checks whether it's due. Most `restart()` calls reuse this wake-up.
   private var nextWakeUp = Int64.max
 
   private var cluster: Cluster { incarnation.cluster }
@@ -222,7 +222,7 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
   private func scheduleWakeUp(at time: Int64) {
     nextWakeUp = time
     cluster.after(time - cluster.simulation.nanoseconds) { [self] in
-      // A later restart may have scheduled an earlier wake-up, which makes this one obsolete.
+      // Ignore this wake-up if `restart()` has since replaced it with an earlier one.
       guard !incarnation.hasEnded, nextWakeUp == time else { return }
       nextWakeUp = .max
       guard let due else { return }

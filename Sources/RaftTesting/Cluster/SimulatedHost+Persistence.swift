@@ -60,7 +60,7 @@ extension SimulatedHost {
     from server: isolated Server
   ) {
     guard !incarnation.hasEnded else { return }
-    // The state may have changed while the server was saving, so start from the last traced state.
+    // The state might have changed during the save, so compare with the last traced state.
     let lastRecorded = incarnation.state ?? stateBefore
     let after = observe(server, recordsChange: false)
     send(reply, inReplyTo: envelope, before: stateBefore, after: after, lastRecorded: lastRecorded)
@@ -75,7 +75,7 @@ extension RaftServer {
       try await storage.open(self)
       if host.cluster.options.rewritesFiles { try await storage.rewrite(self) }
     } catch {
-      // A disk failure isn't the server's fault.
+      // Don't blame the server for an error caused by a crash or a disk failure.
       guard !host.incarnation.hasEnded, host.incarnation.folder?.hasFailed == false else { return }
       return host.cluster.checkInvariants {
         $0.reportOpenFailure(host.incarnation.id, error: error)

@@ -136,7 +136,7 @@ final class SimulatedMachine: @unchecked Sendable {
     cluster.checkInvariants { $0.recordSave(id, disk) }
   }
 
-  /// Allows for the timeout and the message to each peer that a command may legitimately cause.
+  /// Raises the flood limit, since a command can cause one timeout and one message per peer.
   func raiseFloodLimitForCommand() {
     floodCounter.exclude(events: 1 + peers.count, at: cluster.simulation.nanoseconds)
   }
@@ -172,7 +172,7 @@ extension SimulatedMachine {
     folder.onFault = { [unowned self] fault in
       switch fault {
       case .powerFailure: if incarnation === owner { losePower(survivingWrites: survivingWrites) }
-      // Give the server time to react, correctly or not.
+      // Delay the crash, so that a server that mishandles the error has time to show it.
       case .ioError: cluster.after(20_000_000) { [self] in if incarnation === owner { crash() } }
       }
     }

@@ -23,7 +23,7 @@ public struct DiskContents: Sendable {
     var cachedBytes: [UInt8] = []
   }
 
-  /// The number of edits that a file had when a sync began.
+  /// The number of edits that a file had when an fsync began.
   struct Checkpoint {
     fileprivate let file: Int
     fileprivate let editCount: Int
@@ -46,7 +46,6 @@ public struct DiskContents: Sendable {
   /// The contents that a read would return, or nil if the file doesn't exist.
   public subscript(name: String) -> [UInt8]? { names[name].map { inodes[$0].cachedBytes } }
 
-  /// The visible files, sorted by name.
   public var files: [(name: String, bytes: [UInt8])] {
     names.sorted { $0.key < $1.key }.map { ($0.key, inodes[$0.value].cachedBytes) }
   }
@@ -94,8 +93,8 @@ public struct DiskContents: Sendable {
       editCount: max(0, checkpoint.editCount - inodes[checkpoint.file].syncedEditCount))
   }
 
-  /// Simulates a failed fsync: appends up to the checkpoint reach the disk as zeros, although reads
-  /// still see the data. Later writes keep their offsets.
+  /// Simulates a failed fsync. Data appended before the checkpoint is stored on disk as zeros,
+  /// although reads still get it from the page cache. Later writes keep their offsets.
   mutating func loseWrites(upTo checkpoint: Checkpoint) {
     let count = max(0, checkpoint.editCount - inodes[checkpoint.file].syncedEditCount)
     for index in 0..<count {

@@ -30,12 +30,12 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   public var onFault: (OperationFault) -> Void = { _ in }
   /// Called when a write or sync starts, and again when it succeeds.
   public var onOperation: (_ operation: String, _ isDone: Bool) -> Void = { _, _ in }
-  /// Whether a file can be read. If not, `read` throws.
+  /// Returns false to make `read` throw for the given file.
   public var isReadable: (_ file: String) -> Bool = { _ in true }
   /// The range of sync latencies, in microseconds.
   public var syncLatency = 500...4_000
   private var isHalted = false
-  /// The suspended operations of a crashed server, which `release()` resumes.
+  /// Operations left suspended by a crash. `release()` resumes them.
   private var suspendedOperations: [UnsafeContinuation<Void, Never>] = []
   private var isReleased = false
 
@@ -111,7 +111,6 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
 
   private var currentFault: OperationFault?
 
-  /// Increments the operation count, and returns the fault to inject, if any.
   private func beginOperation() -> OperationFault? {
     operationCount += 1
     currentFault = isHalted ? .powerFailure : faults[operationCount]

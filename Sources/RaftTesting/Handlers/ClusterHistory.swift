@@ -116,7 +116,7 @@ extension ClusterHistory {
     peers.indices.contains(index) ? peers[index] : nil
   }
 
-  /// Moves a peer to `term` by having it start an election, which uses up its vote in that term.
+  /// Moves a peer to `term` by having it start an election, in which it votes for itself.
   private mutating func advance(_ peer: ServerID, to term: Term) {
     if cluster[peer].term < term { _ = cluster.startElection(peer, term: term) }
   }

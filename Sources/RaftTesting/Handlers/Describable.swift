@@ -100,7 +100,7 @@ extension Log: Describable {
   package var shortDescription: String { entries.shortDescription }
   package var fullDescription: String { entries.fullDescription }
 
-  /// Returns `fullDescription`. If it omits the first mismatch with `other`, appends that entry.
+  /// Returns `fullDescription`, plus the first entry that differs from `other` if it was omitted.
   package func description(comparedWith other: Log) -> String {
     guard fullDescription == other.fullDescription,
       let offset = Array(zip(entries, other.entries)).firstIndex(where: { $0 != $1 })
@@ -206,7 +206,6 @@ extension Collection<ServerID> {
   /// The servers as a list in prose, such as "S1, S2 and S3".
   package var listed: String {
     var names = sorted().map(\.description)
-    // No cluster in the workbook is this large, so a count is enough.
     if names.count > 9 { names[8...] = ["\(names.count - 8) more"] }
     guard let last = names.last, names.count > 1 else { return names.first ?? "no server" }
     return names.dropLast().joined(separator: ", ") + " and " + last

@@ -57,8 +57,6 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
           rule.id, rule.statement, section: rule.section, call: call,
           preparation: requiredStep > step ? preparing : nil, grading)
       }
-      // Later handlers make the server a candidate or leader. The cases that depend on the most
-      // steps go last.
       let checks = (requiredStep == step ? rules : rules.reversed()).unique.map { rule in
         check(rule) { _ in
           let cases = builder.cases(rule, requiredStep)
@@ -80,8 +78,8 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
 
   /// Runs only each case's setup, so that a crash or missing code there isn't blamed on this step.
   ///
-  /// The setup stops early if it would call this step's handler after a later step's handler. A
-  /// crash in that call would be this step's fault.
+  /// The setup stops early if it would call this step's handler after a later step's handler,
+  /// because a crash in that call must count against this step.
   private func runPrefixes(_ cases: [Case]) async {
     var paths: Set<EventPath> = []
     for testCase in cases {

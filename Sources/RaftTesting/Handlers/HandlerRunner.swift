@@ -6,7 +6,7 @@ internal import Synchronization
 /// Calls the learner's handlers one at a time and checks each transition.
 ///
 /// A transition is checked against the state that the server itself reported, never against a
-/// reference history. A server that makes a different but legal choice therefore still passes.
+/// reference run. A server that makes a different but legal choice therefore still passes.
 struct HandlerRunner<Server: RaftServer>: Sendable {
   let specification: Specification<Server>
   /// The step being graded. The rules of later steps aren't enforced yet.
@@ -15,7 +15,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
   /// Runs `path` and returns its first divergence, if any.
   func run(_ path: EventPath) async -> Divergence? { await confirmedDivergence(execute(path)) }
 
-  /// Checks one event after an already validated prefix, which many cases can share.
+  /// Checks only `event`. The prefix is shared by many cases and has already been validated.
   func run(_ event: HandlerEvent, after prefix: ExecutionPrefix) async -> Divergence? {
     var extended = prefix
     guard let call = extended.begin(event) else { return nil }
@@ -118,7 +118,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
   }
 }
 
-// A handler may start a task to finish its work, which counts as part of the same transition.
+// A handler can start a task to finish its work. That task is part of the same transition.
 extension HandlerRunner {
   /// Returns the first divergence, provided that it persists after the handlers' tasks have run.
   ///

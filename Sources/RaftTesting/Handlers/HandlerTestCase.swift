@@ -1,6 +1,6 @@
 internal import Grading
 
-/// A test case for a handler: the events that lead to a situation, and then the event under test.
+/// A test case for a handler: the setup events, followed by the event under test.
 struct HandlerTestCase: Hashable, Sendable {
   var path: EventPath
   /// For each event, the step that implements its handler.

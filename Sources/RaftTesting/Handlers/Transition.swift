@@ -26,7 +26,7 @@ extension Transition {
     }
   }
 
-  /// Whether the election timer kept running without a restart or, for a leader, wasn't fired.
+  /// Whether the election timer is running and untouched. A leader only has to avoid firing it.
   var leavesElectionTimerUnchanged: Bool {
     after.role == .leader ? electionTimer != .fired : electionTimer == nil && isElectionTimerRunning
   }
@@ -41,7 +41,7 @@ extension Transition {
     after.role == .leader ? heartbeatTimer == nil : heartbeatTimer != .fired
   }
 
-  /// The valid values for `leader` in an unchanged term: a leader that the server knows of, or nil.
+  /// The valid values for `leader` if the term didn't change: this term's known leader, or nil.
   var acceptableLeaders: [ServerID?] { [before.leader, history.leaders[before.currentTerm], nil] }
 
   /// Whether the state listed in Figure 2 is unchanged.

@@ -173,7 +173,7 @@ extension TransitionRule {
     }
   }
 
-  /// Requires the election timer to keep running without a restart.
+  /// Requires the election timer to keep running with its current deadline.
   package func leavesElectionTimerUnchanged() -> Self {
     adding {
       $0.leavesElectionTimerUnchanged
@@ -225,7 +225,7 @@ struct RuleFailure: Sendable {
   }
 
   fileprivate init<Call>(electionTimerIn transition: Transition<Call>, expected: String) {
-    // If the handler didn't touch the timer, the problem is that it had already stopped.
+    // If the handler didn't touch the timer, the rule failed because the timer wasn't running.
     let effect = transition.electionTimer
     self.init(
       source: .timer, name: "election timer", expected: effect == nil ? "running" : expected,

@@ -18,7 +18,7 @@ extension HeartbeatChecks {
           await harness.run(until: .milliseconds(500))
           for peer in harness.peers {
             let count = harness.heartbeatTimes(for: peer).count
-            // A leader may send missing entries in additional messages.
+            // Allow extra messages, since the leader might be catching up a follower.
             if (8...40).contains(count) { continue }
             if await harness.steppedDownWithoutQuorum { return }
             throw check.violation(
@@ -47,7 +47,7 @@ extension HeartbeatChecks {
     makeCheck(
       "slow-peer", "A slow peer doesn't delay heartbeats: every peer gets one in every interval."
     ) { check in
-      // S2 may have missed the unanswered heartbeat, so the leader must keep sending.
+      // The leader can't tell a slow reply from a lost request, so it must keep sending to S2.
       try expectSteadyHeartbeats(
         [2, 3], "while S2 was slow to reply", until: .milliseconds(300), check
       ) { $0 == 2 ? .unreachable(after: .seconds(30)) : reply }
@@ -76,7 +76,7 @@ extension HeartbeatChecks {
 
   /// Runs S1 as leader until `end`, and expects `peers` to get heartbeats throughout.
   ///
-  /// - Parameter circumstance: A clause that ends the failure summary.
+  /// - Parameter circumstance: A clause for the failure message, such as "while S2 was slow".
   private func expectSteadyHeartbeats(
     _ peers: [ServerID], servers: Int = 3, _ circumstance: String, until end: Duration,
     saved: PersistentState = PersistentState(), _ check: CheckContext,
@@ -92,7 +92,8 @@ extension HeartbeatChecks {
     }
   }
 
-  /// Checks that no peer is flooded or waits over two intervals, which could trigger an election.
+  /// Checks that no peer gets too many heartbeats or goes more than two intervals without one. A
+  /// long gap could trigger an election.
   private func checkHeartbeatGaps(
     _ peers: [ServerID], _ circumstance: String, _ harness: ServerHarness<State>,
     _ check: CheckContext
@@ -101,7 +102,7 @@ extension HeartbeatChecks {
     for peer in peers {
       let sendTimes = harness.heartbeatTimes(for: peer)
       let (count, intervals) = (sendTimes.count, Int(end / .milliseconds(50)))
-      // A leader may send missing entries in additional messages, and retry them.
+      // Allow extra messages and retries, since the leader might be catching up a follower.
       if count > 4 * intervals + 10 {
         throw check.violation(
           "S1 sent \(peer) too many messages \(circumstance).",
@@ -188,7 +189,7 @@ extension ServerHarness {
     }.map(\.time)
   }
 
-  /// Whether the server stepped down because no quorum replied, which is allowed (CheckQuorum).
+  /// Whether the server stepped down because no quorum replied, as CheckQuorum allows.
   fileprivate var steppedDownWithoutQuorum: Bool {
     get async {
       let responders = Set(network.sentRPCs.filter { $0.replyTime != nil }.map(\.peer))

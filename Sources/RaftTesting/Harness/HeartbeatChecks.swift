@@ -5,7 +5,7 @@ internal import Simulator
 
 /// The heartbeat checks that chapters share: who sends heartbeats, to whom, and when.
 ///
-/// Each chapter reruns these checks, because heartbeats also carry entries starting in chapter 4.
+/// Each chapter reruns these checks, because, starting in chapter 4, heartbeats also carry entries.
 package struct HeartbeatChecks<State: RaftServer> {
   /// The step that the rule IDs belong to.
   package let step: String
@@ -27,7 +27,8 @@ package struct HeartbeatChecks<State: RaftServer> {
 
   package var sendsOnlyAsLeader: Check {
     makeCheck(
-      "leader-only", "Only a leader sends heartbeats, because the recipient follows the sender."
+      "leader-only",
+      "Only a leader sends heartbeats, because the recipient treats the sender as its leader."
     ) { check in
       for role in ["a follower", "a candidate", "a former leader"] {
         try check.runOnce { simulation in
@@ -117,11 +118,12 @@ package struct HeartbeatChecks<State: RaftServer> {
     }
   }
 
-  /// Catches requests built inside the sending task, which may run after S1 has stepped down.
+  /// Catches requests built inside the sending task, which might run after S1 has stepped down.
   package var sendsOwnTerm: Check {
     makeCheck(
       "own-term",
-      "A leader's request carries a term that it led, and matches its log in that term.",
+      "A request must carry a term in which its sender was leader, and must match the sender's "
+        + "log as of that term.",
       section: "§5.1"
     ) { check in
       let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])

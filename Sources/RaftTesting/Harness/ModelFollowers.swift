@@ -1,7 +1,7 @@
 package import Raft
 internal import Synchronization
 
-/// Correct followers for a `ServerHarness`, which store the entries that they're sent.
+/// Correct followers that store the entries they receive. For use with `ServerHarness`.
 package final class ModelFollowers: Sendable {
   private let servers: Mutex<[ServerID: ModelServer]>
 

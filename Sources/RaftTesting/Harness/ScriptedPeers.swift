@@ -102,7 +102,7 @@ package final class ScriptedPeers: Network {
     let scripted = await script(message, peer)
     guard let reply = scripted.makeReply(message) else {
       simulation.recordEvent(.lost(number, from: sender, to: peer, .cut))
-      // By contract, `send` throws only after a timeout, so an immediate retry isn't a busy loop.
+      // `send` must throw only after a timeout. Otherwise, an immediate retry would busy-loop.
       try await wait(max(scripted.delay, .milliseconds(10)), rpcIndex: index)
       simulation.recordEvent(Trace.Event(.unreachable, sender, peer: peer, number: number))
       simulation.record("\(peer)", "is unreachable")
@@ -143,8 +143,8 @@ package final class ScriptedPeers: Network {
   }
 }
 
-// Tracing. Reading the server's state during an RPC would change how its tasks interleave, so the
-// trace infers state from the messages and from the reports taken around each handler call.
+// Reading the server's state during an RPC would change how its tasks interleave. Instead, the
+// trace infers the state from messages and from `report` before and after each handler call.
 extension ScriptedPeers {
   /// Adds an event that includes the server's current state.
   func record(_ event: Trace.Event, for id: ServerID) {

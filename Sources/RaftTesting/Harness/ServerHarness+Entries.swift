@@ -11,7 +11,6 @@ extension ServerHarness {
     network.sentRPCs.compactMap { $0.message.base as? RequestVote }
   }
 
-  /// Every AppendEntries that the server sent, in order.
   package var sentAppendEntries: [SentRPC<AppendEntries>] {
     network.sentRPCs.compactMap { sent in
       (sent.message.base as? AppendEntries).map {

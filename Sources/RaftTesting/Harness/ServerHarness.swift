@@ -10,7 +10,7 @@ extension CheckContext {
   /// - Parameters:
   ///   - disk: The server's own disk, or nil if the host persists the server's state.
   ///   - founders: The initial configuration, or nil for all servers.
-  ///   - seeds: The number of random schedules to try, or nil to run once in order.
+  ///   - seeds: How many random schedules to try, or nil to run once with the default schedule.
   ///   - script: How the peers reply. By default, they're unreachable.
   package func withServer<State: RaftServer>(
     _: State.Type, servers: Int = 3, id: ServerID = 1, saved: PersistentState = PersistentState(),
@@ -85,7 +85,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
   /// Calls the handlers that make the server leader of the next term, with a heartbeat due now.
   package func makeLeader() async {
     let peers = peers
-    await invoke(handler: "becomeCandidate and its peers' votes") { server in
+    await invoke(handler: "becomeCandidate, then a vote from each peer") { server in
       let request = server.becomeCandidate()
       for peer in peers where server.report.role == .candidate {
         let reply = RequestVote.Reply(term: request.term, voteGranted: true)
@@ -95,7 +95,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     timers.clearEffects()
     heartbeatDue.value = simulation.now
     let report = await server.report
-    // A bug in the election handlers may have kept the server from winning, so trace the result.
+    // Trace the resulting role, because buggy election handlers might not have made it leader.
     let outcome =
       report.role == .leader ? "becomes leader" : "has every vote, but is a \(report.role.rawValue)"
     simulation.record("\(id)", "\(outcome) in term \(report.currentTerm)")
@@ -161,8 +161,8 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     if time > simulation.now { try? await simulation.clock.sleep(for: time - simulation.now) }
   }
 
-  /// Advances virtual time to `time`, firing the heartbeat timer whenever it's due: 50 ms after a
-  /// restart, or immediately if the server fires it.
+  /// Advances virtual time to `time`, firing the heartbeat timer whenever it's due: 50 ms after the
+  /// timer is restarted, or immediately if the server calls `fire()`.
   ///
   /// - Parameter pollInterval: How often to check whether a handler has touched the timer.
   package func run(until time: Duration, pollInterval: Duration = .milliseconds(1)) async {
@@ -199,7 +199,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Tells the server to take a snapshot, which a host may do at any time.
+  /// Tells the server to take a snapshot, as a real host can at any time.
   package func takeSnapshot() async { await invoke(handler: "takeSnapshot") { $0.takeSnapshot() } }
 }
 

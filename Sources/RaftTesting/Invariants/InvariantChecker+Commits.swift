@@ -39,7 +39,7 @@ struct CommitHistory {
 }
 
 extension InvariantChecker {
-  /// Records what a server has persisted, which may commit more entries.
+  /// Records what a server has persisted, which can commit more entries.
   mutating func recordStored(_ id: ServerID, _ saved: PersistentState) {
     let log = saved.log
     guard log.lastIndex > 0, log.lastTerm == saved.currentTerm else { return }
@@ -56,13 +56,13 @@ extension InvariantChecker {
     let stored = withTerm(term) { $0.storedIndices }
     let configurations = logs.configurations(of: id)
     guard let replicatedIndex = configurations.quorumIndex(of: stored) else { return }
-    // Entries beyond this server's log might change the configuration.
+    // Stop at the end of this server's log, because later entries might change the configuration.
     var index = min(replicatedIndex, log.lastIndex)
-    // Entries that are on its disk but haven't been observed in its log yet might change it too.
+    // Also stop before any configuration entry that `logs` hasn't recorded yet.
     let lastSeen = logs.log(of: id).lastIndex
     let configOffset = log.suffix(from: lastSeen.next).firstIndex { $0.command.servers != nil }
     if let configOffset { index = min(index, LogIndex(lastSeen.number + configOffset)) }
-    // A configuration change can cap the index at an older term's entry, which isn't yet committed.
+    // `index` might now be an older term's entry, which can't be committed by counting replicas.
     if configOffset != nil || configurations.count > 1, log.term(at: index) != term { return }
     commits.recordCommit(index, term: term, log: log)
   }
@@ -98,7 +98,7 @@ extension InvariantChecker {
   }
 
   private mutating func checkCommitIndex(_ id: ServerID, _ state: ServerState) {
-    // The leader may have changed the configuration since the entry was saved.
+    // Recompute what's committed, in case the configuration changed after the entry was saved.
     if state.role == .leader {
       updateCommitted(server: id, term: state.currentTerm, log: state.log)
     }
@@ -171,7 +171,7 @@ extension InvariantChecker {
 extension [LogHistory.Configuration] {
   /// Returns the highest index stored on a quorum, given the highest index on each server.
   ///
-  /// A leader may count replicas using the configuration at that entry or a later configuration.
+  /// A leader may count replicas using the configuration in effect at that index, or a later one.
   fileprivate func quorumIndex(of stored: [LogIndex]) -> LogIndex? {
     indices.map { position in
       let lastIndices = self[position].servers.map { stored[$0.number - 1] }

@@ -13,24 +13,26 @@ extension InvariantChecker {
   mutating func checkNewLeader(_ id: ServerID, _ state: ServerState) {
     let term = state.currentTerm
     let members = logs.members(of: id)
-    let (other, voters) = withTerm(term) { record in
-      let other = record.leader
-      record.leader = other ?? id
-      let voters = members.count {
+    let (existingLeader, voteCount) = withTerm(term) { record in
+      let existingLeader = record.leader
+      record.leader = existingLeader ?? id
+      let voteCount = members.count {
         record.votes[$0.number - 1] ?? ($0 == id ? state.votedFor : nil) == id
       }
-      return (other, voters)
+      return (existingLeader, voteCount)
     }
     let quorum = Quorum(of: members.count)
-    if let other, other != id {
+    if let existingLeader, existingLeader != id {
       report(
-        .electionSafety, "\(other) and \(id) both became leader in term \(term).", [other, id],
-        expected: "at most one leader in term \(term)", actual: "two leaders, \(other) and \(id)")
-    } else if !quorum.isReached(by: voters) {
+        .electionSafety, "\(existingLeader) and \(id) both became leader in term \(term).",
+        [existingLeader, id],
+        expected: "at most one leader in term \(term)",
+        actual: "two leaders, \(existingLeader) and \(id)")
+    } else if !quorum.isReached(by: voteCount) {
       report(
         .electionSafety, "\(id) became leader in term \(term) without a quorum of votes.", [id],
         expected: "votes from at least \(quorum.size) of \(quorum.servers) servers",
-        actual: "votes from \(voters) of \(quorum.servers) servers")
+        actual: "votes from \(voteCount) of \(quorum.servers) servers")
     }
     checkLeaderCompleteness(id, state)
   }
@@ -63,7 +65,8 @@ extension InvariantChecker {
     {
       reason = "it had already voted for \(name(other, relativeTo: id))"
     } else if withTerm(request.term, { $0.votes[id.number - 1] }) == candidate {
-      // This repeats a vote. The logs were compared the first time, and may have grown since.
+      // The server already voted for this candidate. Don't compare the logs again, because they
+      // might have grown since.
       return
     } else if (request.lastLogTerm, request.lastLogIndex)
       < (stateBefore.log.lastTerm, stateBefore.log.lastIndex)

@@ -5,8 +5,8 @@ internal import Tracing
 extension InvariantChecker {
   /// Checks that a log's terms never decrease, and that it satisfies Log Matching.
   ///
-  /// - Parameter mayBeAhead: Whether entries may have a higher term than the server does. That
-  ///   happens after a power failure between persisting the entries and persisting their term.
+  /// - Parameter mayBeAhead: Whether to allow entry terms above the server's `currentTerm`. That
+  ///   happens if the power fails after the entries are persisted but before the term is.
   @discardableResult
   mutating func checkLog(
     _ id: ServerID, state: ServerState, mayBeAhead: Bool = false
@@ -74,7 +74,7 @@ extension InvariantChecker {
         actual: "index \(lastKeptIndex.next) removed or replaced")
     }
     if before.role == .leader, !staysLeader {
-      // The server may have appended entries before stepping down, or truncated its log afterward.
+      // The server might have appended entries before stepping down, or truncated its log since.
       withTerm(before.currentTerm) { record in
         if record.leader == id { record.leaderLog = isTruncated ? before.log : after.log }
       }

@@ -56,7 +56,7 @@ extension InvariantChecker {
 
   /// Checks that entries or a snapshot come from a leader.
   ///
-  /// A server that won a quorum of votes counts, even if it stepped down before it was observed.
+  /// Any server that won a quorum of votes qualifies, even if it was never observed as leader.
   private mutating func checkSenderIsLeader(_ request: any RaftRequest, from id: ServerID) -> Bool {
     let (name, term) = (AnyMessage(request).kind, request.term)
     checkSender(of: request, "leaderID", id)
@@ -140,7 +140,7 @@ extension InvariantChecker {
     }
   }
 
-  /// Checks that an acknowledgment is durable, so that it still holds after a crash.
+  /// Checks that acknowledged entries are on disk, so that they survive a crash.
   private mutating func checkAcknowledgment(
     _ match: LogIndex, term: Term, sender id: ServerID, request: any RaftRequest,
     disk: PersistentState
@@ -158,7 +158,7 @@ extension InvariantChecker {
     }
   }
 
-  /// Checks that a duplicate message changes nothing except `lastApplied`, which may lag.
+  /// Checks that a duplicate message changes nothing except `lastApplied`, which can advance late.
   mutating func checkDuplicateDelivery(
     _ envelope: Envelope, afterFirst: ServerState, afterSecond: ServerState
   ) {

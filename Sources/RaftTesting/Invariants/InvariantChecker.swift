@@ -2,7 +2,7 @@ internal import Raft
 
 /// Checks Raft's safety invariants as a run unfolds.
 ///
-/// The checks are incremental: each check compares the latest change with the recorded history.
+/// The checks are incremental: each check compares the latest change with earlier observations.
 /// Call `checkChange` for every state change, `recordSave` for every write to disk, `checkOutgoing`
 /// for every message, and `checkApplied` for every applied entry.
 struct InvariantChecker {
@@ -43,7 +43,7 @@ struct InvariantChecker {
     var leaderLog: Log?
     /// The vote that each server has sent in a message.
     var votes: [ServerID?]
-    /// For each server, the highest index from this term that it persisted during this term.
+    /// For each server, the index of the last entry from this term that it persisted in this term.
     var storedIndices: [LogIndex]
     /// For each server, the highest index that it has both persisted and acknowledged.
     var acknowledgedIndices: [LogIndex]
@@ -58,7 +58,7 @@ struct InvariantChecker {
   private(set) var violations: [InvariantViolation] = []
   var time = Duration.zero
   private var terms: [Term: TermRecord] = [:]
-  /// The terms for which the leader's log is retained. Older terms no longer produce messages.
+  /// The terms whose `leaderLog` is kept. No more messages are sent in older terms.
   private var recentTerms: [Term] = []
   /// The highest term in which each server has sent a message.
   var highestSentTerms: [Term]
@@ -67,7 +67,7 @@ struct InvariantChecker {
   /// The log on disk of each server that manages its own persistence.
   var durableLogs: [ServerID: Log] = [:]
 
-  /// A buggy server violates the same invariant repeatedly, and the repeats add nothing.
+  /// Limits duplicate reports, since a buggy server violates the same invariant repeatedly.
   private static let maxRepeats = 5
 
   /// - Parameter initialMembers: The initial configuration, or nil for all servers.
@@ -91,7 +91,7 @@ struct InvariantChecker {
     body(&terms[term, default: TermRecord(servers: highestSentTerms.count)])
   }
 
-  /// Records that a term has a leader, and releases the oldest retained leader log.
+  /// Records that a term has a leader, and discards the oldest `leaderLog` if too many are kept.
   mutating func recordLeaderTerm(_ term: Term) {
     recentTerms.append(term)
     if recentTerms.count > 2 * highestSentTerms.count {

@@ -31,7 +31,7 @@ struct LogHistory {
   /// A configuration and the index at which it takes effect.
   typealias Configuration = (from: LogIndex, servers: [ServerID])
 
-  /// A server's most recently observed log, which survives restarts.
+  /// A server's most recently observed log. This record is kept when the server restarts.
   private struct ObservedLog {
     var log = Log()
     /// The prefix number of the log's base. `numbers` has the prefix numbers of later entries.

@@ -125,7 +125,7 @@ extension KeyHistory {
     return Set(core)
   }
 
-  /// Sorts the operations, with the impossible operation last, and adds the write it observed.
+  /// Sorts the operations with the impossible one last, and adds the write whose value it saw.
   private func operations(in core: Set<Int>, _ last: Int) -> [ClientOperation] {
     let sorted = inCallOrder(core)
     let end =
@@ -149,7 +149,7 @@ extension KeyHistory {
 extension ClientOperation {
   fileprivate var hasResponse: Bool { if case .ok = ending { true } else { false } }
 
-  /// Whether the operation may have changed the key.
+  /// Whether the operation might have changed the key.
   fileprivate var isWrite: Bool {
     switch operation {
     case .get: false

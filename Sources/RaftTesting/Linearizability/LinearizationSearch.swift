@@ -4,7 +4,7 @@
 /// linearizes an operation as late as possible: when it returns, or when another operation's
 /// response depends on it. Four reductions keep the set small, even with many clients:
 ///
-/// - A read is linearized as soon as it matches the value, which never rules out a solution.
+/// - A read is linearized as soon as it matches the value. Doing so never rules out a solution.
 /// - An unobserved write needs no state of its own: it can go just before any later write.
 /// - Values that no operation observes are interchangeable.
 /// - If two states are otherwise equal, only the state that has used fewer operations is kept.
@@ -174,8 +174,8 @@ extension LinearizationSearch {
       Set(finished.map { normalized($0, without: number) }))
   }
 
-  /// Returns the state with `lastWrite` lowered to the earliest equivalent event. All that matters
-  /// is which pending writes were called before it.
+  /// Lowers `lastWrite` as far as possible so that equivalent states compare equal. All that
+  /// matters is which pending writes were called before `lastWrite`.
   private func normalized(_ state: LinearizationState, without number: Int) -> LinearizationState {
     var state = state
     let called = pendingWrites(in: state).filter { $0 != number }.compactMap { callEvent[$0] }

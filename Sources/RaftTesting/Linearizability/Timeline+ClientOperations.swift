@@ -19,7 +19,7 @@ extension Timeline {
 }
 
 extension LinearizabilityChecker.Violation {
-  /// The maximum number of operations to draw. It matches the count in the summary.
+  /// The maximum number of operations to draw. The summary mentions the same number.
   private static let maxOperationCount = 6
 
   public var expected: String { "a result that some sequential order of the operations explains" }

@@ -11,7 +11,7 @@ package struct ModelCluster: Hashable, Sendable {
   package struct LeaderTerm: Hashable, Sendable {
     package let leader: ServerID
     package var log: Log
-    /// The leader's commit indices during this term. Includes 0, the value after a restart.
+    /// Every value of the leader's `commitIndex` in this term, including 0 (as after a crash).
     package var commitIndices: [LogIndex]
     /// How much of the log each server is known to have, including the leader.
     package var matchIndex: [ServerID: LogIndex] = [:]
@@ -51,7 +51,7 @@ package struct ModelCluster: Hashable, Sendable {
 // MARK: - Elections
 
 extension ModelCluster {
-  /// Starts an election in `term`, unless already started. Returns nil if `term` is too low.
+  /// Starts an election in `term` if the candidate hasn't yet. Returns nil if `term` is too low.
   mutating func startElection(_ candidate: ServerID, term: Term) -> RequestVote? {
     let existingRequest = voteRequests.first { $0.term == term && $0.candidateID == candidate }
     if let existingRequest { return existingRequest }
@@ -156,11 +156,11 @@ extension ModelCluster {
 /// Servers are identified by position: 1 is the server under test, and the others follow in order.
 /// The same history therefore works for any member of the cluster.
 package enum PastTerm: Hashable, Codable, Sendable {
-  /// A leader won the term, accepted some commands, and replicated its log up to the given indices.
+  /// A leader was elected, appended `commands` entries, and replicated up to the given indices.
   case led(Term, of: Int, commands: Int, reaching: [Int: LogIndex])
   /// The server under test voted for the candidate, possibly itself. The outcome is unknown.
   case vote(Term, for: Int)
-  /// The server under test saw the term without voting.
+  /// The server under test advanced to the term but didn't vote in it.
   case seen(Term)
 }
 
@@ -170,7 +170,7 @@ package struct InitialState: Hashable, Codable, Sendable {
   package var pastTerms: [PastTerm] = []
   /// The server under test.
   var serverID: ServerID = 1
-  /// The figure in the paper that this state comes from, if any.
+  /// The name of the Raft paper figure that this state is based on, if any.
   package var name: String?
 
   package init(
@@ -219,7 +219,7 @@ extension ModelCluster {
       guard let request = startElection(candidate, term: term) else { return false }
       return candidate == serverID || self[serverID].receive(request).voteGranted
     case .led(let term, let number, let commands, let matchIndices):
-      // Ask the leader's replicas for votes first. Ask the server under test only if necessary.
+      // Ask the servers in `matchIndices` first, then the rest, ending with the server under test.
       let positions = Array(1...peers.count + 1)
       let voters =
         positions.filter { matchIndices[$0] != nil }

@@ -24,7 +24,7 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
     if let snapshot = setup.saved.snapshot { store = Self.restoredStore(from: snapshot) }
   }
 
-  /// Restores a store from a snapshot, which always comes from the same type of store.
+  /// Restores the state machine. Assumes that the same `Store` type created the snapshot.
   private static func restoredStore(from snapshot: Snapshot) -> Variant.Store {
     let machine = Variant.Store.self as? any SnapshotMachine.Type
     return (try? machine?.init(contents: snapshot.contents)) as? Variant.Store ?? Variant.Store()
@@ -41,7 +41,7 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
     variant.afterHandler(on: &model, stateBefore: before)
     update(setup.electionTimer, model.electionTimer)
     update(setup.heartbeatTimer, model.heartbeatTimer)
-    // Answer clients before applying entries: a new leader may have overwritten their commands.
+    // Answer clients before applying entries: a new leader might have overwritten their commands.
     if before.role == .leader, report.role != .leader {
       let waiting = clients.sorted { $0.key < $1.key }
       clients = [:]

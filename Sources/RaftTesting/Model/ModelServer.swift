@@ -161,7 +161,7 @@ extension ModelServer {
     return InstallSnapshot(term: term, leaderID: id, snapshot: snapshot)
   }
 
-  /// Installs the leader's snapshot, keeping any entries that follow it in this log (§7).
+  /// Installs the leader's snapshot, keeping any local entries that follow the snapshot (§7).
   public mutating func receive(_ request: InstallSnapshot) -> InstallSnapshot.Reply {
     guard follow(request) else { return InstallSnapshot.Reply(term: term) }
     let snapshot = request.snapshot

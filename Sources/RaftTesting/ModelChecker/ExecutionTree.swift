@@ -56,7 +56,7 @@ final class ExecutionNode: @unchecked Sendable {
   let isElectionTimerRunning: Bool
   /// A hash of all the observable state that can affect what happens next.
   let stateHash: Int
-  /// An order-independent hash of the calls so far, since a server may have unreported state.
+  /// An order-independent hash of the calls so far. It stands in for the server's private state.
   fileprivate(set) var callsHash = 0
   /// The numbers of the messages that the last call sent.
   fileprivate(set) var sentMessages: [Int] = []

@@ -4,7 +4,7 @@ internal import Tracing
 
 /// The initial state and bounds for one run of the model checker.
 ///
-/// A history with many elections is too deep to reach from empty disks. A setup can skip ahead by
+/// States after many elections are too deep to reach from empty disks. A setup can skip ahead by
 /// starting from the disks that a cluster could leave behind if every server crashed.
 package struct SearchSetup: Sendable {
   let name: String
@@ -32,8 +32,8 @@ package struct SearchSetup: Sendable {
 /// is breadth-first, so a counterexample is as short as possible.
 ///
 /// Two states are equivalent if (1) each server has handled the same calls, in any order, and
-/// reports the same state, (2) the same messages were sent, and (3) the same moves remain. A call
-/// that neither changes the report nor sends a new message is treated as a no-op.
+/// reports the same state, (2) the same messages were sent, and (3) the remaining limits are equal.
+/// A call that neither changes the report nor sends a new message is treated as a no-op.
 struct ModelChecker<Server: RaftServer>: Sendable {
   struct Result: Sendable {
     /// The number of distinct states visited.
@@ -183,7 +183,7 @@ struct ModelChecker<Server: RaftServer>: Sendable {
     return next
   }
 
-  /// Checks a move in the same order as a host: observe the change, persist it, and then send.
+  /// Checks invariants in the order that a host acts: state change, save, and then messages.
   private func checkInvariants(
     from before: ServerState, to node: ExecutionNode, using invariants: inout InvariantChecker
   ) {

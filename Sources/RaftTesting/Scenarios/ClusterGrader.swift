@@ -12,7 +12,7 @@ extension ClusterGrader {
   /// Scenarios, each with the cluster sizes to run it on.
   package typealias ScenarioMatrix = [(Scenario, servers: ClosedRange<Int>)]
 
-  /// Returns a check that runs each scenario at each size. A failure may cite another rule.
+  /// Returns a check that runs each scenario at each size. It can fail rules other than `rule`.
   package static func check(
     _ rule: Rule, _ scenarios: [Scenario], servers: ClosedRange<Int>, seeds: UInt64
   ) -> Check {
@@ -49,7 +49,7 @@ extension ClusterGrader {
     }
   }
 
-  /// Returns a check that runs the learner's server in each position of a cluster of model servers.
+  /// Returns a check that runs the learner's server under each ID, with model servers as peers.
   package static func mixedCluster(_ matrix: ScenarioMatrix) -> Check {
     Check(Scenario.properties.safety, call: "Your server in a cluster of reference servers") {
       for (scenario, servers) in matrix {

@@ -32,7 +32,7 @@ package struct ClusterHarness: Sendable {
     servers.filter { !ids.contains($0) }
   }
 
-  /// The time allowed for an election: five times the reference solution's time without faults.
+  /// The time allowed for an election: five times what the solution needs without faults.
   var electionTimeLimit: Duration { cluster.options.maxElectionTimeout * 10 }
 
   /// Returns the time allowed for every server to apply some commands.
@@ -47,8 +47,8 @@ package struct ClusterHarness: Sendable {
 
   /// Returns the time allowed for a server to catch up.
   ///
-  /// A leader may back up one entry per heartbeat and then send one entry per heartbeat. It may
-  /// also wait for an earlier, lost RPC to time out.
+  /// In the worst case, a leader waits for a lost RPC to time out, decrements `nextIndex` once per
+  /// heartbeat, and then sends one entry per heartbeat.
   package func catchUpTimeLimit(entries: Int) -> Duration {
     let options = cluster.options
     return applyTimeLimit() + options.rpcTimeout + options.heartbeatInterval * 5 / 4 * (2 * entries)
@@ -77,7 +77,7 @@ package struct ClusterHarness: Sendable {
 extension ClusterHarness {
   /// Waits for a leader that every reachable server recognizes.
   ///
-  /// - Parameter when: A phrase that follows a duration in the message, such as "after the crash".
+  /// - Parameter when: Text for the failure message, such as "after the crash".
   @discardableResult
   package func waitForLeader(
     _ when: String, excluding oldLeader: ServerID? = nil, rule: Rule? = nil
@@ -179,8 +179,8 @@ extension ClusterHarness {
     }
   }
 
-  /// Returns how far the shortest log lags behind. A leader that can commit without that server may
-  /// pull one entry further ahead with each command.
+  /// Returns how many entries the shortest log trails the longest by. The gap can grow with each
+  /// command, because the leader needs only a quorum to commit.
   private func maxLag(on servers: [ServerID]) -> Int {
     let last = servers.compactMap { cluster.state(of: $0)?.log.lastIndex.number }
     return maxLogLength - (last.min() ?? maxLogLength)

@@ -36,7 +36,7 @@ extension ClusterScenario {
   package func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan { .none }
 }
 
-/// The chapter's rule for each property that a cluster must have. Properties may share a rule.
+/// The rule to cite when a cluster fails each property. Several properties can share a rule.
 package struct ClusterProperties: Sendable {
   let step: StepID
   /// A leader is elected promptly.
@@ -53,7 +53,7 @@ package struct ClusterProperties: Sendable {
   /// Servers follow the contract with their host.
   let hostContract: Rule
 
-  /// Creates a cluster step's properties. Each liveness rule defaults to the preceding rule.
+  /// Creates the properties. An omitted liveness rule defaults to the parameter before it.
   package init(
     step: StepID, election: Rule, agreement: Rule? = nil, recovery: Rule? = nil,
     linearizability: Rule? = nil, safety: Rule, quorum: Rule? = nil
@@ -67,9 +67,9 @@ package struct ClusterProperties: Sendable {
       section: "chapter \(step.chapter), The cluster")
   }
 
-  /// Returns a violation of the rule that covers the invariant.
+  /// Converts an invariant violation to a violation of the corresponding rule.
   func violation(for invariant: InvariantViolation, facts: [Fact] = []) -> RuleViolation {
-    // An Election Safety violation that names only one server means that it lacked a quorum.
+    // If an Election Safety violation names only one server, that server won without a quorum.
     let rule = invariant.number == 1 && invariant.servers.count == 1 ? quorum ?? safety : safety
     return rule.violation(
       invariant.summary, facts, expected: invariant.expected, actual: invariant.actual)

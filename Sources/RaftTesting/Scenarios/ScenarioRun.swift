@@ -14,10 +14,10 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     /// The scenario's own failed expectation, if any.
     let scenarioViolation: RuleViolation?
 
-    /// Whether the run violated safety. Message loss can excuse only liveness failures.
+    /// Whether the run violated safety. Unlike liveness, safety must hold despite message loss.
     var isUnsafe: Bool { !outcome.misuses.isEmpty || !outcome.violations.isEmpty }
 
-    /// The failure to report. Misuses and invariant violations end the run, so they take priority.
+    /// The failure to report. Host misuses and invariant violations take priority.
     var violation: RuleViolation? {
       let properties = Scenario.properties
       return outcome.misuses.first.map {
@@ -183,7 +183,7 @@ extension ScenarioRun {
 }
 
 extension Trace {
-  /// The trace without the messages between servers and the state changes they caused.
+  /// The trace with server-to-server messages and their resulting state changes removed.
   fileprivate var clientEventsOnly: Trace {
     var trace = self
     trace.events.removeAll {

@@ -4,7 +4,7 @@ internal import Tracing
 /// Searches for a run that violates the same rule with fewer faults and messages.
 ///
 /// It doesn't reduce the cluster's size, because checks already try the smallest size first. The
-/// search is bounded by steps rather than time, so the same code always gets the same result.
+/// search is bounded by simulation steps rather than time, so it's deterministic.
 struct Shrinker<Scenario: ClusterScenario> {
   typealias Run = ScenarioRun<Scenario>
 
@@ -20,7 +20,7 @@ struct Shrinker<Scenario: ClusterScenario> {
   }
 
   private static var seeds: ClosedRange<UInt64> { 1...30 }
-  /// The seeds to try after removing faults, which changes the timing of later messages.
+  /// Other seeds to try. Removing a fault changes message timing, which can hide the failure.
   private static var retrySeeds: ClosedRange<UInt64> { 1...6 }
   /// How many consecutive messages to drop at once: up to about one round of RPCs.
   private static var dropBatchSizes: ClosedRange<Int> { 1...3 }
@@ -99,7 +99,7 @@ struct Shrinker<Scenario: ClusterScenario> {
     return best
   }
 
-  /// Returns the delivered messages' numbers, or nil if message loss would excuse the failure.
+  /// Returns the delivered messages' numbers, or nil if drops could fail even a correct server.
   private mutating func deliveredMessages(in run: Run) -> [Int]? {
     guard remainingSteps > 0, let result = try? run.execute(tracing: true), result.isUnsafe else {
       return nil
@@ -108,7 +108,7 @@ struct Shrinker<Scenario: ClusterScenario> {
     return Set(result.outcome.events.filter { $0.kind == .delivered }.compactMap(\.number)).sorted()
   }
 
-  /// Returns the run without the faults that follow its violation, or nil if the rule holds.
+  /// Executes the run and removes any faults after the violation. Returns nil if the rule holds.
   private mutating func failingRun(from run: Run) -> FailingRun? {
     guard remainingSteps > 0 else { return nil }
     guard let result = try? run.execute(tracing: false) else {
