@@ -70,7 +70,7 @@ public actor State: DisksChapter {
     // END 5.1
   }
 
-  /// Decodes a file's records, returning the changes and the length without any torn write.
+  /// Returns a file's changes and its valid length, which excludes any torn write.
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
     // BEGIN 5.2 Torn writes
     var changes: [Change] = []
@@ -170,7 +170,7 @@ public actor State: DisksChapter {
     // END 5.6
   }
 
-  /// Passes a request to its handler, and returns the reply once the state behind it is durable.
+  /// Passes a request to its handler, and replies once the state it depends on is durable.
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
     // BEGIN 5.7 Persisting before sending
     let reply = deliver(request)

@@ -105,7 +105,7 @@ extension DisksChecks {
 
   private static var changesCall: String { "changes(from: earlier, to: later)" }
 
-  /// Calls `body` with every pair of states that a server could go through in that order.
+  /// Calls `body` with every pair of states in which the second could follow the first.
   private static func forEachStatePair(
     _ body: (_ earlier: PersistentState, _ later: PersistentState) throws -> Void
   ) rethrows {

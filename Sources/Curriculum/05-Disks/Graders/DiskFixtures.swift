@@ -35,7 +35,7 @@ extension PersistentState: Describable {
     currentTerm == earlier.currentTerm && ![nil, votedFor].contains(earlier.votedFor)
   }
 
-  /// Returns whether a restart from this state loses nothing from `states[offset]`.
+  /// Returns whether this state preserves the term, vote, and entries of `states[offset]`.
   ///
   /// - Parameter states: The server's states, oldest first.
   func covers(stateAt offset: Int, in states: [PersistentState]) -> Bool {
@@ -66,7 +66,6 @@ extension DisksChecks {
   }
 }
 
-/// Sample states, changes, and requests.
 enum DiskFixtures {
   static func entry(_ term: Term, _ text: String) -> LogEntry {
     LogEntry(term: term, command: Command(text))
@@ -118,7 +117,7 @@ enum DiskFixtures {
       append(11, from: 2, after: 9, 10, entries: [(11, "g")]),
       // Changes an entry, but not the term or the length of the log.
       append(11, from: 2, after: 3, 2, entries: [(11, "h")]),
-      // Shortens the log, and then restores the longer one.
+      // The first request shortens the log, and the second restores the longer log.
       append(12, from: 3, after: 1, 1, entries: [(12, "i")]),
       append(13, from: 2, after: 1, 1, entries: [(2, "b"), (2, "c"), (11, "h"), (13, "j")]),
     ]

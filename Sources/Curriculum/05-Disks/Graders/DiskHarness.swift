@@ -13,7 +13,7 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   let base: ServerHarness<State>
   private let recordedStates = Mutex<[PersistentState]>([])
   private let lastTracedState = Mutex(PersistentState())
-  /// A second server that only decodes files, which leaves the server under test undisturbed.
+  /// A second server, used to decode files without disturbing the server under test.
   private let reader: State
 
   /// The server's recorded states, oldest first.
@@ -66,7 +66,7 @@ final class DiskHarness<State: DisksChapter>: Sendable {
     }
   }
 
-  /// Passes a request directly to its handler, without saving or sending the reply.
+  /// Passes a request directly to its handler. Nothing is saved, and no reply is sent.
   ///
   /// - Returns: The index of the resulting state in `states`.
   @discardableResult

@@ -44,7 +44,7 @@ extension DisksScenario: ClusterScenario {
     guard self == .random else { return .none }
     var plan = FaultPlan.seeded(
       seed, servers: count, until: .milliseconds(1_500), kinds: [.crashes, .partitions])
-    // Turn every other crash into a power failure.
+    // Turn every second crash into a power failure.
     for (index, entry) in plan.faults.enumerated() where index.isMultiple(of: 2) {
       guard case .crash(let id) = entry.fault else { continue }
       plan.faults[index] = .init(

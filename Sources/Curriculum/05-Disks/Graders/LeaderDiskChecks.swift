@@ -170,7 +170,7 @@ extension DisksChecks {
           saves.append(save)
         }
         for save in saves { try await save.value }
-        // One fsync per save is correct, so the step is reported as unimplemented, not failed.
+        // One fsync per save is slow but correct, so report the step as unimplemented.
         if harness.folder.syncCount > 10 {
           todo("5.11 Group commit", path: "Chapters/05-Disks/State.swift", line: 0)
         }

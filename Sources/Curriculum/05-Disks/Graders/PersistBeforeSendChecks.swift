@@ -145,8 +145,8 @@ extension DiskHarness {
 
   /// Passes a request to the server the way its host would.
   ///
-  /// - Returns: The index in `states` of the server's state when it replied. Returns nil if the
-  ///   server didn't reply, or if it rejected a heartbeat, since its log may have changed later.
+  /// - Returns: The index in `states` of the server's state when it replied, or nil if it didn't
+  ///   reply. Also nil for a rejected heartbeat, because the log may have changed since then.
   fileprivate func handle(_ request: any RaftRequest) async throws -> Int? {
     guard let reply = try await server.answer(AnyMessage(request)) else { return nil }
     let isHeartbeat = (request as? AppendEntries)?.entries.isEmpty == true

@@ -48,8 +48,8 @@ extension DisksChecks {
       "5.2.reads-back", "Reading a file returns every change that was written, in order.",
       calling: recordsCall
     ) { server, check in
-      // A single message can exceed a megabyte. Test that only with the chapter's format, because a
-      // correct reader for another format might be too slow for the time limit.
+      // A single message can exceed a megabyte. Test such a record only if the learner uses the
+      // chapter's format, because a correct reader for another format might exceed the time limit.
       let record = server.record(of: DiskFixtures.longChange)
       let payload = DiskFixtures.longChange.bytes
       let isStandardFormat =

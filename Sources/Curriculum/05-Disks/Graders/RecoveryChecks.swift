@@ -218,7 +218,7 @@ extension DisksChecks {
 
   /// Starts a server on `contents` and verifies the state that it recovers.
   ///
-  /// `states[0]` must be durable. The server may also recover any part of a later state.
+  /// The server must recover at least `states[0]`. Changes from later states are allowed too.
   @discardableResult
   static func recover(
     from contents: DiskContents, expecting states: [PersistentState], _ history: String,

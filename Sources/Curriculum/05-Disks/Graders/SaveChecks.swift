@@ -16,14 +16,14 @@ extension DisksChecks {
       try check.runOnce { simulation in
         let harness = DiskHarness<State>(simulation)
         for request in DiskFixtures.requests {
-          let index = await harness.deliver(request)
-          try await harness.save(index + 1)
+          let stateIndex = await harness.deliver(request)
+          try await harness.save(stateIndex + 1)
           try await harness.expectDurable(
-            index, check, "save() returned, but a power failure would lose state.")
+            stateIndex, check, "save() returned, but a power failure would lose state.")
         }
         // The guarantee must still hold after many saves.
         for number in 1...300 {
-          let index = await harness.deliver(
+          let stateIndex = await harness.deliver(
             AppendEntries(
               term: 14, leaderID: 2, prevLogIndex: LogIndex(number - 1),
               prevLogTerm: number == 1 ? 0 : 14,
@@ -31,15 +31,15 @@ extension DisksChecks {
           try await harness.server.save()
           if number < 290 { continue }
           try await harness.expectDurable(
-            index, check, "After \(number) saves in a row, a power failure would lose state.")
+            stateIndex, check, "After \(number) saves in a row, a power failure would lose state.")
         }
         // A canceled save may throw, but if it returns, the state must be durable.
-        let index = await harness.deliver(AppendEntries(term: 15, leaderID: 2))
+        let stateIndex = await harness.deliver(AppendEntries(term: 15, leaderID: 2))
         let canceledSave = Task { try await harness.server.save() }
         canceledSave.cancel()
         guard case .success = await canceledSave.result else { return }
         try await harness.expectDurable(
-          index, check, "save() returned early when its task was canceled.")
+          stateIndex, check, "save() returned early when its task was canceled.")
       }
     }
 
@@ -54,7 +54,7 @@ extension DisksChecks {
         var tasks: [Task<Void, any Error>] = []
         for request in DiskFixtures.requests {
           let index = await harness.deliver(request)
-          // The second task has nothing new to write, and neither does each task's second save.
+          // Only the first task's first save has anything new to write.
           for number in [2 * index + 1, 2 * index + 2] {
             tasks.append(
               Task {
@@ -109,7 +109,7 @@ extension DisksChecks {
           let harness = DiskHarness<State>(simulation)
           harness.folder.faults[operation] = .ioError
           // Each task saves twice and returns the number of saves that succeeded.
-          var callers: [(isLate: Bool, task: Task<Int, Never>)] = []
+          var callers: [(startedAfterFailure: Bool, task: Task<Int, Never>)] = []
           for request in DiskFixtures.requests.prefix(4) {
             let index = await harness.deliver(request)
             let task = Task {
@@ -129,7 +129,7 @@ extension DisksChecks {
             try await harness.expectDurable(
               index, check, "Save \(index + 1) returned instead of throwing after a disk error.",
               history: "disk operation \(operation) failed "
-                + (caller.isLate ? "before this save started" : "while this save was in flight"))
+                + (caller.startedAfterFailure ? "before this save started" : "during this save"))
           }
           await harness.deliver(DiskFixtures.requests[4])
           guard hasThrown, await !Result.awaiting({ try await harness.save(5) }).isFailure

@@ -11,7 +11,7 @@ extension ConsistencyChapter {
 extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkProvider,
   HistoryChecker
 {
-  /// Runs the learner's checker on a random history. Even seeds produce some stale responses.
+  /// Runs the learner's checker on a random history. An even seed adds stale responses.
   static func simulate(_ options: RunOptions) throws -> RunOutput? {
     let seed = options.number(.seed, default: UInt64(1))
     let generator = HistoryGenerator(

@@ -25,7 +25,7 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
     }
   }
 
-  /// A generous step limit. The reference solution needs a few thousand steps at most.
+  /// A generous limit on search steps. The reference solution needs a few thousand at most.
   static var maxSteps: Int { 1_000_000 }
 
   /// Creates a check that runs `body` on each case, allowing a few seconds of CPU time per case.
@@ -66,7 +66,7 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
             }
             throw violation
           }
-          // Yielding starts a new job, which resets the time limit.
+          // The time limit applies per executor job, and yielding starts a new job.
           await Task.yield()
         }
       }

@@ -14,7 +14,7 @@ package enum ConsistencyOracle {
   /// Returns whether the history is linearizable.
   ///
   /// `LinearizabilityChecker` ignores the result of a delete, so a key with a successful delete
-  /// gets a second search.
+  /// is checked again with `order(of:where:)`.
   package static func isLinearizable(_ history: [ClientOperation]) -> Bool {
     LinearizabilityChecker.result(for: ClientHistory(history)) == .linearizable
       && Set(history.filter { $0.answer == .deleted(true) }.map(\.key)).allSatisfy { key in
@@ -89,8 +89,8 @@ package enum ConsistencyOracle {
   /// Returns whether every get reads at least the version that `guarantee` requires. Pass nil to
   /// check causal consistency.
   ///
-  /// Each operation can raise the minimum versions that its client must see, and each put carries
-  /// minimum versions for the clients that read it.
+  /// Tracks the minimum version of each key that each client must see. A put also carries minimum
+  /// versions, and any client that reads the put inherits them.
   package static func satisfies(
     _ guarantee: SessionGuarantee?, _ history: [ClientOperation]
   ) -> Bool {

@@ -36,7 +36,7 @@ package enum HistoryEnumerator {
       .flatMap { extend($0, toLength: count) }
   }
 
-  /// Returns a copy of the history for every combination of values that its gets could return.
+  /// Returns a copy of the history for every combination of results for its `get` operations.
   private static func withAllReadResults(_ operations: [ClientOperation]) -> [[ClientOperation]] {
     let values = [nil] + (0..<operations.count(where: \.isPut)).map { "\($0 + 1)" }
     return operations.reduce([[]]) { histories, next in
@@ -115,8 +115,8 @@ package enum HistoryEnumerator {
     [.put(1, "x", 1), .put(1, "y", 1), .put(1, "x", 2), .get(2, "x", 2), .get(2, "y", 0)],
   ].map { [].then($0) }
 
-  /// Two histories per session guarantee. In both, a client must see version 10 of x. It reads
-  /// version 10 in one history and version 9 in the other.
+  /// Two histories per session guarantee. The guarantee requires a client to see version 10 of x.
+  /// The client reads version 10 in one history and version 9 in the other.
   static let tenVersionHistories: [[ClientOperation]] = [10, 9].flatMap { version in
     [
       [.get(1, "x", version)],

@@ -61,7 +61,8 @@ extension ConsistencyChecks {
     ]
   }
 
-  /// Valid histories with deletes and swaps, each also reversed with new and with old timestamps.
+  /// Valid histories with deletes and swaps, plus two reversed copies of each: one with new
+  /// timestamps and one with the original timestamps.
   private static var mixedHistories: [History] {
     HistoryEnumerator.sampled(upTo: 3, clients: 1).flatMap { history in
       [history, [].then(history.reversed()), history.reversed()]

@@ -63,7 +63,7 @@ package struct SimulatedStore {
           case .linearizable, .sequential: replicas[replica].count == put
           case .causal: replicas[replica].isSuperset(of: causes[put])
           case .eventual: true
-          // The third replica is partitioned from the first client.
+          // Client 1's puts never reach the third replica.
           case .broken: replica != 2 || puts[put].client != 1
           }
         if canDeliver { replicas[replica].insert(put) }

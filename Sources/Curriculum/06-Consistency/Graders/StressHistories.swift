@@ -17,7 +17,7 @@ enum StressHistories {
       .then([.get(1, "x", isConsistent ? count * 3 : 1)])
   }
 
-  /// Two histories of twenty concurrent puts, followed by gets that read 1, 1 or 1, 2, 1.
+  /// Two histories of twenty concurrent puts. A client then reads [1, 1] or [1, 2, 1].
   static var highlyConcurrent: [[ClientOperation]] {
     [[1, 1], [1, 2, 1]].map { values in overlappingPuts(20).then(values.map { .get(1, "x", $0) }) }
   }
@@ -50,8 +50,8 @@ enum StressHistories {
       }
   }
 
-  /// Returns three concurrent puts per key, followed by one get per key. The nonlinearizable
-  /// version then reads a different value from the last key.
+  /// Returns three concurrent puts per key, followed by one get per key. If `isLinearizable` is
+  /// false, one more get reads a different value from the last key.
   static func manyKeys(_ count: Int, isLinearizable: Bool) -> [ClientOperation] {
     func key(_ number: Int) -> String { "k\(number % count + 1)" }
     let gets = (1...count).map { ClientOperation.get(1, key($0), $0) }

@@ -148,7 +148,7 @@ extension ConsistencyChecks {
 extension [ClientOperation] {
   /// Copies of the history that end with every client reading every key.
   ///
-  /// In the first copy, all final reads are up to date. In every other copy, one read is stale.
+  /// In the first copy, all final reads are up to date. In each remaining copy, one read is stale.
   var withFinalReads: [Self] {
     let keys = Set(map(\.key)).sorted()
     let gets = Set(map(\.client)).sorted().flatMap { client in

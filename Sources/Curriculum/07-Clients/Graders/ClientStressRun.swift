@@ -121,7 +121,7 @@ extension ClientStressRun {
     return nil
   }
 
-  /// A call that hangs, fails after recovery, or is still awaited after it has finished.
+  /// A call that hangs or fails after the cluster recovers, or a `firstAwaited` that lags behind.
   private var completionProblem: Problem? {
     if let number = stuckCall {
       return Problem(
@@ -161,9 +161,9 @@ extension ScriptedServers {
     }
   }
 
-  /// The first case in which a client sends a command that it has already stopped awaiting.
+  /// The first case in which a client's `firstAwaited` skips a command that it goes on to send.
   var firstAwaitedProblem: Problem? {
-    // Scan backward, tracking the lowest number that each client has yet to send.
+    // Scan backward, tracking the lowest sequence number that each client sends from here on.
     var lowestResent: [Int: Int] = [:]
     var offender: (command: NumberedCommand, number: Int)?
     for command in commands.reversed() {

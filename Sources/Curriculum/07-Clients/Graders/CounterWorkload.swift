@@ -25,7 +25,7 @@ struct CounterWorkload: Sendable {
     reader = makeClient(4)
   }
 
-  /// Increments the counter until `end`, and returns all clients' operations.
+  /// Increments the counter until the time `end`, and returns all clients' operations.
   func run(until end: Duration) async -> [ClientOperation] {
     await withTaskGroup { group in
       for (index, client) in clients.enumerated() {

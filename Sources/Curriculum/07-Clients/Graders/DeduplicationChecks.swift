@@ -79,7 +79,7 @@ extension ClientsChecks {
     }
   }
 
-  /// Creates a check that a machine's size doesn't grow with the number of requests.
+  /// Creates a check that a state machine's size doesn't grow with the number of requests.
   ///
   /// It allows several hundred extra values, because a solution may clean up only periodically.
   static func memoryCheck(
@@ -119,7 +119,7 @@ extension ClientsChecks {
     machineCheck(id, statement, calling: call) { check in
       for log in workload.logs where hasLateDuplicates.map({ $0 == log.hasLateDuplicate }) ?? true {
         try verifyLog(log, check, asRequests: hasLateDuplicates != nil)
-        // Run each log as its own job, because a single job could exceed the time limit.
+        // The time limit applies per executor job, so start a new job for each log.
         await Task.yield()
       }
     }
@@ -166,7 +166,7 @@ extension ClientsChecks {
         sawLateDuplicate = true
         continue
       }
-      // A get changes nothing, so it's fine to apply a duplicate again.
+      // A get changes nothing, so it's fine to execute a duplicate get.
       let isFresh = command.isGet && result == store.apply(command.operation)
       if result == expected || isFresh {
         facts.append(Fact(label, result.shortDescription + (cached == nil ? "" : " (duplicate)")))

@@ -34,7 +34,7 @@ extension ClientsChecks {
 extension ClusterHarness {
   typealias ClientCall = @Sendable (KeyValue.Operation) async -> KeyValue.Answer?
 
-  /// Sets x to 1 through `first`, whose response is lost, and meanwhile to 2 through `second`.
+  /// Client `first` sets x to 1, but its response is lost. Meanwhile, `second` sets x to 2.
   ///
   /// - Returns: The final value of x, which should be 2.
   func simulateLostResponse(

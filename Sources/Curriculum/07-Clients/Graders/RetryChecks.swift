@@ -238,7 +238,7 @@ extension ClientsChecks {
     _ otherResponse: @escaping @Sendable (_ leader: ServerID) -> Contracts.Outcome?
   ) -> Check {
     Check(id, statement) { check in
-      // Also try S4 through S8, so that the client has to take the server IDs from its list.
+      // Also try S4 through S8, to catch a client that assumes server IDs start at 1.
       for firstID in [1, 4] {
         try forEachServer(clusterSizes: firstID == 1 ? 1...5 : 5...5) { count, position in
           let leader = ServerID(position.number + firstID - 1)

@@ -27,7 +27,6 @@ final class ScriptedServers: ClientNetwork {
 
   var received: [ReceivedRequest] { log.withLock { $0 } }
 
-  /// A list of the servers that the client contacted, in order.
   var contactOrder: String {
     let names = received.map(\.server.description)
     if names.isEmpty { return "no server" }

@@ -110,7 +110,7 @@ extension ClientsChecks {
   }
 }
 
-/// A sequence of registrations and commands, for a machine with a given session limit.
+/// A sequence of registrations and commands, for a state machine with a given session limit.
 private struct AccessPattern {
   var capacity: Int
   /// Nil for a registration, or else the zero-based index of the client that sends a command.

@@ -9,7 +9,7 @@ final class SimulatedClientNetwork: ClientNetwork {
   private let cluster: Cluster
   /// The percentage of requests and responses that are dropped at random.
   private let lossPercent: Int
-  /// Additional responses to drop, numbered from 1. Only applied commands count.
+  /// Additional responses to drop, numbered from 1. Only `.applied` responses are counted.
   private let droppedResponses: Set<Int>
   private let state: Mutex<(rng: SeededGenerator, responseCount: Int)>
   /// How long a client waits for a server to respond.

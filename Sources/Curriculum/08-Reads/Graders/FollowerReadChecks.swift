@@ -15,7 +15,7 @@ extension ReadsChecks {
         let reply = harness.readIndexProbe
         await harness.run(for: .milliseconds(5))
         try check.expect(
-          reply, returned: false, "S1 is \(role), but it didn't promptly reject a ReadIndex.")
+          reply, returned: false, "S1, \(role), didn't promptly reject a ReadIndex request.")
       }
     }
 
@@ -54,7 +54,7 @@ extension ReadsChecks {
       "Once a follower has the entries, its read sees everything committed before the read started."
     ) { check in
       try check.runSeeds(15) { simulation in
-        // S2's commit index once the writes stop. Some ReadIndex requests may be sent after that.
+        // S2's final commit index, for ReadIndex requests that arrive after the writes stop.
         let finalCommitIndex = TaskResults<Int>()
         let servers = 3 + simulation.randomInt(below: 3)
         let harness = ServerHarness<State>(simulation, servers: servers) { message, _ in
@@ -111,7 +111,7 @@ extension ReadsChecks {
         await harness.run(until: .milliseconds(60))
         try check.expect(
           read, returned: .applied(.value("2")),
-          "S1 didn't wait for the leader's entry at index 2 and then return its value.",
+          "S1's read didn't return the value from the leader's entry at index 2.",
           history: "S1 had “put a 9” at index 2; S2's “put a 2” arrived 25 ms after the read index")
       }
     }
@@ -146,11 +146,11 @@ extension ReadsChecks {
     ) { check in
       for disruption in FollowerReadDisruption.allCases {
         let hasNewLeader = disruption != .noReply && disruption != .steppedDown
-        let isLate = disruption == .replacedBeforeReply
+        let isReplySlow = disruption == .replacedBeforeReply
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
             if disruption == .noReply || peer == 3 { return .unreachable() }
-            return .init(requestType: ReadIndex.self, after: .milliseconds(isLate ? 30 : 5)) {
+            return .init(requestType: ReadIndex.self, after: .milliseconds(isReplySlow ? 30 : 5)) {
               .init(term: $0.term, index: !hasNewLeader ? nil : $0.term == 1 ? 9 : 4)
             }
           }
@@ -202,7 +202,7 @@ extension ReadsChecks {
           let report = await harness.server.report
           try check.expect(
             report.currentTerm == 9 && report.role != .leader,
-            "S1 didn't step down to term 9 after receiving a ReadIndex "
+            "S1 wasn't a follower in term 9 after receiving a ReadIndex "
               + (isLeader ? "request" : "reply") + " from that term.", expected: "follower, term 9",
             actual: "\(report.role.rawValue), term \(report.currentTerm)")
         }

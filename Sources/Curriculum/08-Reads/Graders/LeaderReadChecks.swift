@@ -22,7 +22,7 @@ extension ReadsChecks {
         await harness.run(for: .milliseconds(5))
         try check.expect(
           [expected, .refused(leader: nil), .unknown].contains(read.result),
-          "S1 is \(role), but it didn't reject a read correctly.",
+          "S1, \(role), didn't promptly reject a read, or named the wrong leader.",
           expected: expected.shortDescription, actual: read.resultDescription)
       }
     }
@@ -51,7 +51,7 @@ extension ReadsChecks {
           await harness.run(until: .milliseconds(800))
           try check.expect(
             read, returned: .applied(.value("40")),
-            "S1 has just won, and its read didn't return the previous leader's last write.",
+            "A read on S1, a new leader, didn't return the previous leader's last write.",
             history: "the previous leader set a to 40; S1's peers reject its entries at first")
         }
       }
@@ -66,7 +66,7 @@ extension ReadsChecks {
           await harness.run(until: .milliseconds(800))
           try check.expect(
             read, returned: .applied(.value(value)),
-            "S1 has just won, and its read missed a command that may already be committed.",
+            "A read on S1, a new leader, missed a command that may already be committed.",
             history: "S1 has applied “put a 1” but not yet “\(lastOperation.command)”")
         }
       }
@@ -89,7 +89,7 @@ extension ReadsChecks {
         if case .refused(let hint) = read.result, hint != 1 { return }
         try check.expect(
           read.result == .unknown,
-          "S1 stepped down during a read, but didn't correctly reject the read within 600 ms.",
+          "S1 stepped down, but 600 ms later it hadn't correctly rejected a pending read.",
           [Fact("history", "S1's peers kept rejecting its entries; then S3 started term 5")],
           expected: "refused, without naming S1 as leader", actual: read.resultDescription)
       }
@@ -105,7 +105,7 @@ extension ReadsChecks {
         continue
       }
       throw check.violation(
-        "A read on S1, \(role), didn't return a current value.",
+        "A read on S1, \(role), didn't return an up-to-date value.",
         [Fact("history", "“put a \(minimum)” was committed before the read started")],
         expected: "a value of at least \(minimum)", actual: read.resultDescription)
     }

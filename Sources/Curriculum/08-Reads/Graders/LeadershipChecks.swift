@@ -5,7 +5,7 @@ internal import Simulator
 
 /// Step 8.3: a leader confirms its leadership with a quorum.
 extension ReadsChecks {
-  /// Starts a call that may succeed only if the server is still the leader.
+  /// Starts a call that must fail unless the server is still the leader.
   typealias LeadershipProbe = @Sendable (ServerHarness<State>) -> PendingCall<Bool>
 
   @Checks static var leadershipChecks: [Check] {
@@ -16,7 +16,7 @@ extension ReadsChecks {
       try forEachNonLeaderRole(check) { harness, role in
         let probe = harness.leadershipProbe
         await harness.run(for: .milliseconds(5))
-        try check.expect(probe, returned: false, "S1 is \(role), but didn't promptly return false.")
+        try check.expect(probe, returned: false, "S1, \(role), didn't promptly return false.")
       }
     }
 
@@ -40,8 +40,10 @@ extension ReadsChecks {
               await harness.run(until: .milliseconds(start + deadline))
               try check.expect(
                 probe, returned: true, "S1 didn't confirm its leadership within \(deadline) ms.",
-                history: "\(servers / 2) of \(servers - 1) peers reply in \(delay) ms"
-                  + (lostUntil > 0 ? ", after losing all messages for \(lostUntil) ms" : ""))
+                history: servers == 1
+                  ? "S1 has no peers, so it's a quorum by itself"
+                  : "S1 can reach \(servers / 2) of its peers, with a round trip of \(delay) ms"
+                    + (lostUntil > 0 ? "; all messages were lost until \(lostUntil) ms" : ""))
             }
           }
         }
@@ -83,7 +85,7 @@ extension ReadsChecks {
           try check.expect(
             probe, returned: true,
             "S1 didn't confirm its leadership within 130 ms, although a quorum replied.",
-            history: "in a cluster of \(servers), \(history)")
+            history: "in a \(servers)-server cluster, \(history)")
         }
       }
       for servers in 2...5 {

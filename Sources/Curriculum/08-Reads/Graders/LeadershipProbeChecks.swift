@@ -47,10 +47,10 @@ extension ReadsChecks {
     }
   }
 
-  /// Creates a check that a call succeeds only after a quorum replies to recent enough requests.
+  /// Creates a check that a call succeeds only after a quorum replies to fresh requests.
   ///
   /// - Parameters:
-  ///   - lease: How long before the call a request may have been sent.
+  ///   - lease: How long before the call a request still counts as fresh. Nil means not at all.
   ///   - requester: The peer that makes the call, which counts toward the quorum.
   static func freshQuorumCheck(
     _ id: String, _ call: String, lease: Duration? = nil, requester: ServerID? = nil,
@@ -87,7 +87,7 @@ extension ReadsChecks {
           let window = lease.map { "in the \(ResultFormatter.describe($0)) before" } ?? "after"
           try check.expect(
             probe.result != true || isQuorum,
-            "\(call) succeeded without a recent reply from a quorum of the \(servers) servers.",
+            "\(call) succeeded before a quorum of the \(servers) servers confirmed S1 as leader.",
             [
               Fact("history", "\(acknowledging.listed) replied to requests sent \(window) the call")
             ], expected: "still waiting", actual: probe.resultDescription)

@@ -19,7 +19,7 @@ extension ReadsChecks {
         let probe = harness.leadershipProbe
         await harness.run(until: .milliseconds(95))
         try check.expect(
-          probe, returned: false, "S1 stepped down, but didn't promptly return false.")
+          probe, returned: false, "S1 didn't promptly return false after stepping down.")
       }
     }
 
@@ -36,7 +36,7 @@ extension ReadsChecks {
         if probe.result == nil {
           todo("8.9 Leader leases", path: "Chapters/08-Reads/State.swift", line: 0)
         }
-        try check.expect(probe, returned: true, "S1 returned false 30 ms after its peers replied.")
+        try check.expect(probe, returned: true, "S1 returned false while its lease was valid.")
       }
     }
 

@@ -11,7 +11,7 @@ extension ReadsChecks {
     _ startProbe: @escaping @Sendable (ServerHarness<State>) async -> Void
   ) -> Check {
     Check(
-      id, "A read must not restart the election timer. Under steady reads, it would never fire.",
+      id, "Reads don't restart the election timer. Otherwise, a busy server never times out.",
       section: "dissertation, §6.2", call: call
     ) { check in
       for isLeader in [true, false] {
@@ -94,7 +94,7 @@ extension ReadsChecks {
         }
         await harness.run(until: .milliseconds(300))
         try check.expect(
-          term.result == 5, "S1 didn't reply with its own term to a ReadIndex request from term 2.",
+          term.result == 5, "S1's reply to a ReadIndex request from term 2 didn't carry term 5.",
           expected: "term 5", actual: term.result.map { "term \($0)" } ?? term.resultDescription)
       }
     }

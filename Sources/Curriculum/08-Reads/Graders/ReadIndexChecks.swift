@@ -6,7 +6,6 @@ internal import Simulator
 
 /// Steps 8.1 and 8.2: the no-op entry that begins a term, and the read index.
 extension ReadsChecks {
-  /// The state of a leader at one moment.
   private struct LeaderObservation: Sendable {
     let situation: String
     let clusterSize: Int

@@ -48,7 +48,7 @@ extension ReadsChecks {
         await harness.run(until: .milliseconds(75))
         let singleProbe = harness.leadershipProbe
         await harness.run(until: .milliseconds(98))
-        // By now, a round started by the call has finished, but the next regular heartbeat hasn't.
+        // If the call sent its own heartbeats, it's done. The next regular round isn't.
         let startsRoundImmediately = singleProbe.result == true
         let earlierCount = harness.network.sentRPCs.count
         var probes: [PendingCall<Bool>] = []

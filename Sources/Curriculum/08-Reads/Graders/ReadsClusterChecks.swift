@@ -129,7 +129,7 @@ extension ClusterHarness {
       if report?.role == .leader, report?.currentTerm == term { continue }
       throw Rule.staysLeader.violation(
         "\(leader) stepped down although a quorum was responding.",
-        [Fact("cluster size", "\(servers.count)")], expected: "leader, term \(term)",
+        expected: "leader, term \(term)",
         actual: report.map { "\($0.role.rawValue), term \($0.currentTerm)" } ?? "not running")
     }
   }

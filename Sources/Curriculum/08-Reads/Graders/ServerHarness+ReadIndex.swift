@@ -5,7 +5,7 @@ internal import Simulator
 
 /// Requests from peers and clients for step 8.6.
 extension ServerHarness where State: ReadsChapter {
-  /// Starts a ReadIndex request from S3. The result is true if S1 returns an index.
+  /// Starts a ReadIndex request from S3. The result is true if S1 returns a read index.
   var readIndexProbe: PendingCall<Bool> {
     PendingCall(
       self, "receive(ReadIndex(…))", describe: { $0 ? "an index" : "no index" },
@@ -14,7 +14,7 @@ extension ServerHarness where State: ReadsChapter {
       })
   }
 
-  /// Starts a ReadIndex request from S3. The result is true if S1's index may be stale.
+  /// Starts a ReadIndex request from S3. The result is true if S1's read index could be stale.
   ///
   /// If S1 has been reelected, an index from its new term is valid, because S1 may have reconfirmed
   /// its leadership.
@@ -29,7 +29,7 @@ extension ServerHarness where State: ReadsChapter {
       })
   }
 
-  /// Starts an `isStillLeader()` call, then delivers a request from S2 that may be long delayed.
+  /// Starts `isStillLeader()`, then delivers a ReadIndex that S2 could have sent before the call.
   var leadershipProbeWithDelayedRequest: PendingCall<Bool> {
     simulation.spawn {
       await wait(for: .milliseconds(2))

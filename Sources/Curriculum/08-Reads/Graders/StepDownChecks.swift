@@ -58,7 +58,7 @@ extension ReadsChecks {
       }
     }
 
-    Check("8.5.late-answers", "Replies from an earlier term don't count.") { check in
+    Check("8.5.late-answers", "Replies from an earlier term don't confirm leadership.") { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
           if simulation.now < .milliseconds(400) { return .heartbeat(success: true) }
