@@ -14,8 +14,8 @@ public final class LivePage: @unchecked Sendable {
   public enum Mode: Sendable {
     /// Servers that run as real processes. The page's state lists their status in `servers`.
     case cluster
-    /// A finished simulation that the page plays back. The page's state holds the latest `run`
-    /// number and whether the most recent simulation failed.
+    /// A finished simulation that the page plays back. The page's state holds the number of the
+    /// latest `run` and a flag that's set if the most recent simulation failed.
     case simulation
   }
 
@@ -107,12 +107,11 @@ public final class LivePage: @unchecked Sendable {
     }
   }
 
-  /// Serves a run's trace, in JSON Lines format, at `/trace`.
+  /// Serves a simulation's trace at `/trace`, in JSON Lines format.
   public func publish(trace: Data) {
     loop.execute { [self] in self.trace = String(decoding: trace, as: UTF8.self) }
   }
 
-  /// Closes every connection.
   public func stop() {
     loop.execute { [self] in port?.stop() }
     loop.stop()

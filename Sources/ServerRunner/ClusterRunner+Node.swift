@@ -77,7 +77,7 @@ extension ClusterRunner {
         print(#"{"ready":1,"client":"\#(client)","peer":"\#(peer)"}"#)
       }
     }
-    // Generic functions open the existential, because the hooks need the server's concrete type.
+    // These generic functions recover the server's concrete type for `Commands` and `Saving`.
     func makeDiskNode(_ type: (some DisksChapter).Type) throws -> RaftNode {
       try node(type, Commands(), Saving())
     }

@@ -55,7 +55,7 @@ import Tracing
       events: events)
   }
 
-  @Test func `the page opens at the violation`() async throws {
+  @Test func `the page opens at the invariant violation`() async throws {
     let notes = try await Browser.run(
       in: doubleVoteTrace,
       """

@@ -101,7 +101,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   }
 
   var onEnd: (() -> Void)?
-  /// Takes over the connection, and the bytes received so far, if the client speaks Redis.
+  /// Called if the client speaks Redis, to hand over the connection and the bytes received so far.
   ///
   /// This is nil if the port serves only HTTP or the client is already known to speak HTTP.
   var onRedisDetected: (([UInt8]) -> Void)?
@@ -161,7 +161,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   /// Dispatches the next request if it's complete and the previous one has been answered.
   private func processNextRequest() {
     if case .awaitingResponse = phase {
-      // Pipelining is allowed, but the buffer's size is limited.
+      // Buffer pipelined requests, but stop reading once they exceed `maxHeadSize`.
       connection.isReading = parser.bufferedByteCount <= HTTPParser.maxHeadSize
       return
     }

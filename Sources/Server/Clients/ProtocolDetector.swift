@@ -6,7 +6,7 @@
 struct ProtocolDetector {
   enum ClientProtocol { case http, redis }
 
-  /// The bytes received so far, minus leading empty lines, which both protocols ignore.
+  /// The bytes received so far. Leading empty lines are dropped, since both protocols ignore them.
   private(set) var bytes: [UInt8] = []
   /// Where the search for the end of the line resumes.
   private var scanOffset = 0

@@ -81,7 +81,7 @@ extension RaftNode {
     return fields + [("messages", .array(messages))]
   }
 
-  /// Returns up to `count` entries starting at `startIndex`, or the last entries if that's nil.
+  /// Returns up to `count` entries from `startIndex` on. With no `startIndex`, returns the newest.
   private static func entriesJSON(log: Log, count: Int?, startIndex: Int?) -> JSON {
     let count = count ?? (startIndex == nil ? 10 : maxStatusEntries)
     let lastIndex = log.lastIndex.number

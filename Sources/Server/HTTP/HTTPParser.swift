@@ -1,7 +1,7 @@
 /// An incremental parser for the subset of HTTP/1.1 that `curl` uses.
 ///
-/// However the input is split, the parser yields either requests or a single error. Size limits on
-/// the head and body bound its memory use. Pipelined requests are returned one at a time.
+/// The result doesn't depend on how the input is split into chunks. Size limits on the head and
+/// body bound the parser's memory use. Pipelined requests are returned one at a time.
 struct HTTPParser {
   /// The maximum combined size of the request line and headers.
   static let maxHeadSize = 16 << 10
@@ -34,7 +34,7 @@ struct HTTPParser {
     bytes.append(contentsOf: newBytes)
   }
 
-  /// Returns true once for each request whose client is waiting for "100 Continue".
+  /// Returns whether to send "100 Continue" now. The result is true at most once per request.
   mutating func takeContinueExpectation() -> Bool { exchange(&expectsContinue, with: false) }
 
   /// Returns the next request, or nil if it's incomplete.

@@ -1,5 +1,5 @@
 extension HTTPRequest {
-  /// Parses the request line and headers, rejecting a body longer than `bodyLimit` bytes.
+  /// Parses the request line and headers. Throws if Content-Length exceeds `bodyLimit`.
   init(head: ArraySlice<UInt8>, bodyLimit: Int) throws(HTTPResponse) {
     let lines = head.split(separator: 10).map { $0.last == 13 ? $0.dropLast() : $0 }
       .filter { !$0.isEmpty }

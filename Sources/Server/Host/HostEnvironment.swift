@@ -75,7 +75,7 @@ package final class HostEnvironment: Sendable {
       in: Int64(timeout.lowerBound) * 1_000_000...Int64(timeout.upperBound) * 1_000_000)
   }
 
-  /// Logs at most one message per topic per second, so a recurring error can't flood the log.
+  /// Logs at most one message per topic per second, so a recurring error can't flood the output.
   func logThrottled(_ topic: String, _ message: String) {
     let now = MonotonicClock.nanoseconds
     let shouldLog = lastLogTimes.withLock { times in

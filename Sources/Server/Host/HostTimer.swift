@@ -6,8 +6,8 @@ internal import Tracing
 
 /// A server timer that runs on the real clock.
 ///
-/// Restarting, stopping, or firing the timer starts a new generation. An expiration takes effect
-/// only if its generation is still current when it reaches the server.
+/// Each call to `restart`, `stop`, or `fire` starts a new generation. An expiration is ignored if
+/// the generation changes before the expiration reaches the server's actor.
 final class HostTimer: RestartableTimer {
   typealias ExpiryHandler = @Sendable (HostTimer, _ generation: Int) -> Void
 
@@ -16,7 +16,7 @@ final class HostTimer: RestartableTimer {
     var deadline: Int64?
     /// The full duration in nanoseconds.
     var period: Int64 = 0
-    /// The time of the next expiration check. Many restarts can share one scheduled check.
+    /// When `checkExpiry` runs next. Many calls to `restart` can share one scheduled check.
     var nextCheck = Int64.max
 
     /// Cancels the pending expiration and returns the new generation.
@@ -91,7 +91,7 @@ final class HostTimer: RestartableTimer {
   private func checkExpiry(scheduledFor time: Int64) {
     let now = MonotonicClock.nanoseconds
     let (expiredGeneration, nextCheck) = state.withLock { state -> (Int?, Int64?) in
-      // A restart may have scheduled an earlier check, which supersedes this one.
+      // `restart` may have scheduled an earlier check, which supersedes this one.
       guard state.nextCheck == time else { return (nil, nil) }
       state.nextCheck = .max
       guard let due = state.deadline else { return (nil, nil) }

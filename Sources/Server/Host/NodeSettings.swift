@@ -12,7 +12,7 @@ public struct NodeSettings: Sendable {
   }
 
   public let id: ServerID
-  /// Every server, including this one and any that may join later.
+  /// Every server, including this one and any that might join later.
   public let servers: [ServerID: Addresses]
   /// The servers in the initial configuration.
   public var founders: [ServerID]
@@ -24,16 +24,16 @@ public struct NodeSettings: Sendable {
   public var electionTimeout = 300...600
   /// The time between heartbeats in milliseconds.
   public var heartbeatInterval = 75
-  /// Whether other machines may reach this server.
+  /// Whether other machines are allowed to connect to this server.
   public var allowsRemoteAccess = false
-  /// Whether the server logs each time it becomes a candidate, leader, or follower.
+  /// Whether the server prints a line each time it becomes a candidate, leader, or follower.
   public var logsRoleChanges = false
   /// Whether the `/faults/` routes are enabled.
   public var allowsFaultInjection = false
   /// Whether a server that manages its own files loses unsynced writes when it restarts.
   public var simulatesPowerFailures = false
 
-  /// The trace file, which is overwritten, and the `MonotonicClock` reading to use as time 0.
+  /// The trace file to create or overwrite, and the `MonotonicClock` reading to use as time 0.
   /// If `start` is nil, time 0 is when the server starts.
   public var trace: (file: URL, start: Int64?)?
 
@@ -55,46 +55,46 @@ public struct NodeSettings: Sendable {
 
 /// A server's timeouts, in nanoseconds, and its resource limits.
 package struct NodeLimits: Sendable {
-  /// How long an RPC waits for its reply. This exceeds the election timeout so that replies from
-  /// past elections still arrive.
+  /// How long an RPC waits for its reply. This exceeds the election timeout so that the server
+  /// still sees late replies from earlier elections.
   var replyTimeout: Int64 = 1_000_000_000
   /// The initial and maximum delay before reconnecting.
   var backoff: ClosedRange<Int64> = 10_000_000...1_000_000_000
   /// The time limit for opening a connection and exchanging the hello message.
   var handshakeTimeout: Int64 = 3_000_000_000
-  /// How long the other side may leave pending output unread.
+  /// How long the other side can go without reading pending output before it's disconnected.
   var stallTimeout: Int64 = 5_000_000_000
-  /// How many bytes may be buffered for a slow peer before messages to it are dropped.
+  /// The maximum number of bytes buffered for a slow peer. Further messages to it are dropped.
   package var maxUnsentBytes = 4 << 20
-  /// How many requests from one peer may be in flight.
+  /// The maximum number of in-flight requests from one peer.
   var maxInboundRequests = 64
-  /// How many connections may be in the middle of a handshake.
+  /// The maximum number of connections that haven't finished their handshake.
   var maxPendingHandshakes = 32
-  /// How many RPCs to one peer may be awaiting a reply.
+  /// The maximum number of RPCs awaiting a reply from one peer.
   var maxPendingRPCs = 4_096
 
   package var maxClients = 4_096
-  /// How long a client waits before it's told that the outcome is unknown. Many Redis clients retry
-  /// on their own after five seconds.
+  /// How long a client waits before it's told that the outcome is unknown. This must stay below
+  /// five seconds, when many Redis clients retry on their own.
   package var responseTimeout: Int64 = 4_000_000_000
   /// The response timeout for a server without a quorum, whose entries won't commit any time soon.
-  /// Some clients retry after two seconds.
+  /// This must stay below two seconds, when some clients retry.
   var isolatedResponseTimeout: Int64 = 1_400_000_000
-  /// How long a peer may be disconnected or silent before it counts as unreachable.
+  /// How long a peer must be disconnected or silent to count as unreachable.
   var unreachableTimeout: Int64 = 1_000_000_000
   /// How long a rejected command waits for a new leader.
   var leaderWaitTimeout: Int64 = 1_500_000_000
   /// The rate limit for blind redirects, which point to a server that might not know the leader.
   var maxBlindRedirectsPerSecond = 100
-  /// How long a client may take to finish sending a request.
+  /// The time limit for a client to finish sending a request.
   var requestTimeout: Int64 = 10_000_000_000
-  /// How long a client connection may stay idle.
+  /// How long a client connection can stay idle before it's closed.
   var idleTimeout: Int64 = 300_000_000_000
-  /// How many commands may await their outcome, including those whose clients have given up.
+  /// The maximum number of commands awaiting an outcome, even if their clients have given up.
   var maxPendingCommands = 65_536
-  /// How many commands one client may have in flight. Further commands wait in the socket's buffer.
+  /// The maximum number of in-flight commands per client. The rest wait in the socket's buffer.
   var maxPipelineDepth = 256
-  /// How many commands all clients together may have in flight.
+  /// The maximum number of in-flight commands across all clients.
   var maxCommandsInFlight = 2_048
   package var maxBodySize = HTTPParser.maxBodySize
 

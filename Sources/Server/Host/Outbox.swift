@@ -15,9 +15,9 @@ final class Outbox: Sendable {
   private let loop: EventLoop
   private let storage: NodeStorage
   private let tracer: NodeTracer?
+  /// Called if the disk fails. Nothing is sent after that.
   private let onFailure: @Sendable (any Error) -> Void
 
-  /// - Parameter onFailure: Called if the disk fails. Nothing is sent after that.
   init(
     _ loop: EventLoop, _ storage: NodeStorage, _ tracer: NodeTracer?,
     onFailure: @escaping @Sendable (any Error) -> Void

@@ -19,13 +19,13 @@ package final class RaftNode: @unchecked Sendable {
   /// Nil once the server has stopped.
   private(set) var clientPort: ClientPort?
   var pendingCommandCount = 0
-  /// Commands that never entered the log and are waiting for a redirect, oldest first.
+  /// Commands that never entered the Raft log and are waiting for a redirect, oldest first.
   var rejectedCommands: [RejectedCommand] = []
   var isPollingForLeader = false
   /// The number of blind redirects in the current rate-limiting window, and the window's start.
   var blindRedirects: (since: Int64, count: Int) = (0, 0)
   var configurationTracker: ConfigurationTracker
-  /// When this server last knew of a leader. Updated only if the configuration can change.
+  /// When this server last knew of a leader. Updated only if it supports membership changes.
   private(set) var lastLeaderSeenTime = MonotonicClock.nanoseconds
 
   var settings: NodeSettings { environment.settings }
@@ -86,7 +86,8 @@ package final class RaftNode: @unchecked Sendable {
   /// Enforces the timeouts of all connections.
   private func sweep() {
     let now = MonotonicClock.nanoseconds
-    // Require two sweeps in a row: if this process was paused, replies may be waiting to be read.
+    // Trust `hasLostQuorum` only after two sweeps in a row. If this process was paused, the peers'
+    // replies might be waiting to be read.
     let hadLostQuorum = peers.hasLostQuorum
     if host.supportsMembershipChanges { host.fetchReport { [self] in updateMembership($0) } }
     peers.sweep(now)

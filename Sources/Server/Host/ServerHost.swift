@@ -10,9 +10,8 @@ protocol AnyServerHost: AnyObject, Sendable {
   ///
   /// Don't deliver any request until `completion` has been called on the event loop's thread.
   func start(then completion: @escaping @Sendable () -> Void)
-  /// Runs the handler for a peer's request, persists the state, and passes on the reply.
-  ///
-  /// `completion` runs on the event loop's thread.
+  /// Runs the handler for a peer's request, persists the state, and then calls `completion` with
+  /// the reply on the event loop's thread.
   func deliver(
     _ request: AnyMessage, requestID: Int, from peer: ServerID,
     then completion: @escaping @Sendable (AnyMessage) -> Void)
@@ -27,7 +26,7 @@ protocol AnyServerHost: AnyObject, Sendable {
   var supportsMembershipChanges: Bool { get }
   /// Submits a command and calls `completion` once its outcome is durable.
   ///
-  /// - Parameter bypassingLog: Whether the command may execute without a log entry.
+  /// - Parameter bypassingLog: Whether the command is allowed to execute without a log entry.
   func submit(
     _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void)
   var electionTimer: HostTimer { get }
@@ -37,9 +36,9 @@ protocol AnyServerHost: AnyObject, Sendable {
 
 /// Drives a `RaftServer`, delivering its messages, timers, and commands.
 ///
-/// Each event is a task that prefers the event loop, so handlers normally run on the loop's thread.
-/// The server is an actor and may safely use other threads too. The host's own mutable state is
-/// confined to the loop's thread. Code that doesn't need the server's type lives elsewhere.
+/// Each event runs in a task whose preferred executor is the event loop, so handlers normally run
+/// on the loop's thread. The server is an actor, so other threads are safe too. The host's own
+/// mutable state is confined to the loop's thread.
 final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   private let server: Server
   private let loop: EventLoop
@@ -86,8 +85,8 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
         founders: founders, clock: environment.clock))
     host.withLock { $0 = self }
     if let commits = commands?.commits(server) {
-      // Clients get their responses from `submit`, so nothing needs the commit stream. Cancel its
-      // consumer so that the stream buffers nothing, even when a restart reapplies the whole log.
+      // Clients get their responses from `submit`, so nothing needs the commit stream. Cancel it,
+      // or it would buffer every commit, including the whole log after the server restarts.
       Task(executorPreference: loop) { for await _ in commits {} }.cancel()
     }
   }
@@ -146,7 +145,6 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     }
   }
 
-  /// Runs the server's timeout method for an expired timer.
   private func handleExpiry(_ timer: HostTimer, generation: Int) {
     Task(executorPreference: loop) { [self] in
       await server.elapse(timer.kind) { server in
@@ -160,7 +158,8 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   func triggerElection(then completion: @escaping @Sendable (Bool) -> Void) {
     Task(executorPreference: loop) { [self] in
       await server.elapse(.election) { server in
-        // Expire the timer on the server's actor, or a queued heartbeat could restart it first.
+        // Expire the timer while on the server's actor. Otherwise, a queued heartbeat could run
+        // first and restart the timer.
         let wasRunning = electionTimer.expireEarly()
         if wasRunning { traceExpiry(.election, server: server) }
         outbox.send(afterPersisting: server.report.persistent) { completion(wasRunning) }
@@ -178,7 +177,6 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     }
   }
 
-  /// Persists the server's state and then sends the RPC.
   private func dispatch(_ rpc: PendingRPC) async {
     await server.visit { server in
       tracer?.observe(server.report)
@@ -230,7 +228,7 @@ extension ServerHost {
 }
 
 extension RaftServer {
-  /// Routes a request to its handler, which may persist state itself.
+  /// Routes a request to its handler. Some handlers persist the server's state themselves.
   ///
   /// If there's a reply, `completion` receives it before anything else can run on the actor.
   fileprivate func handleRequest(

@@ -4,7 +4,7 @@ internal import Raft
 struct ConfigurationTracker {
   private let founders: [ServerID]
   private(set) var servers: [ServerID]
-  /// The last entry that has been read.
+  /// The last log entry that `update` has scanned.
   private var lastScanned: (index: LogIndex, term: Term) = (0, 0)
 
   init(founders: [ServerID]) {

@@ -7,7 +7,7 @@ internal import Tracing
 /// A connection that another program opened to the peer port. Use only on the event loop's thread.
 final class IncomingLink: @unchecked Sendable {
   var onHello: ((Hello) -> Void)?
-  /// Called when the connection closes. The argument describes any protocol violation.
+  /// Called when the connection closes, with a description of the protocol violation, if any.
   var onEnd: ((String?) -> Void)?
   /// The server at the other end, once its hello has been accepted.
   private(set) var peer: ServerID?
@@ -53,7 +53,7 @@ final class IncomingLink: @unchecked Sendable {
     notifyClosed(nil)
   }
 
-  /// Closes the connection silently to simulate a network partition.
+  /// Closes the connection without sending a reason, to simulate a network partition.
   func partition() {
     isPartitioned = true
     close()
@@ -86,14 +86,14 @@ final class IncomingLink: @unchecked Sendable {
     processMessages()
   }
 
-  /// Whether another request may be in flight.
+  /// Whether there's room for another in-flight request.
   ///
-  /// If a snapshot is slow to install, the leader resends it. Duplicates must not exhaust memory.
+  /// A leader resends a snapshot that's slow to install, so without a limit, the copies could
+  /// exhaust memory.
   private var hasCapacity: Bool {
     inFlight.count < limits.maxInboundRequests && inFlight.bytes < PeerMessage.maxSize
   }
 
-  /// Handles buffered messages while there's capacity for them.
   private func processMessages() {
     do {
       var bufferedCount = reader.bufferedByteCount

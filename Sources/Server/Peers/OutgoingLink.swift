@@ -28,10 +28,10 @@ final class OutgoingLink: @unchecked Sendable {
   private var pendingRPCs: [Int: PendingRPC] = [:]
   /// The request ID of the snapshot in flight.
   ///
-  /// A leader may resend its snapshot with every heartbeat, and each copy can be as large as the
-  /// store. Until the reply arrives, further snapshots are replaced by heartbeats.
+  /// A leader might resend its snapshot with every heartbeat, and each copy can be as large as the
+  /// store. Until the reply arrives, this link sends a heartbeat in place of each further copy.
   private var snapshotInFlight: Int?
-  /// When the peer disconnected or stopped replying, or nil if it's reachable.
+  /// When the peer disconnected or this link began waiting for a reply, or nil if neither applies.
   private var unreachableSince: Int64? = MonotonicClock.nanoseconds
   /// Whether connections are refused, which means that the peer is down rather than partitioned.
   private(set) var isDown = false
@@ -70,8 +70,8 @@ final class OutgoingLink: @unchecked Sendable {
     let isDuplicateSnapshot = snapshotInFlight != nil && rpc.request.base is InstallSnapshot
     let loss = transmit(rpc.request, requestID: requestID)
     environment.traffic.recordSent(rpc.request, requestID, to: peer, loss)
-    // Send a heartbeat that matches any log instead. Otherwise, the follower's election timer
-    // could fire while it's installing the snapshot.
+    // Replace the dropped snapshot with an empty heartbeat, which passes any consistency check.
+    // Otherwise, the follower's election timer could fire while it installs the first copy.
     if isDuplicateSnapshot, let leader = rpc.request.sender {
       let heartbeat = AppendEntries(term: rpc.request.term, leaderID: leader)
       sendRPC(PendingRPC(AnyMessage(heartbeat), peer: peer))

@@ -7,7 +7,7 @@ final class PeerConnections: @unchecked Sendable {
   private let listener: Listener
   private let outgoingLinks: [ServerID: OutgoingLink]
   private var incomingLinks: [ObjectIdentifier: IncomingLink] = [:]
-  /// Whether this server has been unable to reach a quorum for a while.
+  /// Whether this server has been unable to reach a quorum for at least `unreachableTimeout`.
   ///
   /// Without a quorum, it can't commit or win an election, and another server may be the leader.
   private(set) var hasLostQuorum = false
@@ -42,8 +42,8 @@ final class PeerConnections: @unchecked Sendable {
 
   /// The peers to redirect clients to when this server doesn't know the leader.
   ///
-  /// A server without a quorum prefers the members across the partition. If no member qualifies,
-  /// the configuration may be out of date, so the server falls back on connected nonmembers.
+  /// With a quorum, these are the connected members. Without one, they're the members across the
+  /// partition. If there are none, `members` might be stale, so connected nonmembers are used.
   var redirectCandidates: [ServerID] {
     let connected = outgoingLinks.keys.filter(isConnected).sorted()
     let unreachable = members.filter {
@@ -102,7 +102,6 @@ final class PeerConnections: @unchecked Sendable {
     link.start()
   }
 
-  /// Accepts a hello from a peer in this cluster, or rejects the hello and gives a reason.
   private func handleHello(_ link: IncomingLink, _ hello: Hello) {
     if let reason = rejectionReason(for: hello) { return link.reject(reason) }
     // During a partition, act as if the network lost the hello.

@@ -26,7 +26,7 @@ final class SendQueue: @unchecked Sendable {
       connection.send(frame)
       return true
     }
-    // Don't count the new frame, because a single snapshot may exceed the limit.
+    // Don't count the new frame, or a snapshot larger than the limit could never be sent.
     guard delayedBytes <= environment.limits.maxUnsentBytes,
       delayedFrames.count < environment.limits.maxPendingRPCs
     else { return false }
@@ -41,7 +41,7 @@ final class SendQueue: @unchecked Sendable {
     return true
   }
 
-  /// Sends the delayed frames that are due by `time`, or all of them by default.
+  /// Sends the delayed frames that are due by `time`. By default, sends all of them.
   func flushDelayed(until time: Int64 = .max) {
     let count = delayedFrames.prefix { $0.due <= time }.count
     for (_, frame) in delayedFrames.prefix(count) {

@@ -28,9 +28,9 @@ final class TrafficRecorder: @unchecked Sendable {
   private(set) var lastSequence: Int
   private var recentMessages: [SentMessage] = []
 
-  /// - Parameter start: The server's start time in nanoseconds. Both counters are derived from it,
-  ///   so they keep increasing across restarts as long as the server sends fewer than 100,000
-  ///   messages per second.
+  /// - Parameter start: The server's start time in nanoseconds. It seeds `lastRequestID` and
+  ///   `lastSequence`, so both keep increasing across server restarts as long as the server sends
+  ///   fewer than 100,000 messages per second.
   init(server id: ServerID, tracer: NodeTracer? = nil, startTime start: Int64) {
     self.id = id
     self.tracer = tracer
@@ -85,7 +85,7 @@ final class TrafficRecorder: @unchecked Sendable {
     if recentMessages.count < Self.capacity {
       recentMessages.append(message)
     } else {
-      // The sequence starts at a multiple of `capacity`, so this overwrites the oldest message.
+      // `lastSequence` starts at a multiple of `capacity`, so this overwrites the oldest message.
       recentMessages[(lastSequence - 1) % Self.capacity] = message
     }
   }

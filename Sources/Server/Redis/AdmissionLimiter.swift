@@ -6,7 +6,7 @@
 /// The limit is soft: an admitted client submits everything it has buffered, while the others wait
 /// their turn. Use only on the event loop's thread.
 final class AdmissionLimiter {
-  /// The limit on bytes in flight, which is about what fits in one message.
+  /// The limit on bytes in flight, which is about what fits in one AppendEntries request.
   private static let maxBytes = 1 << 20
 
   private let maxCount: Int
@@ -17,7 +17,7 @@ final class AdmissionLimiter {
 
   init(maxCount: Int) { self.maxCount = maxCount }
 
-  /// Whether there's capacity for another client and no waiting client would be skipped.
+  /// Whether there's capacity for another client, and admitting it wouldn't skip a waiting client.
   var canAdmit: Bool {
     commandsInFlight < maxCount && !isAtByteLimit && (waitingClients.isEmpty || isAdmitting)
   }

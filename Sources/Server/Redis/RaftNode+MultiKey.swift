@@ -3,7 +3,7 @@ internal import Contracts
 extension RaftNode {
   /// Submits one operation per key and responds with the number of keys that existed.
   ///
-  /// Unlike in Redis, the command isn't atomic: another client may see a partial result.
+  /// Unlike in Redis, the command isn't atomic: another client might see a partial result.
   func submitForEachKey(
     _ call: RedisCommand.Call, _ operation: (_ key: String) -> KeyValue.Operation
   ) throws(RedisValue) {

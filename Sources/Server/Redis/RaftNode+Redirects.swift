@@ -2,7 +2,7 @@ internal import Networking
 internal import Platform
 internal import Raft
 
-/// A command that never entered the log and whose client is waiting to be redirected.
+/// A command that never entered the Raft log. Its client is waiting to be redirected.
 struct RejectedCommand {
   let call: RedisCommand.Call
   /// When to give up and tell the client that there's no leader.
@@ -12,10 +12,10 @@ struct RejectedCommand {
 }
 
 extension RaftNode {
-  /// Returns the leader that `report` names, or nil if that information may be stale.
+  /// Returns `report.leader`, or nil if that value might be stale.
   ///
-  /// A follower keeps reporting a dead leader until its election timer fires, and a leader without
-  /// a quorum may not know that it has been replaced.
+  /// A follower keeps reporting a dead leader until the follower's election timer fires, and a
+  /// leader without a quorum might not know that it has been replaced.
   func reachableLeader(in report: ServerReport) -> ServerID? {
     guard let leader = report.leader else { return nil }
     let isReachable = leader == settings.id ? !peers.hasLostQuorum : peers.isConnected(to: leader)
@@ -50,10 +50,10 @@ extension RaftNode {
     }
   }
 
-  /// The redirect target to use if this server is in a minority or may have been removed.
+  /// Where to send clients if this server is in a minority or might have been removed.
   ///
-  /// All clients follow redirects, but only some try another server on their own. Blind redirects
-  /// are rate limited, or clients would be redirected forever if neither side had a quorum.
+  /// All clients follow redirects, but only some try another server on their own. The rate limit
+  /// keeps clients from being redirected forever when neither side of a partition has a quorum.
   private var blindRedirectTarget: ServerID? {
     let now = MonotonicClock.nanoseconds
     let mayBeRemoved =
@@ -64,7 +64,7 @@ extension RaftNode {
     return blindRedirects.count > limits.maxBlindRedirectsPerSecond ? nil : server
   }
 
-  /// A server that might know the leader. It changes every second in case a server is down.
+  /// A server that might know the leader. The choice rotates every second, in case one is down.
   var redirectCandidate: ServerID? {
     let candidates = peers.redirectCandidates.filter { settings.clientAddress(of: $0) != nil }
     let second = Int(MonotonicClock.nanoseconds / 1_000_000_000)

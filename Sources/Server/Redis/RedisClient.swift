@@ -15,9 +15,9 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     var version: Int
     /// The total size of the arguments in bytes.
     let size: Int
-    /// Whether the command may modify the store. A read-only command can be retried on any server.
+    /// Whether the command might modify the store. If not, it's safe to retry on any server.
     var mayWrite = false
-    /// The command's arguments, which are cleared when it's retried.
+    /// The command's arguments. A retry clears them, so that the command is retried only once.
     var arguments: [[UInt8]]
     var response: RedisValue?
   }
@@ -86,12 +86,12 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     processCommands()
   }
 
-  /// Marks the command being dispatched as one that may modify the store.
+  /// Marks the command being dispatched as one that might modify the store.
   func markAsWrite() { pipeline[pipeline.count - 1].mayWrite = true }
 
   func closeWhenDrained() { isClosing = true }
 
-  /// Returns whether the current read may bypass the log. If it may, later commands wait for it.
+  /// Returns whether the current read can bypass the Raft log. If so, later commands wait for it.
   ///
   /// Only the log keeps a client's commands in order, so a read can bypass it only when it's the
   /// client's sole command in flight.
@@ -213,7 +213,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
 extension RedisValue {
   /// Returns the error for a write whose outcome is unknown.
   ///
-  /// Clients retry on the standard error codes, which could apply the write twice, so avoid them.
+  /// It uses a custom code because clients retry on the standard ones and could write twice.
   static func unknown(_ reason: String) -> RedisValue {
     .error("UNKNOWN \(reason). The command may or may not take effect.")
   }

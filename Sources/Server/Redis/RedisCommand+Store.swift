@@ -70,7 +70,7 @@ extension RaftNode {
         "ERR Chapter \(chapter) servers only elect a leader. The store is added in chapter 4.")
     }
     try checkCapacity()
-    // Without a quorum, a new entry won't commit any time soon and may be lost.
+    // Without a quorum, a new entry won't commit any time soon and might be overwritten.
     guard !peers.hasLostQuorum else { return redirect(call) }
     if !isRead { call.client.markAsWrite() }
     pendingCommandCount += 1

@@ -17,8 +17,8 @@ extension RedisReader {
 
   /// Returns the arguments of the next command, or nil if it's incomplete.
   ///
-  /// A command is either an array of bulk strings or an inline command typed by hand. As in Redis,
-  /// empty commands are skipped, because `redis-cli --pipe` ends its input with an empty line.
+  /// A command is either an array of bulk strings or an inline command typed by hand. Like Redis,
+  /// this skips empty commands, because `redis-cli --pipe` ends its input with an empty line.
   ///
   /// - Throws: If the input is malformed. The reader can't recover, so close the connection.
   package mutating func nextCommand() throws(MalformedDataError) -> [[UInt8]]? {

@@ -3,8 +3,8 @@ internal import Contracts
 extension RedisReader {
   /// Splits an inline command into its whitespace-separated arguments.
   ///
-  /// Quoting follows Redis's `sdssplitargs`, which is also how `redis-cli` prints values. Double
-  /// quotes allow escapes, as in "a \"b\"\n\x00". In single quotes, a backslash is literal.
+  /// Quoting follows Redis's `sdssplitargs`, so values printed by `redis-cli` can be pasted in.
+  /// Double quotes allow escapes, as in "a \"b\"\n\x00". In single quotes, the only escape is `\'`.
   static func inlineArguments(in line: ArraySlice<UInt8>) throws(MalformedDataError) -> [[UInt8]] {
     var arguments: [[UInt8]] = []
     var rest = line.drop(while: isWhitespace)

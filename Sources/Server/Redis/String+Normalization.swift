@@ -42,7 +42,7 @@ extension String {
     text.precomposedStringWithCanonicalMapping.utf8.elementsEqual(text.utf8)
   }
 
-  /// Returns whether normalization never changes a scalar, which is true of most letters.
+  /// Returns whether normalization is known to leave `scalar` unchanged, as it does most letters.
   private static func isStable(_ scalar: Unicode.Scalar) -> Bool {
     switch scalar.value {
     // Latin, Greek, Cyrillic, and Latin Extended Additional (used for Vietnamese).

@@ -7,7 +7,8 @@ internal import Synchronization
 ///
 /// A single worker thread performs the operations in call order. Only that thread accesses `files`
 /// and `journal`. After a failure, the disk's contents are unknown, so every later operation fails
-/// too. Callers await their operations, so the host's own limits also bound the queue.
+/// too. The worker's queue needs no limit of its own: each caller awaits its operation, and the
+/// host limits the number of callers.
 final class DiskFolder: DataFolder, @unchecked Sendable {
   /// The maximum number of files. All of them are kept open.
   static let maxFileCount = 64
@@ -28,13 +29,13 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
   private let journal: UnsyncedWriteJournal?
   private let state = Mutex(State())
   private let onFailure: @Sendable (any Error) -> Void
-  /// Whether the server should rewrite its log at startup, regardless of the log's size.
+  /// Whether the server should rewrite its write-ahead log at startup, even if the file is small.
   let forcesRewrite: Bool
 
   /// Opens and locks the folder for the server that `owner` identifies.
   ///
   /// - Parameters:
-  ///   - onDataLoss: If not nil, enables simulated power failures and is called when data is lost.
+  ///   - onDataLoss: If not nil, enables simulated power failures. Called when one discards data.
   ///   - onFailure: Called with the first failure, on any thread.
   /// - Throws: `StorageError` if the folder is in use or belongs to another server, or
   ///   `SystemError` for any other failure.
@@ -79,7 +80,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     if isFirstFailure { onFailure(addingFilePath(error)) }
   }
 
-  /// Adds the file's path to an error from the server's code, which doesn't know the path.
+  /// Adds the last-read file's path to an error thrown by the learner's code, which lacks the path.
   private func addingFilePath(_ error: any Error) -> any Error {
     guard let path = state.withLock({ $0.lastRead?.path }) else { return error }
     return switch error {
@@ -90,9 +91,9 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     }
   }
 
-  /// Makes every later fsync hang, so that a power failure can interrupt an fsync.
+  /// Makes every later fsync hang, so that a simulated power failure can interrupt one.
   ///
-  /// Anything that the server sends in the meantime isn't backed by durable state.
+  /// This exposes a server that sends messages before its state is durable.
   func blockSyncs() { state.withLock { $0.areSyncsBlocked = true } }
 
   // MARK: - DataFolder

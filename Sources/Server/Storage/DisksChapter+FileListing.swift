@@ -6,7 +6,7 @@ internal import Simulator
 internal import Tracing
 
 extension DisksChapter {
-  /// Describes each record in a server's files, using the server's own code to parse them.
+  /// Describes each record in a server's files, using the learner's code to parse them.
   ///
   /// - Returns: Whether every file could be read to the end.
   package static func listFiles(in folder: URL, _ output: @Sendable (String) -> Void) async throws
@@ -21,7 +21,7 @@ extension DisksChapter {
     var isIntact = true
     let names = try FileManager.default.contentsOfDirectory(atPath: folder.path)
     let snapshotServer = server as? any SnapshotsChapter
-    // A compacted log can be read only after its snapshot. Any error shows up in the listing below.
+    // Open first to load the snapshot, which a compacted log needs. The listing reports any error.
     if snapshotServer != nil { try? await server.open() }
     for name in names.sorted() where !name.hasPrefix(".") {
       let bytes = try await readOnlyFolder.read(name) ?? []

@@ -66,7 +66,7 @@ struct DiskStatistics: Hashable, Sendable {
 }
 
 extension PersistentState {
-  /// How many bytes of obsolete changes a file may hold before it's rewritten.
+  /// The maximum size of the obsolete changes in a file. Beyond this, the file can be rewritten.
   private static let maxObsoleteBytes = 4 << 20
 
   /// Returns whether a file of this size would shrink substantially if it held only this state.

@@ -5,7 +5,7 @@ internal import Platform
 package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Another process has locked the folder.
   case inUse(folder: String)
-  /// The file doesn't start with a log header.
+  /// The file doesn't start with a write-ahead log header.
   case notALog(file: String)
   case unknownVersion(file: String, version: UInt32)
   /// The log or folder belongs to another server, or to another chapter.
@@ -21,7 +21,7 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
 
   /// The folder contains a file that this kind of server didn't create.
   case foreignFile(file: String, opener: String)
-  /// The server's own code rejected the file's contents.
+  /// The learner's code rejected the file's contents.
   case unusable(file: String, reason: String)
   case missing(file: String)
   case invalidFileName(String)

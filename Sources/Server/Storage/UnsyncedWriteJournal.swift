@@ -8,26 +8,27 @@ internal import Platform
 /// restarts, the folder is rolled back accordingly. This class isn't thread-safe.
 final class UnsyncedWriteJournal {
   private struct Record: Codable {
-    /// How many times the server has started.
     var starts = 0
     /// The durable length of each file, keyed by inode.
     var synced: [Int: Int] = [:]
-    /// Maps each name changed since the folder's last fsync to whether its old file has a backup.
+    /// The file names created or replaced since the folder's last fsync. The value is true if the
+    /// old file was backed up.
     var changedNames: [String: Bool] = [:]
 
     private enum CodingKeys: String, CodingKey {
-      case starts, synced
+      case starts = "starts"
+      case synced = "synced"
       case changedNames = "given"
     }
   }
 
   private let folder: URL
   private var record = Record()
-  /// The journal file. Each change appends a full record, so the last complete line is current.
+  /// The journal file. Each change appends a whole `Record`; only the last complete one counts.
   private let file: DurableFile
   private let fileManager = FileManager.default
 
-  /// Opens the journal and simulates a power failure at the end of the server's previous run.
+  /// Opens the journal and rolls the folder back as if the previous run ended in a power failure.
   ///
   /// - Parameter onDataLoss: Called with a message for each file that lost data.
   init(_ folder: URL, onDataLoss: (String) -> Void) throws {
@@ -49,7 +50,7 @@ final class UnsyncedWriteJournal {
     try write()
   }
 
-  /// Whether the server should rewrite its log. This is true on every second startup.
+  /// Whether the server should rewrite its write-ahead log. This is true on odd-numbered startups.
   ///
   /// Rewriting right after the first power failure would hide how the server handled a torn write.
   var forcesRewrite: Bool { record.starts % 2 == 1 }
@@ -100,7 +101,7 @@ final class UnsyncedWriteJournal {
     try fileManager.contentsOfDirectory(atPath: folder.path).filter { !$0.hasPrefix(".") }.sorted()
   }
 
-  /// Undoes the creations and renames since the folder was last fsynced.
+  /// Undoes any file creation or rename that happened after the folder's last fsync.
   private func revertDirectoryChanges() throws {
     for (name, hasBackup) in record.changedNames {
       try? fileManager.removeItem(at: url(name))

@@ -18,7 +18,7 @@ final class NodeTracer: Sendable {
   private let file: TraceFile?
   private let roleLogger: RoleChangeLogger?
   private let trackedState: Mutex<State>
-  /// The limit on `applied` events per observation, since a restart reapplies the whole log.
+  /// The limit on `applied` events per `observe` call. A restarted server reapplies its whole log.
   private static let maxAppliedEvents = 1_000
 
   init(_ file: TraceFile?, _ roleLogger: RoleChangeLogger?, server id: ServerID) {
@@ -55,7 +55,7 @@ final class NodeTracer: Sendable {
 
   /// Records the changes since the last observation. Call this method on the server's actor.
   ///
-  /// The changes are attributed to `call`. If it's nil, the server's `async` methods made them.
+  /// The changes are attributed to `call`, or to the server's `async` methods if `call` is nil.
   func observe(_ report: ServerReport, after call: HandledRequest? = nil) {
     roleLogger?.observe(report)
     guard file != nil else { return }
@@ -132,7 +132,7 @@ final class NodeTracer: Sendable {
     add(Trace.Event(.unreachable, id, peer: peer, number: messageID) { _ in })
   }
 
-  /// Records an incoming message in full, since the sender may be killed before writing its trace.
+  /// Records an incoming message with its contents, in case the sender dies before tracing it.
   func recordDelivery(
     _ message: AnyMessage, _ messageID: Int, from peer: ServerID, inReplyTo request: Int? = nil
   ) {

@@ -4,7 +4,7 @@ internal import Tracing
 
 /// Logs a line whenever a server changes its role or follows a new leader.
 final class RoleChangeLogger: Sendable {
-  /// The relevant parts of a report. Keeping the whole report would retain the log.
+  /// The relevant parts of a report. Storing the whole report would keep the Raft log in memory.
   private struct RoleState: Hashable {
     var role = Role.follower
     var term: Term = 0
@@ -29,7 +29,7 @@ final class RoleChangeLogger: Sendable {
     case (.follower, let leader?): log("\(id) follows \(leader) in term \(current.term)")
     // The follower has only adopted a higher term or granted a vote.
     case (.follower, nil) where previous.role == .follower: break
-    // A new leader may set `leader` a moment after its role, which isn't worth another line.
+    // A new leader might set `leader` just after it sets `role`. Don't log the change twice.
     case (.leader, _) where previous.role == .leader && previous.term == current.term: break
     case (.candidate, _) where previous.role == .candidate && previous.term == current.term: break
     default:

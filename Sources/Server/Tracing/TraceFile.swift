@@ -30,7 +30,7 @@ final class TraceFile: @unchecked Sendable {
   ///
   /// - Parameters:
   ///   - start: The `MonotonicClock` reading to use as time 0.
-  ///   - maxPendingEvents: How many events may be waiting to be written.
+  ///   - maxPendingEvents: The maximum number of events waiting to be written.
   init(
     _ url: URL, server id: ServerID, header: Trace.Header, startTime start: Int64,
     maxBytes: Int = 64 << 20, maxPendingEvents: Int = 50_000

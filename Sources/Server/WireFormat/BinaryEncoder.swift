@@ -28,7 +28,7 @@ final class BinaryEncoder: Encoder, SingleValueEncodingContainer {
     // Entries are most of the traffic, so they have a fast path. The type check is needed because
     // any empty array casts to any array type.
     case let entries as [LogEntry] where Value.self == [LogEntry].self: writer.put(entries)
-    // A snapshot can contain millions of bytes.
+    // Byte arrays have a fast path too, because a snapshot can contain millions of bytes.
     case let bytes as [UInt8] where Value.self == [UInt8].self: writer.put(bytes)
     default: try value.encode(to: self)
     }

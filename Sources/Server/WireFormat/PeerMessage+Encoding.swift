@@ -61,7 +61,7 @@ extension PeerMessage {
         throw MalformedDataError("the sender is not a workbook server")
       }
       let version = try reader.readInt()
-      // Another version may lay out the remaining fields differently.
+      // Another protocol version might lay out the remaining fields differently.
       guard version == Hello.version else {
         self = .hello(Hello(version: version, from: 0, to: 0, serverCount: 0))
         return

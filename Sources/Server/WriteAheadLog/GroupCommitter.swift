@@ -40,7 +40,7 @@ final class GroupCommitter: @unchecked Sendable {
 
   var statistics: DiskStatistics { queue.withLock { $0.statistics } }
 
-  /// Persists `state` and calls `completion` once it's durable, which may be immediately.
+  /// Persists `state` and calls `completion` once it's durable, or immediately if it already is.
   ///
   /// States must arrive in order, so don't suspend between reading `state` and calling this method.
   /// A newer state supersedes any state that's still waiting, and both saves complete together.

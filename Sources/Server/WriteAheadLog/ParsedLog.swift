@@ -29,7 +29,7 @@ struct ParsedLog {
     throws(StorageError)
   {
     let isNew = try Self.checkHeader(bytes, server: id, path: path)
-    // The log is always created before the first snapshot, and only the log holds the vote.
+    // The log file is created before any snapshot, so it must have been lost, along with the vote.
     if isNew, snapshot != nil { throw .missing(file: path) }
     var recoveredState = RecoveredState(snapshot: snapshot)
     var end = isNew ? 0 : Self.headerSize

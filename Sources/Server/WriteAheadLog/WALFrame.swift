@@ -7,8 +7,8 @@ internal import Contracts
 /// file, so a header is valid only where it was written. A client's command therefore can't imitate
 /// a header.
 ///
-/// Each frame is durable before the next is written. A torn write can occur only at the end of the
-/// file, and invalid data anywhere else is corruption.
+/// Each frame is durable before the next is written, so a torn write can occur only at the end of
+/// the file. Invalid data anywhere else is corruption.
 enum WALFrame {
   static let headerSize = 12
   /// The maximum size of a frame. A larger save is split into several frames.
@@ -67,8 +67,8 @@ enum WALFrame {
 
   /// Returns whether a crash during the last write explains the invalid data at `offset`.
   ///
-  /// A torn frame is incomplete or has a sector of zeros that was never written, and no valid frame
-  /// follows it. A flipped bit causes neither an incomplete frame nor a zeroed sector.
+  /// A frame is torn if no valid frame follows it and it's either incomplete or has an unwritten,
+  /// all-zero sector. A flipped bit causes neither, so it's reported as corruption.
   static func isTornWrite(at offset: Int, in bytes: [UInt8]) -> Bool {
     let end: Int
     switch parse(at: offset, in: bytes) {

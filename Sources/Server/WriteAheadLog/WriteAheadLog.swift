@@ -12,7 +12,6 @@ internal import Raft
 final class WriteAheadLog {
   static let version: UInt32 = 3
 
-  /// The durable state.
   private(set) var state: PersistentState
   /// A description of the torn write that was discarded during recovery, if any.
   let repairNotice: String?
@@ -21,7 +20,7 @@ final class WriteAheadLog {
   private let lock: FileLock
   private var file: DurableFile
   private let id: ServerID
-  /// The error from a failed save, after which the end of the file is in an unknown state.
+  /// The error from a failed save. After a failure, the end of the file is in an unknown state.
   private var failure: (any Error)?
 
   /// Opens the log of server `id` in `folder`, creating it if necessary.
@@ -38,7 +37,8 @@ final class WriteAheadLog {
     let parsed = try ParsedLog(bytes, server: id, path: url.path, snapshot: snapshot)
     state = parsed.state
     repairNotice = parsed.repairNotice
-    // A snapshot may have invalidated old entries, and new entries must not be appended after them.
+    // Rewrite if there's a snapshot: the file might hold entries that the snapshot invalidated, and
+    // new entries must not be appended after those.
     if parsed.isWorthRewriting || snapshot != nil {
       (file, size) = try Self.rewrite(state, server: id, folder: folder)
     } else {
@@ -100,7 +100,7 @@ final class WriteAheadLog {
   ) throws -> (DurableFile, Int) {
     let header = ParsedLog.header(server: id)
     var size = header.count
-    // Record the base index even if there are no entries, so a missing snapshot is detected.
+    // Record the base index even with no entries, so that recovery can detect a missing snapshot.
     let baseFrames: [[Change]] =
       state.snapshot == nil ? [] : [[.entries([], after: state.log.baseIndex)]]
     let file = try DurableFile.replace("log", in: folder) { file in

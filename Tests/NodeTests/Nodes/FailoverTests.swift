@@ -116,7 +116,7 @@ import Testing
       try await clusterState(cluster, reportedBy: 2) == "cluster_state:fail" ? true : nil
     }
     #expect(try await masterPort(cluster, reportedBy: 2) == .integer(cluster.address(3).port))
-    // Both servers still believe that S1 is the leader, but neither may redirect clients to it.
+    // Both servers still believe that S1 is the leader, but neither should redirect clients to it.
     var clients: [RawClient] = []
     for id in [2, 3] as [ServerID] {
       let client = try await RawClient(cluster.address(id))

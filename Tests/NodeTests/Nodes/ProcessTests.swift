@@ -142,7 +142,8 @@ import Testing
     #expect(corruptNode.output.first?.contains("is corrupt at byte") == true)
   }
 
-  @Test func `corruption found by the server's code is reported with the path, offset, and reason`()
+  @Test
+  func `corruption found by the learner's code is reported with the path, offset, and reason`()
     async throws
   {
     let cluster = try TestCluster.replication(1)

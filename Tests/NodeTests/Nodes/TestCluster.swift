@@ -108,8 +108,8 @@ final class TestCluster {
   /// The next port to try. It's shared so that no two clusters get the same port.
   private static let nextPort = Locked(Int.random(in: 10_000..<18_000))
 
-  /// Returns free ports. They're below the ephemeral range and the `cluster` command's range, so a
-  /// server's port is still free when the server restarts.
+  /// Returns free ports. They're below both the ephemeral ports and the `cluster` command's ports,
+  /// so a server's port is still free when the server restarts.
   private static func freePorts(_ count: Int) throws -> [SocketAddress] {
     let loop = try EventLoop()
     return nextPort.withLock { next in

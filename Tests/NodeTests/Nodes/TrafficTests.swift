@@ -72,7 +72,8 @@ import Tracing
     #expect(response.error == "since must be a number from 0 to \(1 << 60).")
   }
 
-  @Test func `the status includes the election timer only while it's running`() async throws {
+  @Test func `the status includes the election timer only while the timer is running`() async throws
+  {
     let cluster = try TestCluster.replication(3)
     try cluster.start()
     try await eventually("only the followers to have election timers") {

@@ -217,7 +217,7 @@ import Testing
       client.send(RedisValue.command([Array("SET".utf8), key, key + [37, 0]]).bytes)
       #expect(try await client.nextValue() == .ok)
     }
-    // The encoded keys and values must survive a restart.
+    // The encoded keys and values must survive a server restart.
     try await cluster.restart(1)
     #expect(try await cluster.get("x") == "1")
     let newClient = try await RawClient(cluster.address(1))

@@ -12,7 +12,8 @@ import Testing
 
   private func open() throws -> WriteAheadLog { try WriteAheadLog(scratch.folder, server: 1) }
 
-  /// Returns a state with one entry per term. If `base` isn't 0, a term 2 snapshot precedes them.
+  /// Returns a state with an entry for each of the terms. If `base` isn't 0, the entries follow a
+  /// snapshot from term 2.
   private func state(baseIndex base: LogIndex, _ terms: [Term]) -> PersistentState {
     let entries = terms.map { LogEntry(term: $0, command: "put x 1") }
     let snapshot = Snapshot(

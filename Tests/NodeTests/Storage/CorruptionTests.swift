@@ -130,7 +130,7 @@ import Testing
   }
 
   @Test func `a client's command can't be mistaken for a frame`() throws {
-    // A frame embedded in a command is stored at the wrong offset for its header checksum.
+    // The header checksum covers the offset, so a frame embedded in a command is invalid.
     let embeddedFrame = WALFrame.encode([.entries([], after: 0)], at: 0)
     #expect(embeddedFrame.count < 40)
     guard case .valid = WALFrame.parse(at: 0, in: embeddedFrame) else {

@@ -147,7 +147,7 @@ import Testing
     (Damage(at: 7, "a reason") as any Error, "is corrupt at byte 7: a reason."),
     (Gap(after: 3, before: 5), "the log ends at index 3 but resumes at index 5."),
   ])
-  func `an error from the server's code is reported with the file's path`(
+  func `an error from the learner's code is reported with the file's path`(
     _ error: any Error, _ message: String
   ) async throws {
     let folder = try open()

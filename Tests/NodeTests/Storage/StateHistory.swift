@@ -13,7 +13,8 @@ func entries(_ term: Int, _ commands: String...) -> [LogEntry] {
 struct StateHistory {
   var states: [PersistentState] = []
 
-  /// A short history with votes, appends, truncations, and a save that combines all three.
+  /// A short sequence of saves with votes, appends, truncations, and a save that combines all
+  /// three.
   static let small: StateHistory = {
     var history = StateHistory()
     var state = PersistentState()
@@ -40,7 +41,7 @@ struct StateHistory {
     return history
   }()
 
-  /// Returns a history of random saves.
+  /// Returns a sequence of random saves.
   static func random(_ saves: Int, seed: UInt64) -> StateHistory {
     var rng = SeededGenerator(seed: seed)
     var history = StateHistory()

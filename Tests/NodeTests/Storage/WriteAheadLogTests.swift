@@ -122,7 +122,7 @@ import Testing
     #expect(throws: StorageError.notALog(file: scratch.log.path)) { try open() }
   }
 
-  @Test func `failing to create the folder produces a clear error`() throws {
+  @Test func `a folder that can't be created produces a clear error`() throws {
     try scratch.write([])
     let folder = scratch.log.appendingPathComponent("below")
     let error = #expect(throws: (any Error).self) { try WriteAheadLog(folder, server: 1) }
