@@ -121,7 +121,7 @@ extension Connection {
     if phase == .connecting { return finishConnecting() }
     if writable { write() }
     guard readable, phase != .closed else { return }
-    // An unrequested read event means that the peer has closed the connection completely.
+    // `poll` reports errors and hangups as readable even if this connection isn't reading.
     if wantsToRead { read() } else { fail(with: SystemError("reading", code: ECONNRESET)) }
   }
 
@@ -171,7 +171,6 @@ extension Connection {
     }
     isBlocked = unsentByteCount > 0
     if unsentByteCount == 0 {
-      // Don't keep a large buffer around forever.
       outputBuffer.removeAll(keepingCapacity: outputBuffer.capacity <= 64 << 10)
       writeOffset = 0
       if phase == .closing { shutdown(descriptor, Int32(SHUT_WR)) }

@@ -8,7 +8,7 @@ internal import Synchronization
 /// task executor: tasks that prefer it run on its thread between polls.
 ///
 /// Each turn runs the ready work, then the end-of-turn callbacks, and then flushes the connections.
-/// A burst of requests therefore costs one write and one fsync.
+/// This lets all the requests that arrive in one turn share one write and one fsync.
 public final class EventLoop: TaskExecutor, @unchecked Sendable {
   private enum Work: Sendable {
     case job(UnownedJob)
@@ -118,7 +118,7 @@ extension EventLoop {
 // MARK: - Running a turn
 
 extension EventLoop {
-  /// Prevents work that keeps scheduling more work from starving the sockets.
+  /// A limit that keeps socket I/O from being starved by work that keeps scheduling more work.
   private static let maxBatchesPerTurn = 64
 
   private func runTurn(mayWait: Bool) {

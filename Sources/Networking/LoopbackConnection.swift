@@ -11,7 +11,7 @@ public final class LoopbackConnection: Sendable {
   public enum Failure: Error, Hashable {
     /// Nothing is listening on the port, so nothing was sent.
     case refused
-    /// The peer timed out or disconnected. It may have received the request.
+    /// The peer timed out or disconnected. It might have received the request.
     case lost
   }
 
@@ -82,14 +82,14 @@ public final class LoopbackConnection: Sendable {
 
 /// Allocates local ports for child processes.
 public enum LoopbackPort {
-  /// The ports that have been allocated. Their processes may not have bound them yet.
+  /// The ports returned so far. A port can look free until its process binds it.
   private static let allocated = Mutex<Set<Int>>([])
 
-  /// Returns `count` free ports, or nil if there aren't enough. The search starts at random.
+  /// Returns `count` free ports, or nil if there aren't enough. The search starts at a random port.
   ///
-  /// No port is returned twice, and all ports are below the ephemeral range. Within that range, a
-  /// restarting server could find its port taken. A client could also be assigned the port of a
-  /// server that's down, and end up connecting to itself.
+  /// No port is returned twice. All ports are below the ephemeral range, which the system uses for
+  /// outgoing connections. Otherwise, a client could be assigned the port of a server that's down.
+  /// The server then couldn't restart, and the client could end up connecting to itself.
   public static func allocate(_ count: Int, using rng: inout some RandomNumberGenerator) -> [Int]? {
     let range = 20_000..<32_000
     let start = Int.random(in: range, using: &rng)

@@ -55,7 +55,7 @@ struct Poller {
 
   /// Waits for events and returns the ready objects. If `nanoseconds` is nil, there's no timeout.
   mutating func wait(nanoseconds: Int64?) -> [(any Pollable, Int16)] {
-    // Round up, so that the timer is due when the wait ends.
+    // Round up, so that the loop doesn't wake before its next timer is due.
     let milliseconds = nanoseconds.map { Int32(clamping: ($0 + 999_999) / 1_000_000) } ?? -1
     var remaining = poll(&entries, nfds_t(entries.count), milliseconds)
     guard remaining > 0 else { return [] }

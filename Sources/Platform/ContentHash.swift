@@ -6,7 +6,7 @@ public struct ContentHash: Sendable {
 
   public init() {}
 
-  /// Adds one input. Its length is hashed too, so "ab", "c" differs from "a", "bc".
+  /// Adds an input and its length, so that ("ab", "c") and ("a", "bc") have different hashes.
   public mutating func add(_ bytes: [UInt8]) {
     let prime: UInt128 = 0x0100_0000_0000_0000_0000_013b
     var index = 0

@@ -1,6 +1,6 @@
 public import Foundation
 
-/// The current date and time, for backup names and progress lines. Grading never depends on it.
+/// A source of the current date, for backup names and progress output. Grading never depends on it.
 public struct WallClock: Sendable {
   private let read: @Sendable () -> Date
 

@@ -4,11 +4,11 @@ public enum Schedule: Hashable, Sendable {
   case inOrder
   /// Pseudorandom choices determined by a seed.
   case seeded(UInt64)
-  /// A recorded list of choices, followed by first in, first out.
+  /// Replays a recorded list of choices, and then runs any remaining jobs in FIFO order.
   case replay([Int])
 }
 
-/// A scheduling decision: the job at index `pick` was chosen from `count` ready jobs, oldest first.
+/// A scheduling decision: of `count` ready jobs, sorted oldest first, the one at index `pick` ran.
 public struct Decision: Hashable, Sendable {
   public let pick: Int
   public let count: Int
@@ -43,8 +43,8 @@ extension Simulation {
   ///
   /// - Parameters:
   ///   - maxSchedules: The maximum number of schedules to try.
-  ///   - maxDelays: The total number of ready jobs that one run may skip over, or nil for no limit.
-  ///     A small bound keeps large searches affordable, and most bugs need only a few delays.
+  ///   - maxDelays: The total number of ready jobs that one run can skip over, or nil for no limit.
+  ///     A small limit keeps a large search fast, and most bugs show up with only a few skips.
   ///   - shouldContinue: Receives each finished run and its result. Return false to stop.
   /// - Throws: `SimulationError.notReproducible` if the same decisions lead to a different run.
   public static func explore<Value: Sendable>(

@@ -16,7 +16,7 @@ public final class Simulation: @unchecked Sendable {
   private let limits: SimulationLimits
   private let inbox = Mutex<[ReadyJob]>([])
   private let hasExternalJobs = Atomic(false)
-  /// The count is atomic because the watchdog reads it from its own thread.
+  /// The number of jobs run so far. It's atomic because the watchdog reads it from another thread.
   private let stepCount = Atomic(0)
   private var readyJobs: ContiguousArray<ReadyJob> = []
   private(set) var taskExecutor: SimulatedTaskExecutor!
@@ -39,13 +39,13 @@ public final class Simulation: @unchecked Sendable {
   /// The scheduling decisions so far. To repeat the run, pass each `pick` to `Schedule.replay`.
   public private(set) var decisions: [Decision] = []
 
-  /// The ways in which the code escaped the simulation or tried to, without duplicates.
+  /// The distinct ways in which the code escaped the simulation or tried to.
   public private(set) var leaks: [SimulationLeak] = []
 
   /// The events recorded by the simulated code's dependencies.
   public private(set) var trace: [TaskEvent] = []
 
-  /// The server events recorded for diagrams. Their type is declared in `Tracing`.
+  /// The server events recorded for diagrams. The `Tracing` module declares their concrete type.
   public private(set) var attachments: [any Sendable] = []
 
   public init(schedule: Schedule, seed: UInt64 = 0, limits: SimulationLimits = SimulationLimits()) {
@@ -75,10 +75,10 @@ public final class Simulation: @unchecked Sendable {
     if !isShuttingDown { trace.append(TaskEvent(time: now, lane: lane, text: text)) }
   }
 
-  /// Discards the server events, so that one run can contain several scenarios.
+  /// Discards the recorded server events, so that a run can start a new scenario's diagram.
   public func clearAttachments() { attachments = [] }
 
-  /// Frees a finished run's records, because a task that never ends keeps its simulation alive.
+  /// Frees a finished run's records, which would leak if a stuck task kept the simulation alive.
   func discardRecords() { (decisions, trace, attachments) = ([], [], []) }
 
   /// Records a server event for a diagram.
@@ -90,7 +90,7 @@ public final class Simulation: @unchecked Sendable {
     if !leaks.contains(leak) { leaks.append(leak) }
   }
 
-  /// Calls `wake` at a future virtual time, or with `isCancelled` set if the run ends first.
+  /// Calls `wake(false)` at the given virtual time, or `wake(true)` if the run ends first.
   package func wake(at nanoseconds: Int64, _ wake: @escaping (_ isCancelled: Bool) -> Void) {
     _ = sleepers.add(due: nanoseconds, wake: wake)
   }
@@ -148,7 +148,7 @@ extension Simulation {
     readyJobs.append(ReadyJob(job: job, serial: serial))
   }
 
-  /// Runs one job, or advances the clock to the next sleeper.
+  /// Runs one job. If no job is ready, advances the clock to the next sleeper's deadline.
   private func step() throws {
     if hasExternalJobs.load(ordering: .acquiring) { drainInbox() }
     if sleepers.nextDue <= nanoseconds { wakeSleepers() }

@@ -26,7 +26,7 @@ struct SleepQueue {
     return heap.popFirst()?.action
   }
 
-  /// Removes and returns a sleeper for the caller to wake. Returns nil if it already woke up.
+  /// Removes a sleeper and returns it for the caller to wake, or returns nil if it already woke.
   mutating func cancel(_ id: Int) -> Sleeper? {
     guard !canceledIDs.contains(id), let element = heap.element(withID: id) else { return nil }
     canceledIDs.insert(id)

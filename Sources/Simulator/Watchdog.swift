@@ -3,9 +3,9 @@ internal import Platform
 
 /// Detects a job that never finishes, and traps on the simulation's thread.
 ///
-/// A single-threaded simulation can't detect a loop that never suspends. Trapping inside the loop
-/// makes the backtrace point to the learner's code. Use this only in a process dedicated to one
-/// check. `condition` guards `isStopped`, the only mutable state.
+/// The simulation can't interrupt a loop that never suspends, so the watchdog has its own thread.
+/// Trapping inside the loop makes the backtrace point to the learner's code. Use this only in a
+/// process dedicated to one check. `condition` guards `isStopped`, the only mutable state.
 final class Watchdog: @unchecked Sendable {
   private let thread = WatchedThread.current
   private unowned let simulation: Simulation
@@ -81,7 +81,7 @@ struct HangDetector {
     let elapsed = Double(sampleCount) * sampleInterval
     let cpuTime = cpuSeconds - cpuSecondsAtStart
     guard cpuTime >= cpuLimit || elapsed >= cpuLimit * Self.blockedTimeoutFactor else { return nil }
-    // On a busy machine, a loop may get little CPU time, but a blocked thread uses none.
+    // On a busy machine, even a loop gets little CPU time, so only near-zero use counts as blocked.
     return cpuTime >= elapsed * Self.idleThreshold ? .loop : .blocked
   }
 }

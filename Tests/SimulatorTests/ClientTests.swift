@@ -63,7 +63,7 @@ import Testing
     }
   }
 
-  @Test func `each value is written once`() throws {
+  @Test func `clients never write the same value twice`() throws {
     let history = try history(5, seed: 9, plan: .seeded(9, servers: 5, until: .seconds(3)))
     let values = history.operations.compactMap { operation -> String? in
       switch operation.operation {

@@ -59,7 +59,7 @@ private func violations(
       })
   }
 
-  @Test func `accepting half of the votes goes undetected in an odd-sized cluster`() throws {
+  @Test func `the half-of-the-votes bug goes undetected in an odd-sized cluster`() throws {
     #expect(try violations(serverType: VariantNode<WinsWithHalfOfVotes>.self, count: 5) == [])
   }
 
@@ -68,7 +68,7 @@ private func violations(
     #expect(detected.contains { $0.number == 6 && $0.summary.contains(" back to term ") })
   }
 
-  @Test func `detects a term that's lost in a restart`() throws {
+  @Test func `detects a server that forgets its term when it restarts`() throws {
     let detected = try violations(serverType: VariantNode<IgnoresPersistentState>.self, count: 3)
     #expect(Set(detected.map(\.number)).isSuperset(of: [6, 7]))
   }

@@ -236,7 +236,7 @@ private var unreliableOptions: ClusterOptions {
   }
 
   /// Starts at Figure 8(c), where a quorum has the term 2 entry but no entry from term 4.
-  @Test func `an earlier term's entry isn't committed just by being on a quorum`() throws {
+  @Test func `an earlier term's entry isn't committed just because a quorum has it`() throws {
     func log(_ terms: Term...) -> PersistentState {
       let entries = terms.map { LogEntry(term: $0, command: Command("of term \($0)")) }
       return PersistentState(currentTerm: 3, votedFor: nil, log: Log(entries))

@@ -23,7 +23,7 @@ actor Counter {
 
 /// Runs concurrent read-then-write increments, and returns the final value.
 ///
-/// It makes two actor calls instead of yielding, which would add two jobs and enlarge the search.
+/// Each increment makes two actor calls. Yielding instead would add two jobs to the search.
 @Sendable func runRacyIncrements(_ tasks: Int) async -> Int {
   let counter = RacyCounter()
   await withDiscardingTaskGroup { group in

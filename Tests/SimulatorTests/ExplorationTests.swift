@@ -61,7 +61,7 @@ import Testing
     #expect(coverage.description == "5 schedules (not exhaustive)")
   }
 
-  @Test func `a delay bound is respected and makes the search incomplete`() throws {
+  @Test func `a search respects maxDelays and reports that it's incomplete`() throws {
     var maxDelayCount = 0
     let coverage = try Simulation.explore(
       maxDelays: 2, { _ in await runRacyIncrements(2) },

@@ -50,7 +50,7 @@ import Testing
     func diagnose(_ utilization: Double) -> (sample: Int, hang: HangDetector.Hang)? {
       var detector = HangDetector(cpuLimit: 1)
       for sample in 0...99 {
-        // The thread had already used five seconds before this job started.
+        // The thread had already used five seconds of CPU time before this job started.
         let cpuTime = 5 + Double(sample) * detector.sampleInterval * utilization
         if let hang = detector.sample(step: 7, cpuSeconds: cpuTime) { return (sample, hang) }
       }

@@ -168,7 +168,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     #expect(violation(put) == (#"Client 2 found a value at key "x", which is impossible."#, 1))
   }
 
-  @Test func `only one of two swaps from the same value can succeed`() {
+  @Test func `only one of two swaps that expect the same value can succeed`() {
     #expect(
       violation(
         succeeded(1, "put 1", 0...1), succeeded(2, "swap 1 2", 2...9),

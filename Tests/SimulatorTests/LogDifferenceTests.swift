@@ -5,12 +5,12 @@ import Testing
 
 /// Tests that a failure's expected and actual logs always show where they differ.
 @Suite(.concurrent) struct LogDifferenceTests {
-  /// Returns a log with one entry from term 1 for each letter.
+  /// Returns a log with one entry per letter, all in term 1.
   private func log(_ commands: String) -> Log {
     Log(commands.map { LogEntry(term: 1, command: Command(String($0))) })
   }
 
-  @Test func `commands are shown only if the terms look the same`() {
+  @Test func `commands are shown only if the terms alone don't reveal the difference`() {
     #expect(describeDifference(log("ab"), log("abc")) == ("[1 1]", "[1 1 1]"))
     #expect(describeDifference(log("ab"), log("ax")) == ("[1:a 1:b]", "[1:a 1:x]"))
   }

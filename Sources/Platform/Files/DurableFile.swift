@@ -112,9 +112,9 @@ public final class DurableFile: Sendable {
     return false
   }
 
-  /// Creates a directory and any missing parents, and makes its entry durable.
+  /// Creates a directory and any missing parents, and fsyncs its parent directory.
   ///
-  /// If the entry were lost in a crash, everything in the directory would be lost with it.
+  /// Without that fsync, a crash could lose the new directory and everything in it.
   public static func createDirectory(_ directory: URL) throws(SystemError) {
     let parent = directory.deletingLastPathComponent()
     var isCreated = mkdir(directory.path, 0o755) == 0
@@ -123,8 +123,8 @@ public final class DurableFile: Sendable {
       isCreated = mkdir(directory.path, 0o755) == 0
     }
     guard isCreated || errno == EEXIST else { throw .last("creating directory \(directory.path)") }
-    // Sync even if the directory already existed, because its creator may have crashed before this
-    // point. Skip an unreadable parent, which can't be synced.
+    // Fsync even if the directory already existed, because the process that created it might have
+    // crashed before its own fsync. Skip an unreadable parent, which can't be opened for an fsync.
     if access(parent.path, R_OK) == 0 { try sync(directory: parent) }
   }
 

@@ -10,7 +10,7 @@ public final class FileLock: Sendable {
   public init?(_ file: URL) throws(SystemError) {
     descriptor = open(file.path, O_CREAT | O_RDWR | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else { throw .last("opening \(file.path)") }
-    // Every property is initialized by now, so `deinit` closes the file even if this fails.
+    // Every property is initialized by now, so `deinit` closes the file even if `flock` fails.
     guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else { return nil }
   }
 

@@ -1,7 +1,7 @@
 public import Foundation
 
 extension URL {
-  /// The URL with all symbolic links resolved, which is how the compiler reports paths.
+  /// The URL with all symbolic links resolved. The compiler reports paths in this form.
   ///
   /// Foundation's own methods drop the `/private` from `/private/tmp` on macOS, so a path inside
   /// the workbook would no longer start with the workbook's path.

@@ -113,7 +113,7 @@ public struct ChildProcess: Sendable {
 
   /// Waits for a stream to finish, even if the task is canceled.
   ///
-  /// A plain loop would end on cancellation, but a process has no exit status until it exits.
+  /// Cancellation would end a plain `for await` loop early, before the process has an exit status.
   private static func wait(for completion: AsyncStream<Void>) async {
     await Task { for await _ in completion {} }.value
   }

@@ -34,7 +34,7 @@ public enum Interrupts {
         if let interceptor = takeInterceptor() { return interceptor() }
         ChildRegistry.terminateAll()
         cleanup()
-        // Only this handler keeps the source alive.
+        // The source is kept alive only by this closure's reference to it.
         withExtendedLifetime(source) { _exit(code) }
       }
       source.resume()

@@ -28,7 +28,7 @@ public enum ProcessGuard {
   #if canImport(Glibc)
     private typealias Resource = __rlimit_resource
 
-    /// Converts a resource to the type that `setrlimit` takes, which differs in Glibc.
+    /// Converts a resource constant, because Glibc's `setrlimit` takes a different type.
     private static func id(_ resource: Resource) -> __rlimit_resource_t { .init(resource.rawValue) }
   #else
     private typealias Resource = Int32
@@ -43,7 +43,7 @@ public enum ProcessGuard {
 
   /// Exits the process as soon as its standard input closes.
   ///
-  /// The parent passes a pipe and holds the other end, which closes whenever the parent exits.
+  /// The parent holds the write end of the stdin pipe, so the pipe closes when the parent exits.
   public static func exitWhenStdinCloses() {
     Thread {
       var byte: UInt8 = 0
@@ -56,8 +56,8 @@ public enum ProcessGuard {
 
   /// Exits the process soon after its parent exits, without relying on standard input.
   ///
-  /// A server's standard input may be closed from the start. The check runs on its own thread, so
-  /// it also ends a process that's stuck in a loop.
+  /// Use this for a server, whose standard input might be closed from the start. The parent is
+  /// polled on a separate thread, so this works even if the process is stuck in a loop.
   public static func exitWhenOrphaned() {
     let parent = getppid()
     Thread {

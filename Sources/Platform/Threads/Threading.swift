@@ -8,7 +8,7 @@
 
 /// A thread-local object reference that takes only a few nanoseconds to read.
 ///
-/// Speed matters because the runtime's hooks are process-wide and read this for every enqueued job.
+/// Speed matters because `RuntimeHooks` reads one for every job that the process enqueues.
 public struct ThreadLocal<Object: AnyObject>: Sendable {
   @usableFromInline let key: pthread_key_t
 

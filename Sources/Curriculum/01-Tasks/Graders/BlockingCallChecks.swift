@@ -72,7 +72,7 @@ extension TasksChecks {
       "1.4.side-by-side", "Loads don't wait for each other. Each load runs on its own thread.",
       call: "load(name), called many times concurrently,"
     ) { check in
-      // Three loads give a readable trace, and forty expose any concurrency limit.
+      // Three loads keep a failure's trace short. Forty catch code that limits concurrency.
       for names in [["a", "b", "c"], (1...40).map { "\($0)" }] {
         try runScenario(seeds: 5) { state, env in
           try await withThrowingTaskGroup(of: Void.self) { group in

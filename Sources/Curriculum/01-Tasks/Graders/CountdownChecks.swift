@@ -72,7 +72,7 @@ extension TasksChecks {
       "1.7.slow-consumer", "A consumer that's slower than the countdown still gets every number.",
       call: "countdown(from: 5, every: .milliseconds(100))"
     ) { check in
-      // Six numbers give a readable trace, and a thousand overflow any bounded buffer.
+      // Six numbers keep a failure's trace short. A thousand catch code that uses a bounded buffer.
       for start in [5, 1000] {
         try runScenario(seeds: start < 10 ? 3 : 1) { state, env in
           let numbers = TimedValues<Int>(env)
@@ -110,14 +110,14 @@ extension TasksChecks {
             await consumeFirstThree(state, env)
           }
           let initialSleepCount = clock.sleepCount.value
-          // Check between two numbers, because a countdown that's still running is asleep then.
+          // Check between two numbers, when a countdown that hasn't stopped would be sleeping.
           try await env.clock.sleep(for: .milliseconds(2300))
           let context = "The consumer \(isCancelled ? "was canceled" : "left its loop")"
           try check.expect(
             "\(context) after receiving the number 98, but the countdown kept running.",
             equal: ComparedValue(
               "tasks asleep:", expected: 0, actual: env.simulation.sleepingTaskCount))
-          // In a canceled task, a sleep throws immediately. A loop that ignores the error spins.
+          // Once a task is canceled, `sleep` throws at once, so a loop that ignores errors spins.
           let extraSleeps = clock.sleepCount.value - initialSleepCount
           try check.expect(
             extraSleeps <= 1,
@@ -142,7 +142,6 @@ extension TasksChecks {
             await state.countdown(from: 3, every: .seconds(2)), env: env, into: second,
             lane: "second"),
         ]
-        // A third countdown loses its consumer while the other two are running.
         let third = consume(
           await state.countdown(from: 9, every: .seconds(1)), env: env, lane: "third")
         try await env.clock.sleep(for: .milliseconds(1_500))
@@ -201,7 +200,6 @@ extension TasksChecks {
   }
 }
 
-/// A wrapper around the virtual clock that counts calls to `sleep`.
 private struct CountingClock: Clock {
   let clock: VirtualClock
   let sleepCount = SharedVariable(0)

@@ -12,7 +12,7 @@ extension TasksChecks {
       "1.8.in-time", "A value produced before the deadline is returned immediately.",
       call: "withDeadline(.milliseconds(1_500)) { /* returns 7 after 1.2 s */ }"
     ) { check in
-      // Even a very long limit must be honored.
+      // A one-year limit catches code that caps the deadline.
       try runScenario(seeds: 1) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(300 * 86_400))
         let outcome = await operation.runWithDeadline(.seconds(365 * 86_400), state: state)
@@ -192,8 +192,8 @@ extension TasksChecks {
     }
   }
 
-  /// Checks that the call waits for a canceled operation to finish. At 1 s, either the deadline
-  /// passes or the caller is canceled.
+  /// Checks that `withDeadline` waits for a canceled operation to finish. If `limit` is 1, the
+  /// deadline cancels the operation. Otherwise, this check cancels the caller at 1 s.
   private static func checkAwaitsOperation(
     limit: Int, _ state: State, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {

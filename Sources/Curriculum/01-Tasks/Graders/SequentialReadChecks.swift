@@ -107,9 +107,9 @@ extension TasksChecks {
     }
   }
 
-  /// Checks that a canceled read counts as a failure.
+  /// Checks that `readInTurn` throws and stops reading once a read is canceled.
   ///
-  /// The caller's cancellation doesn't have to reach the read for this check to pass.
+  /// The check also passes if canceling the caller doesn't cancel the read.
   private static func checkStopsAfterCanceledRead(
     _ state: State, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {

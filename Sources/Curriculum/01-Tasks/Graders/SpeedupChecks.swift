@@ -107,7 +107,7 @@ extension TasksChecks {
 
     Check("1.10.ratio", "The speedup is the single-worker time divided by the parallel time.") {
       check in
-      // One `State` starts measuring a second job while the first is still running.
+      // Measure two overlapping jobs on one `State`, to catch measurements that share state.
       try runScenario(seeds: 3) { state, env in
         for number in 1...2 {
           let jobs = [7, 4].map { SimulatedJob(env: env, pieces: $0) }
@@ -131,8 +131,8 @@ extension TasksChecks {
     }
 
     Check("1.10.failure", "If any part of the job fails, its error propagates.") { check in
-      // Include the last piece, because no other piece waits for it. Include both runs, because a
-      // part that succeeded the first time can fail the second time.
+      // Fail the last piece too, since its error is easy to miss when no piece starts after it.
+      // Fail in each of the two runs, since a part that succeeds once can still fail later.
       for (part, run) in [(4, 1), (6, 1), (nil, 1), (4, 2), (6, 2), (nil, 2)] as [(Int?, Int)] {
         try runScenario(seeds: 3) { state, env in
           let job = SimulatedJob(env: env, pieces: 7, failing: (part, run))
@@ -169,7 +169,7 @@ private struct SimulatedJob: Job {
 
   let env: TasksEnvironment
   let pieces: Int
-  /// The part that fails, and whether it fails in the first or second run.
+  /// The piece that fails (nil for the serial part), and the run in which it fails (1 or 2).
   var failing: (piece: Int?, run: Int)?
   let log = SharedVariable<[Part]>([])
 
@@ -190,7 +190,7 @@ private struct SimulatedJob: Job {
     }
   }
 
-  /// The work grouped into runs, each starting with a serial part.
+  /// The parts, grouped by run. Each run starts with a serial part.
   private var runs: [[Part]] {
     parts.reduce(into: []) { runs, work in
       if work.piece == nil || runs.isEmpty { runs.append([]) }

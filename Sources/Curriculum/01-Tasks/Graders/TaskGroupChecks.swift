@@ -11,7 +11,7 @@ extension TasksChecks {
       "1.3.at-once", "All the reads overlap, so the call takes as long as the slowest read.",
       call: #"readAll(["a", "b", "c", "d", "e"])"#
     ) { check in
-      // Five files give a readable trace, and forty expose any concurrency limit.
+      // Five files keep a failure's trace short. Forty catch code that limits concurrency.
       for names in [["a", "b", "c", "d", "e"], (1...40).map { "\($0)" }] {
         try runScenario(seeds: 3, durations: ["b": .seconds(2), "2": .seconds(2)]) { state, env in
           _ = try await state.readAll(names)

@@ -5,7 +5,7 @@ internal import Simulator
 
 /// Draws a `State`'s file reads as bars on a virtual timeline, to show which reads overlap.
 extension TasksChecks {
-  /// Returns the timeline for the part that `options` names. By default, it lists the part names.
+  /// Returns the timeline named in `options`, or the names of all timelines if none is given.
   static func simulate(_ options: RunOptions) throws -> RunOutput? {
     .lines(try options[.part].map { try lines(part: $0, width: options.width) } ?? parts)
   }
@@ -57,7 +57,7 @@ extension TasksChecks {
     return [title] + bars(reads: env.reads, span: span, width: width) + ["  " + summary]
   }
 
-  /// Returns one bar per read. The full width represents `span`, so all the parts share one scale.
+  /// Returns one bar per read. The full width represents `span`, so all timelines share one scale.
   private static func bars(
     reads: [TasksEnvironment.FileRead], span: Duration, width: Int
   ) -> [String] {

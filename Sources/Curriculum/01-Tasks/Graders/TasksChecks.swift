@@ -10,8 +10,8 @@ extension TasksChapter {
 enum TasksChecks<State: TasksChapter>: SimulationProvider {
   /// Returns the checks for a step, in the order they run.
   ///
-  /// The order matters: the result shows the first violated rule, which should point to the bug
-  /// itself rather than one of its symptoms.
+  /// The order matters because only the first violated rule is shown. That rule should point to the
+  /// bug itself rather than to one of its symptoms.
   static func checks(for step: StepID, extraRuns: Int = 0) -> [Check] {
     switch step {
     case "1.1": sequentialReadChecks

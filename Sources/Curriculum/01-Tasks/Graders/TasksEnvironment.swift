@@ -16,7 +16,7 @@ final class TasksEnvironment: Sendable {
 
   /// - Parameters:
   ///   - durations: How long each file takes to read. The default is one second.
-  ///   - missing: The files that don't exist. A read fails after the usual delay.
+  ///   - missing: The files that don't exist. Reading one takes the usual time and then fails.
   ///   - cleanupTime: How long a read keeps running after it's canceled.
   ///   - throwsCustomError: Whether a canceled read throws its own error, not `CancellationError`.
   init(
@@ -88,7 +88,7 @@ extension TasksEnvironment: Disk {
 
   func createFile(_ name: String) { missingFiles.value.remove(name) }
 
-  /// Returns contents that differ from `fileContents`, to catch code that reads from `Files`.
+  /// Differs from `fileContents`, to catch code that reads from `Files` instead of `Disk`.
   static func diskContents(_ name: String) -> String { "\(name) from the disk" }
 }
 
@@ -124,7 +124,7 @@ extension WorkbookError {
     WorkbookError("NoSuchFile(\"\(name)\")")
   }
 
-  /// The error from a canceled operation that doesn't throw `CancellationError`.
+  /// The error that some canceled operations throw instead of `CancellationError`.
   static var interrupted: WorkbookError { WorkbookError("Interrupted()") }
 }
 

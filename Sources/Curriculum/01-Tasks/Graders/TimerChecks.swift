@@ -251,7 +251,7 @@ private struct ActionRecorder: Sendable {
     }
   }
 
-  /// Throws a violation that starts with `context` unless the action ran at exactly these times.
+  /// Checks that the action ran at exactly these times. A failure message starts with `context`.
   func expectFirings(at expected: [Duration], _ check: CheckContext, _ context: String) throws {
     func describe(_ times: [Duration]) -> String {
       let list = times.map(ResultFormatter.describe).joined(separator: ", ")

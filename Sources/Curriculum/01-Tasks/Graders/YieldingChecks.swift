@@ -48,8 +48,8 @@ extension TasksChecks {
       }
     }
 
-    // This check catches code that starts a child task for every chunk at once. Such code suspends
-    // after each chunk, but the next task in the queue computes another chunk.
+    // This check catches code that starts a child task for every chunk at once. Each child computes
+    // only one chunk, but together they fill the queue ahead of any other task.
     Check(
       "1.5.between", "Other tasks run between the chunks, not after all of them.",
       call: "sum(chunks), with 100 chunks,"
@@ -88,7 +88,7 @@ extension TasksChecks {
     }
   }
 
-  /// The maximum number of chunks that may be computed without suspending.
+  /// The maximum number of chunks that `sum` is allowed to compute without suspending.
   private static var maxChunksPerTurn: Int { 5 }
 
   private static func checkCancellation(
@@ -112,7 +112,7 @@ extension TasksChecks {
 /// Creates chunks and records which chunks are computed without a suspension in between.
 private struct ChunkRecorder: Sendable {
   let env: TasksEnvironment
-  /// The simulation job that computed each chunk, or nil if it ran on a dedicated thread.
+  /// For each chunk, the simulation job that computed it, or nil if a dedicated thread did.
   let jobNumbers = SharedVariable<[Int?]>([])
   /// Callbacks keyed by chunk count. Each callback runs once that many chunks have been computed.
   let onChunk = SharedVariable<[Int: @Sendable () -> Void]>([:])
@@ -125,7 +125,7 @@ private struct ChunkRecorder: Sendable {
   var computedCount: Int { jobNumbers.value.count }
   var computedOnPoolCount: Int { jobNumbers.value.count { $0 != nil } }
 
-  /// The longest sequence of chunks computed without a suspension, numbered from 1.
+  /// The longest range of chunks computed without a suspension. The first chunk is number 1.
   var longestUninterruptedRange: ClosedRange<Int> {
     let jobs = jobNumbers.value
     var longest = 1...1

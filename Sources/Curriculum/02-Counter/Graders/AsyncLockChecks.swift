@@ -65,7 +65,7 @@ extension CounterChecks {
 
   static var lockCall: String { "acquire()" }
 
-  /// Runs the given number of tasks, which all try to acquire the lock at the same time.
+  /// Runs several tasks that all try to acquire the lock at the same time.
   private static func contend(
     _ simulation: Simulation, tasks: Int, holdingFor seconds: Int = 0
   ) async -> LockMonitor<State> {

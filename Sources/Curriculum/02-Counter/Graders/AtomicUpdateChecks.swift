@@ -10,8 +10,8 @@ extension CounterChapter {
     let result = await increment(pausing: pause)
     pause.record("returns \(result), value is \(value)")
     results[pause.task] = result
-    // A call must return a value that the counter reached during that call. Store any other
-    // result under a negative key too, so that it sorts first.
+    // A call must return a value that the counter reached during that call. If it doesn't, also
+    // store the result under a negative key, where `IncrementRun` finds it as `impossibleValue`.
     if !(oldValue + 1...max(oldValue + 1, value)).contains(result) { results[-pause.task] = result }
   }
 }

@@ -144,7 +144,7 @@ extension CounterChecks {
         await addSamples(1, state: state, to: ledger)
         try expectTotal(check, ledger, 11, "\(context), and the next add gave the wrong total.")
       }
-      // The read and the write take 2 s each. Cancel the task during each operation.
+      // The read and the write take 2 s each. Cancel during the read, and then during the write.
       for second in [1, 3] {
         try check.runOnce { simulation in
           let ledger = Ledger(simulation, balances: [1: 10], accessTime: .seconds(2))

@@ -65,7 +65,7 @@ final class CounterCluster<State: CounterChapter>: Sendable {
     zip(ids, counters.value).reduce(into: [:]) { counts, row in counts[row.0] = row.1[row.0] }
   }
 
-  /// Whether every server knows every other server's count, as it must after a fault-free round.
+  /// Whether every server knows every other server's count. A fault-free round must achieve this.
   var hasConverged: Bool {
     counters.value.allSatisfy { known in ids.allSatisfy { known[$0] == trueCounts[$0] } }
   }
@@ -85,7 +85,6 @@ final class CounterCluster<State: CounterChapter>: Sendable {
 // MARK: - Network
 
 extension CounterCluster {
-  /// One server's connection to the network.
   private struct Endpoint: Network {
     let from: ServerID
     let cluster: CounterCluster
@@ -139,7 +138,7 @@ extension CounterCluster {
     }
   }
 
-  /// Returns a network delay. Some exceed the timeout, so later messages can overtake earlier ones.
+  /// Returns a random delay. Some exceed `replyTimeout`, so messages can arrive out of order.
   private func randomDelay() -> Duration {
     let milliseconds = shouldInjectFault(percent: 25) ? 100...600 : 1...50
     return .milliseconds(Int.random(in: milliseconds, using: &simulation.rng))

@@ -18,7 +18,7 @@ final class Ledger: Sendable {
   let holders = SharedVariable<[Int: Int]>([:])
   /// The waiting tasks, oldest first.
   private let waiters = SharedVariable<[Waiter]>([])
-  /// The first time a task used an account without holding its lock.
+  /// The first access that a task made to an account without holding the account's lock.
   private let firstMisuse = SharedVariable<(summary: String, task: Int, holder: Int?)?>(nil)
   private let cycle = SharedVariable<[Fact]>([])
 
@@ -34,7 +34,7 @@ final class Ledger: Sendable {
   /// What each task in a deadlock holds and is waiting for. It's empty if there's no deadlock.
   var deadlock: [Fact] { cycle.value }
 
-  /// Returns a handle to an account that attributes every access to `task`.
+  /// Returns a handle to an account. Every access through the handle is attributed to `task`.
   func account(_ number: Int, task: Int) -> any Account {
     LedgerAccount(id: number, task: task, ledger: self)
   }
@@ -92,7 +92,7 @@ private struct LedgerAccount: Account {
 
 extension Ledger {
   fileprivate func acquire(_ number: Int, _ task: Int) async throws {
-    // Suspend even if the lock is free, so that another task can get there first.
+    // Suspend even if the lock is free, so that another task has a chance to acquire it first.
     try await simulation.clock.sleep(for: .zero)
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation {

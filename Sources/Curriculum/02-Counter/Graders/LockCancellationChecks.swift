@@ -36,7 +36,7 @@ extension CounterChecks {
         try expectMutualExclusion(check, monitor)
         try expectOrder(check, monitor, canceledTask: 3, order: [1, 2, 4, 5, 6])
       }
-      // Task 5 arrives after task 2 leaves the queue, so tasks 4 and 5 see the same queue length.
+      // Tasks 4 and 5 join the queue at the same position, so a position can't identify a waiter.
       try check.runOnce(onDeadlock: policy) { simulation in
         let monitor = LockMonitor(makeState(), simulation: simulation)
         await simulation.runScheduled([
@@ -91,7 +91,7 @@ extension CounterChecks {
           try verifyOtherTasks(monitor)
         }
       }
-      // The cancellation takes effect only after the lock is freed and other tasks queue up again.
+      // Task 2's `leaveQueue` can run late, after the lock is released and tasks 3 and 4 arrive.
       try check.runSeeds(300, onDeadlock: policy) { simulation in
         let monitor = LockMonitor(makeState(), simulation: simulation)
         await simulation.runScheduled([
@@ -107,7 +107,7 @@ extension CounterChecks {
 
   /// Cancels task 2 at 2 s, while task 1 holds the lock.
   ///
-  /// If task 2 hasn't thrown by 10 s, task 1 releases the lock to see if task 2 is still queued.
+  /// If task 2 hasn't thrown by 10 s, the check releases the lock to see whether task 2 gets it.
   ///
   /// - Parameter policy: How to grade a run in which task 2 gets neither an error nor the lock.
   private static func checkCanceledWaiter(

@@ -15,8 +15,8 @@ final class LockMonitor<State: CounterChapter>: Sendable {
     let wasWoken: Bool
   }
 
-  /// The state under test. Tasks capture the state when they're created, because any work after a
-  /// task's last call would add a job to the schedule.
+  /// The state under test. Tasks capture it directly, because reading it through the monitor could
+  /// leave cleanup to do after a task's last `await`, which would add a job to the schedule.
   let state: State
   let simulation: Simulation
   /// The tasks that have acquired the lock, in order.
@@ -40,7 +40,7 @@ final class LockMonitor<State: CounterChapter>: Sendable {
     }
   }
 
-  /// Returns a task that gets canceled. It calls `acquire()` at `acquiringAt`, or else at once.
+  /// Returns a task that gets canceled. If `acquiringAt` is nil, it calls `acquire()` immediately.
   func task(_ number: Int, startingAt second: Int, acquiringAt: Int? = nil, canceledAt: Int)
     -> ScheduledTask
   {

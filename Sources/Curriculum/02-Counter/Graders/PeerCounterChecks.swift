@@ -40,11 +40,11 @@ extension CounterChecks {
     ) { check in
       try check.runOnce { _ in
         let state = makeState(id: 1, peers: [2, 3])
-        // Put S1 ahead, to catch code that compares a peer's count with other servers' counts.
+        // Give S1 a high count, to catch code that compares counts from different servers.
         for _ in 1...8 { _ = await state.tick() }
         let ownCount = await state.tick()
-        // A peer that hasn't ticked sends 0, which is the same as no entry. A peer that's ahead of
-        // S1 must not raise S1's own count.
+        // A peer that hasn't ticked sends 0, which is equivalent to having no count for that peer.
+        // A peer with a higher count than S1 must not raise S1's own count.
         for value in [0, 5, 20] {
           let request = Count(sender: 2, value: value)
           let reply = await state.receive(request)
@@ -96,14 +96,14 @@ extension CounterChecks {
     Check("2.7.sends", "An exchange ticks, sends one request to each peer, and awaits replies.") {
       check in
       try check.runOnce { simulation in
-        // The gap in the IDs catches code that doesn't use `peers`.
+        // The IDs aren't consecutive, to catch code that guesses them instead of using `peers`.
         let peers: [ServerID] = [2, 3, 5]
         let scripts = zip(peers, [10, 20, 30]).map {
           ($0, ScriptedNetwork.PeerScript(delay: .milliseconds($1), reply: 2))
         }
         let network = ScriptedNetwork(simulation, Dictionary(uniqueKeysWithValues: scripts))
         let state = makeState(id: 1, peers: peers, network: network)
-        // S9 has a count but isn't a peer, so nothing may be sent to it.
+        // S9 has a count but isn't a peer, so S1 must not send anything to it.
         for sender in [ServerID(2), 9] { _ = await state.receive(Count(sender: sender, value: 4)) }
         await state.exchange()
         let counters = await state.counters
@@ -143,7 +143,7 @@ extension CounterChecks {
 
     Check("2.7.at-once", "Each reply is handled when it arrives, even if another peer is slow.") {
       check in
-      // Three peers give a readable trace, and about forty expose any concurrency limit.
+      // Three peers keep a failure's trace short. About forty catch code that limits concurrency.
       for others in [[], (5...40).map { ServerID($0) }] {
         try check.runOnce { simulation in
           var scripts: [ServerID: ScriptedNetwork.PeerScript] = [
@@ -153,7 +153,7 @@ extension CounterChecks {
           for other in others { scripts[other] = .init(delay: .seconds(3), reply: 1) }
           let network = ScriptedNetwork(simulation, scripts)
           let state = makeState(id: 1, peers: [2] + others + [3, 4], network: network)
-          // This makes S1 send 9. A reply below 9 can still be new information.
+          // This makes S1 send 9. S1 must still record a peer's reply that's lower than 9.
           _ = await state.receive(Count(sender: 4, value: 8))
           let observed = TaskResults<[ServerID: Int]>()
           await withDiscardingTaskGroup { group in

@@ -46,7 +46,7 @@ extension CounterChecks {
 
   private typealias ReplayedRun = (value: Int, trace: [TaskEvent])
 
-  /// Returns a check that compares a predicted bound with the best or worst run's final value.
+  /// Returns a check that a predicted bound equals the final value of the best or worst run.
   private static func boundCheck(
     _ id: String, _ name: String, _ bound: @escaping @Sendable (ClosedRange<Int>) -> Int,
     adjective: String, _ mostExtreme: @escaping @Sendable ([ReplayedRun]) -> ReplayedRun?

@@ -192,7 +192,7 @@ extension CounterChecks {
     }
   }
 
-  /// Calls `verify` for each interesting combination of tasks, limit, and answers.
+  /// Runs increments with various limits, permission answers, and schedules, and verifies each run.
   private static func forEachBoundedRun(
     _ check: CheckContext, _ verify: @escaping @Sendable (BoundedIncrementRun) throws -> Void
   ) throws {

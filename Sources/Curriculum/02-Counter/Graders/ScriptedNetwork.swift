@@ -2,7 +2,7 @@ internal import Contracts
 internal import Raft
 internal import Simulator
 
-/// A network with scripted replies that records every request.
+/// A network that records every request and returns scripted replies.
 final class ScriptedNetwork: Network {
   /// A peer's reply and how long it takes. A nil reply means that the message is lost.
   struct PeerScript: Sendable {

@@ -47,7 +47,7 @@ final class SimulatedMutex: Guarded {
     return ticket
   }
 
-  /// Throws a violation, with the threads' events as its trace, unless the condition is true.
+  /// Throws a violation if `condition` is false. The violation's trace shows the threads' events.
   func expect(
     _ condition: Bool, _ check: CheckContext, _ summary: String, expected: String, actual: String
   ) throws {

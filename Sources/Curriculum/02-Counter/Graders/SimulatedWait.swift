@@ -13,7 +13,7 @@ struct SimulatedWait: Pause, Permission {
 
   func record(_ text: String) { simulation.record("task \(task)", text) }
 
-  // These two methods don't share an async helper, because the extra call would add a job.
+  // Sharing an async helper between these two methods would add a job to every schedule.
   func callAsFunction() async {
     callCount.value += 1
     record("pauses")

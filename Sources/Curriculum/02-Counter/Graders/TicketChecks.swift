@@ -3,7 +3,7 @@ internal import Grading
 internal import Raft
 internal import Simulator
 
-/// Step 2.5: a counter for real threads, which an actor can't protect.
+/// Step 2.5: a counter that OS threads call synchronously, so it needs a mutex instead of an actor.
 extension CounterChecks {
   @Checks static var ticketChecks: [Check] {
     Checks.defaults(call: "nextTicket()", section: "chapter 2, A thread-safe counter")
@@ -33,24 +33,28 @@ extension CounterChecks {
       try check.runOnce { _ in
         let uncontended = SimulatedMutex()
         _ = takeTickets(1, [makeState(tickets: uncontended)], uncontended)
-        for (skips, calls) in (0..<uncontended.lockCount.value).flatMap({ [($0, 1), ($0, 9)] }) {
+        for (locksToSkip, maxCalls) in (0..<uncontended.lockCount.value).flatMap({
+          [($0, 1), ($0, 9)]
+        }) {
           let mutex = SimulatedMutex()
           let state = makeState(id: 1, peers: [2], tickets: mutex)
-          // Thread 2 uses a different server. On the same server, it could block on a private lock
-          // that thread 1 still holds.
+          // Thread 2 uses a second `State`. If both threads used the same one, thread 2 could block
+          // on a private lock that thread 1 still holds.
           let otherServer = makeState(id: 2, peers: [1], tickets: mutex)
-          // Thread 2 waits until the mutex has been locked more than `skips` times. It then
-          // runs after each unlock, at most `calls` times.
-          let others = SharedVariable<[Int]>([])
+          // Thread 2 waits through thread 1's first `locksToSkip` critical sections. After that, it
+          // takes a ticket each time thread 1 unlocks, up to `maxCalls` times.
+          let thread2Tickets = SharedVariable<[Int]>([])
           mutex.onUnlock.value = {
-            guard mutex.lockCount.value > skips, others.value.count < calls else { return }
-            others.value.append(mutex.run(asThread: 2) { otherServer.nextTicket() })
+            guard mutex.lockCount.value > locksToSkip, thread2Tickets.value.count < maxCalls else {
+              return
+            }
+            thread2Tickets.value.append(mutex.run(asThread: 2) { otherServer.nextTicket() })
           }
           let ticket = mutex.run(asThread: 1) { state.nextTicket() }
-          let tickets = [ticket] + others.value
+          let tickets = [ticket] + thread2Tickets.value
           let expected = Array(1...tickets.count)
           let problem =
-            ticket == others.value.first
+            ticket == thread2Tickets.value.first
             ? "both got ticket \(ticket)" : "they got the wrong tickets"
           try mutex.expect(
             tickets.sorted() == expected, check,

@@ -1,7 +1,7 @@
 internal import Grading
 internal import Simulator
 
-/// A demonstration of a lost update that uses a chosen schedule, so it's reproducible.
+/// A demonstration of a lost update. It runs under a fixed schedule, so it's reproducible.
 public enum RacyCounter {
   /// Runs `tasks` concurrent increments, and returns a table of their reads and writes.
   ///
@@ -44,7 +44,7 @@ public enum RacyCounter {
     return Run(value: value, trace: simulation.trace, caption: "Seed \(seed) chose this schedule:")
   }
 
-  /// Returns the first schedule in an exhaustive search that loses an update.
+  /// Searches the schedules in order, and returns the first run that loses an update.
   private static func search(tasks: Int) throws -> Run {
     var lastRun: Run?
     var scheduleCount = 0

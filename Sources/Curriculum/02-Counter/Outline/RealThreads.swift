@@ -38,7 +38,7 @@ public enum RealThreads {
       + (lost == 0 ? "none lost" : "\(formatted(lost)) lost")
   }
 
-  /// Calls `increment` repeatedly on each thread, and waits for them all.
+  /// Calls `increment` repeatedly on several threads, and waits for the threads to finish.
   ///
   /// The threads wait for each other before they start. Otherwise, the first thread could finish
   /// before the last thread begins, and no updates would be lost.
