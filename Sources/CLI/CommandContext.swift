@@ -25,7 +25,7 @@ package struct CommandContext: Sendable {
     CommandContext(root: root, console: console, clock: clock, environment: environment)
   }
 
-  /// Returns a context that reads the learner's Swift files from `folder`, without changing them.
+  /// Returns a context that reads the learner's Swift files from `folder` and never changes them.
   func forLearner(in folder: String) throws -> CommandContext {
     let root = URL(fileURLWithPath: folder).realPath
     guard Self.isRoot(root) else {
@@ -38,7 +38,7 @@ package struct CommandContext: Sendable {
     return context
   }
 
-  /// Returns the location of a path that is relative to the workbook's root.
+  /// Converts a path relative to the workbook root into a file URL.
   package func url(_ path: String) -> URL {
     let isLearnerFile = path.hasPrefix("Chapters/") && !path.hasSuffix(".md")
     let overrideRoot = isLearnerFile ? learnerRoot : path.hasPrefix(".workbook/") ? outputRoot : nil
@@ -58,7 +58,7 @@ package struct CommandContext: Sendable {
   package func read(_ path: String) throws -> String {
     do {
       let text = try String(normalizingContentsOf: url(path))
-      // UTF-16 text can also be valid UTF-8, so check for null bytes.
+      // A UTF-16 file can decode as valid UTF-8, so detect it by its null bytes.
       guard !text.utf8.contains(0) else { throw CocoaError(.fileReadInapplicableStringEncoding) }
       return text
     } catch {

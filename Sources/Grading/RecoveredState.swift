@@ -18,8 +18,8 @@ package struct RecoveredState {
   package var state: PersistentState {
     let term = metadata.snapshot?.lastIncludedTerm ?? 0
     let overlap = snapshotIndex.number - (baseIndex ?? snapshotIndex.number)
-    // A crash between the two writes leaves the log older than the snapshot. If it conflicts with
-    // the snapshot's last entry, everything after that entry is discarded.
+    // A crash after saving the snapshot but before rewriting the log leaves the old entries on
+    // disk. If they conflict with the snapshot's last entry, discard everything after that entry.
     let isConsistent = overlap == 0 || overlap <= entries.count && entries[overlap - 1].term == term
     var state = metadata
     state.log = Log(isConsistent ? Array(entries[overlap...]) : [], after: snapshotIndex, of: term)

@@ -26,7 +26,7 @@ extension ChapterRunner {
   package static func page(of history: [ClientOperation]) throws -> Data? { nil }
   package static func runServerCommand(_ arguments: [String]) {}
 
-  /// Runs a `RunnerRequest`. A leading `--load LIBRARY` replaces the linked learner's code.
+  /// Runs a `RunnerRequest`. A leading `--load LIBRARY` loads the learner's code from a library.
   package static func main() {
     ProcessGuard.enableLineBuffering()
     var arguments = Array(CommandLine.arguments.dropFirst())
@@ -70,7 +70,7 @@ extension ChapterRunner {
       return .lines(try checker.checkLinearizability(history, width: options.width))
     case .search:
       guard let checker = grader as? any ModelCheckProvider.Type else { return nil }
-      // A search is slow, so it prints each line as it goes.
+      // Model checking is slow, so print each line as soon as it's ready.
       let isSafe = try checker.modelCheck(
         options, clock: { MonotonicClock.nanoseconds }, report: { print($0) })
       exit(isSafe ? 0 : 1)

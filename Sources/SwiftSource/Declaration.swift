@@ -29,7 +29,7 @@ package struct Declaration {
 }
 
 extension [Declaration] {
-  /// Returns the declarations that `tokens` refers to, either by bare name or through their owner.
+  /// Returns the declarations that `tokens` refers to, by either a bare or a qualified name.
   package func used(in tokens: ArraySlice<Token>) -> [Declaration] {
     let owners: Set<String> = ["self", "Self", "State", "SessionStore"]
     var words: Set<String> = []

@@ -15,7 +15,7 @@ public struct MarkedSource: Sendable {
   public struct Region: Hashable, Sendable {
     /// The step's number and title, as they appear in the `todo`.
     public let heading: String
-    /// The zero-based lines of the two markers.
+    /// The zero-based line numbers of the `BEGIN` and `END` markers.
     public let begin: Int
     public let end: Int
     public let indent: String

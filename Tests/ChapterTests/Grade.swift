@@ -5,8 +5,8 @@ import Testing
 
 /// Whether the run names a chapter, as in `CHAPTER=1 swift test` or `--filter Chapter1`.
 ///
-/// Such a run fails until all of that chapter's required steps pass. A plain `swift test` grades
-/// every chapter, cancels the tests for unimplemented steps, and lets `Summary` report the totals.
+/// Such a run fails until all of that chapter's required steps pass. An unfiltered run grades every
+/// chapter, cancels the tests for unimplemented steps, and lets `Summary` report the totals.
 private let requiresEveryStep = CommandLine.arguments.contains("--filter") || isSingleChapterBuild
 
 private let isSingleChapterBuild =
@@ -69,7 +69,7 @@ func grade(_ number: String) async throws {
     try Test.cancel(Comment(rawValue: message))
   case .todo, .failed, .crashed, .timeout:
     let error = StepFailure(description: message)
-    // A thrown error points at the test, while a recorded issue can point at the learner's code.
+    // Prefer recording an issue. Unlike a thrown error, it can point at the learner's code.
     guard let position = result.position else { throw error }
     Issue.record(error, sourceLocation: SourceLocation(position))
   }

@@ -5,7 +5,7 @@ import SwiftSource
 import Synchronization
 import Testing
 
-/// Reports overall progress in a plain `swift test`.
+/// Reports overall progress when `swift test` runs without a filter.
 ///
 /// Tests for unimplemented steps are canceled, and Swift Testing counts canceled tests as passed.
 @Suite struct Summary {
@@ -30,8 +30,8 @@ import Testing
 
   /// Returns whether the chapter still has all of its `todo` calls.
   ///
-  /// The results don't show this, because a step is also reported as unimplemented if it depends on
-  /// an unimplemented step.
+  /// A `todo` status isn't enough to tell, because an implemented step also gets that status if it
+  /// depends on an unimplemented step.
   private func hasEveryTodo(_ chapter: Chapter) throws -> Bool {
     func readFile(_ path: String) throws -> String {
       try String(contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)

@@ -190,7 +190,7 @@ import Testing
         path: "// changed", "Chapters/01-Tasks/Helper.swift": "// a second file",
       ])
     try learnerContext.write("a log", to: ".workbook/finale/log")
-    // The fallback links the same files into a copy of the mentor's workbook.
+    // The full build uses the same files in a scratch copy of the mentor's workbook.
     let copy = try ScratchCopy.shared(root: workbook.url)
     try copy.install(Submission(chapter: submission.chapter, context: workbook.context))
     try copy.install(submission)

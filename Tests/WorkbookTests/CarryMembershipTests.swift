@@ -112,7 +112,7 @@ import Testing
         "- votes.formUnion([peer]) + votes.insert(peer)"))
   }
 
-  @Test func `a step that doesn't change can't be adapted`() async throws {
+  @Test func `adapting is rejected for a step that chapter 10 doesn't change`() async throws {
     let workbook = try solvedWorkbook()
     defer { workbook.remove() }
     #expect(await workbook.run("carry 10 --adapt 4.4") == 2)

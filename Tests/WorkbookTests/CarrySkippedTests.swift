@@ -38,7 +38,9 @@ import Testing
     #expect(!text.contains("todo("))
   }
 
-  @Test func `carry skips code that bypasses a helper that chapter 4 extends`() async throws {
+  @Test func `a function is skipped unless it calls the helper that chapter 4 extends`()
+    async throws
+  {
     let workbook = try CarryFixture.makeWorkbook([
       ("isFree && isUpToDate(request)", "isFree"),
       ("let request = entries(for: peer)", "let request = heartbeat"),

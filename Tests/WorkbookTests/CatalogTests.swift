@@ -72,7 +72,7 @@ import Testing
     #expect(mutants[1].patches[0].hunks.map(\.position.line) == [13, 15])
   }
 
-  @Test func `an entry is applied to the solution without its markers`() throws {
+  @Test func `applying an entry also strips the solution's markers`() throws {
     let solution = SourceFile(
       try MarkedSource(TestWorkbook.solution(of: tasksChapter)).withoutMarkers)
     let mutants = Catalog(Self.text, file: "M.md").mutants

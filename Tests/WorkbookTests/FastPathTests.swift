@@ -130,7 +130,7 @@ import Testing
       let position = try implementFirstStep(code, in: workbook)
       let stepResult = try #require(try await grade(context).stepResults.first)
       // A loop can be interrupted at an instruction with no line number. The result then points to
-      // its function.
+      // the start of the enclosing function.
       let function = SourcePosition(file: position.file, line: position.line - 1)
       #expect(stepResult.status == status)
       #expect(
@@ -139,7 +139,7 @@ import Testing
     }
   }
 
-  @Test(.fastPath) func `another learner's compile error is reported without a scratch copy`()
+  @Test(.fastPath) func `reporting another learner's compile error needs no scratch copy`()
     async throws
   {
     try await withBuiltWorkbook { workbook, context in

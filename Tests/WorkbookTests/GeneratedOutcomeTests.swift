@@ -29,7 +29,7 @@ import Testing
     #expect(GeneratedOutcome.equivalent("why").isSuccess)
   }
 
-  @Test func `a failure without expected and actual values is a problem`() {
+  @Test func `a failure is flagged if it lacks expected and actual values`() {
     let failure = StepResult(step: tasksChapter.steps[0], status: .failed)
     #expect(
       GeneratedOutcome(.results([failure]), reason: nil).problem

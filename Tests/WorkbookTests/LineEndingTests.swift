@@ -8,7 +8,7 @@ import Tracing
 @testable import ClusterTools
 @testable import MutationTesting
 
-/// Every file that the workbook reads may have CRLF line endings and a byte order mark.
+/// The workbook accepts CRLF line endings and a byte order mark in every file that it reads.
 @Suite(.concurrent) struct LineEndingTests {
   /// Returns a workbook that also has the Markdown files and the mutant catalogs.
   private func makeWorkbook() throws -> TestWorkbook {

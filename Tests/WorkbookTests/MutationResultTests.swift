@@ -27,7 +27,7 @@ import Testing
     return .results(results)
   }
 
-  @Test func `only the expected step and rule kill a mutant`() {
+  @Test func `a mutant counts as killed only if the expected step and rule catch it`() {
     func status(_ ruleID: String?, _ rules: [String?]) -> MutationResult.Status {
       MutationResult(mutant: mutant("m", brokenRule: ruleID), grade: grade(rules)).status
     }

@@ -189,7 +189,7 @@ import Testing
       let source = try MarkedSource(text)
       let file = SourceFile(text)
       for region in source.regions { #expect(region.function != nil) }
-      // A step may only add requirements to a function from an earlier step.
+      // Skip steps that only extend an earlier step's function, since they have no markers.
       let codingSteps = chapter.steps.filter { step in
         step.functions.first.map { chapter.step(implementing: $0) == step } ?? false
       }

@@ -18,8 +18,8 @@ struct TestCompiler {
 
   /// Compiles `files` as one module and returns the compiler's output.
   ///
-  /// Like a real build, this makes a first pass without function bodies, which can produce spurious
-  /// errors.
+  /// Like a real build, this skips function bodies in its first pass. That pass can produce
+  /// spurious errors.
   ///
   /// - Parameter style: The diagnostic style. SwiftPM's builds use either `swift` or `llvm`.
   func diagnostics(

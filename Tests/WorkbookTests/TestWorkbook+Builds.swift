@@ -5,7 +5,7 @@ import Testing
 @testable import CLI
 @testable import tools
 
-/// A workbook that can really grade code, using the runners that were built for these tests.
+/// A workbook that can grade code end to end, using the runners that were built for these tests.
 ///
 /// A real `swift build` would wait for the lock that `swift test` holds, so a script stands in for
 /// it and records how it was called.

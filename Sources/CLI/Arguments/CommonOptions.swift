@@ -39,6 +39,6 @@ extension [Subcommand.HelpEntry] {
 }
 
 extension Chapter {
-  /// The default chapter, which is the last chapter of the first weekend.
+  /// The chapter to run when `--chapter` is omitted.
   package static let defaultNumber = 4
 }

@@ -60,5 +60,5 @@ extension Subcommand {
 
 /// An error that tells the dispatcher to forward the command line to the `tools` executable.
 ///
-/// That executable is built on first use, which keeps a learner's first build short.
+/// Building `tools` only when it's needed keeps a learner's first build short.
 struct ToolsRequired: Error {}

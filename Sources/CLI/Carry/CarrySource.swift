@@ -12,7 +12,7 @@ public struct CarrySource: Sendable {
   let additions: [Declaration]
   private let skeletonLines: [String]
 
-  /// Returns nil if the braces are unbalanced, because the ends of functions can't be found.
+  /// Returns nil if the braces are unbalanced, because it can't tell where each function ends.
   public init?(_ text: String, skeleton: String) {
     file = SourceFile(text)
     guard file.hasBalancedBraces else { return nil }
@@ -111,7 +111,7 @@ extension SourceFile {
     return (steps.unique.sorted().map(\.description), result)
   }
 
-  /// Returns what follows a declaration's name, without indentation or markers.
+  /// Returns the text after a declaration's name, with indentation and markers removed.
   private func body(_ declaration: Declaration) -> [String] {
     let bodyLines = lines[declaration.line - 1...declaration.lines.upperBound].withoutMarkers
     return [String(bodyLines[0].drop { $0 != "(" && $0 != ":" })]

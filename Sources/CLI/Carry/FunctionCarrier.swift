@@ -12,7 +12,7 @@ public struct FunctionCarrier: Sendable {
   public enum SkipReason: Error, Hashable {
     case missing
     case unimplemented
-    /// The function doesn't call a provided function that the later chapter reimplements.
+    /// The learner's code skips a call to a skeleton helper that the later chapter reimplements.
     case bypassesHook(String)
     /// The function needs a declaration that can't be moved. The line number is one-based.
     case needsDeclaration(String, line: Int, text: String)
@@ -22,7 +22,7 @@ public struct FunctionCarrier: Sendable {
     case usesRemovedMember(String)
     /// The enclosing type's stored properties differ from the skeleton's.
     case redesignedType(String)
-    /// Another function in the same type can't be carried, and the functions only work together.
+    /// The type's functions must be carried together, and another one of them was skipped.
     case incompleteType(String)
     /// The later chapter changes the function, so it's only copied with `--adapt`.
     case requiresAdapting
@@ -90,7 +90,7 @@ public struct FunctionCarrier: Sendable {
   private mutating func carry(into inherited: InheritedFile) {
     let name = inherited.name
     guard let reference = solutionSources[name] else { return }
-    // A file with changed functions is edited in place, to keep what the learner has adapted.
+    // If this chapter changes the file's functions, edit in place to keep the learner's changes.
     let file = inherited.origins.isEmpty ? reference : SourceFile(files[name] ?? "")
     guard file.hasBalancedBraces else { return }
     let originals = reference.declarations
@@ -118,7 +118,7 @@ public struct FunctionCarrier: Sendable {
       }
       results.append((target, outcome, move))
     }
-    // The functions of a state machine share a format or an invariant, so they move together.
+    // A state machine's functions share a format or an invariant, so carry all or none of them.
     let blockedTypes = Set(
       results.filter { $0.outcome.skipReason != nil }.compactMap(\.target.owner))
     for index in results.indices where results[index].outcome.skipReason == nil {
@@ -170,7 +170,7 @@ public struct FunctionCarrier: Sendable {
     return helpers
   }
 
-  /// Returns whether a helper has to be copied, or false if the later chapter already has it.
+  /// Returns true unless the later chapter already has the helper. Throws if it can't be copied.
   private func needsCopy(_ helper: Declaration, in source: CarrySource) throws(SkipReason) -> Bool {
     let text = source.file.lines[helper.line - 1].trimmed
     if helper.isMovable, solutionKeys.contains(helper.key) {

@@ -139,7 +139,7 @@ extension Subcommand {
         + names.joined(separator: ", ") + ".")
   }
 
-  /// Returns the linearizability checker that `--judge` asks for, if any.
+  /// Returns the linearizability checker selected by `--judge`, if any.
   private static func linearizabilityChecker(
     from arguments: Arguments, chapter: Chapter
   ) throws -> (chapter: Chapter, target: GradingTarget)? {

@@ -13,7 +13,8 @@ extension Subcommand {
       .init("--servers <n>", "The number of servers, from 1 to 9. (default: 5)"),
       .solution, .learnerFolder,
       .chapter(
-        among: Curriculum.chapters(with: .cluster), note: " Chapter 3 only holds elections."),
+        among: Curriculum.chapters(with: .cluster),
+        note: " Chapter 3 supports only leader election."),
       .init("--keep", "Keep the logs from the previous run instead of starting empty."),
       .init("--page <port>", "The port for the web dashboard. (default: any free port)"),
       .init("--no-page", "Don't serve the web dashboard."),
@@ -51,7 +52,7 @@ extension Subcommand {
       .solution, .learnerFolder,
     ] + .traceOptions,
     examples: [
-      .init("finale", "Finish the first weekend with a 30-second demo."),
+      .init("finale", "Run a 30-second demo of your chapter 4 servers."),
       .init("finale --chapter 5", "Test your own storage code against power failures."),
       .init("finale --chapter 9", "Catch up a server after the logs have been compacted."),
       .init("finale --chapter 10", "Replace every server while clients increment a counter."),
@@ -84,7 +85,7 @@ extension Subcommand {
       .init("--history <file>", "Write the clients' requests and responses as JSON Lines."),
     ] + .traceOptions,
     examples: [
-      .init("soak --seconds 60 --seed 7", "Soak five servers from your chapter 4 for a minute.")
+      .init("soak --seconds 60 --seed 7", "Run a one-minute soak test of your chapter 4 code.")
     ],
     exitCodes: .codes(
       success: "The history is linearizable, and no acknowledged write was lost.",

@@ -5,7 +5,7 @@ internal import Platform
 /// Turns a submission into a program that can grade and run it, as quickly as possible.
 ///
 /// If the chapter's runner is up to date, only the submission is compiled. `swift build` is the
-/// fallback if the runner is stale, or if compiling fails for a reason outside the submission.
+/// fallback if the runner is stale, or if compiling fails and the submission isn't at fault.
 package struct ChapterBuilder: Sendable {
   private let context: CommandContext
   private let builder: PackageBuilder
@@ -21,11 +21,11 @@ package struct ChapterBuilder: Sendable {
   func build(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
     let chapter = submission.chapter
     let isLocal = context.learnerRoot == nil
-    // Building the runner links in this workbook's own chapter, which may be all that's needed.
+    // For local code, don't build a stale runner here. The full build below links in that code.
     let runner =
       isLocal || context.wantsFullBuild
       ? upToDateRunner(for: chapter) : try? await runner(for: chapter).get()
-    // Any failure here, such as a full disk, is reported properly by the full build.
+    // Ignore errors here, such as a full disk, because the full build reports them properly.
     if let runner, let result = try? await load(submission, into: runner) { return result }
     let built = isLocal ? try await buildRunner(for: chapter) : try await buildInCopy(submission)
     return built.map { ChapterProgram(executable: $0) }
@@ -107,7 +107,7 @@ package struct ChapterBuilder: Sendable {
 
   /// A fingerprint of everything that goes into a product, except the learner's files.
   ///
-  /// The `Raft` module represents the toolchain, because `swift run` rebuilds it after an upgrade.
+  /// It includes the built `Raft` module, which `swift run` rebuilds after a toolchain upgrade.
   private var sourceFingerprint: Data {
     let root = context.root.path
     let raftStamps = (builder.products?.path).map { SubmissionCompiler.stamps(of: "Raft", in: $0) }

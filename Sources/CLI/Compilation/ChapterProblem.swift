@@ -29,7 +29,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
 
   /// Returns whether the learner's files come from an edition that didn't include this file.
   ///
-  /// Given.swift reveals the edition, because only its newer versions refer to the added files.
+  /// The edition is inferred from Given.swift: only newer versions refer to `AtMostOnce`.
   private static func isAbsentFromEdition(
     _ path: String, chapter: Chapter, context: CommandContext
   ) -> Bool {
@@ -62,7 +62,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
     }
   }
 
-  /// Returns the command that restores the file, without resetting an intact State.swift.
+  /// Returns a command that restores the file but leaves an intact State.swift alone.
   func remedy(for chapter: Chapter) -> String {
     "\(path(in: chapter) == chapter.statePath ? "reset" : "carry") \(chapter.number)"
   }

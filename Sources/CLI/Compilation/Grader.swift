@@ -129,7 +129,7 @@ package struct Grader: Sendable {
     }
   }
 
-  /// Returns the error for a build failure that isn't in any chapter.
+  /// Returns the error for a build failure outside the chapters' code.
   package static func buildError(_ log: BuildLog) -> WorkbookError {
     let errors = log.errors.map { "  \($0.headline)" }
     let shown = errors.isEmpty ? log.lines.suffix(20).map { "  \($0)" } : errors

@@ -71,7 +71,7 @@ package struct PackageBuilder: Sendable {
     let lines = Mutex<[String]>([])
     let status = try await swiftBuild(["--product", product]).run { _ in
     } onPartialLine: { [console] part in
-      // SwiftPM doesn't end this line until the other build finishes.
+      // SwiftPM doesn't print this message's newline until the other build finishes.
       if part.hasPrefix("Another instance of SwiftPM"), part.hasSuffix("...") {
         console.writeError(part)
       }
@@ -105,9 +105,9 @@ package struct PackageBuilder: Sendable {
   /// Returns a `swift build` process that uses the first `swift` on the `PATH`.
   private func swiftBuild(_ arguments: [String]) throws -> ChildProcess {
     var environment = environment
-    // SwiftPM replans the build whenever the environment differs from that of the last build, which
-    // is usually the `swift run` that started us. So change nothing except `CHAPTER`, which would
-    // remove the other chapters from the package.
+    // SwiftPM replans the build if the environment has changed since the last build, usually the
+    // `swift run` that started us. So keep the environment, but unset `CHAPTER`. If it's set, the
+    // package omits the other chapters.
     environment["CHAPTER"] = nil
     for folder in environment["PATH", default: ""].split(separator: ":") {
       let file = URL(fileURLWithPath: String(folder)).appendingPathComponent("swift")
@@ -121,7 +121,7 @@ package struct PackageBuilder: Sendable {
 }
 
 extension String {
-  /// The string without ANSI color codes and terminal hyperlinks, which compilers may emit.
+  /// The string with the compiler's ANSI color codes and terminal hyperlinks removed.
   var withoutColorCodes: String {
     guard utf8.contains(0x1B) else { return self }
     return replacing(/\e\[[0-9;]*[A-Za-z]|\e\][^\e]*\e\\/, with: "")

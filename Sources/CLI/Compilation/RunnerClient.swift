@@ -11,7 +11,7 @@ package struct RunnerClient: Sendable {
 
   /// Runs the runner with a request, shows its output, and returns an exit code.
   ///
-  /// If the code crashes, the output suggests grading `step`, or else the whole chapter.
+  /// If the code crashes, the output suggests grading `step`, or the chapter if `step` is nil.
   func show(_ request: RunnerRequest, target: GradingTarget, step: Step? = nil) async throws
     -> Int32
   {

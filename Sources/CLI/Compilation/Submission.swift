@@ -29,7 +29,6 @@ package struct Submission: Hashable, Sendable {
 
   var sources: [String: String] { files.mapValues { String(decoding: $0, as: UTF8.self) } }
 
-  /// Returns a hash of the files and of `context`.
   func digest(context: String) -> String {
     var hash = ContentHash()
     hash.add(Array(context.utf8))
@@ -56,7 +55,7 @@ extension Data {
 }
 
 extension Chapter {
-  /// Returns the learner's files as they look when the chapter is solved, by path.
+  /// Returns the contents of a solved chapter's files, keyed by their paths in `Chapters`.
   package func solvedSources(in context: CommandContext) throws -> [String: String] {
     var files = [statePath: try context.solution(of: self).withoutMarkers]
     for inherited in inheritedFiles {

@@ -2,7 +2,7 @@ package import Foundation
 package import Grading
 internal import Platform
 
-/// The fast path, which compiles just a submission into a library for a prebuilt runner to load.
+/// The fast path: compiles only the submission, producing a library that a prebuilt runner loads.
 ///
 /// Libraries are cached by content. This bypasses SwiftPM and depends on the toolchain's layout, so
 /// a library is used only after the runner has shown that it can load it.
@@ -39,7 +39,7 @@ package struct SubmissionCompiler: Sendable {
 
   /// Compiles a submission, or finds it in the cache.
   ///
-  /// A failure of the compiler, the linker or the loader may not be the submission's fault.
+  /// A compiler, linker, or loader failure isn't necessarily the submission's fault.
   package func compile(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
     let folder = cache.appendingPathComponent(submission.digest(context: moduleFingerprint))
     let library = folder.appendingPathComponent("chapter.so")
@@ -96,7 +96,7 @@ package struct SubmissionCompiler: Sendable {
     ["Raft", "Contracts"].flatMap { Self.stamps(of: $0, in: products.path) }.joined()
   }
 
-  /// Returns the stamps of a built module, which is one file or a folder of files.
+  /// Returns a `FileStamp` for each file of a built module. A module can be a file or a folder.
   static func stamps(of module: String, in products: String) -> [String] {
     moduleFolders(in: products).map { "\($0)/\(module).swiftmodule" }
       .flatMap { FileStamp.stamp(forFile: $0).map { [$0] } ?? FileStamp.stamps(inDirectory: $0) }

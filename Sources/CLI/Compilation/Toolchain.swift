@@ -1,7 +1,7 @@
 internal import Foundation
 internal import Platform
 
-/// The commands that turn Swift files into a library whose imports the runner resolves.
+/// The commands that compile Swift files into a library. The runner supplies its undefined symbols.
 struct Toolchain: Sendable {
   #if os(Linux)
     private let compiler: String
@@ -9,7 +9,7 @@ struct Toolchain: Sendable {
     /// The object file that registers a library's types with the runtime.
     private let runtimeObjectFile: String
 
-    /// Finds the toolchain that built this program, from its runtime in `usr/lib/swift/linux`.
+    /// Finds this program's toolchain by locating the Swift runtime in `usr/lib/swift/linux`.
     init?() {
       guard let runtime = DynamicLibrary.swiftRuntimePath else { return nil }
       let libraries = URL(fileURLWithPath: runtime).deletingLastPathComponent()
@@ -29,7 +29,7 @@ struct Toolchain: Sendable {
     /// Returns the compile and link commands.
     ///
     /// They call the linker directly, because going through `swiftc` and `clang` roughly doubles
-    /// the time for a short chapter.
+    /// the build time of a short chapter.
     func commands(compiling arguments: [String], into library: URL) -> [[String]] {
       let object = library.path + ".o"
       return [

@@ -3,7 +3,7 @@ internal import Platform
 
 /// Errors in `State`'s conformance to the chapter's contract.
 ///
-/// These get their own messages, because the compiler points at the type as a whole and at a file
+/// These get their own messages, because the compiler points only at the type and at a file
 /// that the learner has never seen.
 extension CompileErrorAnalyzer {
   /// The errors for functions that exist but have the wrong signature.

@@ -80,7 +80,7 @@ struct CompileErrorAnalyzer {
         let mismatch = BraceMismatch(source: text, reference: reference)
       else { continue }
       let diagnostics = errors.filter { $0.file == path }
-      // A syntax error in the same function may be the real cause. Ignore the errors above it: the
+      // A syntax error in the same function may be the real cause. Ignore earlier errors: the
       // build parses types first, so it can blame a type's first line.
       let cause = diagnostics.first { error in
         error.message.hasPrefix("unterminated ")

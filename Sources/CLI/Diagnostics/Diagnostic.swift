@@ -30,7 +30,7 @@ package struct BuildLog: Error, Hashable {
 
   package var errors: [Diagnostic] { diagnostics.filter { $0.kind == .error } }
 
-  /// Whether the compiler failed without any of its errors reaching the log.
+  /// Whether the compiler failed, but the build output contains none of its errors.
   var isMissingErrors: Bool { errors.isEmpty && lines.contains("Failed frontend command:") }
 
   /// - Parameter root: The folder that paths are made relative to.
@@ -38,7 +38,7 @@ package struct BuildLog: Error, Hashable {
     self.lines = lines
     let prefix = root.path.hasSuffix("/") ? root.path : root.path + "/"
     var found: [Diagnostic] = []
-    // The position of the source line that the log printed most recently.
+    // The position of the source line that appeared most recently in the build output.
     var current: SourcePosition?
     for line in lines {
       if let headline = Self.parseHeadline(line, rootPrefix: prefix) {
@@ -57,7 +57,7 @@ package struct BuildLog: Error, Hashable {
     diagnostics = Self.unique(found)
   }
 
-  /// Merges duplicates. SwiftPM reports most errors twice, for the module's interface and its code.
+  /// Merges duplicates. SwiftPM reports most errors twice: for the interface and for the code.
   private static func unique(_ found: [Diagnostic]) -> [Diagnostic] {
     var indexes: [String: Int] = [:]
     var unique: [Diagnostic] = []

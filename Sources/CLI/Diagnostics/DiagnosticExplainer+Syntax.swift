@@ -11,7 +11,7 @@ extension DiagnosticExplainer {
     "fn": "func", "fun": "func",
   ]
 
-  /// Advice for those keywords, and for other keywords and built-ins from the same languages.
+  /// Advice for each key of `keywordEquivalents`, and for other non-Swift keywords and built-ins.
   private static let foreignKeywords: [String: String] = [
     "and": "Swift uses `&&` instead of `and`.", "or": "Swift uses `||` instead of `or`.",
     "not": "Swift uses `!` instead of `not`.", "mut": "Swift uses `var` instead of `let mut`.",
@@ -85,7 +85,7 @@ extension DiagnosticExplainer {
     return nil
   }
 
-  /// Advice for loops, conditions, and literals written as in other languages.
+  /// Advice for loops, conditions, and literals that use another language's syntax.
   var syntaxAdvice: String? {
     let open = notes.first { $0.message.contains("to match this opening") }
     if let open, open.line < lineNumber {
@@ -222,7 +222,7 @@ extension DiagnosticExplainer {
     }
   }
 
-  /// A pointer to the definition of the workbook type that the error mentions.
+  /// Advice on where to find the definition of the workbook type that the error mentions.
   var declarationAdvice: String? {
     let type =
       mentions("has no member")

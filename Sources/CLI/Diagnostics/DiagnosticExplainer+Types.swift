@@ -13,7 +13,7 @@ extension DiagnosticExplainer {
     if mentions("not unwrapped"), enclosingClosures.first?.contains("addTask") == true {
       return "This child task may return nil. Make the group's result type optional: `of: …?.self`."
     }
-    // A missing count in a dictionary naturally defaults to 0.
+    // An `Int` in a dictionary is probably a count, so 0 is a sensible default.
     let isCount = quotedNames.last == "Int" && nextToken == "["
     return "This value is optional, so it may be nil. Unwrap it with `if let` or `guard let`"
       + (isCount ? ", or provide a default: `… ?? 0`." : ".")

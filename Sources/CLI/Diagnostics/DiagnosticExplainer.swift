@@ -45,7 +45,6 @@ struct DiagnosticExplainer {
     return all.compactMap(\.self).first
   }
 
-  /// Returns whether the message contains all of `parts`.
   func mentions(_ parts: String...) -> Bool { parts.allSatisfy(message.contains) }
 
   /// The types and names that the message puts in quotes.
@@ -81,7 +80,7 @@ struct DiagnosticExplainer {
     tokens[..<index].reversed().prefix { $0.line == line }.map(\.text).reversed()
   }
 
-  /// The tokens before each enclosing closure's `{`, on the same line. Inner closures come first.
+  /// For each enclosing closure, innermost first, the tokens that precede its `{` on that line.
   var enclosingClosures: [[String]] {
     var openBraces: [Int] = []
     for token in tokens.indices.prefix(index) {

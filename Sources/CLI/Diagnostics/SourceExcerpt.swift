@@ -21,7 +21,7 @@ struct SourceExcerpt: Hashable, Sendable {
     return line[..<point].count
   }
 
-  /// Returns the line and the caret below it. A long line is trimmed to the words around the caret.
+  /// Returns the line and a caret below it. A long line is trimmed to the words around the caret.
   func lines(width: Int) -> [String] {
     let characters = Array(text)
     guard characters.count > width else { return [text, Self.caret(at: offset)] }

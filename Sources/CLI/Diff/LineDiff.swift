@@ -5,7 +5,7 @@ package struct LineDiff: Hashable {
   private let old: [String]
   private let new: [String]
 
-  /// Creates a diff that ignores whitespace around each line, and leading and trailing blank lines.
+  /// Creates a diff that ignores blank lines at either end and whitespace around each line.
   package init(from old: [String], to new: [String]) {
     self.old = Self.trimmingBlankLines(old)
     self.new = Self.trimmingBlankLines(new)

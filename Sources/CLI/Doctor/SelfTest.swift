@@ -77,7 +77,7 @@ struct SelfTest {
     let skeleton = try context.solution(of: chapter).skeleton
     let steps = chapter.steps.prefix(2)
     // Both snippets compile in any function, whatever it returns. The loop needs a body, because an
-    // empty loop has no line number.
+    // empty loop has no line number in a backtrace.
     let bugs: [(topic: String, code: String, status: StepResult.Status)] = [
       ("crash", "_ = [Int]()[0]; fatalError()", .crashed),
       ("infinite loop", "var x = 1; while x != 0 { x |= 1 }; fatalError()", .timeout),
@@ -116,8 +116,8 @@ struct SelfTest {
         topic, .error, "Misreported as “\(result.status.rawValue)”.",
         remedy: "Please send the report.", details: details(of: result))
     }
-    // A loop can be interrupted at an instruction with no line number. The report then points to
-    // its function.
+    // A loop can be interrupted at an instruction with no line number. The result then points to
+    // the start of the enclosing function.
     let functionStart = SourcePosition(file: position.file, line: position.line - 1)
     if expectedStatus == .timeout, result.position == functionStart {
       return Diagnosis(topic, .ok, "Reported in the right function.")

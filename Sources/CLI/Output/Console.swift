@@ -164,7 +164,7 @@ extension Console {
   package func prompt() { if isInteractive { output("> ") } }
 }
 
-/// Shows an activity on the status line. Without a status line, it's printed after one second.
+/// Shows an activity on the status line. If there is none, prints the activity after one second.
 package struct ProgressIndicator: Sendable {
   private let console: Console
   private let delayedMessage: Task<Void, any Error>

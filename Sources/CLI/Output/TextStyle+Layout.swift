@@ -2,7 +2,7 @@ package import Grading
 internal import Platform
 
 extension TextStyle {
-  /// Returns `line` unchanged if its visible characters fit, and otherwise wraps it without colors.
+  /// Returns `line` as is if its visible characters fit. Otherwise, strips its colors and wraps it.
   func fitted(_ line: String) -> [String] {
     let visible = line.withoutANSICodes
     guard visible.count > width else { return [line] }

@@ -88,12 +88,12 @@ public struct Chapter: Hashable, Sendable {
   }
 }
 
-/// A file with an earlier chapter's solution, which `carry` can replace with the learner's own.
+/// A file that holds an earlier chapter's solution. `carry` can swap in the learner's own code.
 public struct InheritedFile: Hashable, Sendable {
   public let name: String
   /// The chapter that the file's functions come from; nil if the whole file is provided code.
   public let chapter: Int?
-  /// The earlier versions of a provided file's functions.
+  /// For a file of provided code, the earlier steps that its functions come from.
   public let origins: [Origin]
   /// Names from the earlier skeleton that don't exist here, or that mean something else.
   public let missingNames: [String]
@@ -146,7 +146,7 @@ public struct Step: Hashable, Sendable {
   public let functions: [String]
   /// Whether the chapter can be completed without this step.
   public package(set) var isOptional: Bool
-  /// The message field that locates the step's code if the learner has renamed its functions.
+  /// An RPC field to search for, to find the step's code if the learner has renamed its functions.
   package let fallbackField: String?
 
   public init(

@@ -23,7 +23,7 @@ package protocol BenchmarkProvider: ChapterGrader {
 }
 
 package protocol HistoryChecker: ChapterGrader {
-  /// Returns what the chapter's linearizability checker says about a history.
+  /// Returns the verdict of the chapter's linearizability checker on a client history.
   static func checkLinearizability(_ history: ClientHistory, width: Int) throws -> [String]
 }
 

@@ -1,13 +1,13 @@
 package import SwiftSource
 
 extension SourceFile {
-  /// Returns the line of the step's first function, falling back to a use of its `fallbackField`.
+  /// Returns the line of the step's first function, or else a line that uses `step.fallbackField`.
   package func line(of step: Step) -> Int? {
     step.functions.lazy.compactMap { line(of: $0) }.first
       ?? step.fallbackField.flatMap(line(ofField:))
   }
 
-  /// Returns the line of whichever step function was called, falling back to the step's own line.
+  /// Returns the line of whichever step function was called, falling back to `line(of:)`.
   ///
   /// - Parameter calls: Function names as a step lists them, or calls such as `stopTimer()`.
   package func line(of step: Step, calls: [String]) -> Int? {

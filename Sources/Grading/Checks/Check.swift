@@ -3,7 +3,7 @@ package import Simulator
 /// A rule, together with the test that decides whether the learner's code follows it.
 public struct Check: Sendable {
   public private(set) var rule: Rule
-  /// The call under test, as a learner would write it. It's reported if it crashes or hangs.
+  /// The call under test, as a learner would write it. Crash and hang reports quote it.
   private(set) var call: String
   /// Calls the handlers that this check needs from later steps, to see whether they work yet.
   package let preparation: (@Sendable (CheckContext) throws -> Void)?
@@ -37,8 +37,8 @@ public struct Check: Sendable {
 
   /// Returns a check that prints `note` instead of failing the step.
   ///
-  /// Use it for behavior that a released chapter didn't require, so that code written for that
-  /// edition keeps passing. Give it the ID of a rule that's checked earlier in the same step.
+  /// Use it for behavior that a released chapter didn't require, so that existing solutions keep
+  /// passing. The check must reuse the ID of a rule that's checked earlier in the same step.
   package func asAdvisory(_ note: String) -> Check {
     Check(rule, call: call) {
       do {
@@ -90,7 +90,7 @@ struct Advice: Error {
 }
 
 extension SimulationLimits {
-  /// The limits for a grading process. It runs only one step, so it can safely trap.
+  /// The limits for a grading process. Trapping is safe, because each process grades one step.
   package static var grading: SimulationLimits {
     SimulationLimits(maxSteps: 200_000, trapsAtStepLimit: true, jobTimeout: 1)
   }

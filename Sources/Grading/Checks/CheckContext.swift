@@ -56,7 +56,7 @@ package struct CheckContext: Sendable {
     onDeadlock: DeadlockPolicy = .violatesRule,
     _ body: @escaping @Sendable (Simulation) async throws -> Void
   ) throws {
-    // Each watchdog needs a thread, which is slow. Watching one run is enough to catch a loop.
+    // Starting a watchdog thread is slow, and watching one run is enough to catch an infinite loop.
     try runOnce(onDeadlock: onDeadlock, body)
     var limits = SimulationLimits.grading
     limits.jobTimeout = nil
@@ -65,7 +65,7 @@ package struct CheckContext: Sendable {
       run, result in
       try grade(run, result, onDeadlock: onDeadlock)
       explored += 1
-      // The estimate is rough, so give up only if it's a hundred times the limit.
+      // The estimated schedule count is rough, so give up only at 100 times `maxSchedules`.
       return explored < 300 || explored / run.decisions.exploredFraction < 500_000
     }
     if !coverage.isComplete { try runSeeds(400, onDeadlock: onDeadlock, body) }
@@ -125,7 +125,7 @@ package struct CheckContext: Sendable {
   private func recording(of simulation: Simulation, violation: RuleViolation) -> Trace? {
     guard let server = simulation.events.first?.server, let step = StepID(prefixOf: rule.id)
     else { return nil }
-    // A server that isn't a peer still needs a lane if it was sent a message.
+    // The diagram needs a lane for every recipient, even one that isn't in the cluster.
     let lastServer = simulation.events.compactMap(\.server).max() ?? server
     var trace = Trace(
       header: Trace.Header(

@@ -1,7 +1,7 @@
 internal import Platform
 package import SwiftSource
 
-/// A call that chapters may not make, because it breaks deterministic replay or actor isolation.
+/// A call that's banned in chapter code because it breaks deterministic replay or actor isolation.
 package struct ForbiddenAPI: Sendable {
   let pattern: [String]
   let rule: Rule
@@ -138,7 +138,7 @@ extension SourceFile {
     let outerIndices = tokens.indices.filter { index in !bodies.contains { $0.contains(index) } }
     var found = reachableFunctions(from: step.functions).flatMap { function in
       let signature = tokens[function.start..<function.tokens.startIndex]
-      // Hash values are harmless within one process, but another process may read these bytes.
+      // Forbid hash values only in functions that handle bytes, which another process might read.
       let handlesBytes = signature.contains { $0.text == "UInt8" }
       return ForbiddenAPI.calls(in: function.tokens, declared: declared)
         .filter { handlesBytes || !$0.isHash }

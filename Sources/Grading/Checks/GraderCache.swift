@@ -4,9 +4,9 @@ internal import Synchronization
 
 /// An on-disk cache for expensive values that depend only on the graders, such as test cases.
 ///
-/// Each step is graded in a new process, which would otherwise compute them again. The values are
-/// stored beside the runner and expire when it's rebuilt. A cache that can't be read or written
-/// only costs time.
+/// Each step is graded in a new process, so without a cache, every run would recompute them.
+/// They're stored beside the runner and expire when it's rebuilt. If the cache can't be read or
+/// written, grading is slower but still correct.
 package enum GraderCache {
   private static let executable = Mutex<String?>(nil)
 

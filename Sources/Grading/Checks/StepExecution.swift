@@ -4,7 +4,7 @@ internal import Platform
 internal import Simulator
 public import Tracing
 
-/// The child process's side of grading.
+/// The part of grading that runs in the child process.
 extension [Check] {
   /// Runs the checks until one fails, appends the outcome to the report, and exits.
   ///
@@ -45,7 +45,7 @@ extension [Check] {
 
   /// Runs a check, and returns its failure or nil if it passes.
   ///
-  /// A violation is also reported before shrinking, which might crash the learner's code.
+  /// A violation is reported once before shrinking, in case the learner's code crashes during it.
   private func outcome(
     of check: Check, _ report: (ReportLine) -> Void, _ writePage: (Trace) -> String?
   ) -> ReportLine? {
@@ -113,7 +113,7 @@ enum ReportLine: Codable, Hashable, Sendable {
   case coverage(String)
   /// Advice that doesn't affect the result.
   case note(String)
-  /// Every check passed, using at most this many bytes of memory.
+  /// Every check passed. `peakMemory` is in bytes.
   case passed(peakMemory: Int)
 }
 

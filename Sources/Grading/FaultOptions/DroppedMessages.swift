@@ -2,7 +2,7 @@
 public struct DroppedMessages: Hashable, Sendable, CustomStringConvertible {
   public var numbers: Set<Int> = []
 
-  /// An upper bound far beyond the length of any run that a person would read.
+  /// The highest message number allowed. Any run that's short enough to read has far fewer.
   private static let maxNumber = 100_000
 
   public init(_ numbers: Set<Int> = []) { self.numbers = numbers }

@@ -1,4 +1,4 @@
-/// A seed and the numbers of the random faults to keep from its plan, written like "7:2,5".
+/// A subset of a seed's random fault plan. For example, "7:2,5" keeps faults 2 and 5 of seed 7.
 ///
 /// The recovery at the end of a plan is always included.
 public struct FaultSelection: Hashable, Sendable, CustomStringConvertible {

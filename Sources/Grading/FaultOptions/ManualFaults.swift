@@ -32,12 +32,12 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
     + "400 restart 3; 500 cut 1,2; 550 slow 3 100; 600 elect 3; 700 heal\"."
 
   private static let maxCount = 100
-  /// The run continues past the last fault, so this limit caps its length.
+  /// The latest time for a fault. A run lasts until after its last fault, so this bounds the run.
   private static let maxTime = Duration.seconds(20)
   /// The maximum delay in milliseconds, which is the same as for real servers.
   private static let maxDelay = 10_000
 
-  /// Parses the faults for `count` servers. Fails on a syntax error or an unknown server.
+  /// Parses the faults for `serverCount` servers. Fails on a syntax error or an unknown server.
   public init?(_ text: String, serverCount: Int) {
     var entries: [ScheduledAction] = []
     for line in text.split(separator: ";") {
@@ -48,7 +48,7 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
       else { return nil }
       entries += actions.map { ScheduledAction(time: time, action: $0) }
     }
-    // The replay command puts this text in single quotes.
+    // The replay command puts this text in single quotes, so it must be safe to quote.
     let isQuotable = text.unicodeScalars.allSatisfy { $0 != "'" && $0.value >= 0x20 }
     guard !entries.isEmpty, entries.count <= Self.maxCount, isQuotable else { return nil }
     self.entries = entries

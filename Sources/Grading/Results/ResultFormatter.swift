@@ -93,7 +93,7 @@ public enum ResultFormatter {
     of violation: RuleViolation, for result: StepResult, style: TextStyle,
     includingSummary: Bool = true
   ) -> [String] {
-    // After a crash or hang, the rule only gives context; it may not have been broken.
+    // After a crash or hang, the rule is shown only for context. It wasn't necessarily violated.
     let prefix = result.status == .failed ? "" : "The grader was checking this rule: "
     var lines = includingSummary ? style.wrapped(violation.summary, indent: 9) : []
     lines += style.wrapped(

@@ -44,7 +44,7 @@ public struct Mismatch: Hashable, Codable, Sendable {
   public let actual: String
 }
 
-/// A named value to compare, which appears in a failure message only if it's wrong.
+/// A named pair of expected and actual values. A failure message shows it only if they differ.
 package struct ComparedValue {
   /// The expected and actual values, each prefixed with the name, or nil if they're equal.
   private(set) var mismatch: Mismatch?
@@ -69,7 +69,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var facts: [Fact] = []
   /// The values that differ. Nil only if the process crashed or hung, so there's no value to show.
   public let mismatch: Mismatch?
-  /// The learner's functions that may be at fault, if the check doesn't call them directly.
+  /// The learner's functions that might be at fault, if the check doesn't call them directly.
   public var functions: [String] = []
   /// The task events that led to the failure.
   public var trace: [TaskEvent] = []

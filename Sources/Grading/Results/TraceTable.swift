@@ -87,7 +87,7 @@ public struct TraceTable: Sendable {
     return rows
   }
 
-  /// Returns how many times the cycle of this length at `index` repeats after its first occurrence.
+  /// Returns how many more times the `cycle` events that start at `index` repeat.
   private static func repeatCount(cycleLength cycle: Int, at index: Int, in events: [TaskEvent])
     -> Int
   {
@@ -103,7 +103,7 @@ public struct TraceTable: Sendable {
   /// The fewest events worth replacing with a summary line.
   private static let minCollapsedEvents = 6
 
-  /// The longest cycle to look for, which is enough for a leader's round trip to four peers.
+  /// The longest cycle to look for. Twelve events cover a leader's round trip to four peers.
   private static let maxCycleLength = 12
 
   /// Returns the tasks and servers, grouped by name in order of appearance and then by number.

@@ -8,7 +8,7 @@ public struct CrashLog: Sendable {
   public let reason: String
   /// The innermost frame in a chapter or solution.
   ///
-  /// If the backtrace has no such frame, as in macOS release builds, the error message is used.
+  /// If there is no such frame, as in macOS release builds, this comes from the error message.
   public let position: SourcePosition?
   /// The innermost frame, if the crash was in the grader's own code.
   let graderPosition: SourcePosition?
@@ -17,7 +17,7 @@ public struct CrashLog: Sendable {
   /// The last lines that the code printed before the runtime's crash report.
   let printedLines: [String]
 
-  /// Parses a child's output. `paths` lists the files that an error may name by `#fileID`.
+  /// Parses a child's output. `paths` lists the files that an error message can name by `#fileID`.
   public init(_ text: String, signal: Int32?, paths: [String] = []) {
     position =
       Self.firstPosition(in: text, matching: /(?:Chapters|Solutions)\/[^\n:]*\.swift/)
@@ -32,7 +32,7 @@ public struct CrashLog: Sendable {
   }
 
   private static func hangReason(in text: String) -> String? {
-    // Use the first report, since the code may keep running and trigger another.
+    // Use the first watchdog message, since the code might keep running and trigger another.
     switch text.firstMatch(of: /watchdog: this (job computes|job blocks|process exceeded)/)?.1 {
     case "job computes": "it keeps running without ever suspending (an infinite loop?)"
     case "job blocks": "it blocks its thread, so nothing else can run"
@@ -96,7 +96,7 @@ public struct CrashLog: Sendable {
     }.first
   }
 
-  /// Returns the names that `#fileID` may give a file, such as `Chapter01/State.swift`.
+  /// Returns the possible `#fileID` values for a file, such as `Chapter01/State.swift`.
   private static func fileIDs(of path: String) -> [String] {
     let parts = path.split(separator: "/")
     guard parts.count == 3 else { return [path] }

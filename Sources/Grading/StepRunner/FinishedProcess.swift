@@ -2,7 +2,7 @@ internal import Foundation
 internal import Platform
 internal import SwiftSource
 
-/// The report, output and exit status of a child process that graded a step.
+/// The structured results, console output, and exit status of a process that graded a step.
 struct FinishedProcess {
   let report: [ReportLine]
   let output: String
@@ -13,7 +13,7 @@ struct FinishedProcess {
 
   private var printedLines: [String] { CrashLog(output, signal: nil).printedLines }
 
-  /// Returns the step's result.
+  /// Converts the process's report and exit status into the step's result.
   ///
   /// - Parameters:
   ///   - otherFiles: The chapter's other files, which are also scanned for forbidden calls.
@@ -131,7 +131,7 @@ struct FinishedProcess {
       guard let position = log.graderPosition, log.reason != CrashLog.outOfMemory else {
         return result(.crashed, "crashed: \(log.reason)")
       }
-      // A separate rule ID keeps a grader's crash from counting as a violation of the real rule.
+      // Use a separate ID so that a grader crash doesn't count against the rule being checked.
       let violation = RuleViolation(
         interruptedRule: Rule("grader.crashed", rule.statement, section: rule.section),
         "The grader crashed at \(position): \(log.reason). This is a bug in the workbook, not in "
@@ -143,7 +143,7 @@ struct FinishedProcess {
     }
   }
 
-  /// Makes a path from the compiler relative to the workbook's root.
+  /// Converts a compiler-reported path to a path relative to the workbook root.
   private static func relativePath(_ path: String) -> String {
     for folder in ["Chapters/", "Solutions/"] {
       if let range = path.range(of: folder, options: .backwards) {

@@ -28,7 +28,7 @@ public struct StepRunner: Sendable {
   /// - Parameters:
   ///   - writesPages: Whether to write an HTML page when the learner's code fails.
   ///   - extraRuns: How many additional clusters a cluster step runs.
-  ///   - files: The learner's source by path, if it differs from the files under `root`.
+  ///   - files: The learner's source code, keyed by path, if it differs from the files in `root`.
   public init(
     program: ChapterProgram, root: URL, writesPages: Bool = true, extraRuns: Int = 0,
     files: [String: String] = [:]
@@ -110,7 +110,7 @@ public struct StepRunner: Sendable {
 
   /// Returns the end of a child's output, where any crash report is, and the output's total size.
   ///
-  /// Code that prints in a loop may keep going after the watchdog fires, so the watchdog's line is
+  /// Code that prints in a loop can push the watchdog's message out of the tail, so that message is
   /// included wherever it appears.
   static func tail(of log: URL) -> (text: String, size: Int) {
     guard let data = try? Data(contentsOf: log) else { return ("", 0) }
