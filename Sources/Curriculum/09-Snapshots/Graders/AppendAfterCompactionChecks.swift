@@ -29,8 +29,11 @@ extension SnapshotsChecks {
           let report = await harness.server.report
           let isNewer = term > LogFixture.currentTerm
           try check.expect(
-            "S1 mishandled \(count) entries from S3 (term \(term)). The logs conflict at index 7.",
-            [Fact("S1 before", "follower of S2, term 9, snapshot at index 6, entries 7 and 8")],
+            "S1's reply or state is wrong after S3 sent it \(count) entries in term \(term).",
+            [
+              Fact("S1 before", "follower of S2, term 9, snapshot at index 6, entries 7 and 8"),
+              Fact("S3's log", "conflicts with S1's at index 7"),
+            ],
             equal: ComparedValue("success", expected: isNewer, actual: reply?.success == true),
             ComparedValue("currentTerm", expected: isNewer ? term : 9, actual: report.currentTerm),
             ComparedValue("leader", expected: isNewer ? 3 : 2, server: report.leader),
@@ -60,8 +63,8 @@ extension SnapshotsChecks {
           let end = max(8, last)
           try check.expect(
             last < first
-              ? "S1 mishandled a heartbeat with prevLogIndex \(first - 1)."
-              : "S1 mishandled a request with entries \(first) through \(last).",
+              ? "S1's reply or state is wrong after a heartbeat with prevLogIndex \(first - 1)."
+              : "S1's reply or state is wrong after it received \(entryRange(first, last)).",
             [
               Fact("S1 before", "snapshot through index 6, entries 7 and 8, commitIndex 6"),
               Fact("leaderCommit", "\(commit)"), report.stateFact,

@@ -214,7 +214,6 @@ extension SnapshotsChecks {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Takes a snapshot if `isSnapshotDue()` is true, and returns whether a snapshot was taken.
   @discardableResult fileprivate func takeSnapshotIfDue() async -> Bool {
     await server.visit { server in
       guard server.isSnapshotDue() else { return false }

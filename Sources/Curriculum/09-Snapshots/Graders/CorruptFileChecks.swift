@@ -95,18 +95,18 @@ extension SnapshotsChecks {
         await harness.takeSnapshot(at: 5, lastIndex: 5)
         for (indexes, last) in [([8], 5), ([7], 5), ([6, 8], 6), ([5, 6, 8], 6)] {
           let gap = Gap(after: LogIndex(last), before: LogIndex(indexes[indexes.count - 1]))
-          var actual = "returned"
+          var actual = "no error"
           do {
             _ = try await harness.server.replay(
               indexes.map { .entries([LogFixture.entry($0)], after: LogIndex($0 - 1)) })
           } catch {
             if error as? Gap == gap { continue }
-            actual = "threw \(error)"
+            actual = "threw a different error: \(error)"
           }
           throw check.violation(
             "`replay` didn't report the gap after entry \(last).",
-            [Fact("snapshot", "through index 5"), Fact("log file", "entries \(indexes)")],
-            expected: "throws \(gap)", actual: actual)
+            [Fact("snapshot", "through index 5"), Fact("indexes in the log file", "\(indexes)")],
+            expected: "throws a `Gap`: \(gap)", actual: actual)
         }
       }
     }

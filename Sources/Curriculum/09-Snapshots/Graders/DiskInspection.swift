@@ -36,7 +36,6 @@ extension PersistentState {
     durableSummary == other.durableSummary && log.lastCommonIndex(with: other.log) == log.lastIndex
   }
 
-  /// The term, the vote and the last entry.
   var durableSummary: String {
     "term \(currentTerm), votedFor \(votedFor.shortDescription), "
       + "last entry \(log.lastIndex) (term \(log.lastTerm))"

@@ -60,7 +60,7 @@ extension SnapshotsChecks {
         let restarted = try await harness.restarted(disk: harness.disk())
         let recovered = await restarted.server.report
         try check.expect(
-          "After installing a snapshot through index 12, S1 mishandled entries 13 through 15.",
+          "S1's reply or state is wrong after a snapshot at index 12 and the next three entries.",
           [Fact("leaderCommit", "14"), report.stateFact],
           equal: ComparedValue("success", expected: true, actual: reply?.success == true),
           report.comparedLastIndex(expected: 15),
@@ -140,7 +140,7 @@ extension SnapshotsChecks {
           equal: ComparedValue(
             "`receive`", isValid: reply == nil, expected: "throws", actual: "returned a reply"),
           ComparedValue(
-            "state", isValid: report.log == before.log, expected: before.snapshotDescription,
+            "log:", isValid: report.log == before.log, expected: before.snapshotDescription,
             actual: report.snapshotDescription),
           ComparedValue("lastApplied", expected: 4, actual: report.lastApplied))
         try check.expectStore(await harness.server.store, upTo: 4, history: history)
@@ -184,11 +184,11 @@ extension SnapshotsChecks {
     let (log, committed) = (report.log, max(before.commitIndex, LogIndex(last)))
     let expectedLastIndex = termOffset != 0 ? last : max(before.log.lastIndex.number, last)
     let history =
-      "S1 had \(before.snapshotDescription). It then received the snapshot"
-      + (termOffset != 0 ? ", which conflicts with its entry at index \(last)." : ".")
+      "S1 (\(before.snapshotDescription)) received a snapshot at index \(last)"
+      + (termOffset != 0 ? ", which conflicts with its entry at that index" : "")
     let snapshotIndex = report.persistent.snapshot?.lastIncludedIndex ?? 0
     try check.expect(
-      "S1 mishandled a snapshot that ends at index \(last).",
+      "S1's reply or state is wrong after it received a snapshot that ends at index \(last).",
       [Fact("history", history), report.stateFact],
       equal: ComparedValue(
         "`receive`", isValid: reply != nil, expected: "returns a reply", actual: "threw"),

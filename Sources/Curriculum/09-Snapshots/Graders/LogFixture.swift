@@ -38,19 +38,16 @@ enum LogFixture {
     return ClientRequest.command(command).command
   }
 
-  /// Returns a store that has applied the entries up to `last`.
   static func store<Store: StateMachine>(upTo last: Int, type _: Store.Type) -> Store {
     var store = Store()
     for entry in entries(through: last) { _ = store.apply(entry.command) }
     return store
   }
 
-  /// A snapshot whose contents aren't a valid store.
   static let unreadableSnapshot = Snapshot(
     lastIncludedIndex: 6, lastIncludedTerm: term(at: 6), servers: [1, 2, 3],
     contents: [UInt8](repeating: 0xFF, count: 50))
 
-  /// Returns S2's snapshot of the entries up to `last`.
   static func snapshot<Store: SnapshotMachine>(
     upTo last: Int, term: Term? = nil, storeType _: Store.Type
   ) -> Snapshot {
@@ -75,9 +72,9 @@ extension StateMachine {
     var nextClient = 0
     if case .registered(let id) = copy.apply(ClientRequest.register.command) { nextClient = id }
     let retry = copy.apply(LogFixture.sessionCommand(1, 7, .get(key: "none")))
-    return values.joined(separator: ", ") + ", \(nextClient - 1) clients"
-      + (retry == .value(nil) || nextClient == 1
-        ? "" : ", client 1's command 7 \(retry == .done ? "cached" : "no longer cached")")
+    let isUnseen = retry == .value(nil) || nextClient == 1
+    return values.joined(separator: ", ") + ", clients registered: \(nextClient - 1)"
+      + ", client 1's command 7: \(isUnseen ? "not seen" : retry == .done ? "cached" : "expired")"
   }
 }
 
@@ -145,13 +142,16 @@ extension ServerHarness where State: SnapshotsChapter {
   }
 }
 
+func entryRange(_ first: Int, _ last: Int) -> String {
+  if last <= first { return last < first ? "no entries" : "entry \(first)" }
+  return "entries \(first) \(last == first + 1 ? "and" : "through") \(last)"
+}
+
 extension ServerReport {
-  /// A description of the snapshot index, the range of log entries, and the commit index.
   var snapshotDescription: String {
     let snapshot = persistent.snapshot.map { "snapshot through index \($0.lastIncludedIndex)" }
-    return (snapshot ?? "no snapshot")
-      + (log.isEmpty ? ", no entries" : ", entries \(log.baseIndex.next) through \(log.lastIndex)")
-      + ", commitIndex \(commitIndex)"
+    let entries = entryRange(log.baseIndex.number + 1, log.lastIndex.number)
+    return "\(snapshot ?? "no snapshot"), \(entries), commitIndex \(commitIndex)"
   }
 
   var stateFact: Fact { Fact("S1 after", snapshotDescription) }

@@ -164,8 +164,9 @@ extension SnapshotsChecks {
               }
             }
             try check.expect(
-              "S1 mishandled \(fault == .ioError ? "an I/O error" : "a power failure") at disk "
-                + "operation \(operation) while saving a snapshot.", [harness.filesFact],
+              "S1 \(isDurable ? "reported a successful save" : "lost saved entries") after "
+                + "\(fault == .ioError ? "an I/O error" : "a power failure") at disk operation "
+                + "\(operation) while saving a snapshot.", [harness.filesFact],
               equal: ComparedValue(
                 "saved entries", isValid: isDurable, expected: "recoverable", actual: "lost"),
               ComparedValue(
@@ -179,7 +180,6 @@ extension SnapshotsChecks {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// The files that would survive a power failure right now.
   fileprivate var filesFact: Fact {
     let files = disk().files.map { "\($0.name): \($0.bytes.count) bytes" }
     return Fact("on disk", files.isEmpty ? "no files" : files.joined(separator: ", "))

@@ -38,7 +38,7 @@ extension SnapshotsChecks {
         try check.expect(
           count >= 8, "S1 sent S2 too few heartbeats in ten intervals.",
           [Fact("history", "S1 compacted its whole log, and S2 has every entry")],
-          expected: "about 10 heartbeats", actual: "\(count) heartbeats")
+          expected: "about 10 heartbeats", actual: "\(count) heartbeat\(count == 1 ? "" : "s")")
       }
     }
 
@@ -56,9 +56,9 @@ extension SnapshotsChecks {
           await harness.run(until: .milliseconds(500))
           let count = harness.appendEntries(to: 3).count { $0.acknowledgedIndex != nil }
           try check.expect(
-            count >= 8, "S1 completed too few heartbeats with S3 in ten intervals.",
+            count >= 8, "S1 received too few heartbeat replies from S3 in ten intervals.",
             [Fact("peers", "requests to S2 fail after \(delay) ms; S3 replies after 30 ms")],
-            expected: "about 10 replies from S3", actual: "\(count) replies from S3")
+            expected: "about 10 replies from S3", actual: "\(count) received")
         }
       }
     }
@@ -78,7 +78,7 @@ extension SnapshotsChecks {
             "S1 sent \(sent.peer) a request with the wrong term.",
             [
               Fact("history", "S1 won terms 10 and 11, then S3 started term 15 during a heartbeat"),
-              Fact("S1 sent", sent.message.shortDescription),
+              Fact("S1 sent", sent.message.kind.description),
             ], equal: ComparedValue("term", expected: 11, actual: sent.message.term))
         }
       }
@@ -159,7 +159,7 @@ extension SnapshotsChecks {
       let lastTerm = request.snapshot.lastIncludedTerm
       try check.expect(
         "S1 sent an incorrect InstallSnapshot.",
-        facts + [Fact("S1 sent", AnyMessage(request).shortDescription)],
+        facts + [Fact("S1 sent", "a snapshot through index \(last)")],
         equal: ComparedValue("term", expected: LogFixture.currentTerm.next, actual: request.term),
         ComparedValue("leaderID", expected: 1, actual: request.leaderID),
         ComparedValue(
@@ -171,7 +171,8 @@ extension SnapshotsChecks {
     let sendTimes = harness.network.sentRPCs.filter { $0.peer == 2 }.map(\.time)
     let maxGap = zip(sendTimes, sendTimes.dropFirst()).map { $1 - $0 }.max() ?? .zero
     try check.expect(
-      maxGap < .milliseconds(200), "S1 stopped sending to S2 for long enough to cause an election.",
+      maxGap < .milliseconds(200),
+      "S1 sent S2 nothing for so long that S2 could start an election.",
       facts, expected: "a heartbeat or a snapshot every 50 ms",
       actual: "nothing for \(ResultFormatter.describe(maxGap))")
     let recipients = Set(snapshots.map(\.peer))
@@ -184,7 +185,7 @@ extension SnapshotsChecks {
     try check.expect(
       isNeeded ? snapshots.count > 1 : snapshots.isEmpty,
       isNeeded
-        ? "S1 didn't keep sending its snapshot until it reached S2."
+        ? "S1 didn't resend its snapshot, so S2 never received it."
         : "S1 sent a snapshot that no peer needed.", facts,
       expected: isNeeded ? "at least 2 attempts, since the first is lost" : "no snapshots",
       actual: "\(snapshots.count) sent")

@@ -24,7 +24,7 @@ extension ServerHarness where State: SnapshotsChapter {
       let history = await performRandomActions()
       let state = await persistentState
       try await server.save()
-      try await verify("\(history), saved\(number > 1 ? " again" : ""), and lost power", state)
+      try await verify("\(history), then saved\(number > 1 ? " again" : "") and lost power", state)
     }
   }
 
@@ -34,7 +34,7 @@ extension ServerHarness where State: SnapshotsChapter {
     var actions = FollowerAction.allCases.filter { _ in simulation.randomInt(below: 2) == 0 }
     if actions.isEmpty { actions = [.receivesGet, .applies, .compacts] }
     for action in actions { await perform(action) }
-    return "S1 " + actions.map(\.rawValue).joined(separator: ", ")
+    return "S1 " + actions.map(\.rawValue).joined(separator: ", then ")
   }
 
   private func perform(_ action: FollowerAction) async {

@@ -92,7 +92,7 @@ extension SnapshotsChecks {
           await harness.interrupt(folder, operation: 2) { try await harness.server.save() }
           try await verifyRecovery(
             harness.restarted(disk: harness.disk(survivingWrites: .partial(seed))), before, check,
-            "S1 had no snapshot, and lost power while saving two entries")
+            "S1, which had no snapshot, lost power while saving two entries")
         }
       }
     }
@@ -237,7 +237,8 @@ extension SnapshotsChecks {
       let recovered = try? await harness.restarted(disk: harness.disk()).persistentState
       let state = await harness.persistentState
       try check.expect(
-        recovered, includes: state, "S1 recovered and saved \(saved), but then lost saved state.",
+        recovered, includes: state,
+        "S1 restarted and saved \(saved), but its next restart lost data.",
         history: "\(events) twice")
       await harness.takeSnapshot()
     }
@@ -245,7 +246,6 @@ extension SnapshotsChecks {
 }
 
 extension CheckContext {
-  /// Expects recovery to have succeeded without losing anything from `saved`.
   fileprivate func expect(
     _ recovered: PersistentState?, includes saved: PersistentState, _ summary: String,
     history: String

@@ -81,12 +81,13 @@ extension SnapshotsChecks {
             ComparedValue("currentTerm", expected: 99, actual: report.currentTerm))
         }
         try check.expect(
-          "S1 mishandled S2's reply to its snapshot at index \(max(12, expected.match)), sent in "
-            + "term \(term).", [Fact("S1 after", report.shortDescription)],
+          "S1's state is wrong after S2 replied to the snapshot at index "
+            + "\(max(12, expected.match)) that S1 sent in term \(term).",
+          [Fact("S1 after", report.shortDescription)],
           equal: ComparedValue("matchIndex", expected: expected.match, actual: match),
           ComparedValue(
             "nextIndex", isValid: expected.next.contains(next),
-            expected: "from \(expected.next.lowerBound) to \(expected.next.upperBound)",
+            expected: "between \(expected.next.lowerBound) and \(expected.next.upperBound)",
             actual: "\(next)"),
           ComparedValue("role", expected: .leader, actual: report.role))
       }

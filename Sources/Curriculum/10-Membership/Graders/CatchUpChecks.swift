@@ -53,7 +53,7 @@ extension MembershipChecks {
           if index > 0 { await harness.acknowledge(from: [4], upTo: LogIndex(index)) }
           try check.expect(
             "`teach(S4)`", returned: await harness.server.teach(4), expected: false,
-            history: "S4 has only \(index) of the 6 committed entries")
+            history: "S4 has \(index) of the 6 committed entries")
         }
       }
     }
@@ -65,7 +65,7 @@ extension MembershipChecks {
         _ = await harness.requestChange(to: [1, 2, 3, 4], until: .milliseconds(200))
         let history = "a client asked to add S4, which never replied"
         try check.expect(
-          "`mayChange` for {S1, S2}", returned: await harness.server.mayChange(to: [1, 2]),
+          "`mayChange(to: {S1, S2})`", returned: await harness.server.mayChange(to: [1, 2]),
           expected: true, history: "S1 is the leader of {S1, S2, S3}; \(history)")
         try await expectJoin(check, harness, [1, 2, 3, 5], followers, history)
       }

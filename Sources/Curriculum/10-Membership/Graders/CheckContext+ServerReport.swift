@@ -3,7 +3,6 @@ internal import Raft
 internal import RaftTesting
 
 extension CheckContext {
-  /// Expects a Boolean method of S1 to have returned `expected`.
   func expect(
     _ call: String, returned actual: Bool, expected: Bool, _ facts: [Fact] = [],
     history: String? = nil
@@ -14,7 +13,6 @@ extension CheckContext {
       actual: "\(actual)")
   }
 
-  /// Expects S1 to have the given role and term.
   func expect(
     _ report: ServerReport, role: Role, term: Term, _ summary: String, history: String
   ) throws {
@@ -45,7 +43,6 @@ extension ComparedValue {
     self.init(name, expected: expected, actual: actual) { $0.shortDescription }
   }
 
-  /// Requires the election timer to have been restarted.
   static func electionTimer(wasRestarted: Bool) -> Self {
     Self("election timer", expected: "restarted", actual: wasRestarted ? "restarted" : "unchanged")
   }

@@ -133,7 +133,8 @@ extension MembershipChecks {
         let lateReport = await harness.server.report
         let didAnnounce = harness.sentAppendEntries.contains { $0.message.leaderCommit >= index }
         try check.expect(
-          "S1 mishandled its own removal, “servers 2 3”.", [Fact("round trip", "70 ms")],
+          "S1 didn't commit its own removal, announce the commit, and then step down.",
+          [Fact("round trip", "70 ms")],
           equal: ComparedValue("change accepted", expected: true, actual: isAccepted),
           ComparedValue("role after 60 ms", expected: .leader, actual: earlyReport.role),
           ComparedValue("role after 400 ms", expected: .follower, actual: lateReport.role),

@@ -51,7 +51,7 @@ extension MembershipChecks {
           let wasRestarted = harness.timers.election.takeEffect() == .restarted
           let report = await harness.server.report
           try check.expect(
-            "S1 mishandled a pre-vote that every peer rejected.",
+            "Every peer rejected S1's pre-vote, but S1 didn't just wait to try again.",
             [Fact("S1 before", "follower, term 1, votedFor S2")],
             equal: ComparedValue("role", expected: .follower, actual: report.role),
             ComparedValue("currentTerm", expected: 1, actual: report.currentTerm),
@@ -111,7 +111,7 @@ extension MembershipChecks {
           await harness.wait(until: .milliseconds(200))
           let report = await harness.server.report
           try check.expect(
-            "S1 heard from its leader, S2, during the pre-vote, but didn't keep following it.",
+            "S1 heard from S2 during the pre-vote, but didn't keep S2 as its leader.",
             [Fact("pre-vote", "\(isGranted ? "granted" : "rejected") after S2's heartbeat")],
             equal: ComparedValue("role", expected: .follower, actual: report.role),
             ComparedValue("currentTerm", expected: 9, actual: report.currentTerm),
@@ -225,9 +225,9 @@ extension MembershipChecks {
             let wasRestarted = harness.timers.election.takeEffect() == .restarted
             let role: Role = remainsLeader ? .leader : .follower
             try check.expect(
-              "S1 mishandled its election timeouts while \(responders.listed) kept replying.",
+              "S1's state is wrong after several election timeouts as the leader.",
               [
-                Fact("configuration", "“\(configuration)”"),
+                Fact("configuration", "“\(configuration)”"), Fact("replying", responders.listed),
                 Fact("history", "S1 won term 10, and its timer fired every 200 ms for a second"),
               ], equal: ComparedValue("role", expected: role, actual: report.role),
               ComparedValue("currentTerm", expected: 10, actual: report.currentTerm),

@@ -9,7 +9,7 @@ extension MembershipChecks {
   @Checks static var requestingPreVotes: [Check] {
     Checks.defaults(call: "wouldWin()", section: "dissertation, §9.6")
 
-    Check("10.7.question", "Every peer's request has the current term and the last log position.") {
+    Check("10.7.question", "A pre-vote request has the sender's term and last log position.") {
       check in
       try check.withServer(State.self, fixtures: LogFixture.all.filter(\.isMember)) {
         harness, fixture in
@@ -99,7 +99,7 @@ extension MembershipChecks {
             + (term > 0 ? " and voted for S3 in term \(term)" : "")
             + ", then S2 replied, and S3 \(isGranted ? "granted" : "rejected") the request"
           try check.expect(
-            "S1 mishandled S2's pre-vote reply with term 12.", [Fact("history", history)],
+            "S1's state is wrong after a pre-vote reply with term 12.", [Fact("history", history)],
             equal: ComparedValue("role", expected: .follower, actual: report.role),
             ComparedValue("currentTerm", expected: max(12, term), actual: report.currentTerm),
             ComparedValue("votedFor", expected: term > 0 ? 3 : nil, server: report.votedFor))
@@ -137,7 +137,7 @@ extension MembershipChecks {
           await harness.wait(until: .milliseconds(end))
           let grants = granters.sorted { $0.key < $1.key }.map { "\($0.key) after \($0.value) ms" }
           let facts = [
-            Fact("cluster", "size \(servers), in term 3 except for S2, which is still in term 2"),
+            Fact("cluster", "size \(servers); S2 is in term 2, and the others are in term 3"),
             Fact("S1 asked", harness.recipients.listed),
             Fact("granted by", grants.isEmpty ? "no peer" : grants.joined(separator: ", ")),
           ]

@@ -58,7 +58,7 @@ extension MembershipChecks {
     }
 
     Check(
-      "10.2.votes", "A candidate needs a majority of its configuration, even if it's not listed.",
+      "10.2.votes", "A candidate needs a quorum, and its own vote counts only if it's a voter.",
       call: "receive(reply, from: peer, to: request)"
     ) { check in
       for servers in configurations {
@@ -113,7 +113,7 @@ extension MembershipChecks {
           await harness.replicate([Command(servers: servers)])
           try await expectQuorums(
             check, harness, configurations: [servers], among: voters(servers),
-            history: "S1's latest configuration is \(servers.listed), and it's uncommitted")
+            history: "S1's latest configuration, \(servers.setNotation), is uncommitted")
         }
       }
     }
@@ -126,7 +126,7 @@ extension MembershipChecks {
   ) async throws {
     for voters in allServers.subsets {
       try check.expect(
-        "`isMajority` for \(voters.setNotation)",
+        "`isMajority(\(voters.setNotation))`",
         returned: await harness.server.isMajority(Set(voters)),
         expected: voters.isQuorum(of: configurations), history: history)
     }
@@ -181,7 +181,7 @@ extension MembershipChecks {
               "S1 didn't commit and apply exactly the entries that a quorum has persisted.",
               [
                 Fact("configuration", "“\(configuration)”"),
-                Fact("S1's log", "entries 2 to \(report.log.lastIndex) are from its own term"),
+                Fact("S1's log", "every entry after index 1 is from its own term"),
               ] + sortedIndexes.map { Fact("\($0) persisted", "through index \($1)") },
               equal: ComparedValue("commitIndex", expected: expected, actual: report.commitIndex),
               ComparedValue("lastApplied", expected: expected, actual: report.lastApplied))

@@ -62,7 +62,7 @@ extension MembershipChecks {
     }
 
     Check(
-      "10.11.ends", "A follower's read ends when the follower loses its leader.",
+      "10.11.ends", "A follower that loses its leader rejects its pending reads.",
       call: "readAsFollower(key)"
     ) { check in
       try check.withServer(State.self, disk: DiskContents()) { _, _ in
@@ -77,7 +77,7 @@ extension MembershipChecks {
         try check.expect(
           outcome[1] == .refused(leader: nil) || outcome[1] == .unknown,
           "S1 didn't reject a pending read when its election timer fired.",
-          [Fact("history", "S2 gave S1 the read index 5, and then sent nothing more")],
+          [Fact("history", "S2 sent S1 a read index of 5, and then sent nothing more")],
           expected: "rejected, with no leader",
           actual: outcome[1]?.shortDescription ?? "still waiting")
       }

@@ -53,7 +53,6 @@ extension ServerHarness where State: MembershipChapter {
     await acknowledge(from: servers)
   }
 
-  /// Starts an election on S1 and delivers these servers' votes.
   func runElection(voters: [ServerID]) async {
     await invoke(handler: "becomeCandidate, with votes from \(voters.listed)") { server in
       let request = server.becomeCandidate()

@@ -96,7 +96,7 @@ extension MembershipChecks {
   ) async throws {
     let mayChange = await harness.invoke(handler: "mayChange") { $0.mayChange(to: new) }
     try check.expect(
-      "`mayChange` for the new configuration \(new.setNotation)", returned: mayChange,
+      "`mayChange(to: \(new.setNotation))`", returned: mayChange,
       expected: expected, history: history)
   }
 
