@@ -66,7 +66,7 @@ public actor State: DisksChapter {
     todo("5.1 Encoding a record")
   }
 
-  /// Decodes a file's records, returning the changes and the length without any torn write.
+  /// Returns a file's changes and its valid length, which excludes any torn write.
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
     todo("5.2 Torn writes")
   }
@@ -93,7 +93,7 @@ public actor State: DisksChapter {
     todo("5.6 Crash recovery")
   }
 
-  /// Passes a request to its handler, and returns the reply once the state behind it is durable.
+  /// Passes a request to its handler, and replies once the state it depends on is durable.
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
     todo("5.7 Persisting before sending")
   }

@@ -12,7 +12,7 @@ extension State {
     return length + checksum(length).bytes + checksum(bytes).bytes + bytes
   }
 
-  /// Decodes a file's records, returning the changes and the length without any torn write.
+  /// Returns a file's changes and its valid length, which excludes any torn write.
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
     var changes: [Change] = []
     var offset = 0
@@ -49,7 +49,7 @@ extension State {
 
   // MARK: - Persisting before sending
 
-  /// Passes a request to its handler, and returns the reply once the state behind it is durable.
+  /// Passes a request to its handler, and replies once the state it depends on is durable.
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
     let reply = deliver(request)
     try await save()

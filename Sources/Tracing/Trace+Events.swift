@@ -50,9 +50,9 @@ extension Trace.Event {
     let isNewTerm = before.currentTerm != after.currentTerm
     guard before.role != after.role || (isNewTerm && after.role != .follower) else { return nil }
     let votes = after.role == .leader ? after.votes.sorted() : []
-    return Self(.role, id) {
+    return Self(.roleChanged, id) {
       ($0.detail, $0.votes) = (after.role.rawValue, votes)
-      $0.sentence = Trace.describeRoleChange(id, after.role, after.currentTerm, before.role, votes)
+      $0.text = Trace.describeRoleChange(id, after.role, after.currentTerm, before.role, votes)
     }
   }
 
@@ -80,7 +80,7 @@ extension Trace.Event {
   ) -> Self {
     Self(.answered, id, number: number) {
       $0.command = Trace.abbreviated(command)
-      $0.sentence = outcome.map { Trace.describeResponse(id, command, $0) }
+      $0.text = outcome.map { Trace.describeResponse(id, command, $0) }
       if case .refused = outcome { $0.detail = "refused" }
     }
   }
@@ -124,12 +124,12 @@ extension Trace {
   package mutating func recordFailure(
     _ rule: String, _ sentence: String, at time: Duration, server: ServerID? = nil
   ) {
-    let cause = events.first { $0.kind == .broken || $0.kind == .misuse }
+    let cause = events.first { $0.kind == .invariantViolated || $0.kind == .misuse }
     // The model checker has no clock, so make sure that this event sorts last.
     let end = max(time.nanoseconds, events.last?.time ?? 0)
     events.append(
       Event(time: end, .failed, cause?.server ?? server, peer: cause?.peer, number: cause?.number) {
-        ($0.detail, $0.sentence) = (rule, sentence)
+        ($0.detail, $0.text) = (rule, sentence)
       })
   }
 

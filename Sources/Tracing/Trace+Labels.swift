@@ -12,7 +12,7 @@ extension Trace.Event {
       "votes for \(peer?.description ?? "?")"
     case .called where detail == "propose": proposalLabel
     case .called, .changed: logChangeLabel
-    case .role:
+    case .roleChanged:
       switch detail.flatMap(Role.init) {
       case .candidate: "starts an election"
       case .leader: "becomes leader"
@@ -65,7 +65,7 @@ extension Trace.Message {
       return ["heartbeat, term \(term)", "heartbeat \(term)", "beat \(term)"]
     case let request as AppendEntries:
       let previous = request.prevLogIndex
-      let entries = range(after: previous, through: LogIndex(previous.number + (count ?? 0)))
+      let entries = range(after: previous, through: LogIndex(previous.number + (entryCount ?? 0)))
       return [
         "AppendEntries \(entries), term \(term)", "Append \(entries), term \(term)",
         "entries \(entries)", "\(entries)",

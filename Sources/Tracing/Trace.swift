@@ -23,19 +23,19 @@ public struct Trace: Hashable, Sendable {
     /// The command that replays the run, if any.
     public var command: String?
     /// The server that runs the learner's code, if all the others run the reference solution.
-    public var seat: ServerID?
+    public var learnerServer: ServerID?
 
     private enum CodingKeys: String, CodingKey {
       case version, chapter, servers, seed, scenario, command
-      case seat = "seat"
+      case learnerServer = "seat"
     }
 
     public init(
       chapter: Int, servers: Int, seed: UInt64?, scenario: String, command: String? = nil,
-      seat: ServerID? = nil
+      learnerServer: ServerID? = nil
     ) {
       self.command = command
-      self.seat = seat
+      self.learnerServer = learnerServer
       self.chapter = chapter
       self.servers = servers
       self.seed = seed
@@ -96,12 +96,12 @@ public struct Trace: Hashable, Sendable {
     /// A machine-readable detail: a loss reason, "refused", a handler's name or a violated rule.
     public var detail: String?
     /// A human-readable description.
-    public var sentence: String?
+    public var text: String?
 
     private enum CodingKeys: String, CodingKey {
       case time, kind, server, peer, number, message, timer, due, delay, before, after, log
       case votes, command, index
-      case sentence = "sentence"
+      case text = "sentence"
       case inReplyTo = "answers"
       case installedSnapshotIndex = "installed"
       case detail = "word"
@@ -127,20 +127,20 @@ public struct Trace: Hashable, Sendable {
     /// Partitions. `cut` blocks the link from `server` to `peer`; `healed` restores all links.
     case cut, healed
     /// Latency or loss changed for `server` or for the whole network, as `text` describes.
-    case conditions = "conditions"
+    case networkChanged = "conditions"
     /// A message's progress. For `lost`, `detail` is the reason.
     case sent, delivered, duplicated, lost
     /// A request timed out.
     case unreachable
     case timerSet, timerStopped
     /// The timer was fired early, as by a call to `fire()`.
-    case timerFired = "timerFired"
-    case timerElapsed = "timerElapsed"
+    case timerFiredManually = "timerFired"
+    case timerExpired = "timerElapsed"
     /// The host called the handler named by `detail`, and `message` is its reply.
     case called
     /// The server's own tasks changed its state.
     case changed
-    case role = "role"
+    case roleChanged = "role"
     case saved
     /// A client submits a command, a client gets its response, or an entry is applied.
     case submitted, answered, applied
@@ -148,11 +148,11 @@ public struct Trace: Hashable, Sendable {
     /// The server misused its host, as `text` describes.
     case misuse
     /// The invariant named by `detail` was violated. `number` is the message at fault, if any.
-    case broken = "broken"
+    case invariantViolated = "broken"
     /// The run failed the graded rule whose ID is `detail`.
     case failed
     /// The server's events are no longer recorded, for the reason in `text`.
-    case untold = "untold"
+    case recordingStopped = "untold"
   }
 
   public struct State: Hashable, Codable, Sendable {
@@ -221,15 +221,15 @@ public struct Trace: Hashable, Sendable {
   public struct Message: Hashable, Sendable {
     private let message: AnyMessage
     /// The original number of entries, or nil unless the message is an AppendEntries request.
-    public let count: Int?
+    public let entryCount: Int?
 
     public init(_ message: any RaftMessage) {
       guard let request = message as? AppendEntries else {
         let stripped = (message as? InstallSnapshot)?.withoutContents
-        (self.message, count) = (AnyMessage(stripped ?? message), nil)
+        (self.message, entryCount) = (AnyMessage(stripped ?? message), nil)
         return
       }
-      count = request.entries.count
+      entryCount = request.entries.count
       guard !request.entries.isEmpty else {
         self.message = AnyMessage(message)
         return
@@ -247,7 +247,7 @@ public struct Trace: Hashable, Sendable {
     public var kind: AnyMessage.Kind { message.kind }
 
     /// Whether this is an AppendEntries request with no entries.
-    public var isHeartbeat: Bool { count == 0 }
+    public var isHeartbeat: Bool { entryCount == 0 }
   }
 }
 
@@ -262,17 +262,17 @@ extension InstallSnapshot {
 }
 
 extension Trace.Message: Codable {
-  private enum CodingKeys: String, CodingKey { case count = "count" }
+  private enum CodingKeys: String, CodingKey { case entryCount = "count" }
 
   public init(from decoder: any Decoder) throws {
     message = try AnyMessage(from: decoder)
     let container = try decoder.container(keyedBy: CodingKeys.self)
-    count = try container.decodeIfPresent(Int.self, forKey: .count)
+    entryCount = try container.decodeIfPresent(Int.self, forKey: .entryCount)
   }
 
   public func encode(to encoder: any Encoder) throws {
     try message.encode(to: encoder)
     var container = encoder.container(keyedBy: CodingKeys.self)
-    try container.encodeIfPresent(count, forKey: .count)
+    try container.encodeIfPresent(entryCount, forKey: .entryCount)
   }
 }

@@ -23,8 +23,9 @@ import Testing
         description: "Nothing has been implemented yet. To get started, read "
           + "Chapters/01-Tasks/README.md and run `swift run workbook check 1.1`.")
     }
+    let failed = statuses.count - passed - unimplemented
     printAtExit(
-      "\(passed) of \(statuses.count) steps passed, \(statuses.count - passed - unimplemented) failed, "
+      "\(passed) of \(statuses.count) steps passed, \(failed) failed, "
         + "and \(unimplemented) \(unimplemented == 1 ? "is" : "are") not implemented yet.")
   }
 

@@ -41,11 +41,11 @@ import Tracing
       }
       before = after
     }
-    add(106, .broken, 2, peer: 3, number: 2) {
-      ($0.detail, $0.sentence) = ("one vote per server and term", "S2 voted twice in term 1.")
+    add(106, .invariantViolated, 2, peer: 3, number: 2) {
+      ($0.detail, $0.text) = ("one vote per server and term", "S2 voted twice in term 1.")
     }
     add(106, .failed, 2, number: 2) {
-      ($0.detail, $0.sentence) = ("3.8.safe", "S2 voted twice in term 1.")
+      ($0.detail, $0.text) = ("3.8.safe", "S2 voted twice in term 1.")
     }
     events.sort { $0.time < $1.time }
     return Trace(

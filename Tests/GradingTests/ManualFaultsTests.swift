@@ -66,11 +66,11 @@ import Testing
     let leader = try #require(baseline.first { $0.detail == "leader" }?.server)
     let id = leader.number
     let events = try events("300.000001 slow \(id) 400; 900.000001 slow \(id) 0")
-    let changes = events.filter { $0.kind == .conditions }
+    let changes = events.filter { $0.kind == .networkChanged }
     #expect(changes.map(\.server) == [leader, leader])
     #expect(changes.map(\.delay) == [400_000_000, 0])
     #expect(
-      changes.map(\.sentence) == [
+      changes.map(\.text) == [
         "S\(id)'s messages are delayed by 400 ms", "S\(id)'s messages are no longer delayed",
       ])
     let sent = Dictionary(
@@ -90,7 +90,7 @@ import Testing
 
   @Test func `healing the network removes all slowdowns`() throws {
     let events = try events("300 slow 1,2 50; 350 slow 2 50; 400 heal")
-    let changes = events.filter { $0.kind == .conditions }
+    let changes = events.filter { $0.kind == .networkChanged }
     #expect(changes.map(\.delay) == [50_000_000, 50_000_000, 0, 0])
   }
 

@@ -103,7 +103,7 @@ import Testing
     let violation = try #require(error?.violation)
     let lastEvent = try #require(violation.recording?.events.last)
     #expect(lastEvent.kind == .failed && lastEvent.detail == "4.10.elects")
-    #expect(lastEvent.sentence == violation.summary)
+    #expect(lastEvent.text == violation.summary)
     let lines = try #require(violation.diagram).lines(width: 80)
     #expect(lines.count == 12)
     #expect(lines[0].hasSuffix(" earlier rows") && lines[1].hasSuffix("S3"))

@@ -59,7 +59,7 @@ import Testing
     let lastEvent = try #require(trace.events.last)
     #expect(
       lastEvent.detail == "4.11.hint" && lastEvent.server == 1
-        && lastEvent.sentence == violation.summary)
+        && lastEvent.text == violation.summary)
   }
 
   @Test func `the harness records its messages and handler calls`() throws {
@@ -76,7 +76,7 @@ import Testing
     }
     func describe(_ event: Trace.Event) -> String {
       let server = event.server.map(\.description) ?? "–"
-      return "\(event.time / 1_000_000) \(server) \(event.kind) \(event.number ?? 0)"
+      return "\(event.time / 1_000_000) \(server) \(event.kind.rawValue) \(event.number ?? 0)"
     }
     #expect(
       simulation.events.filter { ![.started, .changed].contains($0.kind) }.map(describe) == [

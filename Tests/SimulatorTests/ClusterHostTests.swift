@@ -72,7 +72,7 @@ import Tracing
         switch event.kind {
         case .crashed, .paused: unavailable.insert(event.server)
         case .started, .resumed: unavailable.remove(event.server)
-        case .delivered, .timerElapsed, .called, .unreachable:
+        case .delivered, .timerExpired, .called, .unreachable:
           #expect(!unavailable.contains(event.server))
           if !unavailable.isEmpty { eventsDuringOutage += 1 }
         default: break
@@ -107,9 +107,9 @@ import Tracing
       for event in try Self.events(seed) {
         switch event.kind {
         case .timerSet, .timerStopped: due[event.server, default: [:]][event.timer] = event.due
-        case .timerFired: due[event.server, default: [:]][event.timer] = event.time
+        case .timerFiredManually: due[event.server, default: [:]][event.timer] = event.time
         case .crashed: due[event.server] = nil
-        case .timerElapsed:
+        case .timerExpired:
           let time = due[event.server]?.removeValue(forKey: event.timer) ?? .max
           #expect(time <= event.time)
           timeouts += 1

@@ -60,7 +60,7 @@ import Tracing
 
   @Test func `a long description wraps with a hanging indent`() {
     let misuse = HostMisuse(server: 3, kind: .flood(count: 2_000), time: .milliseconds(1_204))
-    let event = Trace.Event(time: 1_204_000_000, .misuse, 3) { $0.sentence = misuse.summary }
+    let event = Trace.Event(time: 1_204_000_000, .misuse, 3) { $0.text = misuse.summary }
     #expect(
       ClusterNarrator.lines([event], width: 40) == [
         " 1.204 s  S3 flooded the cluster with", "          messages or timeouts, so its",

@@ -31,7 +31,7 @@ private func violatingRun(
   for seed in 0..<200 as Range<UInt64> {
     let (trace, violation) = try run(serverType, count, seed: seed)
     guard let violation, violation.name == name else { continue }
-    return (trace, try #require(trace.events.first { $0.kind == .broken }), violation)
+    return (trace, try #require(trace.events.first { $0.kind == .invariantViolated }), violation)
   }
   throw NotFound(name: name)
 }
@@ -174,7 +174,7 @@ private struct NotFound: Error {
     let vote = try sendEvent(for: event, in: trace)
     #expect(vote.message?.base is RequestVote.Reply)
     #expect(vote.peer == event.server)
-    #expect(event.sentence?.contains("\(event.server ?? 0) became leader in term") == true)
+    #expect(event.text?.contains("\(event.server ?? 0) became leader in term") == true)
   }
 
   @Test func `a Log Matching violation points to the AppendEntries`() throws {
@@ -183,7 +183,7 @@ private struct NotFound: Error {
     let request = try sendEvent(for: event, in: trace)
     #expect(event.server == violation.servers[0])
     #expect(request.message?.base is AppendEntries)
-    #expect(request.message?.count ?? 0 > 0)
+    #expect(request.message?.entryCount ?? 0 > 0)
     #expect(request.peer == event.server)
   }
 
@@ -191,7 +191,7 @@ private struct NotFound: Error {
     let (trace, event, violation) = try violatingRun(
       VariantNode<CommitsWithoutQuorum>.self, 3, "committed entries are on a quorum")
     #expect([event.server] == violation.servers)
-    let roleChange = trace.events.last { $0.kind == .role && $0.server == event.server }
+    let roleChange = trace.events.last { $0.kind == .roleChanged && $0.server == event.server }
     #expect(roleChange?.detail == "leader")
   }
 

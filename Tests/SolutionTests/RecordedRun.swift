@@ -153,7 +153,7 @@ struct RecordedEvent: Sendable {
 
   func hasOutcome(_ outcome: Contracts.Outcome) -> Bool {
     guard traceEvent.kind == .answered else { return false }
-    return traceEvent.sentence == Trace.describeResponse(server, Command(command), outcome)
+    return traceEvent.text == Trace.describeResponse(server, Command(command), outcome)
   }
 }
 
@@ -203,7 +203,7 @@ extension Array where Element == RecordedEvent {
 
   /// The events in which a server takes on a role.
   func transitions(to role: Role) -> [RecordedEvent] {
-    all(.role).filter { $0.traceEvent.detail == role.rawValue }
+    all(.roleChanged).filter { $0.traceEvent.detail == role.rawValue }
   }
 
   var elections: [RecordedEvent] { transitions(to: .leader) }

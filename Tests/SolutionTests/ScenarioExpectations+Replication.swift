@@ -58,7 +58,7 @@ extension ScenarioExpectation {
       let largeCommandCount: Int = run.events.writes.filter { $0.command.hasSuffix("…") }.count
       let minCopies: Int = run.events.writes.count * (run.servers.count - 1)
       var copies = 0
-      for event in run.events.all(.sent) { copies += event.traceEvent.message?.count ?? 0 }
+      for event in run.events.all(.sent) { copies += event.traceEvent.message?.entryCount ?? 0 }
       return largeCommandCount >= 10 && copies >= minCopies && copies <= minCopies * 2
     },
     ScenarioExpectation("rpc-count", "An idle leader sends nothing but a few heartbeats.") { run in

@@ -98,7 +98,7 @@ private final class BundleAnchor {}
     let isMet = expectation.holds(run)
     let message = "\(run.command) should show this: \(expectation.summary)"
     #expect(isMet, Comment(rawValue: message))
-    let failures: [String] = run.events.all(.failed).map { $0.traceEvent.sentence ?? "" }
+    let failures: [String] = run.events.all(.failed).map { $0.traceEvent.text ?? "" }
     #expect(failures.isEmpty, "The reference solution fails \(run.command).")
   }
 

@@ -27,7 +27,7 @@ import Tracing
       events.append(event)
     }
     add(150, .changed, 1) { ($0.before, $0.after) = (state(0, .follower), state(1, .candidate)) }
-    add(150, .role, 1) { $0.detail = "candidate" }
+    add(150, .roleChanged, 1) { $0.detail = "candidate" }
     let request = RequestVote(term: 1, candidateID: 1)
     add(150, .sent, 1, peer: 2, number: 1) { $0.message = .init(request) }
     add(150, .sent, 1, peer: 3, number: 2) { $0.message = .init(request) }
@@ -41,7 +41,7 @@ import Tracing
     add(155, .sent, 2, peer: 1, number: 3) { ($0.message, $0.inReplyTo) = (.init(vote), 1) }
     add(160, .delivered, 1, peer: 2, number: 3)
     add(160, .changed, 1) { ($0.before, $0.after) = (state(1, .candidate), state(1, .leader)) }
-    add(160, .role, 1) { $0.detail = "leader" }
+    add(160, .roleChanged, 1) { $0.detail = "leader" }
     for round in 0..<8 {
       let heartbeat = AppendEntries(term: 1, leaderID: 1)
       add(160 + 50 * Int64(round), .sent, 1, peer: 2, number: 10 + round) {
@@ -90,7 +90,7 @@ import Tracing
 
   @Test func `a violation is marked on its server's lane`() {
     var trace = election
-    var violation = Trace.Event(time: milliseconds(610), .broken, 2)
+    var violation = Trace.Event(time: milliseconds(610), .invariantViolated, 2)
     violation.detail = "Election Safety"
     trace.events.append(violation)
     #expect(
@@ -142,7 +142,7 @@ import Tracing
     let request = AppendEntries(
       term: 1, leaderID: 1, entries: Array(repeating: LogEntry(term: 1, command: "x"), count: 900))
     let message = Trace.Message(request)
-    #expect(message.count == 900)
+    #expect(message.entryCount == 900)
     #expect((message.base as? AppendEntries)?.entries.count == 10)
   }
 }

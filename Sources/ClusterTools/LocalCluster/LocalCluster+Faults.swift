@@ -105,7 +105,7 @@ extension LocalCluster {
   package func slow(_ server: Int, milliseconds: Int) throws {
     try requireRunning(server)
     networkFaults.withLock { $0.delays[server] = milliseconds == 0 ? nil : milliseconds }
-    trace?.record(.conditions, server, delay: Int64(milliseconds) * 1_000_000)
+    trace?.record(.networkChanged, server, delay: Int64(milliseconds) * 1_000_000)
     try applyNetworkFaults(to: server)
   }
 
@@ -114,7 +114,7 @@ extension LocalCluster {
       defer { faults = NetworkFaults() }
       return faults.delays.keys.sorted()
     }
-    for server in delayedServers { trace?.record(.conditions, server, delay: 0) }
+    for server in delayedServers { trace?.record(.networkChanged, server, delay: 0) }
     trace?.record(.healed)
     for server in runningServers { try applyNetworkFaults(to: server) }
   }

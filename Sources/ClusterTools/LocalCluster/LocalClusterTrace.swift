@@ -44,7 +44,7 @@ final class LocalClusterTrace: Sendable {
         peer: peer.map(ServerID.init(_:)))
       event.delay = delay
       if let id = event.server, let delay {
-        event.sentence = Trace.describeDelay(id, nanoseconds: delay)
+        event.text = Trace.describeDelay(id, nanoseconds: delay)
       }
       state.events.append(event)
     }

@@ -12,7 +12,7 @@ struct Soak: Sendable {
   let rounds: [SoakRound]
   let clients: SoakClients
   let console: Console
-  let history = SoakTimeline()
+  let timeline = SoakTimeline()
 
   private static let timeout = Duration.seconds(30)
 
@@ -62,10 +62,10 @@ struct Soak: Sendable {
     defer { change?.cancel() }
     let time = MonotonicClock.nanoseconds
     let description = try await inject(round.faults)
-    history.record(description, at: time)
+    timeline.record(description, at: time)
     // Without a terminal, progress can't be updated in place, so print every tenth round.
     console.showProgress(
-      "\(history.elapsedSeconds) s, round \(number + 1) of \(rounds.count), \(clients.count) "
+      "\(timeline.elapsedSeconds) s, round \(number + 1) of \(rounds.count), \(clients.count) "
         + "operations: \(description)", isMilestone: number % 10 == 9)
     try await Task.sleep(for: round.faultTime)
     try cluster.heal()
@@ -76,8 +76,8 @@ struct Soak: Sendable {
       case .starting, .running, .killed, .exited: break
       }
     }
-    history.record("all servers are running and connected again", at: MonotonicClock.nanoseconds)
-    if let change { history.record(try await finish(change), at: MonotonicClock.nanoseconds) }
+    timeline.record("all servers are running and connected again", at: MonotonicClock.nanoseconds)
+    if let change { timeline.record(try await finish(change), at: MonotonicClock.nanoseconds) }
   }
 
   /// Injects the faults, and returns a description of them.
@@ -140,7 +140,7 @@ struct Soak: Sendable {
     switch LinearizabilityChecker.result(for: history) {
     case .linearizable: break
     case .violated(let violation):
-      self.history.add(violation.operations)
+      self.timeline.add(violation.operations)
       throw cluster.violation(
         "On key \"\(violation.key)\": \(violation.summary)",
         "Each operation takes effect at a single instant between its call and its response, as if "
@@ -166,7 +166,7 @@ struct Soak: Sendable {
       return !commands.contains($0.operation.command.text)
     }
     guard let lostWrite else { return }
-    self.history.add([lostWrite])
+    self.timeline.add([lostWrite])
     throw cluster.violation(
       "`\(lostWrite.operation.command.text)` was acknowledged, but it isn't in the leader's log.",
       "Every later leader has all committed entries.", "§5.4",
@@ -204,7 +204,7 @@ extension ClusterCommands {
       console.write("The history is linearizable, and no acknowledged write was lost.")
       return 0
     } catch  where !(error is CancellationError) {
-      if !soak.history.lines.isEmpty { console.write(["What happened:"] + soak.history.lines) }
+      if !soak.timeline.lines.isEmpty { console.write(["What happened:"] + soak.timeline.lines) }
       console.write(cluster.failureReport(for: error, style: console.style))
       return 1
     }

@@ -172,7 +172,7 @@ extension Cluster {
     guard !misuses.contains(where: { $0.server == server && $0.kind == kind }) else { return }
     let misuse = HostMisuse(server: server, kind: kind, time: now)
     misuses.append(misuse)
-    record(Trace.Event(.misuse, server) { $0.sentence = misuse.summary })
+    record(Trace.Event(.misuse, server) { $0.text = misuse.summary })
     wakeWaiters()
   }
 

@@ -22,7 +22,7 @@ public struct ClusterNarrator {
     var (narrator, events) = (ClusterNarrator(), events)
     // If a request made a server step down, show the role change before the vote or append.
     for index in events.indices.dropFirst()
-    where events[index].kind == .role && events[index - 1].kind == .called {
+    where events[index].kind == .roleChanged && events[index - 1].kind == .called {
       events.swapAt(index - 1, index)
     }
     return events.indices.flatMap { index -> [String] in
@@ -44,7 +44,7 @@ public struct ClusterNarrator {
     let isPartitionNext = simultaneous.first?.kind == .cut
     guard let id = event.server else {
       // Creating a partition starts by healing every link. Don't report that as a separate event.
-      return event.kind == .healed && !isPartitionNext ? "the network heals" : event.sentence
+      return event.kind == .healed && !isPartitionNext ? "the network heals" : event.text
     }
     let isFirstStart =
       [.started, .crashed].contains(event.kind) && startedServers.insert(id).inserted
@@ -67,7 +67,9 @@ public struct ClusterNarrator {
       let isRejected = simultaneous.contains { $0.detail == "refused" && $0.number == event.number }
       return isRejected ? nil : "\(id) receives “\(event.command ?? "")”"
     case .called where event.command != nil:
-      let ignoredKinds: [Trace.Kind] = [.saved, .timerSet, .timerFired, .timerElapsed, .sent]
+      let ignoredKinds: [Trace.Kind] = [
+        .saved, .timerSet, .timerFiredManually, .timerExpired, .sent,
+      ]
       return describeProposal(
         event, id, next: simultaneous.first { !ignoredKinds.contains($0.kind) })
     case .called, .changed:
@@ -75,16 +77,16 @@ public struct ClusterNarrator {
         let term = event.message?.term
       else { return Self.describeLogChange(id, event, installed) }
       return "\(id) votes for \(peer) in term \(term)"
-    case .broken: return "\(event.sentence ?? "") (\(event.detail ?? ""))"
-    default: return event.sentence
+    case .invariantViolated: return "\(event.text ?? "") (\(event.detail ?? ""))"
+    default: return event.text
     }
   }
 
   private mutating func describeProposal(
     _ event: Trace.Event, _ id: ServerID, next: Trace.Event?
   ) -> String? {
-    if event.advancesCommitIndex { return event.sentence.map { $0 + " and commits it" } }
-    guard let index = event.index else { return event.sentence }
+    if event.advancesCommitIndex { return event.text.map { $0 + " and commits it" } }
+    guard let index = event.index else { return event.text }
     acceptedIndices.append(index)
     if let next, next.kind == .called, next.server == id, next.index != nil,
       !next.advancesCommitIndex
@@ -93,7 +95,7 @@ public struct ClusterNarrator {
     }
     defer { acceptedIndices = [] }
     return acceptedIndices.count == 1
-      ? event.sentence
+      ? event.text
       : "\(id) accepts \(acceptedIndices.count) commands, starting at index \(acceptedIndices[0])"
   }
 

@@ -17,7 +17,7 @@ final class ClusterRecorder {
     guard let id = event.server else { return events.append(event) }
     event.installedSnapshotIndex = receivedSnapshots.process(event)?.lastIncludedIndex
     switch event.kind {
-    case .started, .unreachable, .timerElapsed, .submitted: lastDelivered[id] = nil
+    case .started, .unreachable, .timerExpired, .submitted: lastDelivered[id] = nil
     case .delivered: lastDelivered[id] = event.number
     case .changed, .called: if event.command == nil { event.number = lastDelivered[id] }
     case .misuse: event.number = events.last { $0.kind == .sent && $0.server == id }?.number
@@ -30,7 +30,8 @@ final class ClusterRecorder {
   /// because the host records a call only after it returns.
   private func insert(_ call: Trace.Event) {
     let lastUnrelatedIndex = events.lastIndex {
-      $0.time != call.time || $0.server != call.server || ($0.kind != .role && $0.kind != .broken)
+      $0.time != call.time || $0.server != call.server
+        || ($0.kind != .roleChanged && $0.kind != .invariantViolated)
     }
     let index = (lastUnrelatedIndex ?? -1) + 1
     for later in events.indices[index...] { events[later].number = call.number }
@@ -40,14 +41,14 @@ final class ClusterRecorder {
   /// Returns an event for a violation, linked to the responsible server and its latest message.
   func event(for violation: InvariantViolation) -> Trace.Event {
     let last = events.last {
-      $0.kind != .broken && $0.server.map(violation.servers.contains) == true
+      $0.kind != .invariantViolated && $0.server.map(violation.servers.contains) == true
     }
     let id = last?.server ?? violation.servers.first
-    let previousEvent = events.last { $0.kind != .broken }
+    let previousEvent = events.last { $0.kind != .invariantViolated }
     let isSending = previousEvent?.kind == .sent && previousEvent?.server == id
-    return Trace.Event(.broken, id, peer: violation.servers.first { $0 != id }) {
+    return Trace.Event(.invariantViolated, id, peer: violation.servers.first { $0 != id }) {
       $0.number = isSending ? previousEvent?.number : id.flatMap { lastDelivered[$0] }
-      ($0.detail, $0.sentence) = (violation.name, violation.summary)
+      ($0.detail, $0.text) = (violation.name, violation.summary)
     }
   }
 }
@@ -77,10 +78,10 @@ extension Trace.Event {
       event.message = Trace.Message(reply.base)
     case .propose(let command, .accepted(let index, _)):
       (event.command, event.index) = (Trace.abbreviated(command), index)
-      event.sentence = "\(id) accepts “\(Trace.abbreviated(command))” at index \(index)"
+      event.text = "\(id) accepts “\(Trace.abbreviated(command))” at index \(index)"
     case .propose(let command, .refused(let leader)):
       event.command = Trace.abbreviated(command)
-      event.sentence = Trace.describeResponse(id, command, .refused(leader: leader))
+      event.text = Trace.describeResponse(id, command, .refused(leader: leader))
     }
     return event
   }
@@ -93,7 +94,7 @@ extension Trace.Event {
     }
     var event = answered(id, command, nil, number: number)
     if result == .timedOut {
-      event.sentence =
+      event.text =
         "a client times out waiting for \(id) to answer “\(Trace.abbreviated(command))”"
     }
     return event

@@ -211,7 +211,7 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
     guard !incarnation.hasEnded else { return }
     generation += 1
     due = nil
-    cluster.record(.timer(.timerFired, kind, server: incarnation.id))
+    cluster.record(.timer(.timerFiredManually, kind, server: incarnation.id))
     incarnation.fireTimer(kind, generation: generation)
   }
 

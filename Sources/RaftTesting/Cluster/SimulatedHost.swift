@@ -135,7 +135,7 @@ extension SimulatedHost {
       return false
     }
     _ = observe(server, recordsChange: true)
-    cluster.record(.timer(.timerElapsed, kind, server: incarnation.id))
+    cluster.record(.timer(.timerExpired, kind, server: incarnation.id))
     incarnation.observeSoon()
     return true
   }

@@ -45,7 +45,7 @@ extension Cluster {
       guard conditions != network.conditions else { return }
       network.conditions = conditions
       record(
-        Trace.Event(.conditions) { $0.sentence = ClusterNarrator.describeConditions(conditions) })
+        Trace.Event(.networkChanged) { $0.text = ClusterNarrator.describeConditions(conditions) })
     }
     updateAgreement()
   }
@@ -63,7 +63,7 @@ extension Cluster {
   private func delayMessages(from id: ServerID, by delay: Int64) {
     guard machine(id) != nil, network.setExtraDelay(for: id, to: delay) else { return }
     let description = Trace.describeDelay(id, nanoseconds: delay)
-    record(Trace.Event(.conditions, id) { ($0.delay, $0.sentence) = (delay, description) })
+    record(Trace.Event(.networkChanged, id) { ($0.delay, $0.text) = (delay, description) })
   }
 
   private func heal() {

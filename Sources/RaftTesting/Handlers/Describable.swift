@@ -165,6 +165,12 @@ extension PreVote.Reply: Describable {
   package var shortDescription: String { "voteGranted \(voteGranted), term \(term)" }
 }
 
+extension InstallSnapshot: Describable {
+  package var shortDescription: String {
+    "InstallSnapshot(term \(term), leader \(leaderID), lastIncludedIndex \(lastIncludedIndex))"
+  }
+}
+
 extension AppendEntries: Describable {
   package var shortDescription: String { describe(entries: entries.shortDescription) }
   package var fullDescription: String { describe(entries: entries.fullDescription) }

@@ -127,7 +127,8 @@ package struct HeartbeatChecks<State: RaftServer> {
       section: "§5.1"
     ) { check in
       let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
-      try check.exploreSchedules(exhaustiveSize: 3, randomSize: 5) { simulation, servers in
+      try check.exploreSchedules(exhaustiveClusterSize: 3, sampledClusterSize: 5) {
+        simulation, servers in
         let harness = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
           reply.withDelay(.milliseconds(1))
         }

@@ -32,7 +32,7 @@ extension CheckContext {
   /// Runs `body` under every schedule for a small cluster, and under random schedules for a large
   /// cluster. Even with the reference solution, a large cluster has too many schedules to try.
   package func exploreSchedules(
-    exhaustiveSize small: Int, randomSize large: Int,
+    exhaustiveClusterSize small: Int, sampledClusterSize large: Int,
     _ body: @escaping @Sendable (Simulation, _ servers: Int) async throws -> Void
   ) throws {
     try runEverySchedule { try await body($0, small) }
@@ -143,14 +143,14 @@ package struct ServerHarness<State: RaftServer>: Sendable {
 
   package func fireElectionTimer() {
     simulation.record("host", "election timer fires")
-    simulation.recordEvent(.timer(.timerElapsed, .election, server: id))
+    simulation.recordEvent(.timer(.timerExpired, .election, server: id))
     timers.election.expire()
     simulation.spawn { await server.electionTimeoutElapsed() }
   }
 
   package func fireHeartbeatTimer() {
     simulation.record("host", "heartbeat timer fires")
-    simulation.recordEvent(.timer(.timerElapsed, .heartbeat, server: id))
+    simulation.recordEvent(.timer(.timerExpired, .heartbeat, server: id))
     timers.heartbeat.expire()
     heartbeatDue.value = nil
     simulation.spawn { await server.heartbeatIntervalElapsed() }

@@ -172,8 +172,8 @@ struct ModelChecker<Server: RaftServer>: Sendable {
       return next
     case .timeout:
       next.electionCount += 1
-      recorder?.add(.timer(.timerElapsed, .election, server: id))
-    case .heartbeat: recorder?.add(.timer(.timerElapsed, .heartbeat, server: id))
+      recorder?.add(.timer(.timerExpired, .election, server: id))
+    case .heartbeat: recorder?.add(.timer(.timerExpired, .heartbeat, server: id))
     case .receive(_, let number): recorder?.add(.delivered(tree.envelope(number)))
     case .propose: next.commandCount += 1
     }

@@ -170,7 +170,7 @@ extension ScenarioRun {
     var trace = Trace(
       header: Trace.Header(
         chapter: Scenario.chapter, servers: members.count, seed: seed, scenario: scenario.rawValue,
-        command: learnerID == nil ? replayCommand : nil, seat: learnerID),
+        command: learnerID == nil ? replayCommand : nil, learnerServer: learnerID),
       events: result.outcome.events)
     if let violation = result.violation {
       // Later events don't help to explain the failure.

@@ -66,7 +66,7 @@ final class HostTimer: RestartableTimer {
 
   func fire() {
     let generation = state.withLock { $0.invalidate() }
-    environment.tracer?.recordTimer(.timerFired, kind)
+    environment.tracer?.recordTimer(.timerFiredManually, kind)
     onExpiry(self, generation)
   }
 
@@ -77,7 +77,7 @@ final class HostTimer: RestartableTimer {
       state.invalidate()
       return true
     }
-    if wasRunning { environment.tracer?.recordTimer(.timerFired, kind) }
+    if wasRunning { environment.tracer?.recordTimer(.timerFiredManually, kind) }
     return wasRunning
   }
 

@@ -208,7 +208,7 @@ extension ServerHost {
   private func traceExpiry(_ kind: TimerKind, server: isolated Server) {
     guard let tracer else { return }
     tracer.observe(server.report)
-    tracer.recordTimer(.timerElapsed, kind)
+    tracer.recordTimer(.timerExpired, kind)
     scheduleTraceUpdate()
   }
 

@@ -54,7 +54,7 @@ final class IncomingLink: @unchecked Sendable {
   }
 
   /// Closes the connection without sending a reason, to simulate a network partition.
-  func partition() {
+  func closeForPartition() {
     isPartitioned = true
     close()
   }

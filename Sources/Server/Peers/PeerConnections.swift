@@ -57,7 +57,7 @@ final class PeerConnections: @unchecked Sendable {
   func partition(from peers: Set<ServerID>) {
     for (peer, link) in outgoingLinks { link.isPartitioned = peers.contains(peer) }
     for link in incomingLinks.values {
-      if let peer = link.peer, peers.contains(peer) { link.partition() }
+      if let peer = link.peer, peers.contains(peer) { link.closeForPartition() }
     }
   }
 

@@ -8,16 +8,16 @@ internal import Platform
 /// restarts, the folder is rolled back accordingly. This class isn't thread-safe.
 final class UnsyncedWriteJournal {
   private struct Record: Codable {
-    var starts = 0
+    var startCount = 0
     /// The durable length of each file, keyed by inode.
-    var synced: [Int: Int] = [:]
+    var syncedLengths: [Int: Int] = [:]
     /// The file names created or replaced since the folder's last fsync. The value is true if the
     /// old file was backed up.
     var changedNames: [String: Bool] = [:]
 
     private enum CodingKeys: String, CodingKey {
-      case starts = "starts"
-      case synced = "synced"
+      case startCount = "starts"
+      case syncedLengths = "synced"
       case changedNames = "given"
     }
   }
@@ -42,10 +42,10 @@ final class UnsyncedWriteJournal {
       try revertDirectoryChanges()
       try tearUnsyncedWrites(onDataLoss)
     }
-    record = Record(starts: record.starts + 1)
+    record = Record(startCount: record.startCount + 1)
     for name in try serverFileNames() {
       guard let file = try DurableFile(existing: url(name)) else { continue }
-      record.synced[try file.inode] = try file.size
+      record.syncedLengths[try file.inode] = try file.size
     }
     try write()
   }
@@ -53,23 +53,23 @@ final class UnsyncedWriteJournal {
   /// Whether the server should rewrite its write-ahead log. This is true on odd-numbered startups.
   ///
   /// Rewriting right after the first power failure would hide how the server handled a torn write.
-  var forcesRewrite: Bool { record.starts % 2 == 1 }
+  var forcesRewrite: Bool { record.startCount % 2 == 1 }
 
   // MARK: - Recording
 
   func didCreate(_ file: DurableFile, as name: String) throws {
-    record.synced[try file.inode] = 0
+    record.syncedLengths[try file.inode] = 0
     if record.changedNames[name] == nil { record.changedNames[name] = false }
     try write()
   }
 
   func willTruncate(_ file: DurableFile, to length: Int) throws {
-    record.synced[try file.inode] = min(record.synced[try file.inode] ?? 0, length)
+    record.syncedLengths[try file.inode] = min(record.syncedLengths[try file.inode] ?? 0, length)
     try write()
   }
 
   func didSync(_ file: DurableFile) throws {
-    record.synced[try file.inode] = try file.size
+    record.syncedLengths[try file.inode] = try file.size
     try write()
   }
 
@@ -117,7 +117,7 @@ final class UnsyncedWriteJournal {
   private func tearUnsyncedWrites(_ onDataLoss: (String) -> Void) throws {
     for name in try serverFileNames() {
       guard let file = try DurableFile(existing: url(name)) else { continue }
-      let (size, syncedSize) = (try file.size, record.synced[try file.inode] ?? 0)
+      let (size, syncedSize) = (try file.size, record.syncedLengths[try file.inode] ?? 0)
       guard size > syncedSize else { continue }
       let newSize = syncedSize + (size - syncedSize) / 2
       try file.truncate(to: newSize)

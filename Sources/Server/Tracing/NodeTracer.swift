@@ -94,7 +94,7 @@ final class NodeTracer: Sendable {
   // MARK: - Timers and clients
 
   func recordTimer(_ kind: Trace.Kind, _ timer: TimerKind, dueIn period: Int64? = nil) {
-    if kind == .timerElapsed { setLastMessageID(nil) }
+    if kind == .timerExpired { setLastMessageID(nil) }
     file?.add { time in .timer(kind, timer, server: id, due: period.map { time + $0 }).at(time) }
   }
 

@@ -67,8 +67,8 @@ final class TraceFile: @unchecked Sendable {
   }
 
   private func truncationEvent(_ time: Int64, _ reason: String) -> Trace.Event {
-    var event = Trace.Event(time: time, .untold, id)
-    event.sentence = "\(id)'s trace ends here: \(reason)"
+    var event = Trace.Event(time: time, .recordingStopped, id)
+    event.text = "\(id)'s trace ends here: \(reason)"
     return event
   }
 

@@ -61,7 +61,7 @@ struct SVGDiagramModel {
       guard let server = event.server?.number, segments.indices.contains(server - 1) else { return }
       addSegment(for: event, server: server)
       guard span.contains(event.time) else { return }
-      let isTimeout = event.kind == .timerElapsed && event.timer == .election
+      let isTimeout = event.kind == .timerExpired && event.timer == .election
       guard let label = isTimeout ? "times out" : event.eventLabel else { return }
       notes.append(Note(server: server, time: event.time, text: label))
     }

@@ -65,7 +65,7 @@ private struct RowBuilder {
     lanes = Array(repeating: .follower, count: trace.header.servers)
     let effects = trace.events.lazy.filter { event in
       let didChange = event.kind == .called && (event.after != nil || event.log != nil)
-      return didChange || event.kind == .broken || event.kind == .failed
+      return didChange || event.kind == .invariantViolated || event.kind == .failed
     }
     effectiveMessages = Set(effects.compactMap(\.number))
   }
@@ -82,10 +82,12 @@ private struct RowBuilder {
       if let from = event.server, let to = event.peer { pendingCuts.append("\(from) → \(to)") }
       partitionTime = event.time
     case .healed: addRow(event.time, .network("the network heals"))
-    case .conditions: addRow(event.time, .network(event.sentence ?? ""))
-    case .misuse, .broken:
+    case .networkChanged: addRow(event.time, .network(event.text ?? ""))
+    case .misuse, .invariantViolated:
       guard let id = event.server else { return }
-      addRow(event.time, .violation(id, event.kind == .broken ? event.detail ?? "" : "misuse"))
+      addRow(
+        event.time, .violation(id, event.kind == .invariantViolated ? event.detail ?? "" : "misuse")
+      )
     default:
       guard let id = event.server, (1...lanes.count).contains(id.number) else { return }
       if let lane = event.laneState { lanes[id.number - 1] = lane }

@@ -36,9 +36,9 @@ import Tracing
     for _ in 1...100 { file.add { Trace.Event(time: $0, .crashed, 2) } }
     let finalEvent = try await eventually("the final event") {
       let trace = try Trace(jsonLines: try Data(contentsOf: url))
-      return trace.events.last.flatMap { $0.kind == .untold ? $0 : nil }
+      return trace.events.last.flatMap { $0.kind == .recordingStopped ? $0 : nil }
     }
-    #expect(finalEvent.sentence == "S2's trace ends here: it reached the limit of 1000 bytes")
+    #expect(finalEvent.text == "S2's trace ends here: it reached the limit of 1000 bytes")
     #expect(try Data(contentsOf: url).count < 1_200)
   }
 
@@ -46,9 +46,9 @@ import Tracing
     let file = try TraceFile(url, server: 2, header: header, startTime: 0, maxPendingEvents: 0)
     for _ in 1...3 { file.add { Trace.Event(time: $0, .crashed, 2) } }
     let trace = try await trace(url, eventCount: 1)
-    #expect(trace.events.map(\.kind) == [.untold])
+    #expect(trace.events.map(\.kind) == [.recordingStopped])
     #expect(
-      trace.events[0].sentence
+      trace.events[0].text
         == "S2's trace ends here: events arrive faster than they can be written")
   }
 

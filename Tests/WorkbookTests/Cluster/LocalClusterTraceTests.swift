@@ -105,8 +105,9 @@ import Tracing
 extension LocalClusterTests {
   /// The kinds of events that every run with these faults contains.
   private static let kinds: Set<Trace.Kind> = [
-    .started, .crashed, .paused, .resumed, .cut, .healed, .conditions, .sent, .delivered, .lost,
-    .timerSet, .timerStopped, .timerFired, .timerElapsed, .called, .changed, .role, .saved,
+    .started, .crashed, .paused, .resumed, .cut, .healed, .networkChanged, .sent, .delivered, .lost,
+    .timerSet, .timerStopped, .timerFiredManually, .timerExpired, .called, .changed, .roleChanged,
+    .saved,
     .submitted, .answered, .applied,
   ]
 

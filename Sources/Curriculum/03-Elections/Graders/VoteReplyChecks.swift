@@ -100,7 +100,8 @@ extension ElectionsChecks {
       "3.6.one-election", "Each timeout requests votes only for the election that it started.",
       section: "chapter 3, Requesting votes"
     ) { check in
-      try check.exploreSchedules(exhaustiveSize: 3, randomSize: 5) { simulation, servers in
+      try check.exploreSchedules(exhaustiveClusterSize: 3, sampledClusterSize: 5) {
+        simulation, servers in
         let harness = ServerHarness<State>(simulation, servers: servers) { _, _ in
           .vote(granted: true, after: .milliseconds(1))
         }

@@ -165,7 +165,7 @@ extension ClusterHarness {
     let firstEventIndex = cluster.events.count
     let commands = makeCommands(10, prefix: String(repeating: "5", count: 5_000))
     for command in commands { try await replicate(command) }
-    let copies = cluster.events[firstEventIndex...].compactMap(\.message?.count).reduce(0, +)
+    let copies = cluster.events[firstEventIndex...].compactMap(\.message?.entryCount).reduce(0, +)
     let minCopies = commands.count * (servers.count - 1)
     guard copies <= minCopies * 2 else {
       throw Rule.efficiency.violation(

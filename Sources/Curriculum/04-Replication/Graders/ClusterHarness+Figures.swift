@@ -32,7 +32,7 @@ enum PaperLogs {
   }
 
   /// Figure 8, just before (c): index 2 is from term 2 on S1 and S2, and from term 3 on S5.
-  static let runFigure8 = [
+  static let figure8 = [
     disk(1, 2, currentTerm: 3), disk(1, 2, currentTerm: 3), disk(1, currentTerm: 3),
     disk(1, currentTerm: 3),
     disk(1, 3, currentTerm: 3),

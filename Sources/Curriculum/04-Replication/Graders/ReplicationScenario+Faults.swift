@@ -12,7 +12,7 @@ extension ReplicationScenario: ClusterScenario {
     case .rpcBytes: options.isTraced = true
     case .unreliable, .figure8Unreliable: options.conditions = .unreliable
     case .figure7: options.disks = PaperLogs.figure7(seed: seed)
-    case .figure8: options.disks = PaperLogs.runFigure8
+    case .figure8: options.disks = PaperLogs.figure8
     default: break
     }
   }

@@ -44,7 +44,7 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   }
 
   /// Calls `save()` and records its start and end in the trace.
-  func save(_ number: Int = 1) async throws {
+  func save(number: Int = 1) async throws {
     simulation.record("S1", "starts save \(number)")
     do { try await server.save() } catch {
       simulation.record("S1", "save \(number) throws")

@@ -162,7 +162,7 @@ extension DisksChecks {
         for term in 1...50 {
           let index = await harness.deliver(RequestVote(term: Term(term), candidateID: 2))
           let save = Task {
-            try await harness.save(index + 1)
+            try await harness.save(number: index + 1)
             try await harness.expectDurable(
               index, check, "Save \(index + 1) returned before its state was durable.",
               history: "50 saves were in flight")

@@ -17,7 +17,7 @@ extension DisksChecks {
         let harness = DiskHarness<State>(simulation)
         for request in DiskFixtures.requests {
           let stateIndex = await harness.deliver(request)
-          try await harness.save(stateIndex + 1)
+          try await harness.save(number: stateIndex + 1)
           try await harness.expectDurable(
             stateIndex, check, "save() returned, but a power failure would lose state.")
         }
@@ -59,7 +59,7 @@ extension DisksChecks {
             tasks.append(
               Task {
                 for _ in 1...2 {
-                  try await harness.save(number)
+                  try await harness.save(number: number)
                   do {
                     try await harness.expectDurable(
                       index, check, "Save \(number) returned before its state was durable.",
@@ -114,7 +114,7 @@ extension DisksChecks {
             let index = await harness.deliver(request)
             let task = Task {
               for count in 0..<2 {
-                do { try await harness.save(index + 1) } catch { return count }
+                do { try await harness.save(number: index + 1) } catch { return count }
               }
               return 2
             }
@@ -132,7 +132,7 @@ extension DisksChecks {
                 + (caller.startedAfterFailure ? "before this save started" : "during this save"))
           }
           await harness.deliver(DiskFixtures.requests[4])
-          guard hasThrown, await !Result.awaiting({ try await harness.save(5) }).isFailure
+          guard hasThrown, await !Result.awaiting({ try await harness.save(number: 5) }).isFailure
           else { return }
           throw check.violation(
             "Disk operation \(operation) failed and a save threw, but a later save succeeded.",
