@@ -9,7 +9,7 @@ public actor State: DisksChapter {
   let id: ServerID
   let peers: [ServerID]
   let electionTimer, heartbeatTimer: any RestartableTimer
-  /// The underlying transport. Requests sent on `network` pass through your `Door` to reach it.
+  /// The underlying transport. Requests sent on `network` pass through your `Door` first.
   let wire: any Network
   nonisolated var network: Door { Door(server: self) }
 
@@ -66,7 +66,7 @@ public actor State: DisksChapter {
     todo("5.1 Encoding a record")
   }
 
-  /// Decodes a file's records, returning the changes and the length without any torn write.
+  /// Returns a file's changes and its valid length, which excludes any torn write.
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
     todo("5.2 Torn writes")
   }
@@ -83,7 +83,7 @@ public actor State: DisksChapter {
 
   // MARK: - Persistence and recovery
 
-  /// Persists the current state, returning once everything known at the call is durable.
+  /// Persists the current state, and returns once the state at the time of the call is durable.
   public func save() async throws {
     todo("5.5 Persisting state")
   }
@@ -93,7 +93,7 @@ public actor State: DisksChapter {
     todo("5.6 Crash recovery")
   }
 
-  /// Passes a request to its handler, and returns the reply once the state behind it is durable.
+  /// Passes a request to its handler, and replies once the state it depends on is durable.
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
     todo("5.7 Persisting before sending")
   }
@@ -110,7 +110,7 @@ public actor State: DisksChapter {
     todo("5.8 The leader's own disk")
   }
 
-  /// Atomically replaces the log file with one that contains only the current state.
+  /// Atomically replaces the log file with a new file that contains only the current state.
   public func rewrite() async throws {
     todo("5.9 Rewriting the log file")
   }

@@ -1,23 +1,20 @@
 internal import CLI
 internal import Curriculum
-internal import Foundation
 internal import Grading
 internal import Platform
 internal import Simulator
 
 extension Bench {
-  func graders() async throws -> [Metric] {
+  func graderMetrics() async throws -> [Metric] {
     [try explorerThroughput(), try await gradingMemory(), try await linearizabilityCheck()]
   }
 
-  /// Measures the explorer on jobs that do no work, as the median of five runs.
+  /// Measures the explorer's throughput with empty jobs. The result is the median of five runs.
   private func explorerThroughput() throws -> Metric {
     let rates = try (0..<5).map { _ -> Double in
-      var jobs = 0
-      let time = try ContinuousClock().measure {
-        jobs = try SchedulerBenchmark.jobs(calls: 300_000)
-      }
-      return Double(jobs) / time.inSeconds / 1_000_000
+      let start = ContinuousClock.now
+      let jobCount = try SchedulerBenchmark.countJobs(calls: 300_000)
+      return Double(jobCount) / (ContinuousClock.now - start).inSeconds / 1_000_000
     }
     return Metric("explorer throughput", .init(number: rates.median, unit: "M jobs/s", digits: 2))
   }
@@ -27,8 +24,9 @@ extension Bench {
     var peak = (bytes: 0, step: "")
     for chapter in Curriculum.chapters {
       let stepRunner = StepRunner(
-        program: ChapterProgram(executable: try await runner(of: chapter)), root: context.root)
-      let progress = ProgressIndicator("grading chapter \(chapter.number) …", on: context.console)
+        program: ChapterProgram(executable: try await runner(for: chapter)), root: context.root)
+      let progress = ProgressIndicator(
+        "grading chapter \(chapter.number) …", console: context.console)
       defer { progress.end() }
       for result in try await stepRunner.grade(chapter, target: .solution)
       where result.peakMemory ?? 0 > peak.bytes {
@@ -37,10 +35,9 @@ extension Bench {
     }
     guard peak.bytes > 0 else { throw WorkbookError("No grading process reported its memory use.") }
     // The target is in whole megabytes, so a few extra pages shouldn't count as a miss.
-    let megabytes = Metric.Value.megabytes(peak.bytes).number.rounded()
-    return Metric(
-      "peak memory of a grading process (step \(peak.step))", .init(number: megabytes, unit: "MB"),
-      target: .atMost(67))
+    let memory = Metric.Value(number: (Double(peak.bytes) / 1_000_000).rounded(), unit: "MB")
+    let name = "peak memory of a grading process (step \(peak.step))"
+    return Metric(name, memory, target: .atMost(67))
   }
 
   /// Times chapter 6's linearizability checker in an unoptimized build.

@@ -4,20 +4,19 @@ internal import Grading
 internal import Platform
 
 extension Bench {
-  /// Measures how long a server with a round trip of 200 ms takes to join while clients write.
+  /// Measures how long a server with 200 ms of round-trip latency takes to join under write load.
   func highLatencyJoin() async throws -> Metric {
-    try await withCluster(of: 3, Curriculum.chapters(with: .membership)[0]) { cluster in
+    try await withCluster(serverCount: 3, Curriculum.chapters(with: .membership)[0]) { cluster in
       let counter = SoakCounter(ports: cluster.clientPorts)
       counter.start()
       defer { counter.stop() }
-      guard try await counter.longestPause(within: .seconds(30), while: {}) != nil else {
+      guard try await counter.longestPause(timeout: .seconds(30), during: {}) != nil else {
         throw WorkbookError("No server acknowledged a write within 30 s.")
       }
-      let server = try await cluster.startSpare()
-      try cluster.slow(server, by: 200)
-      let start = ContinuousClock.now
-      try await cluster.addToConfiguration(server)
-      let time = ContinuousClock.now - start
+      let spare = try await cluster.startSpare()
+      try cluster.slow(spare, milliseconds: 200)
+      let clock = ContinuousClock()
+      let time = try await clock.measure { try await cluster.addToConfiguration(spare) }
       _ = try await counter.verify(cluster)
       return Metric("adding a server 100 ms away, under steady writes", .seconds(time))
     }

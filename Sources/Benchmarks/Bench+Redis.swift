@@ -9,7 +9,7 @@ internal import Platform
 
 /// The results of a `redis-benchmark` run against either the workbook's servers or Redis.
 struct RedisBenchmarkResult: Hashable {
-  let perSecond: Double
+  let requestsPerSecond: Double
   /// Latencies in milliseconds.
   let medianLatency, p99Latency: Double
 
@@ -25,26 +25,26 @@ struct RedisBenchmarkResult: Hashable {
     guard let rate = value("rps"), let median = value("p50_latency_ms"),
       let p99 = value("p99_latency_ms")
     else { return nil }
-    (perSecond, medianLatency, p99Latency) = (rate, median, p99)
+    (requestsPerSecond, medianLatency, p99Latency) = (rate, median, p99)
   }
 }
 
 extension Bench {
-  /// The load that `redis-benchmark` generates.
   struct Workload {
     var test = "set"
-    let clients: Int
+    let clientCount: Int
     /// The number of commands that each client sends before it waits for responses.
     var pipelineDepth = 1
     /// The size of each value, in bytes.
     var valueSize = 3
-    let count: Int
+    let requestCount: Int
     /// The number of keys to choose from at random.
-    var keys = 1
+    var keyCount = 1
 
     var arguments: [String] {
-      let load = ["-c", "\(clients)", "-P", "\(pipelineDepth)", "-d", "\(valueSize)"]
-      return ["-t", test] + load + ["-n", "\(count)"] + (keys > 1 ? ["-r", "\(keys)"] : [])
+      let load = ["-c", "\(clientCount)", "-P", "\(pipelineDepth)", "-d", "\(valueSize)"]
+      return ["-t", test] + load + ["-n", "\(requestCount)"]
+        + (keyCount > 1 ? ["-r", "\(keyCount)"] : [])
     }
   }
 
@@ -75,20 +75,22 @@ extension Bench {
     }
   }
 
-  /// Measures the write throughput of three kinds of cluster, with one Redis server for scale.
+  /// Measures the write throughput of three cluster types, with one Redis server as a baseline.
   ///
   /// There's no target, because Redis doesn't replicate anything here.
   func writeThroughput() async throws -> [Metric] {
-    let workload = Workload(clients: 1_000, count: 100_000)
-    let redis = try await redisThroughput(workload)
-    var metrics = redis.map { [Metric("writes, 1 Redis with appendfsync always", .rate($0))] } ?? []
-    for (chapter, name) in [
-      (Self.replication, "writes, 3 servers"),
-      (Curriculum.chapters(with: .ownDisk)[0], "writes, 3 servers with their own write-ahead logs"),
-      (Curriculum.chapters(with: .snapshots)[0], "writes, 3 servers with snapshots"),
+    let workload = Workload(clientCount: 1_000, requestCount: 100_000)
+    let redisRate = try await redisThroughput(workload)
+    var metrics =
+      redisRate.map { [Metric("writes, 1 Redis with appendfsync always", .rate($0))] } ?? []
+    for (chapter, suffix) in [
+      (Self.replicationChapter, ""),
+      (Curriculum.chapters(with: .persistence)[0], " with their own write-ahead logs"),
+      (Curriculum.chapters(with: .snapshots)[0], " with snapshots"),
     ] {
-      let rate = try await throughput(workload, of: chapter)
-      let ratio = redis.map { Metric.Value.ratio(rate / $0, to: "Redis", digits: 2) }
+      let name = "writes, 3 servers" + suffix
+      let rate = try await throughput(workload, chapter: chapter)
+      let ratio = redisRate.map { Metric.Value.ratio(rate / $0, to: "Redis", digits: 2) }
       metrics.append(ratio.map { Metric(name, .rate(rate), $0) } ?? Metric(name, .rate(rate)))
     }
     return metrics
@@ -98,18 +100,21 @@ extension Bench {
   ///
   /// There's no target, because the difference is small enough for noise to reverse it.
   func readThroughput() async throws -> [Metric] {
-    let workload = Workload(test: "get", clients: 1_000, count: 100_000)
-    let log = try await throughput(workload, of: Self.replication)
-    let readIndex = try await throughput(workload, of: Curriculum.chapters(with: .readIndex)[0])
-    let ratio = Metric.Value.ratio(readIndex / log, to: "log reads", digits: 2)
+    let workload = Workload(test: "get", clientCount: 1_000, requestCount: 100_000)
+    let logReadRate = try await throughput(workload, chapter: Self.replicationChapter)
+    let readIndexRate = try await throughput(
+      workload, chapter: Curriculum.chapters(with: .readIndex)[0])
+    let ratio = Metric.Value.ratio(readIndexRate / logReadRate, to: "log reads", digits: 2)
     return [
-      Metric("reads through the log, 3 servers", .rate(log)),
-      Metric("reads with ReadIndex, 3 servers", .rate(readIndex), ratio),
+      Metric("reads through the log, 3 servers", .rate(logReadRate)),
+      Metric("reads with ReadIndex, 3 servers", .rate(readIndexRate), ratio),
     ]
   }
 
-  private func throughput(_ workload: Workload, of chapter: Chapter) async throws -> Double {
-    try await withCluster(of: 3, chapter) { try await benchmark(workload, on: $0).perSecond }
+  private func throughput(_ workload: Workload, chapter: Chapter) async throws -> Double {
+    try await withCluster(serverCount: 3, chapter) {
+      try await benchmark(workload, on: $0).requestsPerSecond
+    }
   }
 
   /// Returns the commands per second of a single Redis server, or nil if Redis isn't installed.
@@ -134,7 +139,7 @@ extension Bench {
       let task = Task { _ = try await child.run { _ in } }
       let rate = await Result {
         try await waitForRedis(port: port)
-        return try await benchmark(workload, port: port).perSecond
+        return try await benchmark(workload, port: port).requestsPerSecond
       }
       task.cancel()
       _ = try? await task.value
@@ -153,7 +158,7 @@ extension Bench {
     }
   }
 
-  /// Returns the path of the first of these programs that's on the PATH.
+  /// Returns the path of the first named program that's found on the PATH.
   func findProgram(_ names: String...) -> String? {
     let folders = context.environment["PATH", default: ""].split(separator: ":")
     return names.lazy.flatMap { name in folders.map { "\($0)/\(name)" } }

@@ -1,25 +1,24 @@
 internal import Grading
 
 extension Bench {
-  /// Measures how fast the simulator runs clusters of the reference solutions.
   func simulatorSpeed() async throws -> [Metric] {
     var metrics: [Metric] = []
-    for servers in [3, 5, 7] {
-      let (time, _) = try await timeRunner(
-        chapter: 3, [.runs: 1, .seconds: 400, .servers: servers])
-      metrics.append(Metric("\(servers) servers, invariants checked", speed(of: 400, in: time)))
+    for count in [3, 5, 7] {
+      let (time, _) = try await timeRunner(chapter: 3, [.runs: 1, .seconds: 400, .servers: count])
+      metrics.append(Metric("\(count) servers, invariants checked", speed(elapsed: time)))
     }
     let (timeWithFaults, _) = try await timeRunner(chapter: 4, [.runs: 20, .seconds: 20])
     let (timeForSeeds, _) = try await timeRunner(chapter: 3, [.runs: 1000, .seconds: 10])
     return metrics + [
-      Metric("5 servers with clients and faults", speed(of: 400, in: timeWithFaults)),
+      Metric("5 servers with clients and faults", speed(elapsed: timeWithFaults)),
       Metric("1,000 seeds of 10 virtual seconds each", .seconds(timeForSeeds)),
       try await tracingOverhead(),
     ]
   }
 
-  private func speed(of virtualSeconds: Double, in time: Duration) -> Metric.Value {
-    .init(number: virtualSeconds / time.inSeconds, unit: "virtual s/s")
+  /// Returns the speed of a workload that simulates 400 seconds in total.
+  private func speed(elapsed time: Duration) -> Metric.Value {
+    .init(number: 400 / time.inSeconds, unit: "virtual s/s")
   }
 
   /// Measures the overhead of recording every event, from the best of three runs each way.

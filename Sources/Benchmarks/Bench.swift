@@ -6,7 +6,7 @@ internal import MutationTesting
 internal import Platform
 internal import Synchronization
 
-/// The measurements behind `bench`.
+/// The benchmarks that the `bench` command runs.
 final class Bench: Sendable {
   let context: CommandContext
   /// The runners built so far, by chapter number.
@@ -15,29 +15,28 @@ final class Bench: Sendable {
   init(context: CommandContext) { self.context = context }
 
   /// Returns the chapter's runner, building it on first use.
-  func runner(of chapter: Chapter) async throws -> URL {
+  func runner(for chapter: Chapter) async throws -> URL {
     if let runner = runners.withLock({ $0[chapter.number] }) { return runner }
     let program = try await Grader(context).runner(for: chapter, target: .solution).get()
     runners.withLock { $0[chapter.number] = program.executable }
     return program.executable
   }
 
-  /// Chapter 4, whose reference solution most measurements use.
-  static var replication: Chapter { Curriculum.chapters[3] }
+  /// Chapter 4, whose reference solution most benchmarks run.
+  static var replicationChapter: Chapter { Curriculum.chapters[3] }
 
-  /// Measures what `bench` shows without any options.
-  func defaultParts() async throws -> [BenchReport.Part] {
+  /// Runs the benchmarks that `bench` includes by default.
+  func defaultSections() async throws -> [BenchReport.Section] {
     [
-      .init(title: "graders", figures: try await graders()),
+      .init(title: "graders", figures: try await graderMetrics()),
       .init(title: "simulator", figures: try await simulatorSpeed()),
-      .init(title: "trace viewer", figures: try await tracePage()),
-      .init(title: "scaling", figures: try await scaling()),
+      .init(title: "trace viewer", figures: try await tracePageMetrics()),
+      .init(title: "scaling", figures: try await scalingMetrics()),
     ]
   }
 
-  /// Measures servers that run as real processes.
-  func clusterParts(includingSnapshots: Bool) async throws -> [BenchReport.Part] {
-    var parts = [BenchReport.Part(title: "real servers", figures: try await realServers())]
+  func clusterSections(includingSnapshots: Bool) async throws -> [BenchReport.Section] {
+    var parts = [BenchReport.Section(title: "real servers", figures: try await clusterMetrics())]
     guard hasRedisBenchmark else {
       context.console.writeError(
         "redis-benchmark isn't installed, so the rows that need it are skipped.")
@@ -46,7 +45,7 @@ final class Bench: Sendable {
     let title = "throughput with `redis-benchmark -c 1000 -d 3 -n 100000`"
     parts.append(.init(title: title, figures: try await writeThroughput() + readThroughput()))
     if includingSnapshots {
-      parts.append(.init(title: "snapshots", figures: try await snapshots()))
+      parts.append(.init(title: "snapshots", figures: try await snapshotMetrics()))
     }
     return parts
   }
@@ -63,7 +62,7 @@ final class Bench: Sendable {
   func timeRunner(chapter number: Int, _ workload: RunOptions) async throws -> (Duration, [String])
   {
     guard let chapter = Curriculum.chapter(number) else { return (.zero, []) }
-    let runner = try await runner(of: chapter)
+    let runner = try await runner(for: chapter)
     let start = ContinuousClock.now
     var request = RunnerRequest(.pace, chapter, workload)
     request.options[.subject] = GradingTarget.solution.rawValue
@@ -75,12 +74,11 @@ final class Bench: Sendable {
   ///
   /// - Throws: `WorkbookError` with the relevant lines of output if the program fails.
   @discardableResult
-  func run(
-    _ program: String, _ arguments: [String], in folder: URL? = nil
-  ) async throws -> [String] {
+  func run(_ program: String, _ arguments: [String], in folder: URL? = nil) async throws -> [String]
+  {
     let name = URL(fileURLWithPath: program).lastPathComponent
     let command = ([name] + arguments).joined(separator: " ")
-    let progress = ProgressIndicator("\(command) …", on: context.console)
+    let progress = ProgressIndicator("\(command) …", console: context.console)
     defer { progress.end() }
     let (lines, status) = try await makeProcess(program, arguments, in: folder).output()
     guard status == .exited(0) else {
@@ -93,12 +91,12 @@ final class Bench: Sendable {
   /// Prepares a program to run in the environment that a learner would have.
   func makeProcess(_ program: String, _ arguments: [String], in folder: URL?) -> ChildProcess {
     var child = context.program(program, arguments, in: folder)
-    // SwiftPM's build plan depends on the environment, so these would change what's measured.
+    // SwiftPM's build plan depends on the environment, so these variables would skew results.
     for name in ["CHAPTER", "OWN_TESTS", "NO_COLOR"] { child.environment[name] = nil }
     return child
   }
 
-  /// Returns up to 20 lines that explain a failure: errors and failed tests, or else the last ones.
+  /// Returns up to 20 lines that report errors or failed tests, or else the last 20 lines.
   static func relevantLines(_ lines: [String]) -> [String] {
     let errors = lines.filter { $0.contains("error:") || $0.contains("✘") }
     return errors.isEmpty ? lines.suffix(20) : Array(errors.prefix(20))
@@ -122,13 +120,13 @@ package enum BenchCommand {
     }
     let isAll = arguments.has("--all")
     let bench = Bench(context: context)
-    var parts: [BenchReport.Part] = []
+    var parts: [BenchReport.Section] = []
     if isAll || arguments.has("--feedback") {
-      parts.append(.init(title: "feedback loop", figures: try await bench.feedbackLoop()))
+      parts.append(.init(title: "feedback loop", figures: try await bench.feedbackLoopMetrics()))
     }
-    if isAll || selection.isEmpty { parts += try await bench.defaultParts() }
+    if isAll || selection.isEmpty { parts += try await bench.defaultSections() }
     if isAll || arguments.has("--cluster") {
-      parts += try await bench.clusterParts(includingSnapshots: isAll)
+      parts += try await bench.clusterSections(includingSnapshots: isAll)
     }
     let report = BenchReport(
       machine: .current, toolchain: try await bench.toolchain(), build: BenchReport.currentBuild,
@@ -136,8 +134,8 @@ package enum BenchCommand {
     context.console.write(
       arguments.has("--json") ? [try report.json] : report.lines(style: context.console.style))
     if arguments.has("--record") {
-      let old = try RecordedTable.figures.lines(in: context)
-      try RecordedTable.figures.write(report.markdown(keeping: old), in: context)
+      let table = RecordedTable.benchmarkResults
+      try table.write(report.markdown(mergingInto: table.lines(in: context)), in: context)
     }
     if arguments.has("--strict") { try report.requireTargets() }
     return 0

@@ -6,8 +6,8 @@ extension CommandContext {
   /// Overwrites one of the learner's files, after backing it up outside the package's sources.
   ///
   /// - Returns: Instructions for restoring the backup, or no lines if there was nothing to back up.
-  func replace(_ file: String, of chapter: Chapter, with text: String) throws -> [String] {
-    let backup = try backUp(file, of: chapter)
+  func replace(_ file: String, chapter: Chapter, with text: String) throws -> [String] {
+    let backup = try backUp(file, chapter: chapter)
     try write(text, to: file)
     guard let backup else { return [] }
     // Don't wrap the command, so that it can be copied and pasted.
@@ -16,22 +16,22 @@ extension CommandContext {
   }
 
   /// Backs up a file and returns the path of the copy, or nil if the file is missing or empty.
-  func backUp(_ file: String, of chapter: Chapter) throws -> String? {
+  func backUp(_ file: String, chapter: Chapter) throws -> String? {
     guard fileExists(file) else { return nil }
     let folder = ".workbook/backups/\(chapter.folder)"
     let name = URL(fileURLWithPath: file).deletingPathExtension().lastPathComponent
-    let stamp = clock.timestamp()
-    var path = "\(folder)/\(name).\(stamp).swift"
+    let timestamp = clock.timestamp()
+    var path = "\(folder)/\(name).\(timestamp).swift"
     var number = 2
     while fileExists(path) {
-      path = "\(folder)/\(name).\(stamp)-\(number).swift"
+      path = "\(folder)/\(name).\(timestamp)-\(number).swift"
       number += 1
     }
     do {
-      let old = try Data(contentsOf: url(file))
-      guard !old.isEmpty else { return nil }
+      let contents = try Data(contentsOf: url(file))
+      guard !contents.isEmpty else { return nil }
       try FileManager.default.createDirectory(at: url(folder), withIntermediateDirectories: true)
-      try old.write(to: url(path), options: .atomic)
+      try contents.write(to: url(path), options: .atomic)
     } catch {
       throw WorkbookError(
         "Can't create the backup \(path), so nothing was changed. The folder may be read-only, or "

@@ -14,7 +14,7 @@ package struct CommandContext: Sendable {
   package var executable: URL?
   /// Another folder to read the learner's Swift files from, as with `--of`.
   var learnerRoot: URL?
-  /// Another folder to keep `.workbook` in.
+  /// The folder that contains `.workbook`, if it isn't `root`.
   var outputRoot: URL?
 
   /// Whether every submission should be built by `swift build`, without the fast path.
@@ -25,7 +25,7 @@ package struct CommandContext: Sendable {
     CommandContext(root: root, console: console, clock: clock, environment: environment)
   }
 
-  /// Returns a context that reads the learner's Swift files from `folder`, without changing them.
+  /// Returns a context that reads the learner's Swift files from `folder` and never changes them.
   func forLearner(in folder: String) throws -> CommandContext {
     let root = URL(fileURLWithPath: folder).realPath
     guard Self.isRoot(root) else {
@@ -38,11 +38,11 @@ package struct CommandContext: Sendable {
     return context
   }
 
-  /// Returns the location of a path that is relative to the workbook's root.
+  /// Converts a path relative to the workbook root into a file URL.
   package func url(_ path: String) -> URL {
     let isLearnerFile = path.hasPrefix("Chapters/") && !path.hasSuffix(".md")
-    let other = isLearnerFile ? learnerRoot : path.hasPrefix(".workbook/") ? outputRoot : nil
-    return (other ?? root).appendingPathComponent(path)
+    let overrideRoot = isLearnerFile ? learnerRoot : path.hasPrefix(".workbook/") ? outputRoot : nil
+    return (overrideRoot ?? root).appendingPathComponent(path)
   }
 
   func fileExists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: url(path).path) }
@@ -58,7 +58,7 @@ package struct CommandContext: Sendable {
   package func read(_ path: String) throws -> String {
     do {
       let text = try String(normalizingContentsOf: url(path))
-      // UTF-16 can pass for UTF-8, but its null bytes give it away.
+      // A UTF-16 file can decode as valid UTF-8, so detect it by its null bytes.
       guard !text.utf8.contains(0) else { throw CocoaError(.fileReadInapplicableStringEncoding) }
       return text
     } catch {
@@ -75,7 +75,7 @@ package struct CommandContext: Sendable {
     }
   }
 
-  /// Writes a file atomically, so that readers see either the old contents or the new ones.
+  /// Writes a file atomically, so that readers never see a partial write.
   package func write(_ text: String, to path: String) throws {
     do {
       try FileManager.default.createDirectory(

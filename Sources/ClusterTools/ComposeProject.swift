@@ -6,40 +6,27 @@ internal import Platform
 
 /// The Dockerfile and Compose file for running a cluster in containers.
 struct ComposeProject {
-  let servers: Int
+  let serverCount: Int
   let chapter: Chapter
   let target: GradingTarget
   /// The output folder and the workbook's root.
   let folder, root: URL
 
-  /// The first server's client port on the host. The other servers use the ports after it.
+  /// The first server's client port on the host. The other servers use consecutive ports.
   static let firstClientPort = 8101
   private static let peerPort = 7100
   private static let clientPort = 8100
 
-  /// All servers, including a spare for each initial member in a chapter with membership changes.
+  /// All servers. A chapter with membership changes also has one spare per initial member.
   var allServers: ClosedRange<Int> {
-    1...servers * (chapter.features.contains(.membership) ? 2 : 1)
+    1...serverCount * (chapter.features.contains(.membership) ? 2 : 1)
   }
 
   private var isInsideWorkbook: Bool { folder.path.hasPrefix(root.path + "/") }
 
-  /// The output folder, relative to the workbook's root if it's inside it.
+  /// The output folder's path, relative to the workbook root if the folder is inside it.
   private var path: String {
     isInsideWorkbook ? String(folder.path.dropFirst(root.path.count + 1)) : folder.path
-  }
-
-  /// The workbook's root, relative to the output folder if possible.
-  private var buildContext: String {
-    isInsideWorkbook
-      ? path.split(separator: "/").map { _ in ".." }.joined(separator: "/") : root.path
-  }
-
-  private var peers: String {
-    allServers.map {
-      // Servers reach each other by container name, but redirect clients to the host's ports.
-      "\($0)=node\($0):\(Self.peerPort)/127.0.0.1:\(Self.firstClientPort + $0 - 1)"
-    }.joined(separator: ",")
   }
 
   var dockerfile: String {
@@ -63,27 +50,23 @@ struct ComposeProject {
       """
   }
 
-  static let dockerignore = """
-    .build
-    .git
-    .swiftpm
-    .workbook
-
-    """
+  static let dockerignore = ".build\n.git\n.swiftpm\n.workbook\n"
 
   var composeFile: String {
-    var lines = [
-      "# Written by `swift run workbook compose`: \(servers) servers for chapter "
-        + "\(chapter.number).", "name: raft", "", "services:",
-    ]
-    for server in allServers { lines += service(server) }
+    let summary = "\(serverCount) servers for chapter \(chapter.number)"
+    var lines = ["# Written by `swift run workbook compose`: \(summary).", "name: raft", ""]
+    lines += ["services:"] + allServers.flatMap(service)
     lines += ["", "networks:", "  raft:", "", "volumes:"]
-    lines += allServers.map { "  \(volume(of: $0)):" }
+    lines += allServers.map { "  \(volumeName(for: $0)):" }
     return lines.joined(separator: "\n") + "\n"
   }
 
   private func service(_ server: Int) -> [String] {
-    let founders = ["--founders", (1...servers).map(String.init).joined(separator: ",")]
+    // Servers reach each other by container name, but redirect clients to the host's ports.
+    let peers = allServers.map {
+      "\($0)=node\($0):\(Self.peerPort)/127.0.0.1:\(Self.firstClientPort + $0 - 1)"
+    }.joined(separator: ",")
+    let foundersOption = ["--founders", (1...serverCount).map(String.init).joined(separator: ",")]
     let command =
       [
         "node", "\(chapter.number)", "--subject", target.rawValue, "--id", "\(server)",
@@ -92,7 +75,10 @@ struct ComposeProject {
         "--open",
         // Lets `docker logs` show the elections.
         "--tell",
-      ] + (allServers.count > servers ? founders : [])
+      ] + (allServers.count > serverCount ? foundersOption : [])
+    // The workbook's root, relative to the output folder if possible.
+    let parents = path.split(separator: "/").map { _ in ".." }
+    let buildContext = isInsideWorkbook ? parents.joined(separator: "/") : root.path
     let build = [
       "    build:", "      context: \(Self.quoted(buildContext))",
       "      dockerfile: \(Self.quoted(path + "/Dockerfile"))",
@@ -108,16 +94,16 @@ struct ComposeProject {
       "    command: [\(command.map(Self.quoted).joined(separator: ", "))]",
       "    ports: [\"127.0.0.1:\(Self.firstClientPort + server - 1):\(Self.clientPort)\"]",
       "    networks: [raft]",
-      "    volumes: [\"\(volume(of: server)):/data\"]",
+      "    volumes: [\"\(volumeName(for: server)):/data\"]",
       "    init: true",
-    ] + (server > servers ? ["    profiles: [spare]"] : [])
+    ] + (server > serverCount ? ["    profiles: [spare]"] : [])
   }
 
   /// Returns the name of a server's data volume.
   ///
-  /// Each chapter has its own, because some reject another chapter's data. Chapter 4 uses the plain
-  /// names, so that existing volumes keep working.
-  private func volume(of server: Int) -> String {
+  /// Each chapter has its own volumes, because some chapters reject another chapter's data. Chapter
+  /// 4's names have no prefix, so that existing volumes keep working.
+  private func volumeName(for server: Int) -> String {
     chapter.number == 4 ? "data\(server)" : "chapter\(chapter.number)-data\(server)"
   }
 
@@ -126,9 +112,9 @@ struct ComposeProject {
   }
 
   /// Returns the commands that replace the first server with a spare, if there are spares.
-  func replacementCommands(using file: String) -> [String] {
-    guard allServers.count > servers else { return [] }
-    let spare = servers + 1
+  func replacementCommands(composePath file: String) -> [String] {
+    guard allServers.count > serverCount else { return [] }
+    let spare = serverCount + 1
     func change(to members: ClosedRange<Int>) -> String {
       "  redis-cli -c -p \(Self.firstClientPort) servers" + members.map { " \($0)" }.joined()
     }
@@ -168,7 +154,7 @@ extension ClusterCommands {
     let chapter = try arguments.chapter(among: Curriculum.chapters(with: .cluster))
     let folder = try composeFolder(arguments.values["--output"], root: context.root)
     let compose = ComposeProject(
-      servers: servers, chapter: chapter, target: arguments.gradingTarget, folder: folder,
+      serverCount: servers, chapter: chapter, target: arguments.gradingTarget, folder: folder,
       root: context.root)
     let paths = try compose.write()
     let console = context.console
@@ -178,11 +164,11 @@ extension ClusterCommands {
     let profile = compose.allServers.count > servers ? " --profile spare" : ""
     console.write(
       [
-        "", "Nothing has been built or started. To use Docker, run these in the workbook's folder:",
+        "", "Nothing has been built or started. To use Docker, run these commands in the workbook:",
         "  docker compose -f \(file) up -d --build", "  docker logs node1 -f",
         "  redis-cli -c -p \(firstPort) set color blue",
         "  docker compose -f \(file)\(profile) down",
-      ] + compose.replacementCommands(using: file))
+      ] + compose.replacementCommands(composePath: file))
     console.writeWrapped(
       "Clients reach node1 to node\(servers) on ports \(firstPort) to \(firstPort + servers - 1).",
       indent: 0)

@@ -6,16 +6,25 @@ internal import Synchronization
 
 /// A local web server for the dashboard, which shows and controls a running cluster.
 ///
-/// It listens only on loopback, but any website open in a local browser can still send it requests.
-/// It therefore checks the `Host` and `Origin` headers, and commands require a token that only its
-/// own page knows. Mutable state is confined to the event loop's thread.
+/// The server listens only on loopback, but any website open in a local browser can still reach it.
+/// It therefore checks the `Host` and `Origin` headers, and commands require a token that only the
+/// dashboard knows. Mutable state is confined to the event loop's thread.
 public final class LivePage: @unchecked Sendable {
+  /// The kind of cluster that a live page shows.
+  public enum Mode: Sendable {
+    /// Servers that run as real processes. The page's state lists their status in `servers`.
+    case cluster
+    /// A finished simulation that the page plays back. The page's state holds the number of the
+    /// latest `run` and a flag that's set if the most recent simulation failed.
+    case simulation
+  }
+
   /// The outcome of a command, with the lines to show the user.
   public struct CommandResult: Sendable {
     let succeeded: Bool
     let lines: [String]
 
-    public init(succeeded: Bool, _ lines: [String]) {
+    public init(succeeded: Bool, lines: [String]) {
       self.succeeded = succeeded
       self.lines = lines
     }
@@ -38,7 +47,9 @@ public final class LivePage: @unchecked Sendable {
   private let token: String
   private var rng: any RandomNumberGenerator
   private var port: ClientPort?
-  private var streams: [ObjectIdentifier: EventStream] = [:]
+  private var streams: [ObjectIdentifier: EventStream] = [:] {
+    didSet { viewerCount.store(streams.count, ordering: .relaxed) }
+  }
   private var state = "{}"
   private var trace: String?
 
@@ -51,7 +62,7 @@ public final class LivePage: @unchecked Sendable {
   ///
   /// - Parameters:
   ///   - port: The port to listen on, or 0 for any free port.
-  ///   - rng: The source of the token, so it must be unpredictable.
+  ///   - rng: Generates the token. The generator must be unpredictable.
   ///   - script: Extra JavaScript to run in the page. Tests use it to drive the page.
   ///   - commandTimeout: A command's time limit in seconds, including any wait for a leader.
   /// - Throws: An error for which `isAddressInUse` is true if the port is taken.
@@ -64,7 +75,7 @@ public final class LivePage: @unchecked Sendable {
     }
     loopback.port = port
     loop = try EventLoop()
-    let listener = try Listener(at: loopback, on: loop)
+    let listener = try Listener(address: loopback, loop: loop)
     address = "http://\(listener.address)/"
     allowedHosts = ["127.0.0.1:\(listener.address.port)", "localhost:\(listener.address.port)"]
     var values = mode.templateValues
@@ -80,7 +91,7 @@ public final class LivePage: @unchecked Sendable {
     limits.responseTimeout = commandTimeout * 1_000_000_000
     limits.maxBodySize = 64 << 10
     self.port = ClientPort(listener, limits, handler: { [weak self] in self?.handle($0, then: $1) })
-    loop.start("page")
+    loop.start(threadName: "page")
     loop.execute { [self] in
       self.port?.start()
       loop.every(1_000_000_000) { [weak self] in self?.port?.sweep(MonotonicClock.nanoseconds) }
@@ -96,18 +107,17 @@ public final class LivePage: @unchecked Sendable {
     }
   }
 
-  /// Serves a run's trace, in JSON Lines format, at `/trace`.
+  /// Serves a simulation's trace at `/trace`, in JSON Lines format.
   public func publish(trace: Data) {
     loop.execute { [self] in self.trace = String(decoding: trace, as: UTF8.self) }
   }
 
-  /// Closes every connection.
   public func stop() {
     loop.execute { [self] in port?.stop() }
     loop.stop()
   }
 
-  /// Returns a random 128-bit token as a hexadecimal string.
+  /// Returns a random 128-bit token in hexadecimal.
   private static func makeToken(using rng: inout any RandomNumberGenerator) -> String {
     (0..<2).map { _ in
       let digits = String(rng.next() as UInt64, radix: 16)
@@ -119,20 +129,23 @@ public final class LivePage: @unchecked Sendable {
 // MARK: - Requests
 
 extension LivePage {
-  private typealias ResponseHandler = @Sendable (HTTPResponse) -> Void
+  private typealias Responder = @Sendable (HTTPResponse) -> Void
 
-  private func handle(_ request: HTTPRequest, then respond: @escaping ResponseHandler) {
+  private func handle(_ request: HTTPRequest, then respond: @escaping Responder) {
     do throws(HTTPResponse) {
       try checkHostAndOrigin(of: request)
       switch (request.path, request.method) {
       case ("/", "GET"): respond(pageResponse())
       case ("/events", "GET"): respond(try eventStreamResponse())
-      case ("/trace", "GET"): respond(try traceResponse())
+      case ("/trace", "GET"):
+        guard let trace else { throw .error(.notFound, "No trace is available.") }
+        let body = HTTPResponse.Body.text(trace, type: "application/jsonl; charset=utf-8")
+        respond(HTTPResponse(.ok, body, headers: Self.securityHeaders))
       case ("/command", "POST"): try runCommand(request, respond)
       case ("/", _), ("/events", _), ("/trace", _):
-        throw .error(.methodNotAllowed, "This path supports only GET.", allowed: "GET")
+        throw .error(.methodNotAllowed, "This path supports only GET.", allowedMethods: "GET")
       case ("/command", _):
-        throw .error(.methodNotAllowed, "Commands must use POST.", allowed: "POST")
+        throw .error(.methodNotAllowed, "Commands must use POST.", allowedMethods: "POST")
       default: throw .error(.notFound, "Not found. The dashboard is at /.")
       }
     } catch {
@@ -155,7 +168,7 @@ extension LivePage {
     var values = templateValues
     values["nonce"] = Data(nonce.utf8)
     values["token"] = Data(token.utf8)
-    let page = Data(template: PackageResources.page_html, values)
+    let page = Data(template: PackageResources.page_html, values: values)
     let policy =
       "default-src 'none'; script-src 'nonce-\(nonce)'; style-src 'nonce-\(nonce)'; "
       + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
@@ -169,12 +182,6 @@ extension LivePage {
     "Cross-Origin-Resource-Policy: same-origin",
   ]
 
-  private func traceResponse() throws(HTTPResponse) -> HTTPResponse {
-    guard let trace else { throw .error(.notFound, "No trace is available.") }
-    return HTTPResponse(
-      .ok, .text(trace, type: "application/jsonl; charset=utf-8"), headers: Self.securityHeaders)
-  }
-
   private func eventStreamResponse() throws(HTTPResponse) -> HTTPResponse {
     guard streams.count < Self.maxViewers else {
       throw .error(.unavailable, "\(streams.count) pages are already open. Close one and retry.")
@@ -182,16 +189,11 @@ extension LivePage {
     let stream = EventStream(initialEvent: state)
     let key = ObjectIdentifier(stream)
     streams[key] = stream
-    viewerCount.store(streams.count, ordering: .relaxed)
-    stream.onEnd = { [weak self] in
-      guard let self else { return }
-      streams[key] = nil
-      viewerCount.store(streams.count, ordering: .relaxed)
-    }
+    stream.onEnd = { [weak self] in self?.streams[key] = nil }
     return HTTPResponse(.ok, .events(stream), headers: Self.securityHeaders)
   }
 
-  private func runCommand(_ request: HTTPRequest, _ respond: @escaping ResponseHandler)
+  private func runCommand(_ request: HTTPRequest, _ respond: @escaping Responder)
     throws(HTTPResponse)
   {
     guard request.headers["x-workbook-token"] == token else {
@@ -204,9 +206,8 @@ extension LivePage {
     }
     Task { [commandHandler, loop] in
       let result = await commandHandler(line)
-      let body = JSON.object([
-        ("ok", .bool(result.succeeded)), ("said", .array(result.lines.map(JSON.string))),
-      ])
+      let lines = JSON.array(result.lines.map(JSON.string))
+      let body = JSON.object([("ok", .bool(result.succeeded)), ("said", lines)])
       loop.execute { respond(HTTPResponse(.ok, body)) }
     }
   }

@@ -7,24 +7,23 @@ public import Tracing
 public struct TracePage: Sendable {
   public let html: Data
 
-  public init(of trace: Trace) {
-    let script = [
+  public init(trace: Trace) {
+    let scripts = [
       PackageResources.elements_js, PackageResources.trace_js, PackageResources.playback_js,
       PackageResources.diagram_js, PackageResources.panels_js,
     ]
     let values: [String: Data] = [
       "style": Data(PackageResources.base_css + PackageResources.trace_css),
-      "script": Data(script.joined()), "trace": Self.escapedForScript(trace.jsonLines),
+      "script": Data(scripts.joined()), "trace": Self.escapedForScript(trace.jsonLines),
     ]
-    html = Data(template: PackageResources.trace_html, values)
+    html = Data(template: PackageResources.trace_html, values: values)
   }
 
   /// Escapes every "<" so that the JSON can't close its `<script>` element.
   ///
   /// In JSON, "<" occurs only inside strings, where a Unicode escape means the same thing.
   static func escapedForScript(_ json: Data) -> Data {
-    Data(
-      json.split(separator: UInt8(ascii: "<"), omittingEmptySubsequences: false).joined(
-        separator: "\\u003c".utf8))
+    let pieces = json.split(separator: UInt8(ascii: "<"), omittingEmptySubsequences: false)
+    return Data(pieces.joined(separator: "\\u003c".utf8))
   }
 }

@@ -11,7 +11,7 @@ package enum CertifyCommand {
     let chapters = selection.map { [$0.chapter] } ?? Curriculum.chapters
     try arguments.rejectConflictingCertifyOptions(isOneStep: selection?.step != nil)
     if arguments.has("--generate") {
-      return try await certifyGenerated(of: chapters, arguments, context)
+      return try await certifyGeneratedMutants(for: chapters, arguments, context)
     }
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
     let timeLimit = try arguments.integer("--seconds", in: 1...86_400).map(Duration.seconds)
@@ -20,46 +20,45 @@ package enum CertifyCommand {
     }
     let items =
       if let step = selection?.step {
-        try Catalog.entries(for: step, of: chapters[0], in: context)
+        try Catalog.entries(for: step, chapter: chapters[0], in: context)
       } else {
         try Catalog.entries(of: chapters, only: only, sample: sample, in: context)
       }
-    // Read before the run, because the results say nothing about edits made during it.
+    // Get the revision first, because the results don't cover edits made during the run.
     let isFullRun = arguments.has("--record") && selection == nil
-    let revision = isFullRun ? try await MutationReport.Revision(of: context) : nil
-    let certificates = try await Certifier(context).certify(items)
+    let revision = isFullRun ? try await MutationReport.Revision(context: context) : nil
+    let results = try await Certifier(context).certify(items)
     let console = context.console
     for chapter in chapters {
-      let chapterCertificates = certificates.filter { chapter.steps.contains($0.mutant.step) }
-      if !chapterCertificates.isEmpty {
-        console.write(chapterCertificates.matrix(of: chapter, style: console.style))
+      let chapterResults = results.filter { chapter.steps.contains($0.mutant.step) }
+      if !chapterResults.isEmpty {
+        console.write(chapterResults.killMatrix(for: chapter, style: console.style))
       }
     }
-    console.writeWrapped(certificates.summary, indent: 0)
+    console.writeWrapped(results.summary, indent: 0)
     if arguments.has("--record"), sample != nil {
       console.writeError("The results weren't recorded: --record is ignored with --sample.")
     } else if arguments.has("--record") {
       try MutationReport.update(in: context) { report in
-        report.record(certificates, of: chapters)
-        if let revision, certificates.allSatisfy(\.isSuccess) { report.lastFullRun = revision }
+        report.record(results, chapters: chapters)
+        if let revision, results.allSatisfy(\.isSuccess) { report.lastFullRun = revision }
       }
     }
-    return printTotals(certificates.map(\.isSuccess), to: console)
+    return printTotals(results.map(\.isSuccess), to: console)
   }
 
   /// Certifies a sample, then the steps that have changed since the last full run.
   private static func certifyChanges(
-    in chapters: [Chapter], sample: EntrySample?, timeLimit: Duration?,
-    _ context: CommandContext
+    in chapters: [Chapter], sample: EntrySample?, timeLimit: Duration?, _ context: CommandContext
   ) async throws -> Int32 {
     let console = context.console
     let steps = try await changedSteps(in: chapters, seed: sample?.seed ?? 1, context)
     let certifier = try await Certifier(context, timeLimit: timeLimit)
-    var certificates: [Certificate] = []
-    /// Returns whether there was time for all entries.
+    var allResults: [MutationResult] = []
+    /// Returns whether all entries finished before the deadline.
     func certify(_ title: String, _ items: [Catalog.Item]) async throws -> Bool {
       let results = try await certifier.certify(items)
-      certificates += results
+      allResults += results
       console.writeWrapped("\(title): \(results.summary)", indent: 0)
       console.write(results.problems(style: console.style))
       return results.count == items.count
@@ -67,48 +66,47 @@ package enum CertifyCommand {
     if let sample {
       _ = try await certify("Sample", Catalog.entries(of: chapters, sample: sample, in: context))
     }
-    var unfinished = steps[...]
-    while let (chapter, step) = unfinished.first, !certifier.isOutOfTime,
-      try await certify(step.number, Catalog.entries(for: step, of: chapter, in: context))
+    var remainingSteps = steps[...]
+    while let (chapter, step) = remainingSteps.first, !certifier.isOutOfTime,
+      try await certify(step.number, Catalog.entries(for: step, chapter: chapter, in: context))
     {
-      unfinished.removeFirst()
+      remainingSteps.removeFirst()
     }
-    if !unfinished.isEmpty {
-      let numbers = unfinished.map(\.step.number).joined(separator: ", ")
+    if !remainingSteps.isEmpty {
+      let numbers = remainingSteps.map(\.step.number).joined(separator: ", ")
       console.writeWrapped("Time ran out before these steps were certified: \(numbers).", indent: 0)
     }
-    guard !certificates.isEmpty || !certifier.isOutOfTime else {
+    guard !allResults.isEmpty || !certifier.isOutOfTime else {
       throw WorkbookError("Time ran out before anything was certified.")
     }
-    return printTotals(certificates.map(\.isSuccess), to: console)
+    return printTotals(allResults.map(\.isSuccess), to: console)
   }
 
-  /// Returns the changed steps, directly changed ones first.
+  /// Returns the directly changed steps, followed by the indirectly changed steps.
   ///
   /// The seed shuffles each group, so that runs with a time limit reach different steps.
   private static func changedSteps(
     in chapters: [Chapter], seed: UInt64, _ context: CommandContext
   ) async throws -> [(chapter: Chapter, step: Step)] {
     var rng = SeededGenerator(seed: seed)
-    let all = chapters.flatMap { chapter in chapter.steps.map { (chapter: chapter, step: $0) } }
+    let steps = chapters.flatMap { chapter in chapter.steps.map { (chapter: chapter, step: $0) } }
       .shuffled(using: &rng)
-    let report = try MutationReport(RecordedTable.certificates.lines(in: context))
+    let report = try MutationReport(RecordedTable.mutationResults.lines(in: context))
     guard let commit = report.lastFullRun?.commit,
       let changes = try await Repository(context: context).changes(since: commit)
     else {
       context.console.writeWrapped(
         "Can't find the commit of the last full run, so every step counts as changed.", indent: 0)
-      return all
+      return steps
     }
     let sources = GraderSources(context: context)
-    let roots = Dictionary(
-      uniqueKeysWithValues: try chapters.map { ($0, try sources.roots(of: $0)) })
-    let changed = ChangedSteps(changes, graderRoots: roots)
+    let roots = try chapters.map { ($0, try sources.roots(for: $0)) }
+    let changed = ChangedSteps(changes, graderRoots: Dictionary(uniqueKeysWithValues: roots))
     context.console.writeWrapped(
-      "Steps changed since \(commit): \(changed.direct.count) directly, "
-        + "\(changed.indirect.count) through shared code.", indent: 0)
-    return all.filter { changed.direct.contains($0.step) }
-      + all.filter { changed.indirect.contains($0.step) }
+      "Steps changed since \(commit): \(changed.directSteps.count) directly, "
+        + "\(changed.indirectSteps.count) through shared code.", indent: 0)
+    return steps.filter { changed.directSteps.contains($0.step) }
+      + steps.filter { changed.indirectSteps.contains($0.step) }
   }
 
   /// Prints how many entries passed and failed, and returns the exit code.
@@ -124,16 +122,16 @@ struct EntrySample: Hashable {
   let count: Int
   let seed: UInt64
 
-  /// Returns `count` of the elements, or all if there are fewer, in their original order.
-  func draw<Element>(from all: [Element]) -> [Element] {
+  /// Returns up to `count` random elements, in their original order.
+  func draw<Element>(from elements: [Element]) -> [Element] {
     var rng = SeededGenerator(seed: seed)
-    let drawn = Set(all.indices.shuffled(using: &rng).prefix(count))
-    return all.indices.filter(drawn.contains).map { all[$0] }
+    let chosenIndices = Set(elements.indices.shuffled(using: &rng).prefix(count))
+    return elements.indices.filter(chosenIndices.contains).map { elements[$0] }
   }
 }
 
 extension Arguments {
-  /// Returns what `--sample` and `--seed` ask for, or nil without them.
+  /// Returns the sample that `--sample` and `--seed` specify, or nil if neither is given.
   func sample() throws -> EntrySample? {
     let count = try integer("--sample", in: 1...Int.max)
     let seed = try seed()

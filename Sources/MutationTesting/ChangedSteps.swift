@@ -6,47 +6,50 @@ internal import SwiftSource
 
 /// The steps whose graders, solution or mutants differ from an earlier commit, ignoring comments.
 struct ChangedSteps {
-  /// A file's text before and after. The text is empty if the file doesn't exist.
+  /// A file's text before and after a change. The text is empty if the file doesn't exist.
   struct Change {
     let path: String
-    let old, new: String
+    let oldText, newText: String
   }
 
-  /// Steps that a change can be attributed to.
-  private(set) var direct: Set<Step> = []
+  /// Steps whose own grader, solution or mutants changed.
+  private(set) var directSteps: Set<Step> = []
   /// Other steps that may be affected, because code that several steps share has changed.
-  private(set) var indirect: Set<Step> = []
+  private(set) var indirectSteps: Set<Step> = []
 
   /// Attributes changes to steps, given the paths that each chapter's graders are built from.
   init(_ changes: [Change], graderRoots: [Chapter: [String]]) {
-    let changes = changes.filter { $0.old.withoutCommentLines != $0.new.withoutCommentLines }
+    let changes = changes.filter {
+      $0.oldText.withoutCommentLines != $0.newText.withoutCommentLines
+    }
     for (chapter, roots) in graderRoots {
       for change in changes {
         guard let steps = Self.steps(of: chapter, affectedBy: change, graderRoots: roots)
         else { continue }
-        if steps.isEmpty { indirect.formUnion(chapter.steps) } else { direct.formUnion(steps) }
+        directSteps.formUnion(steps)
+        if steps.isEmpty { indirectSteps.formUnion(chapter.steps) }
       }
     }
-    indirect.subtract(direct)
+    indirectSteps.subtract(directSteps)
   }
 
-  /// Returns the affected steps: nil if the chapter is unaffected, or empty if any step may be.
+  /// Returns the affected steps, [] if any step might be affected, or nil if no step is.
   private static func steps(
     of chapter: Chapter, affectedBy change: Change, graderRoots: [String]
   ) -> [Step]? {
     let path = change.path
-    if path == Catalog.path(of: chapter) {
-      let added = entries(in: change.new).subtracting(entries(in: change.old))
+    if path == Catalog.path(for: chapter) {
+      let added = entries(in: change.newText).subtracting(entries(in: change.oldText))
       return added.isEmpty
         ? nil : chapter.steps.filter { step in added.contains { $0.step == step } }
     }
     if path == chapter.solutionPath {
-      let (old, new) = (bodies(in: change.old), bodies(in: change.new))
+      let (old, new) = (bodies(in: change.oldText), bodies(in: change.newText))
       return chapter.steps.filter { old[$0.number] != new[$0.number] }
     }
     if path.hasPrefix("Sources/Curriculum/\(chapter.folder)/Graders/") {
       // A grader names its step in the IDs of its rules.
-      return chapter.steps.filter { (change.old + change.new).contains("\"\($0.number).") }
+      return chapter.steps.filter { (change.oldText + change.newText).contains("\"\($0.number).") }
     }
     let isReplacementFile =
       path.hasPrefix("Tests/Mutants/") && path.contains("/\(chapter.folder.prefix(3))")
@@ -56,9 +59,10 @@ struct ChangedSteps {
     return path.hasSuffix(".swift") && (isShared || isReplacementFile) ? [] : nil
   }
 
-  /// What a catalog entry does, apart from its description and its position in the file.
+  /// A catalog entry without its description and its position in the file.
   private struct EntryContent: Hashable {
     let step: Step
+    let options: [String?]
     let parts: [[String]]
   }
 
@@ -66,15 +70,13 @@ struct ChangedSteps {
     Set(
       Catalog(catalog, file: "").mutants.map { mutant in
         let patches = mutant.patches.flatMap { patch in
-          [[patch.function ?? ""]] + patch.hunks.flatMap { [$0.old, $0.new] }
+          [[patch.function ?? ""]] + patch.hunks.flatMap { [$0.oldLines, $0.newLines] }
         }
         let experiments = mutant.experiments.map {
           [$0.command, "\($0.exitCode)"] + $0.input + $0.phrases + $0.transcripts.map(\.firstLine)
         }
-        let options = [
-          mutant.brokenRule ?? "", mutant.replacementFolder ?? "", "\(mutant.extraRuns)",
-        ]
-        return EntryContent(step: mutant.step, parts: [options] + patches + experiments)
+        let options = [mutant.brokenRule, mutant.replacementFolder, "\(mutant.extraRuns)"]
+        return EntryContent(step: mutant.step, options: options, parts: patches + experiments)
       })
   }
 
@@ -88,7 +90,6 @@ struct ChangedSteps {
   }
 }
 
-/// The workbook's git repository.
 struct Repository {
   let context: CommandContext
 
@@ -105,7 +106,8 @@ struct Repository {
     var changes: [ChangedSteps.Change] = []
     for path in tracked + untracked {
       let old = try await git(["show", "\(commit):\(path)"])?.joined(separator: "\n")
-      changes.append(.init(path: path, old: old ?? "", new: (try? context.read(path)) ?? ""))
+      changes.append(
+        .init(path: path, oldText: old ?? "", newText: (try? context.read(path)) ?? ""))
     }
     return changes
   }

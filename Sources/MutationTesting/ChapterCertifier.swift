@@ -13,28 +13,29 @@ final class ChapterCertifier: Sendable {
     case compileError(String)
   }
 
-  /// The code to grade, which is compiled when the first step misses the cache.
+  /// The code to grade. It's compiled on the first cache miss.
   private struct Candidate {
     let job: GradingJob
     let digest: String
     var stepRunner: StepRunner?
+
+    func key(for step: Step) -> String { "\(digest) \(step.number) \(job.extraRuns)" }
   }
 
-  /// How many entries can be graded at once.
   let maxConcurrency: Int
   private let context: CommandContext
-  private let reference: [String: SourceFile]
+  private let referenceFiles: [String: SourceFile]
   private let cache: ResultCache<Outcome>
-  /// Nil if the fast path doesn't work, in which case each entry takes a `swift build`.
+  /// Nil if the fast path doesn't work, in which case each entry needs a `swift build`.
   private let compiler: SubmissionCompiler?
-  /// Whether a stub passes a step, by cache key, so that entries share one run.
+  /// The tasks that grade stubs, by cache key. Entries with the same stub share a task.
   private let stubRuns = Mutex<[String: Task<Bool, any Error>]>([:])
 
   /// Builds the chapter's runner. `toolchain` is the compiler's version.
-  init(_ chapter: Chapter, toolchain: String, in context: CommandContext) async throws {
+  init(_ chapter: Chapter, toolchain: String, context: CommandContext) async throws {
     self.context = context
     let sources = GraderSources(context: context)
-    let roots = try sources.roots(of: chapter)
+    let roots = try sources.roots(for: chapter)
     let stamps = sources.stamps(of: roots)
     async let digest = sources.digest(of: roots)
     let runner = try await ChapterBuilder(context).runner(for: chapter)
@@ -50,43 +51,44 @@ final class ChapterCertifier: Sendable {
       throw WorkbookError("The graders changed while they were being built. Run the command again.")
     }
     cache = try ResultCache(
-      in: context.url("\(Certifier.folder)/\(chapter.folder)"),
+      folder: context.url("\(Certifier.folder)/\(chapter.folder)"),
       version: ContentHash.digest(of: [toolchain, graderDigest]))
-    let solved = try chapter.solvedSources(in: context)
-    reference = solved.mapValues(SourceFile.init)
-    let fastPath = SubmissionCompiler(
-      runner: runner, copy: copy, cache: ("certify", 800), in: context)
-    if case .success = try await fastPath?.compile(Submission(solved, of: chapter)) {
-      // One more than the cores, because a mutant that blocks leaves its core idle for seconds.
-      (compiler, maxConcurrency) = (fastPath, ProcessInfo.processInfo.activeProcessorCount + 1)
+    let solutionFiles = try chapter.solvedSources(in: context)
+    referenceFiles = solutionFiles.mapValues(SourceFile.init)
+    let fastCompiler = SubmissionCompiler(
+      runner: runner, copy: copy, cache: ("certify", 800), context: context)
+    if case .success = try await fastCompiler?.compile(Submission(solutionFiles, chapter: chapter))
+    {
+      // Run one extra job, because a mutant that blocks leaves its core idle for seconds.
+      (compiler, maxConcurrency) = (fastCompiler, ProcessInfo.processInfo.activeProcessorCount + 1)
     } else {
       (compiler, maxConcurrency) = (nil, 1)
       context.console.writeError("Each entry needs a full build here, so this will be slow.")
     }
   }
 
-  /// Returns each job's stub, if enough jobs share it that running it saves time.
+  /// Returns each job's stub, or nil if too few jobs share the stub for it to save time.
   func sharedStubs(of jobs: [GradingJob]) -> [[String: String]?] {
     let stubs = jobs.map { job in
-      compiler != nil && job.steps.count > 1 ? job.stub(against: reference) : nil
+      compiler != nil && job.steps.count > 1 ? job.stub(reference: referenceFiles) : nil
     }
     let counts = Dictionary(stubs.map { ($0, 1) }, uniquingKeysWith: +)
     return stubs.map { counts[$0, default: 0] >= 3 ? $0 : nil }
   }
 
-  /// Grades a job's steps in order, up to the first that fails.
+  /// Grades a job's steps in order, and stops at the first failure.
   func grade(_ job: GradingJob, stub: [String: String]?) async throws -> Certifier.Grade {
     var candidate = Candidate(job: job, digest: job.files.codeDigest)
-    let stubbed = stub.map { files in
+    let stubCandidate = stub.map { files in
       let stub = GradingJob(name: job.name, files: files, chapter: job.chapter, steps: [])
       return Candidate(job: stub, digest: files.codeDigest)
     }
     var results: [StepResult] = []
     for step in job.steps {
-      let key = Self.key(for: candidate, step)
-      // The last step always runs, which also shows that the entry compiles.
-      if cache[key] == nil, step != job.steps.last, job.extraRuns == 0, let stubbed,
-        try await passes(stubbed, step)
+      let key = candidate.key(for: step)
+      // Never skip the last step, so that the entry is always compiled and graded at least once.
+      if cache[key] == nil, step != job.steps.last, job.extraRuns == 0, let stubCandidate,
+        try await passes(stubCandidate, step)
       {
         try cache.store(Self.passed, for: key)
       }
@@ -102,15 +104,11 @@ final class ChapterCertifier: Sendable {
     return .results(results)
   }
 
-  /// A pass in which no check was cut short by a `todo`.
+  /// The outcome of a step that passed without reaching a `todo`.
   private static let passed = Outcome.graded(.passed, violation: nil, unimplementedStep: nil)
 
-  private static func key(for candidate: Candidate, _ step: Step) -> String {
-    "\(candidate.digest) \(step.number) \(candidate.job.extraRuns)"
-  }
-
   private func passes(_ stub: Candidate, _ step: Step) async throws -> Bool {
-    let key = Self.key(for: stub, step)
+    let key = stub.key(for: step)
     let run = stubRuns.withLock { runs in
       if let run = runs[key] { return run }
       let run = Task {
@@ -124,21 +122,21 @@ final class ChapterCertifier: Sendable {
   }
 
   private func outcome(of candidate: inout Candidate, on step: Step) async throws -> Outcome {
-    let (key, job) = (Self.key(for: candidate, step), candidate.job)
+    let (key, job) = (candidate.key(for: step), candidate.job)
     if let cached = cache[key] { return cached }
     try Task.checkCancellation()
     let stepRunner: StepRunner
     if let existing = candidate.stepRunner {
       stepRunner = existing
     } else {
-      switch try await build(Submission(job.files, of: job.chapter)) {
+      switch try await build(Submission(job.files, chapter: job.chapter)) {
       case .success(let program):
         stepRunner = StepRunner(
           program: program, root: context.root, writesPages: false, extraRuns: job.extraRuns,
           files: job.files)
       case .failure(let log):
         try Task.checkCancellation()
-        // A compiler that crashed or was killed says nothing about the entry.
+        // A failure without an error means that the compiler died, so don't blame the entry.
         guard let error = log.errors.first else {
           throw WorkbookError(
             "Can't build \(job.name):\n\(log.lines.suffix(20).joined(separator: "\n"))")
@@ -157,7 +155,7 @@ final class ChapterCertifier: Sendable {
     violation?.diagram = nil
     let outcome = Outcome.graded(
       result.status, violation: violation, unimplementedStep: result.unimplementedStep)
-    // An overloaded machine can cause a crash or a timeout, so keep those only if they're expected.
+    // A busy machine can cause a crash or a timeout, so cache those only if they're expected.
     if ![.crashed, .timeout].contains(result.status)
       || job.expectedRule != nil && result.violation?.rule.id == job.expectedRule
     {
@@ -172,7 +170,7 @@ final class ChapterCertifier: Sendable {
       .map { ChapterProgram(executable: $0) }
   }
 
-  /// Describes an error with its source line, because there's no file that a reader could open.
+  /// Describes an error and quotes its source line, since the mutated file isn't kept.
   private static func describe(_ error: Diagnostic, in job: GradingJob) -> String {
     let lines = job.files[error.file]?.components(separatedBy: "\n") ?? []
     guard lines.indices.contains(error.line - 1) else { return error.message }

@@ -20,9 +20,9 @@ struct MutationReport: Hashable {
   var undetected: [String: Int] = [:]
   static let undetectedPath = "Tests/Mutants/not-found-yet.md"
   /// The catalog results of each certified step, by step number.
-  var catalog: [String: CatalogCounts] = [:]
-  /// The results of each step whose generated mutants have all been graded, by step number.
-  var generated: [String: GeneratedCounts] = [:]
+  var catalogCounts: [String: CatalogCounts] = [:]
+  /// The results for generated mutants, by step number. Only fully graded steps are included.
+  var generatedCounts: [String: GeneratedCounts] = [:]
   /// The last revision at which every chapter passed in a single run.
   var lastFullRun: Revision?
 
@@ -46,12 +46,12 @@ struct MutationReport: Hashable {
       let numbers = [cells[1], cells[3]].flatMap { $0.components(separatedBy: " of ") }
         .compactMap { Int($0) }
       if numbers.count == 4 {
-        catalog[cells[0]] = CatalogCounts(
+        catalogCounts[cells[0]] = CatalogCounts(
           killed: numbers[0], mutants: numbers[1], accepted: numbers[2], variants: numbers[3])
       }
       let counts = cells[4...].compactMap { Int($0) }
       if counts.count == 4 {
-        generated[cells[0]] = GeneratedCounts(
+        generatedCounts[cells[0]] = GeneratedCounts(
           total: counts[0], killed: counts[1], stillborn: counts[2], equivalent: counts[3])
       }
     }
@@ -64,11 +64,9 @@ struct MutationReport: Hashable {
 
   /// The report as a Markdown table, with a row for each chapter and each step.
   var lines: [String] {
-    func cells(_ catalog: CatalogCounts?, _ undetected: Int?, _ generated: GeneratedCounts?)
-      -> [String]
-    {
+    func cells(_ catalog: CatalogCounts?, _ bugs: Int?, _ generated: GeneratedCounts?) -> [String] {
       let catalogCells = [
-        catalog.map { "\($0.killed) of \($0.mutants)" } ?? "not run", "\(undetected ?? 0)",
+        catalog.map { "\($0.killed) of \($0.mutants)" } ?? "not run", "\(bugs ?? 0)",
         catalog.map { "\($0.accepted) of \($0.variants)" } ?? "not run",
       ]
       let counts = generated.map { [$0.total, $0.killed, $0.stillborn, $0.equivalent] }
@@ -77,11 +75,12 @@ struct MutationReport: Hashable {
     let rows = Curriculum.chapters.flatMap { chapter -> [[String]] in
       let numbers = chapter.steps.map(\.number)
       let sums = cells(
-        sum(numbers.map { catalog[$0] }, of: [\.killed, \.mutants, \.accepted, \.variants]),
+        sum(numbers.map { catalogCounts[$0] }, [\.killed, \.mutants, \.accepted, \.variants]),
         numbers.reduce(0) { $0 + (undetected[$1] ?? 0) },
-        sum(numbers.map { generated[$0] }, of: [\.total, \.killed, \.stillborn, \.equivalent]))
+        sum(numbers.map { generatedCounts[$0] }, [\.total, \.killed, \.stillborn, \.equivalent]))
       let chapterRow = (["\(chapter.number) \(chapter.title)"] + sums).map { "**\($0)**" }
-      return [chapterRow] + numbers.map { [$0] + cells(catalog[$0], undetected[$0], generated[$0]) }
+      return [chapterRow]
+        + numbers.map { [$0] + cells(catalogCounts[$0], undetected[$0], generatedCounts[$0]) }
     }
     let alignments = ["---"] + Array(repeating: "---:", count: Self.columnTitles.count - 1)
     let table = ([Self.columnTitles, alignments] + rows).map(RecordedTable.row)
@@ -89,7 +88,7 @@ struct MutationReport: Hashable {
   }
 
   /// Adds up the given fields, or returns nil if any part is missing.
-  private func sum<Part>(_ parts: [Part?], of fields: [WritableKeyPath<Part, Int>]) -> Part? {
+  private func sum<Part>(_ parts: [Part?], _ fields: [WritableKeyPath<Part, Int>]) -> Part? {
     guard var sum = parts.first ?? nil else { return nil }
     for part in parts.dropFirst() {
       guard let part else { return nil }
@@ -103,7 +102,7 @@ struct MutationReport: Hashable {
 
 extension MutationReport.Revision {
   /// Describes the working tree. Returns nil outside a git repository.
-  init?(of context: CommandContext) async throws {
+  init?(context: CommandContext) async throws {
     let repository = Repository(context: context)
     guard let commit = try await repository.head() else { return nil }
     let changes = try await repository.changes(since: commit)
@@ -116,32 +115,30 @@ extension MutationReport.Revision {
 }
 
 extension MutationReport {
-  /// Replaces the rows of whole chapters.
-  mutating func record(_ certificates: [Certificate], of chapters: [Chapter]) {
+  /// Replaces all rows of the given chapters.
+  mutating func record(_ results: [MutationResult], chapters: [Chapter]) {
     for step in chapters.flatMap(\.steps) {
-      let stepCertificates = certificates.filter { $0.mutant.step == step }
-      let variants = stepCertificates.filter(\.mutant.isVariant)
-      catalog[step.number] = CatalogCounts(
-        killed: stepCertificates.count { $0.status == .killed },
-        mutants: stepCertificates.count { $0.mutant.brokenRule != nil },
+      let stepResults = results.filter { $0.mutant.step == step }
+      let variants = stepResults.filter(\.mutant.isVariant)
+      catalogCounts[step.number] = CatalogCounts(
+        killed: stepResults.count { $0.status == .killed },
+        mutants: stepResults.count { $0.mutant.brokenRule != nil },
         accepted: variants.count { $0.status == .accepted }, variants: variants.count)
     }
   }
 
-  mutating func record(
-    _ results: [(mutant: GeneratedMutant, outcome: GeneratedOutcome)], of chapters: [Chapter]
-  ) {
+  mutating func record(_ results: [GeneratedResult], chapters: [Chapter]) {
     for step in chapters.flatMap(\.steps) {
       let outcomes = results.filter { $0.mutant.step == step }.map(\.outcome)
-      generated[step.number] = GeneratedCounts(
+      generatedCounts[step.number] = GeneratedCounts(
         total: outcomes.count, killed: outcomes.count(where: \.isKilled),
         stillborn: outcomes.count { $0 == .stillborn },
         equivalent: outcomes.count(where: \.isEquivalent))
     }
   }
 
-  /// Counts the headings such as "### name: 4.5.rule" in the list of undetected bugs, if it exists.
-  static func undetected(in context: CommandContext) -> [String: Int] {
+  /// Counts each step's undetected bugs, which have headings such as "### name: 4.5.rule".
+  static func countUndetectedBugs(in context: CommandContext) -> [String: Int] {
     let list = (try? context.read(undetectedPath)) ?? ""
     let headings = list.matches(of: /(?m)^### .*: (\d+\.\d+)/)
     return Dictionary(headings.map { (String($0.1), 1) }, uniquingKeysWith: +)
@@ -149,9 +146,9 @@ extension MutationReport {
 
   /// Reads the report from Solutions/FIGURES.md, applies `change`, and writes it back.
   static func update(in context: CommandContext, _ change: (inout MutationReport) -> Void) throws {
-    var report = MutationReport(try RecordedTable.certificates.lines(in: context))
+    var report = MutationReport(try RecordedTable.mutationResults.lines(in: context))
     change(&report)
-    report.undetected = undetected(in: context)
-    try RecordedTable.certificates.write(report.lines, in: context)
+    report.undetected = countUndetectedBugs(in: context)
+    try RecordedTable.mutationResults.write(report.lines, in: context)
   }
 }

@@ -15,8 +15,8 @@ public final class Connection: Pollable, @unchecked Sendable {
   public var onBytes: ((UnsafeRawBufferPointer) -> Void)?
   /// Called when the connection ends for any reason other than `close()`.
   ///
-  /// The error is nil if the peer has finished sending. It may still be reading, so the connection
-  /// stays open until you call `closeAfterSending()` or `close()`.
+  /// The error is nil if the peer has finished sending. The peer may still be reading, so the
+  /// connection stays open until you call `closeAfterSending()` or `close()`.
   public var onEnd: ((SystemError?) -> Void)?
 
   let descriptor: Int32
@@ -43,14 +43,14 @@ public final class Connection: Pollable, @unchecked Sendable {
   var wantsToWrite: Bool { phase == .connecting || isBlocked }
 
   /// Starts connecting, or throws if the attempt can't be started.
-  init(to address: SocketAddress.Resolved, on loop: EventLoop) throws(SystemError) {
-    descriptor = try Socket.connecting(to: address)
+  init(address: SocketAddress.Resolved, loop: EventLoop) throws(SystemError) {
+    descriptor = try Socket.startConnecting(to: address)
     self.loop = loop
     phase = .connecting
     loop.register(self)
   }
 
-  init(accepted descriptor: Int32, on loop: EventLoop) {
+  init(acceptedDescriptor descriptor: Int32, loop: EventLoop) {
     self.descriptor = descriptor
     self.loop = loop
     phase = .open
@@ -59,13 +59,11 @@ public final class Connection: Pollable, @unchecked Sendable {
     loop.register(self)
   }
 
-  deinit {
-    if phase != .closed { Foundation.close(descriptor) }
-  }
+  deinit { if phase != .closed { Foundation.close(descriptor) } }
 
-  /// Returns whether buffered bytes have made no progress for more than `time` nanoseconds.
-  public func isStalled(for time: Int64, at now: Int64) -> Bool {
-    unsentByteCount > 0 && now - lastProgressTime > time
+  /// Returns whether sending has made no progress for more than `timeout` nanoseconds.
+  public func isStalled(timeout: Int64, now: Int64) -> Bool {
+    unsentByteCount > 0 && now - lastProgressTime > timeout
   }
 
   /// Queues `bytes` to be sent at the end of the turn.
@@ -80,7 +78,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     scheduleWrite()
   }
 
-  /// Flushes the buffer, then closes when the peer does or after one second.
+  /// Flushes the buffer, then closes the connection once the peer closes it or one second passes.
   ///
   /// Incoming bytes are read and discarded in the meantime. Closing with unread bytes would reset
   /// the connection, and the peer could lose the last bytes sent to it.
@@ -123,7 +121,7 @@ extension Connection {
     if phase == .connecting { return finishConnecting() }
     if writable { write() }
     guard readable, phase != .closed else { return }
-    // A read event that wasn't requested means that the peer has closed the connection completely.
+    // `poll` reports errors and hangups as readable even if this connection isn't reading.
     if wantsToRead { read() } else { fail(with: SystemError("reading", code: ECONNRESET)) }
   }
 
@@ -173,7 +171,6 @@ extension Connection {
     }
     isBlocked = unsentByteCount > 0
     if unsentByteCount == 0 {
-      // Don't keep a large buffer around forever.
       outputBuffer.removeAll(keepingCapacity: outputBuffer.capacity <= 64 << 10)
       writeOffset = 0
       if phase == .closing { shutdown(descriptor, Int32(SHUT_WR)) }

@@ -3,7 +3,7 @@ public import Platform
 
 /// A listening socket owned by an event loop. After creating it, use it only on the loop's thread.
 public final class Listener: Pollable, @unchecked Sendable {
-  /// The bound address. If port 0 was requested, this has the port that the system assigned.
+  /// The bound address. If port 0 was requested, the system chooses the actual port.
   public let address: SocketAddress
   public var onConnection: ((Connection) -> Void)?
   let descriptor: Int32
@@ -18,8 +18,8 @@ public final class Listener: Pollable, @unchecked Sendable {
   /// Binds to the address. Incoming connections wait in the backlog until `start()`.
   ///
   /// - Throws: An error if the port is in use or the address doesn't belong to this machine.
-  public init(at address: SocketAddress, on loop: EventLoop) throws(SystemError) {
-    let (descriptor, port) = try Socket.listening(at: address)
+  public init(address: SocketAddress, loop: EventLoop) throws(SystemError) {
+    let (descriptor, port) = try Socket.makeListener(address: address)
     self.descriptor = descriptor
     self.loop = loop
     var bound = address
@@ -27,9 +27,7 @@ public final class Listener: Pollable, @unchecked Sendable {
     self.address = bound
   }
 
-  deinit {
-    if !isClosed { Foundation.close(descriptor) }
-  }
+  deinit { if !isClosed { Foundation.close(descriptor) } }
 
   public func start() { loop.register(self) }
 
@@ -41,13 +39,13 @@ public final class Listener: Pollable, @unchecked Sendable {
     Foundation.close(descriptor)
   }
 
-  /// Accepts a batch of pending connections. The loop calls again if there are more.
+  /// Accepts a batch of pending connections. The loop calls this method again if any remain.
   func handleReadiness(readable: Bool, writable: Bool) {
     do {
       for _ in 0..<128 where !isClosed {
         let accepted = try Socket.performIO("accepting") { Int(accept(descriptor, nil, nil)) }
         guard let accepted else { return }
-        let connection = Connection(accepted: Int32(accepted), on: loop)
+        let connection = Connection(acceptedDescriptor: Int32(accepted), loop: loop)
         if let onConnection { onConnection(connection) } else { connection.close() }
       }
     } catch {

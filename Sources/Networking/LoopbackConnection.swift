@@ -4,14 +4,14 @@ internal import Synchronization
 
 /// A blocking connection to a local port, with a deadline on every call.
 ///
-/// It suits one thread that sends a request and waits for the response. To serve many connections
+/// Use it when a thread sends a request and waits for the response. To serve many connections
 /// at once, use an `EventLoop`.
 public final class LoopbackConnection: Sendable {
   /// A failure, classified by whether the request could have been delivered.
   public enum Failure: Error, Hashable {
     /// Nothing is listening on the port, so nothing was sent.
     case refused
-    /// The peer timed out or disconnected. It may have received the request.
+    /// The peer timed out or disconnected. It might have received the request.
     case lost
   }
 
@@ -21,10 +21,10 @@ public final class LoopbackConnection: Sendable {
   private static let ignoreSIGPIPE: Void = { _ = signal(SIGPIPE) { _ in } }()
 
   /// Connects to a port, giving up at `deadline` on the `MonotonicClock`.
-  public init(port: Int, until deadline: Int64) throws(Failure) {
+  public init(port: Int, deadline: Int64) throws(Failure) {
     guard let address = SocketAddress("127.0.0.1:\(port)"),
       let resolved = try? address.resolved(allowingDNS: false),
-      let descriptor = try? Socket.connecting(to: resolved)
+      let descriptor = try? Socket.startConnecting(to: resolved)
     else { throw .refused }
     self.descriptor = descriptor
     Self.ignoreSIGPIPE
@@ -42,7 +42,7 @@ public final class LoopbackConnection: Sendable {
   public func send(_ bytes: [UInt8], until deadline: Int64) throws(Failure) {
     var sent = 0
     while sent < bytes.count {
-      sent += try retry(when: POLLOUT, until: deadline) {
+      sent += try retry(events: POLLOUT, until: deadline) {
         try Socket.write(bytes, from: sent, to: descriptor)
       }
     }
@@ -51,7 +51,7 @@ public final class LoopbackConnection: Sendable {
   /// Waits for bytes to arrive and returns them, or returns an empty array at end of file.
   public func receive(atMost count: Int, until deadline: Int64) throws(Failure) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: count)
-    let received = try retry(when: POLLIN, until: deadline) {
+    let received = try retry(events: POLLIN, until: deadline) {
       try Socket.performIO("reading") { read(descriptor, &bytes, count) }
     }
     return Array(bytes.prefix(received))
@@ -59,7 +59,7 @@ public final class LoopbackConnection: Sendable {
 
   /// Retries `attempt` each time `events` occur, until it reads or writes something.
   private func retry(
-    when events: Int32, until deadline: Int64, _ attempt: () throws -> Int?
+    events: Int32, until deadline: Int64, _ attempt: () throws -> Int?
   ) throws(Failure) -> Int {
     repeat {
       do { if let count = try attempt() { return count } } catch { throw .lost }
@@ -82,14 +82,14 @@ public final class LoopbackConnection: Sendable {
 
 /// Allocates local ports for child processes.
 public enum LoopbackPort {
-  /// The ports already handed out, which their recipients may not have bound yet.
+  /// The ports returned so far. A port can look free until its process binds it.
   private static let allocated = Mutex<Set<Int>>([])
 
-  /// Returns `count` free ports, starting from a random one, or nil if there aren't enough.
+  /// Returns `count` free ports, or nil if there aren't enough. The search starts at a random port.
   ///
-  /// No port is returned twice. They're all below the ephemeral range, because otherwise a
-  /// restarting server could find its port taken, and a client dialing a server that's down could
-  /// be assigned that server's port and connect to itself.
+  /// No port is returned twice. All ports are below the ephemeral range, which the system uses for
+  /// outgoing connections. Otherwise, a client could be assigned the port of a server that's down.
+  /// The server then couldn't restart, and the client could end up connecting to itself.
   public static func allocate(_ count: Int, using rng: inout some RandomNumberGenerator) -> [Int]? {
     let range = 20_000..<32_000
     let start = Int.random(in: range, using: &rng)
@@ -108,7 +108,7 @@ public enum LoopbackPort {
 
   private static func isFree(_ port: Int) -> Bool {
     guard let address = SocketAddress("127.0.0.1:\(port)"),
-      let (descriptor, _) = try? Socket.listening(at: address)
+      let (descriptor, _) = try? Socket.makeListener(address: address)
     else { return false }
     close(descriptor)
     return true

@@ -40,8 +40,7 @@ struct Poller {
   }
 
   mutating func update(_ pollable: any Pollable) {
-    guard let index = pollable.pollIndex else { return }
-    entries[index] = Self.pollEntry(for: pollable)
+    if let index = pollable.pollIndex { entries[index] = Self.pollEntry(for: pollable) }
   }
 
   /// Returns the `poll` entry for an object.
@@ -54,9 +53,9 @@ struct Poller {
     return pollfd(fd: events == 0 ? -1 : pollable.descriptor, events: events, revents: 0)
   }
 
-  /// Waits up to the given time, or indefinitely if it's nil, and returns the ready objects.
+  /// Waits for events and returns the ready objects. If `nanoseconds` is nil, there's no timeout.
   mutating func wait(nanoseconds: Int64?) -> [(any Pollable, Int16)] {
-    // Round up, so that the timer is due when the wait ends.
+    // Round up, so that the loop doesn't wake before its next timer is due.
     let milliseconds = nanoseconds.map { Int32(clamping: ($0 + 999_999) / 1_000_000) } ?? -1
     var remaining = poll(&entries, nfds_t(entries.count), milliseconds)
     guard remaining > 0 else { return [] }
@@ -70,7 +69,7 @@ struct Poller {
     return ready
   }
 
-  /// Notifies an object that `wait` returned, unless it has been removed since.
+  /// Notifies a ready object of its events, unless the object was removed after `wait` returned.
   static func dispatch(_ pollable: any Pollable, _ events: Int16) {
     guard pollable.pollIndex != nil else { return }
     let hasFailed = events & Int16(POLLERR | POLLHUP | POLLNVAL) != 0

@@ -1,4 +1,4 @@
-/// A 128-bit FNV-1a hash that names cached results by their inputs.
+/// A 128-bit FNV-1a hash for deriving cache keys from inputs.
 ///
 /// It's the same in every process and on every machine, unlike `Hasher`. It isn't cryptographic.
 public struct ContentHash: Sendable {
@@ -6,7 +6,7 @@ public struct ContentHash: Sendable {
 
   public init() {}
 
-  /// Adds one input. Its length is hashed too, so "ab", "c" differs from "a", "bc".
+  /// Adds an input and its length, so that ("ab", "c") and ("a", "bc") have different hashes.
   public mutating func add(_ bytes: [UInt8]) {
     let prime: UInt128 = 0x0100_0000_0000_0000_0000_013b
     var index = 0
@@ -21,7 +21,6 @@ public struct ContentHash: Sendable {
   /// The hash in hexadecimal.
   public var digest: String { String(state, radix: 16) }
 
-  /// Returns the digest of a list of strings.
   public static func digest(of strings: [String]) -> String {
     var hash = ContentHash()
     for string in strings { hash.add(Array(string.utf8)) }

@@ -1,12 +1,12 @@
 public import Foundation
 
-/// The current date and time, for backup names and progress lines. Grading never depends on it.
+/// A source of the current date, for backup names and progress output. Grading never depends on it.
 public struct WallClock: Sendable {
   private let read: @Sendable () -> Date
 
   public static let system = WallClock { Date() }
 
-  /// Returns a clock that always reads `date`, for tests.
+  /// Returns a clock that always returns `date`, for tests.
   public static func fixed(at date: Date) -> WallClock { WallClock { date } }
 
   public var now: Date { read() }

@@ -7,7 +7,7 @@ package import Tracing
 
 /// The executable that links one chapter and runs the learner's code, always as a child process.
 ///
-/// Each chapter has its own, so a chapter that doesn't compile can't hold up the others.
+/// Each chapter has its own runner, so a chapter that doesn't compile can't block the others.
 package protocol ChapterRunner {
   static var chapter: LinkedChapter { get }
 
@@ -26,7 +26,7 @@ extension ChapterRunner {
   package static func page(of history: [ClientOperation]) throws -> Data? { nil }
   package static func runServerCommand(_ arguments: [String]) {}
 
-  /// Runs a `RunnerRequest`. A leading `--load LIBRARY` replaces the linked learner's code.
+  /// Runs a `RunnerRequest`. A leading `--load LIBRARY` loads the learner's code from a library.
   package static func main() {
     ProcessGuard.enableLineBuffering()
     var arguments = Array(CommandLine.arguments.dropFirst())
@@ -59,7 +59,7 @@ extension ChapterRunner {
     let options = request.options
     switch request.command {
     case .check: check(request, with: grader)
-    case .rules: return .lines(rules(request, of: grader))
+    case .rules: return .lines(rules(request, grader: grader))
     case .explore: return try (grader as? any ExplorationProvider.Type)?.explore(options)
     case .simulate: return try (grader as? any SimulationProvider.Type)?.simulate(options)
     case .pace: return try (grader as? any BenchmarkProvider.Type)?.benchmark(options)
@@ -70,10 +70,9 @@ extension ChapterRunner {
       return .lines(try checker.checkLinearizability(history, width: options.width))
     case .search:
       guard let checker = grader as? any ModelCheckProvider.Type else { return nil }
-      // A search is slow, so it prints each line as it goes.
-      let isSafe = try checker.modelCheck(options, clock: { MonotonicClock.nanoseconds }) {
-        print($0)
-      }
+      // Model checking is slow, so print each line as soon as it's ready.
+      let isSafe = try checker.modelCheck(
+        options, clock: { MonotonicClock.nanoseconds }, report: { print($0) })
       exit(isSafe ? 0 : 1)
     case .records: return nil
     }
@@ -96,8 +95,7 @@ extension ChapterRunner {
   }
 
   /// Returns the heading and the distinct rules of each requested step.
-  private static func rules(_ request: RunnerRequest, of grader: any ChapterGrader.Type) -> [String]
-  {
+  private static func rules(_ request: RunnerRequest, grader: any ChapterGrader.Type) -> [String] {
     let style = TextStyle(width: request.options.width, usesColor: false)
     let steps = Curriculum.chapter(request.chapter)?.steps ?? []
     return steps.filter { (request.step ?? $0.id) == $0.id }.flatMap { step in

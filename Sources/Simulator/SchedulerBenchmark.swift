@@ -6,7 +6,7 @@ public enum SchedulerBenchmark {
   }
 
   /// Runs one task that alternates between two actors, and returns the number of jobs it took.
-  public static func jobs(calls: Int) throws -> Int {
+  public static func countJobs(calls: Int) throws -> Int {
     let simulation = Simulation(schedule: .seeded(1), limits: SimulationLimits(maxSteps: .max))
     try simulation.run { _ in
       let left = Counter()
@@ -19,8 +19,8 @@ public enum SchedulerBenchmark {
     return simulation.steps
   }
 
-  /// Explores every schedule of `tasks` tasks that each increment a counter atomically.
-  public static func schedules(tasks: Int) throws -> Coverage {
+  /// Explores every schedule for the given number of concurrent atomic increments.
+  public static func exploreSchedules(tasks: Int) throws -> Coverage {
     try Simulation.explore(
       { _ in
         let counter = Counter()

@@ -4,7 +4,7 @@ internal import Synchronization
 /// A deterministic simulation that runs ordinary Swift concurrency on one thread, in virtual time.
 ///
 /// Tasks, actors, groups, streams, and sleeps inside `run` all become jobs in one queue, and the
-/// schedule chooses among the ready ones. When no job is ready, the clock jumps to the next sleeper
+/// schedule picks among the ready jobs. When no job is ready, the clock jumps to the next deadline
 /// instead of waiting. A run depends only on its schedule, so any failure can be replayed.
 ///
 /// The mutable state is confined to the thread that calls `run`, which is where every job runs.
@@ -15,17 +15,17 @@ public final class Simulation: @unchecked Sendable {
   private var remainingPicks: ArraySlice<Int> = []
   private let limits: SimulationLimits
   private let inbox = Mutex<[ReadyJob]>([])
-  private let hasForeignJobs = Atomic(false)
-  /// This is atomic because the watchdog reads it from its own thread.
+  private let hasExternalJobs = Atomic(false)
+  /// The number of jobs run so far. It's atomic because the watchdog reads it from another thread.
   private let stepCount = Atomic(0)
-  private var ready: ContiguousArray<ReadyJob> = []
+  private var readyJobs: ContiguousArray<ReadyJob> = []
   private(set) var taskExecutor: SimulatedTaskExecutor!
   private(set) var mainExecutor: SimulatedSerialExecutor!
 
   var sleepers = SleepQueue()
   package internal(set) var nanoseconds: Int64 = 0
   var isInsideJob = false
-  /// Whether the run has ended and its leftover tasks are being canceled, which isn't traced.
+  /// Whether the run has ended and its leftover tasks are being canceled. Tracing is off by then.
   private var isShuttingDown = false
 
   /// The source of randomness for injected dependencies, such as network delays.
@@ -36,16 +36,16 @@ public final class Simulation: @unchecked Sendable {
   /// The number of jobs run so far.
   public var steps: Int { stepCount.load(ordering: .relaxed) }
 
-  /// The scheduling decisions so far. Pass their picks to `Schedule.replay` to repeat them.
+  /// The scheduling decisions so far. To repeat the run, pass each `pick` to `Schedule.replay`.
   public private(set) var decisions: [Decision] = []
 
-  /// The ways in which the code escaped the simulation or tried to, without duplicates.
+  /// The distinct ways in which the code escaped the simulation or tried to.
   public private(set) var leaks: [SimulationLeak] = []
 
   /// The events recorded by the simulated code's dependencies.
   public private(set) var trace: [TaskEvent] = []
 
-  /// The server events recorded for diagrams. Their type is declared in `Tracing`.
+  /// The server events recorded for diagrams. The `Tracing` module declares their concrete type.
   public private(set) var attachments: [any Sendable] = []
 
   public init(schedule: Schedule, seed: UInt64 = 0, limits: SimulationLimits = SimulationLimits()) {
@@ -65,18 +65,20 @@ public final class Simulation: @unchecked Sendable {
 
   public var sleepingTaskCount: Int { sleepers.count }
 
-  /// The earliest virtual time at which another task can run, which is now if one is ready.
-  package var nextActivity: Duration { ready.isEmpty ? .nanoseconds(sleepers.nextDue) : now }
+  /// The earliest virtual time at which another task can run, or `now` if a task is ready.
+  package var nextActivityTime: Duration {
+    readyJobs.isEmpty ? .nanoseconds(sleepers.nextDue) : now
+  }
 
   /// Adds an event to the trace. `lane` names the event's owner, such as "task 1" or "S2".
   public func record(_ lane: String, _ text: String) {
     if !isShuttingDown { trace.append(TaskEvent(time: now, lane: lane, text: text)) }
   }
 
-  /// Discards the server events, so that one run can contain several scenarios.
+  /// Discards the recorded server events, so that a run can start a new scenario's diagram.
   public func clearAttachments() { attachments = [] }
 
-  /// Frees a finished run's records, because a task that never ends keeps its simulation alive.
+  /// Frees a finished run's records, which would leak if a stuck task kept the simulation alive.
   func discardRecords() { (decisions, trace, attachments) = ([], [], []) }
 
   /// Records a server event for a diagram.
@@ -88,7 +90,7 @@ public final class Simulation: @unchecked Sendable {
     if !leaks.contains(leak) { leaks.append(leak) }
   }
 
-  /// Calls `wake` at a future virtual time, or with `isCancelled` set if the run ends first.
+  /// Calls `wake(false)` at the given virtual time, or `wake(true)` if the run ends first.
   package func wake(at nanoseconds: Int64, _ wake: @escaping (_ isCancelled: Bool) -> Void) {
     _ = sleepers.add(due: nanoseconds, wake: wake)
   }
@@ -117,7 +119,7 @@ extension Simulation {
       do { box.result = .success(try await body(self)) } catch { box.result = .failure(error) }
     }
     defer { shutDown(root) }
-    let watchdog = limits.jobTimeout.map { Watchdog(watching: self, timeout: $0) }
+    let watchdog = limits.jobTimeout.map { Watchdog(simulation: self, timeout: $0) }
     defer { watchdog?.stop() }
     try withExtendedLifetime(box) { while box.result == nil { try step() } }
     if let result = box.result { return try result.get() }
@@ -137,24 +139,24 @@ extension Simulation {
   func enqueue(_ job: UnownedJob, on serial: SimulatedSerialExecutor? = nil) {
     guard Simulation.running.value === self else {
       inbox.withLock { $0.append(ReadyJob(job: job, serial: serial)) }
-      hasForeignJobs.store(true, ordering: .releasing)
+      hasExternalJobs.store(true, ordering: .releasing)
       return
     }
     if steps >= limits.maxSteps, isInsideJob, limits.trapsAtStepLimit {
       fatalError(SimulationError.stepLimitExceeded(after: steps).description)
     }
-    ready.append(ReadyJob(job: job, serial: serial))
+    readyJobs.append(ReadyJob(job: job, serial: serial))
   }
 
-  /// Runs one job, or advances the clock to the next sleeper.
+  /// Runs one job. If no job is ready, advances the clock to the next sleeper's deadline.
   private func step() throws {
-    if hasForeignJobs.load(ordering: .acquiring) { drainInbox() }
+    if hasExternalJobs.load(ordering: .acquiring) { drainInbox() }
     if sleepers.nextDue <= nanoseconds { wakeSleepers() }
-    if !ready.isEmpty {
+    if !readyJobs.isEmpty {
       if steps >= limits.maxSteps, !limits.trapsAtStepLimit || steps >= limits.maxSteps + 10_000 {
         throw SimulationError.stepLimitExceeded(after: steps)
       }
-      runNext(recording: true)
+      runNextJob(recordsDecision: true)
     } else if sleepers.nextDue < .max {
       nanoseconds = max(nanoseconds, sleepers.nextDue)
       wakeSleepers()
@@ -163,16 +165,16 @@ extension Simulation {
     }
   }
 
-  private func runNext(recording: Bool) {
+  private func runNextJob(recordsDecision: Bool) {
     var pick = 0
-    if ready.count > 1 {
+    if readyJobs.count > 1 {
       // Clamp a recorded choice that's out of range for this run.
       pick =
-        scheduleRNG?.pick(from: ready.count)
-        ?? min(max(remainingPicks.popFirst() ?? 0, 0), ready.count - 1)
-      if recording { decisions.append(Decision(pick: pick, count: ready.count)) }
+        scheduleRNG?.nextIndex(below: readyJobs.count)
+        ?? min(max(remainingPicks.popFirst() ?? 0, 0), readyJobs.count - 1)
+      if recordsDecision { decisions.append(Decision(pick: pick, count: readyJobs.count)) }
     }
-    let next = ready.remove(at: pick)
+    let next = readyJobs.remove(at: pick)
     // Only this thread writes the count, so it doesn't need an atomic increment.
     stepCount.store(steps &+ 1, ordering: .relaxed)
     isInsideJob = true
@@ -191,13 +193,13 @@ extension Simulation {
   }
 
   private func drainInbox() {
-    hasForeignJobs.store(false, ordering: .relaxed)
+    hasExternalJobs.store(false, ordering: .relaxed)
     let jobs = inbox.withLock { inbox in
       defer { inbox = [] }
       return inbox
     }
     if !jobs.isEmpty { recordLeak(.realThread) }
-    ready.append(contentsOf: jobs)
+    readyJobs.append(contentsOf: jobs)
   }
 
   /// Cancels the remaining tasks and lets them finish, so that nothing leaks into the next run.
@@ -205,9 +207,13 @@ extension Simulation {
     isShuttingDown = true
     root.cancel()
     var budget = 100_000
-    while budget > 0, !ready.isEmpty || sleepers.count > 0 {
+    while budget > 0, !readyJobs.isEmpty || sleepers.count > 0 {
       budget -= 1
-      if ready.isEmpty { sleepers.popFirst()?(true) } else { runNext(recording: false) }
+      if readyJobs.isEmpty {
+        sleepers.popFirst()?(true)
+      } else {
+        runNextJob(recordsDecision: false)
+      }
     }
   }
 }
@@ -226,8 +232,8 @@ private final class ResultBox<Value>: @unchecked Sendable {
 /// The executor for a simulation's default actors and nonisolated code.
 ///
 /// It's separate from the serial executor because the runtime's main-actor checks compare executors
-/// by identity. The reference is weak because another thread may wake a task after the simulation
-/// is gone.
+/// by identity. `simulation` is weak because another thread may wake a task after the simulation
+/// has been deallocated.
 final class SimulatedTaskExecutor: TaskExecutor {
   private weak let simulation: Simulation?
 

@@ -6,12 +6,12 @@ struct SleepQueue {
 
   private var heap = TimerHeap<Sleeper>()
   /// The IDs of canceled sleepers, which stay in the heap until they reach the top.
-  private var canceled: Set<Int> = []
+  private var canceledIDs: Set<Int> = []
 
   /// The number of sleepers that haven't been canceled.
-  var count: Int { heap.count - canceled.count }
+  var count: Int { heap.count - canceledIDs.count }
 
-  /// When the next sleeper is due, or `Int64.max` if there isn't one.
+  /// When the next sleeper is due, or `Int64.max` if the queue is empty.
   private(set) var nextDue = Int64.max
 
   /// Adds a sleeper and returns an ID for canceling it.
@@ -26,17 +26,17 @@ struct SleepQueue {
     return heap.popFirst()?.action
   }
 
-  /// Removes a sleeper and returns it to be woken, or returns nil if it has already been woken.
+  /// Removes a sleeper and returns it for the caller to wake, or returns nil if it already woke.
   mutating func cancel(_ id: Int) -> Sleeper? {
-    guard !canceled.contains(id), let element = heap.element(withID: id) else { return nil }
-    canceled.insert(id)
+    guard !canceledIDs.contains(id), let element = heap.element(withID: id) else { return nil }
+    canceledIDs.insert(id)
     updateNextDue()
     return element.action
   }
 
-  /// Discards canceled sleepers at the top of the heap, so the clock never jumps to one of them.
+  /// Discards canceled sleepers at the top of the heap, so the clock skips their deadlines.
   private mutating func updateNextDue() {
-    while let top = heap.first, canceled.remove(top.id) != nil { _ = heap.popFirst() }
+    while let top = heap.first, canceledIDs.remove(top.id) != nil { _ = heap.popFirst() }
     nextDue = heap.first?.due ?? .max
   }
 }

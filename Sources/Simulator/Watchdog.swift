@@ -3,16 +3,16 @@ internal import Platform
 
 /// Detects a job that never finishes, and traps on the simulation's thread.
 ///
-/// A single-threaded simulation can't detect a loop that never suspends. Trapping inside the loop
-/// makes the backtrace point to the learner's code. Use this only in a process dedicated to one
-/// check. `condition` guards `isStopped`, the only mutable state.
+/// The simulation can't interrupt a loop that never suspends, so the watchdog has its own thread.
+/// Trapping inside the loop makes the backtrace point to the learner's code. Use this only in a
+/// process dedicated to one check. `condition` guards `isStopped`, the only mutable state.
 final class Watchdog: @unchecked Sendable {
   private let thread = WatchedThread.current
   private unowned let simulation: Simulation
   private let condition = NSCondition()
   private var isStopped = false
 
-  init(watching simulation: Simulation, timeout: Double) {
+  init(simulation: Simulation, timeout: Double) {
     self.simulation = simulation
     Thread { [self] in watch(timeout: timeout) }.start()
   }
@@ -25,7 +25,7 @@ final class Watchdog: @unchecked Sendable {
   }
 
   private func watch(timeout: Double) {
-    var detector = HangDetector(seconds: timeout)
+    var detector = HangDetector(cpuLimit: timeout)
     condition.lock()
     defer { condition.unlock() }
     while !isStopped {
@@ -41,8 +41,8 @@ final class Watchdog: @unchecked Sendable {
 
 /// Decides from periodic samples whether one job has held the simulation's thread for too long.
 ///
-/// It counts samples instead of reading a clock, because a clock keeps running while the machine is
-/// asleep and the job doesn't.
+/// It counts samples instead of reading a clock, because a clock keeps advancing while the machine
+/// is asleep, even though the job isn't running.
 struct HangDetector {
   /// A kind of hang. The watchdog prints the raw value so that the crash report can identify it.
   enum Hang: String {
@@ -51,21 +51,21 @@ struct HangDetector {
   }
 
   /// The maximum CPU time for one job, in seconds.
-  let seconds: Double
+  let cpuLimit: Double
   private var step: Int?
   private var sampleCount = 0
   private var cpuSecondsAtStart = 0.0
 
   /// The number of seconds between samples.
-  var sampleInterval: Double { seconds / 4 }
+  var sampleInterval: Double { cpuLimit / 4 }
 
-  /// The multiple of `seconds` allowed in real time, since a blocked job uses no CPU time.
+  /// The real-time limit, as a multiple of `cpuLimit`. It catches blocked jobs, which use no CPU.
   private static let blockedTimeoutFactor = 4.0
 
   /// The CPU utilization below which a thread counts as blocked.
   private static let idleThreshold = 0.02
 
-  init(seconds: Double) { self.seconds = seconds }
+  init(cpuLimit: Double) { self.cpuLimit = cpuLimit }
 
   /// Records a sample, and returns the kind of hang if the current job has taken too long.
   ///
@@ -80,8 +80,8 @@ struct HangDetector {
     sampleCount += 1
     let elapsed = Double(sampleCount) * sampleInterval
     let cpuTime = cpuSeconds - cpuSecondsAtStart
-    guard cpuTime >= seconds || elapsed >= seconds * Self.blockedTimeoutFactor else { return nil }
-    // On a busy machine, a loop may get little CPU time, but a blocked thread uses none.
+    guard cpuTime >= cpuLimit || elapsed >= cpuLimit * Self.blockedTimeoutFactor else { return nil }
+    // On a busy machine, even a loop gets little CPU time, so only near-zero use counts as blocked.
     return cpuTime >= elapsed * Self.idleThreshold ? .loop : .blocked
   }
 }

@@ -6,38 +6,37 @@ package struct Declaration {
   /// The enclosing type, or nil at the top level.
   package let owner: String?
   /// The token index of the enclosing type's or extension's opening brace, or nil at the top level.
-  package let block: Int?
+  package let ownerBraceIndex: Int?
   package let isFunction: Bool
   /// The name, including a function's argument labels.
   package let title: String
   /// The name with argument labels and types, which distinguishes overloads.
   let signature: String
-  /// Whether it can be moved to an extension, like a function, computed property, or nested type.
+  /// Whether it can move to an extension, as functions, computed properties, and nested types can.
   package let isMovable: Bool
-  /// The one-based line number of its keyword.
+  /// The one-based line number of the declaration's keyword.
   package let line: Int
   package let tokens: ArraySlice<Token>
-  /// Its zero-based line range, including the comments and attributes above it.
+  /// The zero-based line range, including the comments and attributes above it.
   package let lines: ClosedRange<Int>
 
   /// An identifier that's unique within a module.
   package var key: String { "\(owner ?? "").\(signature)" }
-  /// Its tokens, without comments or formatting.
+  /// The text of each token, without comments or formatting.
   package var code: [String] { tokens.map(\.text) }
-  /// Whether its body is empty or contains a `todo`.
+  /// Whether the body is empty or contains a `todo`.
   package var isUnimplemented: Bool { code.contains("todo") || code.suffix(2) == ["{", "}"] }
 }
 
 extension [Declaration] {
-  /// Returns the declarations that `tokens` refers to, either unqualified or through its own type.
+  /// Returns the declarations that `tokens` refers to, by either a bare or a qualified name.
   package func used(in tokens: ArraySlice<Token>) -> [Declaration] {
     let owners: Set<String> = ["self", "Self", "State", "SessionStore"]
     var words: Set<String> = []
     for index in tokens.indices {
       let isMember = index > tokens.startIndex && tokens[index - 1].text == "."
-      guard !isMember || (index - 2 >= tokens.startIndex && owners.contains(tokens[index - 2].text))
-      else { continue }
-      words.insert(tokens[index].text)
+      let hasOwner = index - 2 >= tokens.startIndex && owners.contains(tokens[index - 2].text)
+      if !isMember || hasOwner { words.insert(tokens[index].text) }
     }
     return filter { words.contains($0.name) }
   }
@@ -59,14 +58,14 @@ extension SourceFile {
         if depth == 1 { scope = type(openedAt: index).map { ($0, index) } }
       }
       guard depth == 0 || depth == 1 && scope != nil, index + 1 < tokens.count,
-        isDeclared(at: index)
+        startsDeclaration(at: index)
       else { continue }
       found.append(declaration(at: index, in: depth == 0 ? nil : scope))
     }
     return found
   }
 
-  /// Returns the name of the type whose declaration or extension the brace at `index` opens.
+  /// Returns the name of the type whose body or extension starts with the brace at `index`.
   private func type(openedAt index: Int) -> String? {
     let head = tokens[..<index].reversed().prefix { !["{", "}"].contains($0.text) }.map(\.text)
     let keywords = ["actor", "class", "enum", "extension", "struct"]
@@ -74,7 +73,7 @@ extension SourceFile {
   }
 
   /// Returns whether the token at `index` is a keyword that starts a declaration.
-  private func isDeclared(at index: Int) -> Bool {
+  private func startsDeclaration(at index: Int) -> Bool {
     if tokens[index].text == "init" { return functions.contains { $0.start == index } }
     guard Self.keywords.contains(tokens[index].text) else { return false }
     let name = tokens[index + 1].text
@@ -91,15 +90,16 @@ extension SourceFile {
     let first = tokens[index].line - 1
     let last = tokens[end.index].line - 1
     let head = tokens[..<index].reversed().prefix { $0.line == first + 1 }.map(\.text)
-    let isAlone =
+    let hasOwnLines =
       !head.contains { ["{", "}", ";", "lazy"].contains($0) }
       && (end.index + 1 == tokens.count || tokens[end.index + 1].line > last + 1)
     let isMovable =
-      scope != nil && isAlone && end.isClosed && !isStored && tokens[index].text != "typealias"
+      scope != nil && hasOwnLines && end.isClosed && !isStored && tokens[index].text != "typealias"
     return Declaration(
-      name: name, owner: scope?.owner, block: scope?.block, isFunction: function != nil,
-      title: function?.labels ?? name, signature: function?.signature ?? name, isMovable: isMovable,
-      line: first + 1, tokens: tokens[index...end.index], lines: start(of: first)...last)
+      name: name, owner: scope?.owner, ownerBraceIndex: scope?.block, isFunction: function != nil,
+      title: function?.labeledName ?? name, signature: function?.signature ?? name,
+      isMovable: isMovable, line: first + 1, tokens: tokens[index...end.index],
+      lines: start(of: first)...last)
   }
 
   /// Returns the last token of the declaration at `index`, and whether it's a closing brace.
@@ -108,14 +108,10 @@ extension SourceFile {
   ) -> (index: Int, isClosed: Bool, isComputed: Bool) {
     if let function { return (function.tokens.endIndex - 1, true, false) }
     let isProperty = ["var", "let"].contains(tokens[index].text)
-    var position = index + 1
-    while position < tokens.count, tokens[position].text != "{",
-      !isProperty || tokens[position].line == tokens[index].line
-    {
-      if isProperty, tokens[position].text == "=" { break }
-      position += 1
+    let position = tokens[(index + 1)...].firstIndex {
+      $0.text == "{" || isProperty && ($0.text == "=" || $0.line != tokens[index].line)
     }
-    guard position < tokens.count, tokens[position].text == "{",
+    guard let position, tokens[position].text == "{",
       let close = SourceFile.closingBracket(for: position, in: tokens)
     else {
       let last = tokens[index...].lastIndex { $0.line == tokens[index].line } ?? index

@@ -1,6 +1,6 @@
 public import Platform
 
-/// A solution file in which markers surround the function bodies that learners write.
+/// A solution file in which markers surround the function bodies that learners implement.
 ///
 ///     // BEGIN 1.1 Sequential awaits
 ///     …
@@ -15,15 +15,14 @@ public struct MarkedSource: Sendable {
   public struct Region: Hashable, Sendable {
     /// The step's number and title, as they appear in the `todo`.
     public let heading: String
-    /// The zero-based lines of the two markers.
+    /// The zero-based line numbers of the `BEGIN` and `END` markers.
     public let begin: Int
     public let end: Int
-    /// The markers' indentation.
     public let indent: String
     /// The code that the skeleton has instead of a `todo`, if any.
     let placeholder: String?
     /// The name of the enclosing function, with its argument labels.
-    public internal(set) var function: String?
+    public let function: String?
 
     /// The step's number, such as "1.1".
     public var step: String { String(heading.prefix { $0 != " " }) }
@@ -51,26 +50,21 @@ public struct MarkedSource: Sendable {
   public let regions: [Region]
 
   /// The text with one `todo` in place of each marked body.
-  public var skeleton: String { replacing { [$0.todo] } }
+  public var skeleton: String { replacingBodies { [$0.todo] } }
 
-  /// The text without the marker lines.
-  public var stripped: String { replacing { Array(lines[$0.body]) } }
+  public var withoutMarkers: String { replacingBodies { Array(lines[$0.body]) } }
 
   /// - Throws: `WorkbookError` if the markers are mismatched or nested.
   public init(_ text: String) throws(WorkbookError) {
     let source = SourceFile(text)
     lines = source.lines
-    regions = try Self.findRegions(in: lines).map { region in
-      var region = region
-      region.function = source.function(around: region.begin)
-      return region
-    }
+    regions = try Self.findRegions(in: source)
   }
 
-  private static func findRegions(in lines: [String]) throws(WorkbookError) -> [Region] {
+  private static func findRegions(in source: SourceFile) throws(WorkbookError) -> [Region] {
     var regions: [Region] = []
     var open: (heading: String, line: Int, indent: String)?
-    for (index, line) in lines.enumerated() {
+    for (index, line) in source.lines.enumerated() {
       let indent = String(line.prefix { $0 == " " })
       let text = line.dropFirst(indent.count)
       if let heading = text.after("// BEGIN ") {
@@ -88,7 +82,8 @@ public struct MarkedSource: Sendable {
         }
         let region = Region(
           heading: begin.heading, begin: begin.line - 1, end: index, indent: begin.indent,
-          placeholder: parts.dropFirst().first)
+          placeholder: parts.dropFirst().first,
+          function: source.function(containingLine: begin.line - 1))
         guard region.step == number else {
           throw WorkbookError(
             "line \(index + 1): END \(number) doesn't match BEGIN \(region.step) on line "
@@ -103,7 +98,7 @@ public struct MarkedSource: Sendable {
   }
 
   /// Returns the text with each marked body and its markers replaced.
-  public func replacing(_ replacement: (Region) -> [String]) -> String {
+  public func replacingBodies(_ replacement: (Region) -> [String]) -> String {
     var result: [String] = []
     var next = 0
     for region in regions {
@@ -118,6 +113,6 @@ public struct MarkedSource: Sendable {
 extension Substring {
   /// Returns what follows `prefix`, without trailing whitespace, or nil if there's no such prefix.
   fileprivate func after(_ prefix: String) -> String? {
-    hasPrefix(prefix) ? String(dropFirst(prefix.count).trimmedEnd) : nil
+    hasPrefix(prefix) ? String(dropFirst(prefix.count).trimmingTrailingWhitespace) : nil
   }
 }

@@ -6,7 +6,7 @@ public struct SourceFile: Sendable {
   package struct Function: Sendable {
     package let name: String
     /// The name with its argument labels, such as `increment(upTo:asking:)`.
-    let labels: String
+    let labeledName: String
     /// The name with labels and types, such as `receive(_: RequestVote)`, to distinguish overloads.
     let signature: String
     package let line: Int
@@ -16,11 +16,11 @@ public struct SourceFile: Sendable {
     package let tokens: ArraySlice<Token>
 
     /// The one-based lines of the body's braces.
-    var open: Int { tokens.first?.line ?? line }
-    package var close: Int { tokens.last?.line ?? line }
+    var openBraceLine: Int { tokens.first?.line ?? line }
+    package var closeBraceLine: Int { tokens.last?.line ?? line }
 
     package func matches(_ name: String) -> Bool {
-      name == self.name || name == labels || name == signature
+      name == self.name || name == labeledName || name == signature
     }
   }
 
@@ -42,22 +42,20 @@ public struct SourceFile: Sendable {
   public func line(of name: String) -> Int? { functions.first { $0.matches(name) }?.line }
 
   /// Returns the lines with an `await` in the named functions and the functions that they call.
-  package func suspensions(from names: [String]) -> [Int] {
-    Set(reachable(from: names).flatMap { $0.tokens.filter { $0.text == "await" }.map(\.line) })
-      .sorted()
+  package func awaitLines(reachableFrom names: [String]) -> [Int] {
+    let tokens = reachableFunctions(from: names).flatMap(\.tokens)
+    return Set(tokens.filter { $0.text == "await" }.map(\.line)).sorted()
   }
 
   /// Returns the named functions and every function in this file that they call, directly or not.
-  package func reachable(from names: [String]) -> [Function] {
-    var found = functions.indices.filter { index in
-      names.contains { functions[index].matches($0) }
-    }
+  package func reachableFunctions(from names: [String]) -> [Function] {
+    var found = functions.indices.filter { names.contains(where: functions[$0].matches) }
     var position = 0
     while position < found.count {
       let called = Set(functions[found[position]].tokens.map(\.text))
       for index in functions.indices
       where !found.contains(index) && called.contains(functions[index].name)
-        // Other overloads belong to other steps, and a bare name can't tell them apart.
+        // If `names` lists a specific overload, skip the rest. They belong to other steps.
         && !names.contains(where: { $0.hasPrefix(functions[index].name + "(") })
       {
         found.append(index)
@@ -68,39 +66,34 @@ public struct SourceFile: Sendable {
   }
 
   /// The tokens that end a signature: its body's brace or, in a protocol, whatever comes next.
-  private static let signatureTerminators: Set = [
-    "{", "}", "func", "init", "var", "associatedtype",
-  ]
+  private static let signatureEnds: Set = ["{", "}", "func", "init", "var", "associatedtype"]
 
   private static func findFunctions(in tokens: [Token]) -> [Function] {
     var functions: [Function] = []
     for (index, token) in tokens.enumerated() where token.text == "func" || token.text == "init" {
-      let name = token.text == "func" ? index + 1 : index
-      guard name < tokens.count, index == 0 || tokens[index - 1].text != ".",
-        let open = tokens[name...].firstIndex(where: { $0.text == "(" }),
+      let nameIndex = token.text == "func" ? index + 1 : index
+      guard nameIndex < tokens.count, index == 0 || tokens[index - 1].text != ".",
+        let open = tokens[nameIndex...].firstIndex(where: { $0.text == "(" }),
         let close = closingBracket(for: open, in: tokens),
-        let body = tokens[close...].firstIndex(where: { signatureTerminators.contains($0.text) }),
+        let body = tokens[close...].firstIndex(where: { signatureEnds.contains($0.text) }),
         tokens[body].text == "{", let end = closingBracket(for: body, in: tokens)
       else { continue }
-      let baseName = tokens[name].text
-      let parameters = tokens[(open + 1)..<close]
+      let baseName = tokens[nameIndex].text
+      let parameters = split(tokens[(open + 1)..<close])
+      // A parameter's first token is its argument label.
+      let labels = parameters.map { $0[0].text + ":" }.joined()
       functions.append(
         Function(
-          name: baseName, labels: "\(baseName)(\(labels(parameters)))",
+          name: baseName, labeledName: "\(baseName)(\(labels))",
           signature: "\(baseName)(\(signature(parameters)))", line: token.line, start: index,
           tokens: tokens[body...end]))
     }
     return functions
   }
 
-  /// Returns a parameter list's argument labels, which are the first token of each parameter.
-  private static func labels(_ parameters: ArraySlice<Token>) -> String {
-    split(parameters).map { $0[0].text + ":" }.joined()
-  }
-
   /// Returns a parameter list's labels and types, such as `_: RequestVote, from: ServerID`.
-  private static func signature(_ parameters: ArraySlice<Token>) -> String {
-    split(parameters).map { parameter in
+  private static func signature(_ parameters: [[Token]]) -> String {
+    parameters.map { parameter in
       let type = parameter.drop { $0.text != ":" }.dropFirst().prefix { $0.text != "=" }
       return parameter[0].text + ": " + spelling(type)
     }.joined(separator: ", ")
@@ -110,10 +103,10 @@ public struct SourceFile: Sendable {
   private static func spelling(_ tokens: ArraySlice<Token>) -> String {
     var text = ""
     for token in tokens {
-      let isWord = token.text.first.map { $0.isLetter || $0 == "_" } ?? false
-      if text.last == "," || (isWord && (text.last.map { $0.isLetter || $0 == "_" } ?? false)) {
-        text += " "
+      let needsSpace = [text.last, token.text.first].allSatisfy {
+        $0?.isLetter == true || $0 == "_"
       }
+      if text.last == "," || needsSpace { text += " " }
       text += token.text
     }
     return text
@@ -139,7 +132,7 @@ public struct SourceFile: Sendable {
     return parts.filter { !$0.isEmpty }
   }
 
-  /// Returns the index of the bracket that closes the one at `open`.
+  /// Returns the index of the bracket that matches the opening bracket at `open`.
   package static func closingBracket(for open: Int, in tokens: [Token]) -> Int? {
     let pair = tokens[open].text == "(" ? ("(", ")") : ("{", "}")
     var depth = 0

@@ -7,17 +7,17 @@ package import Simulator
 extension Trace.Event {
   package static func started(_ id: ServerID, _ report: ServerReport) -> Self {
     Self(.started, id) {
-      ($0.after, $0.log) = (Trace.State(report), Trace.change(of: report.log, since: Log()))
+      ($0.after, $0.log) = (Trace.State(report), Trace.change(in: report.log, since: Log()))
     }
   }
 
-  /// Returns a send event. For a reply, `request` is the number of the request's message.
+  /// Returns a send event. For a reply, `requestNumber` is the request's message number.
   package static func sent(
     _ message: AnyMessage, _ number: Int, from id: ServerID, to peer: ServerID,
-    answering request: Int?
+    inReplyTo requestNumber: Int?
   ) -> Self {
     Self(.sent, id, peer: peer, number: number) {
-      ($0.message, $0.inReplyTo) = (Trace.Message(message.base), request)
+      ($0.message, $0.inReplyTo) = (Trace.Message(message.base), requestNumber)
     }
   }
 
@@ -27,32 +27,32 @@ extension Trace.Event {
   }
 
   package static func timer(
-    _ kind: Trace.Kind, _ timer: TimerKind, of id: ServerID, due: Int64? = nil
+    _ kind: Trace.Kind, _ timer: TimerKind, server id: ServerID, due: Int64? = nil
   ) -> Self {
     Self(kind, id) { ($0.timer, $0.due) = (timer, due) }
   }
 
-  /// Returns a state change made by the given handler, or by the server's own tasks if it's nil.
+  /// Returns a state change event. `handler` is nil if the server's own tasks made the change.
   package static func changed(
-    _ id: ServerID, by handler: String? = nil, from before: ServerReport, to after: ServerReport
+    _ id: ServerID, handler: String? = nil, from before: ServerReport, to after: ServerReport
   ) -> Self {
     Self(handler == nil ? .changed : .called, id) {
       ($0.detail, $0.before, $0.after) = (handler, Trace.State(before), Trace.State(after))
       if $0.after == $0.before { $0.after = nil }
-      $0.log = Trace.change(of: after.log, since: before.log)
+      $0.log = Trace.change(in: after.log, since: before.log)
     }
   }
 
-  /// Returns a role change, or nil if there was none. A candidate or leader in a new term counts.
-  package static func role(
+  /// Returns a role change event, if any. A candidate or leader in a new term counts as a change.
+  package static func roleChange(
     _ id: ServerID, from before: ServerReport, to after: ServerReport
   ) -> Self? {
     let isNewTerm = before.currentTerm != after.currentTerm
     guard before.role != after.role || (isNewTerm && after.role != .follower) else { return nil }
     let votes = after.role == .leader ? after.votes.sorted() : []
-    return Self(.role, id) {
+    return Self(.roleChanged, id) {
       ($0.detail, $0.votes) = (after.role.rawValue, votes)
-      $0.sentence = Trace.describeRoleChange(id, after.role, after.currentTerm, before.role, votes)
+      $0.text = Trace.describeRoleChange(id, after.role, after.currentTerm, before.role, votes)
     }
   }
 
@@ -65,7 +65,7 @@ extension Trace.Event {
       guard let before else { return }
       // Even an empty change is recorded, so that viewers know this server has a disk.
       $0.log =
-        Trace.change(of: disk.log, since: before.log)
+        Trace.change(in: disk.log, since: before.log)
         ?? Log.Change(kept: disk.log.lastIndex, appended: [])
     }
   }
@@ -80,7 +80,7 @@ extension Trace.Event {
   ) -> Self {
     Self(.answered, id, number: number) {
       $0.command = Trace.abbreviated(command)
-      $0.sentence = outcome.map { Trace.describeResponse(id, command, $0) }
+      $0.text = outcome.map { Trace.describeResponse(id, command, $0) }
       if case .refused = outcome { $0.detail = "refused" }
     }
   }
@@ -97,7 +97,6 @@ extension Trace.Event {
 }
 
 extension Simulation {
-  /// The trace events that a check has recorded.
   package var events: [Trace.Event] { attachments.compactMap { $0 as? Trace.Event } }
 
   package func recordEvent(_ event: Trace.Event) { attach(event.at(nanoseconds)) }
@@ -105,38 +104,38 @@ extension Simulation {
 
 /// Why a message was lost or arrived too late.
 public enum LossReason: String, Hashable, Sendable {
-  /// The network dropped it, or a queue was full.
+  /// The network dropped the message, or a queue was full.
   case dropped
   /// A partition separated the two servers.
   case cut
   /// The receiver was down or unreachable.
   case down
-  /// It's a reply to an RPC that had already completed, been abandoned or been lost in a crash.
+  /// The message is a late reply. Its RPC had completed, was abandoned, or was lost in a crash.
   case unawaited
-  /// It was addressed to its sender, or to a server that isn't a peer.
+  /// The message was addressed to its own sender, or to a server that isn't a peer.
   case misaddressed
 }
 
 extension Trace {
   /// Appends a final event that names the violated rule.
   ///
-  /// The event points to the message and servers of the first invariant violation or misuse, if
-  /// there is one, and otherwise to `server`.
-  package mutating func fail(
-    _ rule: String, _ sentence: String, at time: Duration, by server: ServerID? = nil
+  /// The event refers to the message and servers involved in the first invariant violation or
+  /// misuse. If the trace has neither, the event refers to `server`.
+  package mutating func recordFailure(
+    _ rule: String, _ sentence: String, at time: Duration, server: ServerID? = nil
   ) {
-    let cause = events.first { $0.kind == .broken || $0.kind == .misuse }
+    let cause = events.first { $0.kind == .invariantViolated || $0.kind == .misuse }
     // The model checker has no clock, so make sure that this event sorts last.
     let end = max(time.nanoseconds, events.last?.time ?? 0)
     events.append(
-      Event(at: end, .failed, cause?.server ?? server, peer: cause?.peer, number: cause?.number) {
-        ($0.detail, $0.sentence) = (rule, sentence)
+      Event(time: end, .failed, cause?.server ?? server, peer: cause?.peer, number: cause?.number) {
+        ($0.detail, $0.text) = (rule, sentence)
       })
   }
 
   /// Describes a server's new role. For a leader, `votes` are the servers that elected it.
   public static func describeRoleChange(
-    _ id: ServerID, _ role: Role, _ term: Term, _ before: Role, _ votes: [ServerID]
+    _ id: ServerID, _ role: Role, _ term: Term, _ oldRole: Role, _ votes: [ServerID]
   ) -> String {
     switch role {
     case .candidate: return "\(id) starts an election in term \(term)"
@@ -146,11 +145,10 @@ extension Trace {
       if votes.count > 9 { voters += " and \(votes.count - 9) more" }
       return "\(id) wins term \(term)" + (votes.isEmpty ? "" : " with votes from \(voters)")
     case .follower:
-      return "\(id) \(before == .leader ? "steps down" : "becomes a follower") in term \(term)"
+      return "\(id) \(oldRole == .leader ? "steps down" : "becomes a follower") in term \(term)"
     }
   }
 
-  /// Describes a server's response to a client.
   public static func describeResponse(
     _ id: ServerID, _ command: Command, _ outcome: Outcome
   ) -> String {
@@ -179,7 +177,7 @@ extension Trace {
   }
 
   /// Describes a change in the extra latency of a server's messages, given in nanoseconds.
-  public static func describeDelay(_ id: ServerID, by delay: Int64) -> String {
+  public static func describeDelay(_ id: ServerID, nanoseconds delay: Int64) -> String {
     delay == 0
       ? "\(id)'s messages are no longer delayed"
       : "\(id)'s messages are delayed by \(delay / 1_000_000) ms"

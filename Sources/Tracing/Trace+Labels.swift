@@ -12,7 +12,7 @@ extension Trace.Event {
       "votes for \(peer?.description ?? "?")"
     case .called where detail == "propose": proposalLabel
     case .called, .changed: logChangeLabel
-    case .role:
+    case .roleChanged:
       switch detail.flatMap(Role.init) {
       case .candidate: "starts an election"
       case .leader: "becomes leader"
@@ -42,9 +42,9 @@ extension Trace.Event {
       changes.append("appends \(range(after: log.kept, through: after.lastIndex))")
     }
     // Entries in the leader's snapshot were already committed.
-    let committed = max(before.commitIndex ?? 0, installedSnapshotIndex ?? 0)
-    if let commit = after.commitIndex, commit > committed {
-      changes.append("commits \(range(after: committed, through: commit))")
+    let oldCommitIndex = max(before.commitIndex ?? 0, installedSnapshotIndex ?? 0)
+    if let commitIndex = after.commitIndex, commitIndex > oldCommitIndex {
+      changes.append("commits \(range(after: oldCommitIndex, through: commitIndex))")
     }
     if let base = after.baseIndex, base > max(before.baseIndex ?? 0, installedSnapshotIndex ?? 0) {
       changes.append("takes a snapshot up to \(base)")
@@ -65,7 +65,7 @@ extension Trace.Message {
       return ["heartbeat, term \(term)", "heartbeat \(term)", "beat \(term)"]
     case let request as AppendEntries:
       let previous = request.prevLogIndex
-      let entries = range(after: previous, through: LogIndex(previous.number + (count ?? 0)))
+      let entries = range(after: previous, through: LogIndex(previous.number + (entryCount ?? 0)))
       return [
         "AppendEntries \(entries), term \(term)", "Append \(entries), term \(term)",
         "entries \(entries)", "\(entries)",

@@ -3,18 +3,17 @@ internal import Raft
 extension Trace {
   /// Returns the last `count` events, preceded by each server's state at that point.
   ///
-  /// Viewers rebuild a server's state from its changes, so the dropped changes are merged into one.
+  /// Viewers rebuild state from changes, so each server's dropped changes become a single event.
   public func tail(_ count: Int) -> Trace {
     guard events.count > count else { return self }
     var servers: [ServerID: ServerSummary] = [:]
     for event in events.dropLast(count) {
-      guard let id = event.server else { continue }
-      servers[id, default: ServerSummary()].apply(event)
+      if let id = event.server { servers[id, default: ServerSummary()].apply(event) }
     }
-    let last = events.suffix(count)
-    let time = last.first?.time ?? 0
-    let prologue = servers.sorted { $0.key < $1.key }.flatMap { $1.events(of: $0, at: time) }
-    return Trace(header: header, events: prologue + last)
+    let keptEvents = events.suffix(count)
+    let time = keptEvents.first?.time ?? 0
+    let prologue = servers.sorted { $0.key < $1.key }.flatMap { $1.events(for: $0, at: time) }
+    return Trace(header: header, events: prologue + keptEvents)
   }
 
   private struct ServerSummary {
@@ -40,13 +39,13 @@ extension Trace {
       }
     }
 
-    func events(of id: ServerID, at time: Int64) -> [Event] {
+    func events(for id: ServerID, at time: Int64) -> [Event] {
       guard let state else { return [] }
-      var event = Event(at: time, .changed, id)
+      var event = Event(time: time, .changed, id)
       event.before = state
       event.after = state
       event.log = Log.Change(kept: log.baseIndex, appended: log.entries)
-      return [event] + (isPaused ? [Event(at: time, .paused, id)] : [])
+      return [event] + (isPaused ? [Event(time: time, .paused, id)] : [])
     }
   }
 }

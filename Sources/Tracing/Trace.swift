@@ -20,17 +20,22 @@ public struct Trace: Hashable, Sendable {
     public var seed: UInt64?
     /// The name passed to `simulate N --faults`, or a description of how the run was started.
     public var scenario: String
-    /// The command that replays the run, if there is one.
+    /// The command that replays the run, if any.
     public var command: String?
     /// The server that runs the learner's code, if all the others run the reference solution.
-    public var seat: ServerID?
+    public var learnerServer: ServerID?
+
+    private enum CodingKeys: String, CodingKey {
+      case version, chapter, servers, seed, scenario, command
+      case learnerServer = "seat"
+    }
 
     public init(
       chapter: Int, servers: Int, seed: UInt64?, scenario: String, command: String? = nil,
-      seat: ServerID? = nil
+      learnerServer: ServerID? = nil
     ) {
       self.command = command
-      self.seat = seat
+      self.learnerServer = learnerServer
       self.chapter = chapter
       self.servers = servers
       self.seed = seed
@@ -59,7 +64,7 @@ public struct Trace: Hashable, Sendable {
     public var peer: ServerID?
     /// The message's sequence number in the run, or the client's number for a command.
     ///
-    /// Duplicates of a message share its number, as do the handler calls and violations it causes.
+    /// Duplicates of a message, and any calls or violations it causes, all use its number.
     public var number: Int?
     /// The number of the request that this message replies to.
     public var inReplyTo: Int?
@@ -75,26 +80,28 @@ public struct Trace: Hashable, Sendable {
     public var delay: Int64?
     /// The server's state before and after a handler call or a change made by its own tasks.
     ///
-    /// `after` is nil if nothing changed. For `saved`, it's the state on disk.
+    /// `after` is nil if nothing changed. For `saved` events, both describe the state on disk.
     public var before: State?
     public var after: State?
-    /// The change to the log. For `saved`, the change on disk, if the server manages its storage.
+    /// The change to the log. For `saved` events, it's the change to the log on disk, and is set
+    /// only if the server manages its own storage.
     public var log: Log.Change?
-    /// The last index of the leader's snapshot, if the server installed one in this event.
+    /// The last index of the snapshot that the server installed in this event, if any.
     public var installedSnapshotIndex: LogIndex?
     /// The votes that elected a leader.
     public var votes: [ServerID]?
     public var command: String?
     /// The index of the entry that was proposed or applied.
     public var index: LogIndex?
-    /// A machine-readable detail: a loss reason, "refused", a handler's name or a broken rule.
+    /// A machine-readable detail: a loss reason, "refused", a handler's name or a violated rule.
     public var detail: String?
     /// A human-readable description.
-    public var sentence: String?
+    public var text: String?
 
     private enum CodingKeys: String, CodingKey {
       case time, kind, server, peer, number, message, timer, due, delay, before, after, log
-      case votes, command, index, sentence
+      case votes, command, index
+      case text = "sentence"
       case inReplyTo = "answers"
       case installedSnapshotIndex = "installed"
       case detail = "word"
@@ -102,7 +109,7 @@ public struct Trace: Hashable, Sendable {
 
     // Inlinable, because clusters record millions of events.
     @inlinable public init(
-      at time: Int64 = 0, _ kind: Kind, _ server: ServerID? = nil, peer: ServerID? = nil,
+      time: Int64 = 0, _ kind: Kind, _ server: ServerID? = nil, peer: ServerID? = nil,
       number: Int? = nil, _ fill: (inout Event) -> Void = { _ in }
     ) {
       self.time = time
@@ -117,35 +124,37 @@ public struct Trace: Hashable, Sendable {
   public enum Kind: String, Hashable, Codable, Sendable, CaseIterable {
     /// The server's lifecycle. `started` carries `after` and the whole `log`.
     case started, crashed, paused, resumed
-    /// The link from `server` to `peer` is cut, all links are restored, or latency or loss changes
-    /// as `sentence` describes, either for the whole network or for messages from `server`.
-    case cut, healed, conditions
+    /// Partitions. `cut` blocks the link from `server` to `peer`; `healed` restores all links.
+    case cut, healed
+    /// Latency or loss changed for `server` or for the whole network, as `text` describes.
+    case networkChanged = "conditions"
     /// A message's progress. For `lost`, `detail` is the reason.
     case sent, delivered, duplicated, lost
     /// A request timed out.
     case unreachable
-    case timerSet, timerStopped, timerFired, timerElapsed
+    case timerSet, timerStopped
+    /// The timer was fired early, as by a call to `fire()`.
+    case timerFiredManually = "timerFired"
+    case timerExpired = "timerElapsed"
     /// The host called the handler named by `detail`, and `message` is its reply.
     case called
     /// The server's own tasks changed its state.
     case changed
-    /// The server's role changed.
-    case role
+    case roleChanged = "role"
     case saved
     /// A client submits a command, a client gets its response, or an entry is applied.
     case submitted, answered, applied
     case consumerBlocked, consumerUnblocked
-    /// The server misused its host, as `sentence` describes.
+    /// The server misused its host, as `text` describes.
     case misuse
     /// The invariant named by `detail` was violated. `number` is the message at fault, if any.
-    case broken
+    case invariantViolated = "broken"
     /// The run failed the graded rule whose ID is `detail`.
     case failed
-    /// The server's events are no longer recorded, for the reason in `sentence`.
-    case untold
+    /// The server's events are no longer recorded, for the reason in `text`.
+    case recordingStopped = "untold"
   }
 
-  /// A server's state at one point in time.
   public struct State: Hashable, Codable, Sendable {
     public var term: Term
     public var votedFor: ServerID?
@@ -190,10 +199,10 @@ public struct Trace: Hashable, Sendable {
     private static func base(of log: Log) -> LogIndex? { log.baseIndex > 0 ? log.baseIndex : nil }
   }
 
-  /// Returns the change since `earlier` with its commands abbreviated, or nil if there is none.
-  public static func change(of log: Log, since earlier: Log) -> Log.Change? {
-    let change = log.changes(since: earlier)
-    guard change.kept < earlier.lastIndex || !change.appended.isEmpty else { return nil }
+  /// Returns the log's changes with abbreviated commands, or nil if the log hasn't changed.
+  public static func change(in log: Log, since earlierLog: Log) -> Log.Change? {
+    let change = log.changes(since: earlierLog)
+    guard change.kept < earlierLog.lastIndex || !change.appended.isEmpty else { return nil }
     return Log.Change(kept: change.kept, appended: change.appended.map(abbreviated))
   }
 
@@ -212,15 +221,15 @@ public struct Trace: Hashable, Sendable {
   public struct Message: Hashable, Sendable {
     private let message: AnyMessage
     /// The original number of entries, or nil unless the message is an AppendEntries request.
-    public let count: Int?
+    public let entryCount: Int?
 
     public init(_ message: any RaftMessage) {
       guard let request = message as? AppendEntries else {
         let stripped = (message as? InstallSnapshot)?.withoutContents
-        (self.message, count) = (AnyMessage(stripped ?? message), nil)
+        (self.message, entryCount) = (AnyMessage(stripped ?? message), nil)
         return
       }
-      count = request.entries.count
+      entryCount = request.entries.count
       guard !request.entries.isEmpty else {
         self.message = AnyMessage(message)
         return
@@ -238,7 +247,7 @@ public struct Trace: Hashable, Sendable {
     public var kind: AnyMessage.Kind { message.kind }
 
     /// Whether this is an AppendEntries request with no entries.
-    public var isHeartbeat: Bool { count == 0 }
+    public var isHeartbeat: Bool { entryCount == 0 }
   }
 }
 
@@ -253,17 +262,17 @@ extension InstallSnapshot {
 }
 
 extension Trace.Message: Codable {
-  private enum CodingKeys: CodingKey { case count }
+  private enum CodingKeys: String, CodingKey { case entryCount = "count" }
 
   public init(from decoder: any Decoder) throws {
     message = try AnyMessage(from: decoder)
-    count = try decoder.container(keyedBy: CodingKeys.self).decodeIfPresent(
-      Int.self, forKey: .count)
+    let container = try decoder.container(keyedBy: CodingKeys.self)
+    entryCount = try container.decodeIfPresent(Int.self, forKey: .entryCount)
   }
 
   public func encode(to encoder: any Encoder) throws {
     try message.encode(to: encoder)
     var container = encoder.container(keyedBy: CodingKeys.self)
-    try container.encodeIfPresent(count, forKey: .count)
+    try container.encodeIfPresent(entryCount, forKey: .entryCount)
   }
 }

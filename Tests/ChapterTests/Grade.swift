@@ -5,8 +5,8 @@ import Testing
 
 /// Whether the run names a chapter, as in `CHAPTER=1 swift test` or `--filter Chapter1`.
 ///
-/// Such a run fails until all of that chapter's required steps pass. A plain `swift test` grades
-/// every chapter, cancels the tests of unimplemented steps, and lets `Summary` report the totals.
+/// Such a run fails until all of that chapter's required steps pass. An unfiltered run grades every
+/// chapter, cancels the tests for unimplemented steps, and lets `Summary` report the totals.
 private let requiresEveryStep = CommandLine.arguments.contains("--filter") || isSingleChapterBuild
 
 private let isSingleChapterBuild =
@@ -18,7 +18,7 @@ private let filteredChapters = zip(CommandLine.arguments, CommandLine.arguments.
     option == "--filter" ? value.wholeMatch(of: /Chapter(\d+)/).flatMap { Int($0.1) } : nil
   }
 
-/// Whether every step of a chapter will be graded, so that the next one can be started early.
+/// Whether every step of a chapter will be graded, in which case the next step can start early.
 private let gradesWholeChapter =
   !filteredChapters.isEmpty || isSingleChapterBuild && !CommandLine.arguments.contains("--filter")
 
@@ -28,28 +28,28 @@ func isSelected(_ chapter: Int) -> Bool {
 }
 
 /// A step that didn't pass. It's an error because Swift Testing prints errors most compactly.
-struct NotPassed: Error, CustomStringConvertible {
+struct StepFailure: Error, CustomStringConvertible {
   let description: String
 }
 
 private final class Anchor {}
 
-/// Grades each step once, and starts the next step while a test waits for its own.
+/// Grades each step once. While a test waits for its result, the next step starts in parallel.
 ///
 /// Two steps are graded at a time, but the tests still report in the chapter's order.
 actor StepResults {
   private var tasks: [String: Task<StepResult, any Error>] = [:]
 
-  func result(for step: Step, of chapter: Chapter) async throws -> StepResult {
-    let task = start(step, of: chapter)
+  func result(for step: Step, chapter: Chapter) async throws -> StepResult {
+    let task = startGrading(step, chapter: chapter)
     let next = chapter.steps.drop { $0 != step }.dropFirst().first
-    if gradesWholeChapter, let next { _ = start(next, of: chapter) }
+    if gradesWholeChapter, let next { _ = startGrading(next, chapter: chapter) }
     return try await task.value
   }
 
-  private func start(_ step: Step, of chapter: Chapter) -> Task<StepResult, any Error> {
+  private func startGrading(_ step: Step, chapter: Chapter) -> Task<StepResult, any Error> {
     if let task = tasks[step.number] { return task }
-    let runner = StepRunner.forTests(of: chapter, anchor: Anchor.self)
+    let runner = StepRunner.forTests(chapter: chapter, anchor: Anchor.self)
     let task = Task { try await runner.grade(step, of: chapter, target: .learner) }
     tasks[step.number] = task
     return task
@@ -61,15 +61,15 @@ let results = StepResults()
 /// Grades the learner's code for one step, and fails the current test unless it passes.
 func grade(_ number: String) async throws {
   let (chapter, step) = try #require(Curriculum.step(number))
-  let result = try await results.result(for: step, of: chapter)
+  let result = try await results.result(for: step, chapter: chapter)
   let message = ResultFormatter.testOutput(for: result)
   switch result.status {
   case .passed: break
   case .todo where !requiresEveryStep || result.isComplete:
     try Test.cancel(Comment(rawValue: message))
   case .todo, .failed, .crashed, .timeout:
-    let error = NotPassed(description: message)
-    // A thrown error points at the test, while a recorded one can point at the learner's code.
+    let error = StepFailure(description: message)
+    // Prefer recording an issue. Unlike a thrown error, it can point at the learner's code.
     guard let position = result.position else { throw error }
     Issue.record(error, sourceLocation: SourceLocation(position))
   }

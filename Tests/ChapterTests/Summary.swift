@@ -5,39 +5,40 @@ import SwiftSource
 import Synchronization
 import Testing
 
-/// Reports overall progress in a plain `swift test`.
+/// Reports overall progress when `swift test` runs without a filter.
 ///
-/// The test of an unimplemented step is canceled, and Swift Testing counts canceled tests as
-/// passed.
+/// Tests for unimplemented steps are canceled, and Swift Testing counts canceled tests as passed.
 @Suite struct Summary {
   @Test func `at least one step is implemented`() async throws {
     var statuses: [StepResult.Status] = []
     for chapter in Curriculum.chapters {
       for step in chapter.steps {
-        statuses.append(try await results.result(for: step, of: chapter).status)
+        statuses.append(try await results.result(for: step, chapter: chapter).status)
       }
     }
     let passed = statuses.count { $0 == .passed }
     let unimplemented = statuses.count { $0 == .todo }
     if unimplemented == statuses.count, try Curriculum.chapters.allSatisfy(hasEveryTodo) {
-      throw NotPassed(
+      throw StepFailure(
         description: "Nothing has been implemented yet. To get started, read "
           + "Chapters/01-Tasks/README.md and run `swift run workbook check 1.1`.")
     }
+    let failed = statuses.count - passed - unimplemented
     printAtExit(
-      "\(passed) of \(statuses.count) steps passed, \(statuses.count - passed - unimplemented) failed, "
+      "\(passed) of \(statuses.count) steps passed, \(failed) failed, "
         + "and \(unimplemented) \(unimplemented == 1 ? "is" : "are") not implemented yet.")
   }
 
-  /// Returns whether no `todo` has been replaced.
+  /// Returns whether the chapter still has all of its `todo` calls.
   ///
-  /// Results can't tell, because a step counts as unimplemented while it depends on one that is.
+  /// A `todo` status isn't enough to tell, because an implemented step also gets that status if it
+  /// depends on an unimplemented step.
   private func hasEveryTodo(_ chapter: Chapter) throws -> Bool {
-    func text(_ path: String) throws -> String {
+    func readFile(_ path: String) throws -> String {
       try String(contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
     }
-    let todos = try text(chapter.statePath).components(separatedBy: "todo(\"").count - 1
-    return try todos >= MarkedSource(text(chapter.solutionPath)).regions.count
+    let todoCount = try readFile(chapter.statePath).components(separatedBy: "todo(\"").count - 1
+    return try todoCount >= MarkedSource(readFile(chapter.solutionPath)).regions.count
   }
 }
 

@@ -60,20 +60,20 @@ import Testing
     defer { try? FileManager.default.removeItem(at: folder) }
     var plan = LocalCluster.Plan(
       chapter: try #require(Curriculum.chapter(4)), target: .solution,
-      servers: 5, folder: folder, root: StepRunner.root())
+      serverCount: 5, folder: folder, root: StepRunner.root())
     plan.startTimeout = .seconds(600)
-    let cluster = try LocalCluster(plan, runner: Anchor.runner)
+    let cluster = try LocalCluster(plan, runner: BuildProducts.runner)
     let session = ClusterSession(cluster: cluster, style: .plain)
     let driver = try LivePageDriver(.cluster, Self.script) { await session.handle($0) }
     let monitor = ClusterMonitor(cluster, page: driver.page)
-    let seen = try await cluster.run {
+    let notes = try await cluster.run {
       monitor.start()
       return try await driver.run()
     }
     monitor.stop()
     driver.page.stop()
     #expect(
-      seen == [
+      notes == [
         "saw a leader", "saw the leader down", "saw a new leader", "saw a selection hint",
         "saw the write",
         "saw the store", "saw committed cells", "saw the value", "saw all five", "saw a partition",
@@ -84,11 +84,11 @@ import Testing
 }
 
 /// Locates the build products.
-final class Anchor {
+final class BuildProducts {
   static let runner = runner(ofChapter: "4")
 
   static func runner(ofChapter number: Substring) -> URL {
     let chapter = Int(number).flatMap(Curriculum.chapter) ?? Curriculum.chapters[0]
-    return StepRunner.forTests(of: chapter, anchor: Anchor.self).runner
+    return StepRunner.forTests(chapter: chapter, anchor: BuildProducts.self).executableURL
   }
 }

@@ -8,7 +8,8 @@ import Testing
 
 /// Tests the run that opens chapter 5, in which an acknowledged write is lost.
 @Suite(.concurrent) struct LostWriteTests {
-  /// Narrates a three-server run in which one of the two servers that have a write loses power.
+  /// Narrates a run in which two of three servers store a write, and then one of the two loses
+  /// power.
   private func narration(persisting: Bool) throws -> [String] {
     var options = ClusterOptions()
     options.persistsBeforeSending = persisting
@@ -29,7 +30,7 @@ import Testing
     return ClusterNarrator.lines(try run.outcome().events)
   }
 
-  @Test func `the chapter's opening matches a run without persistence`() throws {
+  @Test func `the chapter's opening example matches a run without persistence`() throws {
     let path = StepRunner.root().appendingPathComponent("Chapters/05-Disks/README.md")
     let text = try String(contentsOf: path, encoding: .utf8)
     let opening = text.components(separatedBy: "```")[1].split(separator: "\n").map(String.init)

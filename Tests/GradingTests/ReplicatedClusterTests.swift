@@ -11,8 +11,8 @@ import Testing
 @testable import RaftTesting
 @testable import Tracing
 
-/// Runs chapter 4's scenarios on servers that differ from the reference solution: they send only on
-/// heartbeats, and backtrack one entry at a time.
+/// Runs chapter 4's scenarios on servers that differ from the reference solution: they send entries
+/// only with heartbeats, and backtrack one entry at a time.
 @Suite(.concurrent) struct ReplicatedClusterTests {
   private func run(
     _ scenario: ReplicationScenario, servers: Int, seed: UInt64
@@ -22,10 +22,10 @@ import Testing
   }
 
   @Test(arguments: ReplicationScenario.allCases)
-  func `a correct server passes every scenario at every size`(
+  func `a correct server passes every scenario at every cluster size`(
     _ scenario: ReplicationScenario
   ) throws {
-    for servers in scenario.sizes {
+    for servers in scenario.clusterSizes {
       for seed in 1...2 as ClosedRange<UInt64> {
         try run(scenario, servers: servers, seed: seed).grade()
       }
@@ -34,12 +34,12 @@ import Testing
 
   @Test func `tracing doesn't change a run`() throws {
     for seed in 1...5 as ClosedRange<UInt64> {
-      let random = run(.random, servers: 3, seed: seed)
+      let randomRun = run(.random, servers: 3, seed: seed)
       let (traced, untraced) = (
-        try random.execute(tracing: true), try random.execute(tracing: false)
+        try randomRun.execute(tracing: true), try randomRun.execute(tracing: false)
       )
-      #expect(traced.outcome.steps == untraced.outcome.steps)
-      #expect(traced.outcome.logs == untraced.outcome.logs)
+      #expect(traced.outcome.stepCount == untraced.outcome.stepCount)
+      #expect(traced.outcome.finalLogs == untraced.outcome.finalLogs)
       #expect(traced.remarks == untraced.remarks)
     }
   }
@@ -56,17 +56,17 @@ import Testing
 
   @Test func `the replay command identifies the run`() {
     #expect(
-      run(.random, servers: 4, seed: 7).command
+      run(.random, servers: 4, seed: 7).replayCommand
         == "swift run workbook simulate 4 --servers 4 --seed 7 --faults random")
     #expect(
-      run(.none, servers: 1, seed: 2).command
+      run(.none, servers: 1, seed: 2).replayCommand
         == "swift run workbook simulate 4 --servers 1 --seed 2")
   }
 
-  @Test func `a cluster without a quorum is reported as electing no leader`() throws {
+  @Test func `a cluster without a quorum fails because no leader is elected`() throws {
     let violation = try #require(
       try runWithoutQuorum().violation, "two of three servers were down")
-    #expect(violation.rule == .elects)
+    #expect(violation.rule == .electsLeader)
     #expect(violation.summary.hasPrefix("The servers still hadn't agreed on a leader "))
     #expect(violation.facts.map(\.label) == ["S1", "S2", "S3"])
   }
@@ -83,10 +83,10 @@ import Testing
     #expect(result.violation == nil)
   }
 
-  @Test func `extra runs cycle through every size, each with its own seed`() throws {
+  @Test func `extra runs cycle through the cluster sizes and use distinct seeds`() throws {
     let runs = Mutex<[String]>([])
-    let checks = LostTermScenario.extraRuns(5, of: [(.none, servers: 3...4)])
-    #expect(LostTermScenario.extraRuns(0, of: [(.none, servers: 3...4)]).isEmpty)
+    let checks = LostTermScenario.extraRuns(5, matrix: [(.none, servers: 3...4)])
+    #expect(LostTermScenario.extraRuns(0, matrix: [(.none, servers: 3...4)]).isEmpty)
     #expect(checks.count == 1)
     let record: @Sendable (String) -> Void = { text in runs.withLock { $0.append(text) } }
     try LostTermScenario.$onConfigure.withValue(record) {
@@ -95,15 +95,15 @@ import Testing
     #expect(runs.withLock { $0 } == ["4, 1", "3, 2", "4, 3", "3, 4", "4, 5"])
   }
 
-  @Test func `a violation includes the end of its diagram and the full trace`() throws {
+  @Test func `a violation includes the full trace and the last rows of the diagram`() throws {
     let members = Array(repeating: ModelNode.self, count: 3)
-    let found = #expect(throws: ShrinkableViolation.self) {
+    let error = #expect(throws: ShrinkableViolation.self) {
       try ScenarioRun(NoQuorumScenario.none, members: members, seed: 1).grade()
     }
-    let violation = try #require(found?.violation)
-    let last = try #require(violation.recording?.events.last)
-    #expect(last.kind == .failed && last.detail == "4.10.elects")
-    #expect(last.sentence == violation.summary)
+    let violation = try #require(error?.violation)
+    let lastEvent = try #require(violation.recording?.events.last)
+    #expect(lastEvent.kind == .failed && lastEvent.detail == "4.10.elects")
+    #expect(lastEvent.text == violation.summary)
     let lines = try #require(violation.diagram).lines(width: 80)
     #expect(lines.count == 12)
     #expect(lines[0].hasSuffix(" earlier rows") && lines[1].hasSuffix("S3"))
@@ -116,7 +116,8 @@ import Testing
 
   @Test func `each chapter lists its scenarios`() {
     #expect(
-      Curriculum.chapters(with: .ownServer).listDescription == "chapters 3, 4, 5, 8, 9 and 10")
+      Curriculum.chapters(with: .learnerImplementsServer).listDescription
+        == "chapters 3, 4, 5, 8, 9 and 10")
     #expect(
       Curriculum.chapters(with: .cluster).listDescription == "chapters 3, 4, 5, 7, 8, 9 and 10")
     #expect(Curriculum.chapters[1].scenarios.isEmpty)
@@ -144,7 +145,7 @@ private enum LostTermScenario: String, ClusterScenario, ClusterGrader {
 
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     let leader = try await harness.waitForLeader("after the cluster started")
-    let follower = harness.others(than: leader)[0]
+    let follower = harness.otherServers(excluding: leader)[0]
     harness.cluster.apply(.isolate(follower))
     await harness.cluster.run(for: .seconds(1))
     harness.cluster.apply(.crash(follower))

@@ -15,14 +15,14 @@ import Testing
     #expect(!checks.isEmpty)
     for check in checks {
       do { try check.run() } catch {
-        return error as? RuleViolation ?? RuleViolation(interrupting: check.rule, "\(error)")
+        return error as? RuleViolation ?? RuleViolation(interruptedRule: check.rule, "\(error)")
       }
     }
     return nil
   }
 
   private func firstViolation<Variant: ModelVariant>(
-    _: Variant.Type, on steps: ClosedRange<Int> = 1...5
+    _: Variant.Type, steps: ClosedRange<Int> = 1...5
   )
     -> RuleViolation?
   {
@@ -47,14 +47,14 @@ import Testing
   }
 
   @Test func `correct variants are accepted`() {
-    #expect(firstViolation(RestartsTimerOnHigherTerm.self, on: 1...1) == nil)
-    #expect(firstViolation(LetsTimersRun.self, on: 1...1) == nil)
-    #expect(firstViolation(SticksWithLeader.self, on: 2...2) == nil)
-    #expect(firstViolation(DropsStaleReplies.self, on: 5...5) == nil)
+    #expect(firstViolation(RestartsTimerOnHigherTerm.self, steps: 1...1) == nil)
+    #expect(firstViolation(KeepsElectionTimerRunning.self, steps: 1...1) == nil)
+    #expect(firstViolation(UsesLeaderStickiness.self, steps: 2...2) == nil)
+    #expect(firstViolation(DropsStaleReplies.self, steps: 5...5) == nil)
   }
 
-  @Test func `a violation shows the state, the request and the reply`() {
-    let violation = firstViolation(VotesTwice.self, on: 2...2)
+  @Test func `a violation shows the state, the request, and the reply`() {
+    let violation = firstViolation(VotesTwice.self, steps: 2...2)
     #expect(violation?.rule.id == "3.2.one-vote-per-term")
     #expect(violation?.summary == "S1 voted twice in term 2: first for itself, then for S2.")
     #expect(
@@ -66,21 +66,21 @@ import Testing
       violation?.mismatch == Mismatch(expected: "voteGranted false", actual: "voteGranted true"))
   }
 
-  @Test func `a bug in hidden state is found with a short history`() {
-    let violation = firstViolation(CountsOldVotes.self, on: 5...5)
+  @Test func `a bug in private state is reported with a short event sequence`() {
+    let violation = firstViolation(CountsOldVotes.self, steps: 5...5)
     #expect(violation?.rule.id == "3.5.majority")
     let calls = violation?.facts.filter { $0.label == "then" } ?? []
     #expect((1...5).contains(calls.count))
   }
 
   @Test func `a bug is attributed to the step that owns the rule`() {
-    #expect(firstViolation(KeepsItsTerm.self, on: 1...1) == nil)
-    #expect(firstViolation(KeepsItsTerm.self, on: 4...5)?.rule.id == "3.4.next-term")
-    // This bug only shows in a leader, and it takes later steps to elect one.
-    #expect(firstViolation(KeepsLeading.self)?.rule.id == "3.1.steps-down")
+    #expect(firstViolation(SkipsTermIncrement.self, steps: 1...1) == nil)
+    #expect(firstViolation(SkipsTermIncrement.self, steps: 4...5)?.rule.id == "3.4.next-term")
+    // This bug appears only in a leader, and electing a leader requires later steps.
+    #expect(firstViolation(NeverStepsDown.self)?.rule.id == "3.1.steps-down")
   }
 
-  @Test func `a server that's correct only as S1 is caught under another ID`() {
+  @Test func `hard-coding S1 is caught by running the server with another ID`() {
     let violation = firstViolation(CountsOwnVoteAsS1.self)
     #expect(violation?.rule.id == "3.4.votes-for-itself")
     #expect(
@@ -91,7 +91,7 @@ import Testing
     #expect(violation?.mismatch == Mismatch(expected: "votes S2", actual: "votes S1"))
   }
 
-  @Test func `a path shrinks to the events that matter`() async throws {
+  @Test func `shrinking a failing event sequence removes irrelevant events`() async throws {
     let runner = HandlerRunner(
       specification: ElectionRules<VariantNode<VotesTwice>>.specification, step: 2)
     let path = EventPath(
@@ -100,9 +100,9 @@ import Testing
         .observe(1), .appendEntries(leader: 1, term: 2), .electionTimeout, .requestVote(0, in: 4),
         .observe(3), .requestVote(1, in: 4),
       ])
-    let found = try #require(await runner.run(path))
-    let shortest = await runner.shrink(found)
-    #expect(found.path.events.count == 6)
+    let failure = try #require(await runner.run(path))
+    let shortest = await runner.shrink(failure)
+    #expect(failure.path.events.count == 6)
     #expect(
       shortest.path
         == EventPath(
@@ -110,7 +110,7 @@ import Testing
     )
   }
 
-  @Test func `a log is shown as its terms, abbreviated if it's long`() {
+  @Test func `a log's description lists its terms and abbreviates a long log`() {
     func log(_ count: Int) -> Log {
       Log(Array(repeating: LogEntry(term: 1, command: "x"), count: count))
     }
@@ -143,14 +143,14 @@ import Testing
     #expect(await canHappen(message, servers: 2, after: [.requestVote(0, in: 1)]))
   }
 
-  @Test func `a vote requires a request and a server that hasn't voted yet`() async {
+  @Test func `a peer grants a vote only if it was asked and hasn't already voted`() async {
     let vote = HandlerEvent.voteReply(0, in: 1, .granted)
     #expect(await !canHappen(vote, servers: 3))
     #expect(await canHappen(vote, servers: 3, after: [.electionTimeout]))
     #expect(await !canHappen(vote, servers: 3, after: [.electionTimeout, .requestVote(0, in: 1)]))
   }
 
-  @Test func `a path can be relocated to another server`() async {
+  @Test func `an event sequence can be replayed with a different server ID`() async {
     let path = EventPath(
       start: InitialState(servers: 3), events: [.requestVote(0, in: 1), .requestVote(1, in: 2)])
     let runner = HandlerRunner(specification: ElectionRules<ModelNode>.specification, step: 5)
@@ -158,8 +158,8 @@ import Testing
       await runner.execute(path).transitions[0].call.narration
         == "S2 asked for its vote in term 1")
     #expect(
-      await runner.execute(path.relocated(to: 3)).transitions.map { $0.call.narration }
-        == ["S1 asked for its vote in term 1", "S2 asked for S3's vote in term 2"])
+      await runner.execute(path.withServerID(3)).transitions.map { $0.call.narration }
+        == ["S1 asked for its vote in term 1", "S2 asked for its vote in term 2"])
   }
 
   @Test func `the logs for Figures 7 and 8 match the paper`() {
@@ -171,7 +171,7 @@ import Testing
       ])
     for follower in followers {
       var cluster = follower.cluster
-      let wins = cluster.elect(2, in: 8, asking: [3, 4, 5])
+      let wins = cluster.elect(2, term: 8, voters: [3, 4, 5])
       #expect(wins)
       #expect(cluster[2].log.shortDescription == "[1 1 1 4 4 5 5 6 6 6]")
     }

@@ -10,7 +10,7 @@ import Testing
 @testable import RaftTesting
 @testable import Tracing
 
-/// A failing run is reported with as few faults and messages as the shrinker can manage.
+/// Tests that the shrinker reduces a failing run to as few faults and messages as it can.
 @Suite(.concurrent) struct ShrinkerTests {
   private var run: ScenarioRun<FragileScenario> {
     let members = Array(repeating: ModelNode.self, count: 3)
@@ -18,19 +18,19 @@ import Testing
   }
 
   private func smallest() -> ScenarioRun<FragileScenario> {
-    var shrinker = Shrinker(of: run, violating: .returns)
-    return shrinker.smallest()
+    var shrinker = Shrinker(run: run, rule: .converges)
+    return shrinker.smallestRun()
   }
 
   @Test func `irrelevant faults are removed`() throws {
     let smallest = smallest()
     #expect(smallest.selection?.numbers == [4])
-    // This is a liveness rule, and dropping messages could make it fail by itself.
+    // Don't drop messages, because that alone could violate a liveness rule like this one.
     #expect(smallest.dropped.numbers.isEmpty)
-    #expect(try run.execute(tracing: false).violation?.rule == .returns)
-    #expect(try smallest.execute(tracing: false).violation?.rule == .returns)
+    #expect(try run.execute(tracing: false).violation?.rule == .converges)
+    #expect(try smallest.execute(tracing: false).violation?.rule == .converges)
     #expect(smallest.setupDescription == "3 servers, faults: random (1 kept)")
-    #expect(smallest.command.hasSuffix(" --keep \(smallest.selection?.seed ?? 0):4"))
+    #expect(smallest.replayCommand.hasSuffix(" --keep \(smallest.selection?.seed ?? 0):4"))
   }
 
   @Test func `shrinking is deterministic`() {
@@ -38,42 +38,43 @@ import Testing
     #expect(first.seed == second.seed && first.selection == second.selection)
   }
 
-  /// Many elections among servers that count votes from earlier terms.
+  /// A run with many elections, on servers that count votes from earlier terms.
   private var unsafeRun: ScenarioRun<ElectionScenario> {
     let members = Array(repeating: VariantNode<CountsOldVotes>.self, count: 4)
     return ScenarioRun(.manyElections, members: members, seed: 2)
   }
 
   @Test func `messages are dropped if that shortens the run`() throws {
-    var shrinker = Shrinker(of: unsafeRun, violating: .waits)
-    let smallest = shrinker.smallest()
+    var shrinker = Shrinker(run: unsafeRun, rule: .requiresQuorum)
+    let smallest = shrinker.smallestRun()
     var withoutDrops = smallest
     withoutDrops.dropped = DroppedMessages()
     let (shrunk, original) = (
       try smallest.execute(tracing: true), try withoutDrops.execute(tracing: true)
     )
-    #expect(shrunk.violation?.rule == .waits && original.violation?.rule == .waits)
-    let lost = smallest.dropped.numbers.count
-    #expect(lost > 0)
     #expect(
-      shrunk.outcome.liveness.messageCount + 5 * lost < original.outcome.liveness.messageCount)
+      shrunk.violation?.rule == .requiresQuorum && original.violation?.rule == .requiresQuorum)
+    let dropCount = smallest.dropped.numbers.count
+    #expect(dropCount > 0)
+    #expect(
+      shrunk.outcome.liveness.messageCount + 5 * dropCount < original.outcome.liveness.messageCount)
     let dropped = shrunk.outcome.events.filter { $0.detail == "dropped" }.compactMap(\.number)
     #expect(Set(dropped) == smallest.dropped.numbers)
     #expect(
       smallest.setupDescription.hasSuffix(
-        lost == 1 ? ", 1 message dropped" : ", \(lost) messages dropped"))
-    #expect(smallest.command.hasSuffix(" --faults many-elections --lose \(smallest.dropped)"))
+        dropCount == 1 ? ", 1 message dropped" : ", \(dropCount) messages dropped"))
+    #expect(smallest.replayCommand.hasSuffix(" --faults many-elections --lose \(smallest.dropped)"))
   }
 
   @Test func `the same messages are dropped every time`() {
     let runs = (1...2).map { _ in
-      var shrinker = Shrinker(of: unsafeRun, violating: .waits)
-      return shrinker.smallest()
+      var shrinker = Shrinker(run: unsafeRun, rule: .requiresQuorum)
+      return shrinker.smallestRun()
     }
     #expect(runs[0].seed == runs[1].seed && runs[0].dropped == runs[1].dropped)
   }
 
-  @Test func `dropped messages parse from the command line`() {
+  @Test func `a list of dropped messages is parsed from the command line`() {
     #expect(DroppedMessages("9")?.numbers == [9])
     #expect(DroppedMessages("14,9,12-13")?.description == "9,12-14")
     #expect(DroppedMessages("3,4")?.description == "3-4")
@@ -83,12 +84,12 @@ import Testing
   }
 
   @Test func `a run that doesn't violate the rule is left unchanged`() {
-    var shrinker = Shrinker(of: run, violating: .waits)
-    let smallest = shrinker.smallest()
+    var shrinker = Shrinker(run: run, rule: .requiresQuorum)
+    let smallest = shrinker.smallestRun()
     #expect(smallest.seed == 9 && smallest.selection == nil)
   }
 
-  @Test func `a fault selection parses from the command line`() {
+  @Test func `a fault selection is parsed from the command line`() {
     #expect(FaultSelection("7:2,5")?.description == "7:2,5")
     #expect(FaultSelection("7:5,2")?.description == "7:2,5")
     #expect(FaultSelection("7:none")?.description == "7:none")
@@ -97,11 +98,11 @@ import Testing
     }
   }
 
-  @Test func `the end of a plan is always kept`() {
+  @Test func `a plan's final fault is always kept`() {
     let plan = FragileScenario.random.faultPlan(servers: 3, seed: 1)
-    let kept = FaultSelection(seed: 1, []).applied(to: plan)
-    #expect(kept.faults == [FaultPlan.ScheduledFault(.seconds(2), .heal)])
-    #expect(kept.end == plan.end)
+    let reducedPlan = FaultSelection(seed: 1, []).applied(to: plan)
+    #expect(reducedPlan.faults == [FaultPlan.ScheduledFault(.seconds(2), .heal)])
+    #expect(reducedPlan.endTime == plan.endTime)
   }
 }
 
@@ -124,7 +125,7 @@ private enum FragileScenario: String, ClusterScenario {
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     harness.cluster.schedule(plan)
     let isDown = await harness.cluster.wait(atMost: .seconds(1)) { $0.state(of: 2) == nil }
-    if isDown { throw Rule.returns.violation("S2 crashed.", expected: "running", actual: "down") }
+    if isDown { throw Rule.converges.violation("S2 crashed.", expected: "running", actual: "down") }
     return []
   }
 }

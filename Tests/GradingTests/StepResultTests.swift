@@ -14,71 +14,72 @@ import Testing
   let file = "Chapters/01-Tasks/State.swift"
 
   func makeResult(
-    _ lines: [ReportLine], text: String = "", end: ProcessExit = .exited(0),
+    _ lines: [ReportLine], output: String = "", exitStatus: ProcessExit = .exited(0),
     source: SourceFile? = nil
   ) -> StepResult {
-    FinishedProcess(report: lines, output: text, exitStatus: end)
+    FinishedProcess(report: lines, output: output, exitStatus: exitStatus)
       .result(for: step, file: file, source: source ?? self.source)
   }
 
-  var checking: ReportLine { .checking(rule, call: "first()") }
+  var checkingLine: ReportLine { .checking(rule, call: "first()") }
 
   private func makeViolation() -> RuleViolation {
     RuleViolation(rule, "It failed.", expected: "1", actual: "2")
   }
 
   @Test func `a passing step reports its coverage and its output`() {
-    let passed = makeResult([checking, .coverage("with 3 faults"), .passed(peakMemory: 7)])
+    let passed = makeResult([checkingLine, .coverage("with 3 faults"), .passed(peakMemory: 7)])
     #expect(
       passed == StepResult(step: step, status: .passed, coverage: ["with 3 faults"], peakMemory: 7))
     #expect(ResultFormatter.lines(for: passed) == ["  ✓ 9.1  A step, with 3 faults"])
-    let printing = makeResult([.passed(peakMemory: 7)], text: "hello\n")
-    #expect(ResultFormatter.lines(for: printing).last == "           hello")
+    let resultWithOutput = makeResult([.passed(peakMemory: 7)], output: "hello\n")
+    #expect(ResultFormatter.lines(for: resultWithOutput).last == "           hello")
   }
 
-  @Test func `a missing or broken later step doesn't count against this one`() {
-    let later = ReportLine.unimplemented(
+  @Test func `a step doesn't fail because a later step is missing or broken`() {
+    let laterStep = ReportLine.unimplemented(
       heading: "9.4 Later", path: "/anywhere/Chapters/01-Tasks/State.swift", line: 7)
-    let soFar = makeResult([checking, .preparing, later])
-    #expect(soFar.status == .passed)
+    let partialResult = makeResult([checkingLine, .preparing, laterStep])
+    #expect(partialResult.status == .passed)
     #expect(
-      ResultFormatter.lines(for: soFar) == [
+      ResultFormatter.lines(for: partialResult) == [
         "  ✓ 9.1  A step, so far (the remaining checks need 9.4)"
       ]
     )
-    #expect(makeResult([checking, .preparing], end: .signaled(4)).status == .passed)
-    #expect(makeResult([.preparing, checking], end: .signaled(4)).status == .crashed)
+    #expect(makeResult([checkingLine, .preparing], exitStatus: .signaled(4)).status == .passed)
+    #expect(makeResult([.preparing, checkingLine], exitStatus: .signaled(4)).status == .crashed)
   }
 
   @Test func `an unimplemented step points to its todo`() {
     let unimplemented = ReportLine.unimplemented(
       heading: "9.1 A step", path: "/anywhere/Chapters/01-Tasks/State.swift", line: 7)
-    let result = makeResult([checking, unimplemented])
+    let result = makeResult([checkingLine, unimplemented])
     #expect(result.status == .todo && !result.isBlockedByAnotherStep)
     #expect(result.position == SourcePosition(file: file, line: 7))
   }
 
-  @Test func `a step that a check reports as unimplemented points to its function`() {
+  @Test func `an unimplemented step without a line number points to its function`() {
     let unimplemented = ReportLine.unimplemented(heading: "9.1 A step", path: file, line: 0)
-    #expect(makeResult([checking, unimplemented]).position == SourcePosition(file: file, line: 2))
+    #expect(
+      makeResult([checkingLine, unimplemented]).position == SourcePosition(file: file, line: 2))
   }
 
   @Test func `a violation points to the step's function`() {
     let violation = makeViolation()
-    let result = makeResult([checking, .failed(violation)], text: "hello\n")
+    let result = makeResult([checkingLine, .failed(violation)], output: "hello\n")
     #expect(result.status == .failed)
     #expect(result.violation == violation)
     #expect(result.position == SourcePosition(file: file, line: 2))
-    #expect(result.printed == ["hello"])
+    #expect(result.printedLines == ["hello"])
   }
 
   @Test func `a deadlock points to the function's only suspension point`() {
-    let result = makeResult([checking, .deadlocked(makeViolation())])
+    let result = makeResult([checkingLine, .deadlocked(makeViolation())])
     #expect(result.status == .timeout)
     #expect(result.position == SourcePosition(file: file, line: 3))
   }
 
-  @Test func `the position is that of the called or suspected function`() {
+  @Test func `a violation points to the suspected function, or else to the called function`() {
     let source = SourceFile(
       """
       actor State {
@@ -121,30 +122,31 @@ import Testing
       try String(contentsOf: root.appendingPathComponent(chapter.solutionPath), encoding: .utf8))
     let line = try #require(source.line(of: function))
     let owningStep = try #require(chapter.steps.first { $0.number == step })
-    #expect(source.line(of: owningStep, calling: [function]) == line)
+    #expect(source.line(of: owningStep, calls: [function]) == line)
     #expect(source.line(of: owningStep) != line)
   }
 
   @Test func `a forbidden call is reported instead of its consequences`() {
-    let exiting = SourceFile("actor State {\n  func first() {\n    exit(0)\n  }\n}")
-    let result = makeResult([checking], end: .exited(0), source: exiting)
+    let sourceWithExit = SourceFile("actor State {\n  func first() {\n    exit(0)\n  }\n}")
+    let result = makeResult([checkingLine], exitStatus: .exited(0), source: sourceWithExit)
     #expect(result.status == .failed)
     #expect(result.position == SourcePosition(file: file, line: 3))
     #expect(result.violation?.rule.id == "isolation.ending")
     #expect(result.violation?.summary == "Line 3 uses exit, which isn't allowed in this workbook.")
-    // It's reported even if every check passed, but not if the step is unimplemented.
-    #expect(makeResult([checking, .passed(peakMemory: 7)], source: exiting).status == .failed)
+    // The call is reported even if every check passed, but not if the step is unimplemented.
+    #expect(
+      makeResult([checkingLine, .passed(peakMemory: 7)], source: sourceWithExit).status == .failed)
     let unimplemented = ReportLine.unimplemented(heading: "9.1 A step", path: "x", line: 1)
-    #expect(makeResult([checking, unimplemented], source: exiting).status == .todo)
+    #expect(makeResult([checkingLine, unimplemented], source: sourceWithExit).status == .todo)
   }
 
-  @Test func `a forbidden call in another of the chapter's files is reported there`() {
-    let other = SourceFile("extension State {\n  func second() { usleep(1) }\n}")
+  @Test func `a forbidden call in another file is reported with that file's path`() {
+    let otherFile = SourceFile("extension State {\n  func second() { usleep(1) }\n}")
     let process = FinishedProcess(
-      report: [checking, .passed(peakMemory: 7)], output: "", exitStatus: .exited(0))
+      report: [checkingLine, .passed(peakMemory: 7)], output: "", exitStatus: .exited(0))
     let result = process.result(
       for: Step("9.1", "A step", ["first"]), file: file, source: SourceFile(""),
-      otherFiles: [("Chapters/09/Other.swift", other)])
+      otherFiles: [("Chapters/09/Other.swift", otherFile)])
     #expect(result.status == .failed)
     #expect(result.position == SourcePosition(file: "Chapters/09/Other.swift", line: 2))
   }
@@ -152,46 +154,47 @@ import Testing
   @Test func `a step that hasn't been started isn't reported as failing`() {
     let violation = makeViolation()
     let process = FinishedProcess(
-      report: [checking, .failed(violation)], output: "", exitStatus: .exited(0))
+      report: [checkingLine, .failed(violation)], output: "", exitStatus: .exited(0))
     func result(_ source: String, _ step: Step) -> StepResult {
-      let earlier = [Step("9.1", "A step", ["first", "second"])]
+      let earlierSteps = [Step("9.1", "A step", ["first", "second"])]
       return process.result(
-        for: step, file: file, source: SourceFile(source), prerequisites: earlier)
+        for: step, file: file, source: SourceFile(source), prerequisites: earlierSteps)
     }
     let step = Step("9.1", "A step", ["first", "second"])
-    let optional = Step("9.1", "A step", ["first", "second"], isOptional: true)
-    let cluster = Step("9.2", "The cluster", [])
-    let none = "func first() { todo(\"9.1 A step\") }\nfunc second() { todo(\"9.1 A step\") }"
-    let half = "func first() { todo(\"9.1 A step\") }\nfunc second() { return 1 }"
-    #expect(result(none, step).status == .todo)
-    #expect(result(half, step).status == .failed)
+    let optionalStep = Step("9.1", "A step", ["first", "second"], isOptional: true)
+    let clusterStep = Step("9.2", "The cluster", [])
+    let unstartedSource =
+      "func first() { todo(\"9.1 A step\") }\nfunc second() { todo(\"9.1 A step\") }"
+    let partialSource = "func first() { todo(\"9.1 A step\") }\nfunc second() { return 1 }"
+    #expect(result(unstartedSource, step).status == .todo)
+    #expect(result(partialSource, step).status == .failed)
     #expect(result("", step).status == .failed)
-    #expect(result(none, optional).status == .todo)
-    #expect(result(half, optional).status == .failed)
-    #expect(result("", optional).status == .todo)
+    #expect(result(unstartedSource, optionalStep).status == .todo)
+    #expect(result(partialSource, optionalStep).status == .failed)
+    #expect(result("", optionalStep).status == .todo)
     // A step with no functions of its own is blocked by the steps it depends on.
-    #expect(result(none, cluster).isBlockedByAnotherStep)
-    #expect(result(none, cluster).position == SourcePosition(file: file, line: 1))
-    #expect(result(half, cluster).status == .failed)
+    #expect(result(unstartedSource, clusterStep).isBlockedByAnotherStep)
+    #expect(result(unstartedSource, clusterStep).position == SourcePosition(file: file, line: 1))
+    #expect(result(partialSource, clusterStep).status == .failed)
   }
 
-  @Test func `an optional step with renamed functions is found by its message field`() {
+  @Test func `an optional step counts as started if the code uses the RPC field that it adds`() {
     let violation = makeViolation()
     let process = FinishedProcess(
-      report: [checking, .failed(violation)], output: "", exitStatus: .exited(0))
-    let step = Step("9.1", "A step", ["hint", "goBack"], isOptional: true, field: "hint")
+      report: [checkingLine, .failed(violation)], output: "", exitStatus: .exited(0))
+    let step = Step("9.1", "A step", ["hint", "goBack"], isOptional: true, fallbackField: "hint")
     func result(_ source: String) -> StepResult {
       process.result(for: step, file: file, source: SourceFile(source))
     }
     for use in ["return Reply(success: false, hint: place(of: index))", "next = reply.hint ?? 1"] {
-      let found = result("func receive() {\n  \(use)\n}")
-      #expect(found.status == .failed)
-      #expect(found.violation == violation)
-      #expect(found.position == SourcePosition(file: file, line: 2))
+      let stepResult = result("func receive() {\n  \(use)\n}")
+      #expect(stepResult.status == .failed)
+      #expect(stepResult.violation == violation)
+      #expect(stepResult.position == SourcePosition(file: file, line: 2))
     }
-    // A learner's own variable, a comment, a string and the skeleton's parameter don't count.
-    for other in ["let hint = 3", "let hint: Int = 3", "// reply.hint", "\"reply.hint\""] {
-      #expect(result("func receive() {\n  \(other)\n}").status == .todo)
+    // A learner's own variable, a comment, a string, and the skeleton's parameter don't count.
+    for unrelatedCode in ["let hint = 3", "let hint: Int = 3", "// reply.hint", "\"reply.hint\""] {
+      #expect(result("func receive() {\n  \(unrelatedCode)\n}").status == .todo)
     }
     let skeleton = "func goBack(to hint: Int?) -> Int { todo(\"9.1 A step\") }"
     #expect(result(skeleton).status == .todo)

@@ -15,14 +15,14 @@ struct ChangesMembership: ModelVariant {
 
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
     guard let servers = command.servers else { return server.propose(command) }
-    // An earlier leader's change is in doubt until an entry from this term commits.
+    // Until an entry from this term is committed, an earlier leader's change might be pending.
     guard server.log.term(at: server.report.commitIndex) == server.term else {
       return .refused(leader: server.report.leader)
     }
     return server.proposeConfiguration(servers)
   }
 
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     if let servers = server.log.servers { server.useConfiguration(servers) }
   }
 }
@@ -33,8 +33,8 @@ struct ChangesMembershipTooSoon: ModelVariant {
   func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
     command.servers.map { server.proposeConfiguration($0) } ?? server.propose(command)
   }
-  func afterHandler(on server: inout ModelServer, since before: ServerReport) {
-    ChangesMembership().afterHandler(on: &server, since: before)
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
+    ChangesMembership().afterHandler(on: &server, stateBefore: before)
   }
 }
 

@@ -14,7 +14,7 @@ import Testing
     let history = Mutex(ClientHistory())
     let run = ClusterRun(modelNodes(count), seed: seed, plan: plan, duration: .zero)
     let outcome = try run.outcome { cluster in
-      let clients = ClientPool(of: cluster, load, seed: seed)
+      let clients = ClientPool(cluster: cluster, workload: load, seed: seed)
       await cluster.run(for: .seconds(seconds))
       await clients.stop()
       await clients.readAllKeys()
@@ -49,18 +49,21 @@ import Testing
     #expect(counts.unknown > 20)
   }
 
-  @Test func `operations fail without a quorum, and each client runs one at a time`() throws {
+  @Test func `operations fail without a quorum, and each client runs one operation at a time`()
+    throws
+  {
     let plan = FaultPlan([(.zero, .crash(2)), (.zero, .crash(3))])
     let history = try history(3, seed: 2, plan: plan)
     #expect(history.operations.allSatisfy { $0.ending == .failed })
     for client in 1...3 {
-      let own = history.operations.filter { $0.client == client }
-      #expect(own.count > 1)
-      #expect(zip(own, own.dropFirst()).allSatisfy { $0.returned <= $1.called })
+      let clientOperations = history.operations.filter { $0.client == client }
+      #expect(clientOperations.count > 1)
+      #expect(
+        zip(clientOperations, clientOperations.dropFirst()).allSatisfy { $0.returned <= $1.called })
     }
   }
 
-  @Test func `each value is written once`() throws {
+  @Test func `clients never write the same value twice`() throws {
     let history = try history(5, seed: 9, plan: .seeded(9, servers: 5, until: .seconds(3)))
     let values = history.operations.compactMap { operation -> String? in
       switch operation.operation {

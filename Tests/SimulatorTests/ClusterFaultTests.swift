@@ -23,66 +23,66 @@ import Tracing
   }
 
   /// Waits until the servers agree on a leader.
-  @Sendable private static func leader(_ cluster: Cluster) async throws -> ServerID {
-    let agrees = await cluster.wait(atMost: electionTimeLimit) { $0.liveness.agreement != nil }
-    #expect(agrees)
+  @Sendable private static func waitForLeader(_ cluster: Cluster) async throws -> ServerID {
+    let hasAgreed = await cluster.wait(atMost: electionTimeLimit) { $0.liveness.agreement != nil }
+    #expect(hasAgreed)
     return try #require(cluster.liveness.agreement?.leader)
   }
 
   @Test(arguments: 3...5)
   func `a crashed leader is replaced and restarts as a follower`(_ count: Int) throws {
     _ = try run(count) { cluster in
-      let first = try await Self.leader(cluster)
-      cluster.apply(.crash(first))
-      #expect(cluster.state(of: first) == nil)
-      let second = try await Self.leader(cluster)
-      #expect(second != first)
-      let saved = cluster.disk(of: first)
-      cluster.apply(.restart(first))
-      #expect(cluster.state(of: first)?.persistent == saved)
-      #expect(cluster.state(of: first)?.role == .follower)
+      let oldLeader = try await Self.waitForLeader(cluster)
+      cluster.apply(.crash(oldLeader))
+      #expect(cluster.state(of: oldLeader) == nil)
+      let newLeader = try await Self.waitForLeader(cluster)
+      #expect(newLeader != oldLeader)
+      let persisted = cluster.durableState(of: oldLeader)
+      cluster.apply(.restart(oldLeader))
+      #expect(cluster.state(of: oldLeader)?.persistent == persisted)
+      #expect(cluster.state(of: oldLeader)?.role == .follower)
       await cluster.run(for: .seconds(1))
-      #expect(cluster.liveness.agreement?.leader == second)
+      #expect(cluster.liveness.agreement?.leader == newLeader)
     }
   }
 
   @Test func `a paused leader is replaced and steps down when it resumes`() throws {
     _ = try run(3) { cluster in
-      let first = try await Self.leader(cluster)
-      cluster.apply(.pause(first))
-      let before = cluster.state(of: first)
-      let second = try await Self.leader(cluster)
-      #expect(second != first)
-      #expect(cluster.state(of: first) == before)
-      cluster.apply(.resume(first))
+      let oldLeader = try await Self.waitForLeader(cluster)
+      cluster.apply(.pause(oldLeader))
+      let before = cluster.state(of: oldLeader)
+      let newLeader = try await Self.waitForLeader(cluster)
+      #expect(newLeader != oldLeader)
+      #expect(cluster.state(of: oldLeader) == before)
+      cluster.apply(.resume(oldLeader))
       await cluster.run(for: .milliseconds(500))
-      #expect(cluster.state(of: first)?.role == .follower)
+      #expect(cluster.state(of: oldLeader)?.role == .follower)
     }
   }
 
   @Test func `an isolated leader is replaced and steps down when the network heals`() throws {
     _ = try run(5) { cluster in
-      let first = try await Self.leader(cluster)
-      cluster.apply(.isolate(first))
-      let second = try await Self.leader(cluster)
-      #expect(second != first)
-      #expect(cluster.state(of: first)?.role == .leader)
+      let oldLeader = try await Self.waitForLeader(cluster)
+      cluster.apply(.isolate(oldLeader))
+      let newLeader = try await Self.waitForLeader(cluster)
+      #expect(newLeader != oldLeader)
+      #expect(cluster.state(of: oldLeader)?.role == .leader)
       cluster.apply(.heal)
       #expect(cluster.liveness.agreement == nil)
-      #expect(try await Self.leader(cluster) == second)
-      #expect(cluster.state(of: first)?.role == .follower)
+      #expect(try await Self.waitForLeader(cluster) == newLeader)
+      #expect(cluster.state(of: oldLeader)?.role == .follower)
     }
   }
 
-  @Test func `a partition with no quorum prevents an election until it heals`() throws {
+  @Test func `no leader is elected while a partition leaves no group with a quorum`() throws {
     _ = try run(5) { cluster in
-      let first = try await Self.leader(cluster)
+      let oldLeader = try await Self.waitForLeader(cluster)
       cluster.apply(.partition([[1, 2], [3, 4], [5]]))
-      cluster.apply(.crash(first))
+      cluster.apply(.crash(oldLeader))
       await cluster.run(for: .seconds(3))
       #expect(cluster.liveness.agreement == nil)
       cluster.apply(.heal)
-      _ = try await Self.leader(cluster)
+      _ = try await Self.waitForLeader(cluster)
     }
   }
 
@@ -117,12 +117,12 @@ import Tracing
 
   @Test func `terms survive a crash of the whole cluster`() throws {
     _ = try run(4) { cluster in
-      _ = try await Self.leader(cluster)
+      _ = try await Self.waitForLeader(cluster)
       let term = cluster.liveness.highestTerm
       for id in cluster.servers { cluster.apply(.crash(id)) }
       await cluster.run(for: .seconds(1))
       for id in cluster.servers { cluster.apply(.restart(id)) }
-      _ = try await Self.leader(cluster)
+      _ = try await Self.waitForLeader(cluster)
       #expect(cluster.liveness.highestTerm > term)
     }
   }
@@ -134,18 +134,18 @@ import Tracing
     for seed in 0..<40 as Range<UInt64> {
       let end = Duration.seconds(5)
       let plan = FaultPlan.seeded(
-        seed, servers: count, until: end, leavingDown: (count - 1) / 2)
+        seed, servers: count, until: end, downCount: (count - 1) / 2)
       var options = ClusterOptions()
       options.conditions = .unreliable
       let outcome = try ClusterRun(
         modelNodes(count), seed: seed, plan: plan, duration: .zero, options: options
       ).outcome { cluster in
         await cluster.run(for: end)
-        _ = try await Self.leader(cluster)
+        _ = try await Self.waitForLeader(cluster)
         await cluster.run(for: .seconds(1))
         let stableSince = cluster.now
         await cluster.run(for: .seconds(3))
-        #expect(cluster.liveness.termChanges(since: stableSince) == 0)
+        #expect(cluster.liveness.termChangeCount(since: stableSince) == 0)
       }
       #expect(!outcome.liveness.messagesPerSecond.contains { $0 > 100 * count })
     }
@@ -155,7 +155,7 @@ import Tracing
     let plan = FaultPlan.seeded(4, servers: 5, until: .seconds(20))
     #expect(plan == .seeded(4, servers: 5, until: .seconds(20)))
     #expect(plan != .seeded(5, servers: 5, until: .seconds(20)))
-    #expect(plan.end == .seconds(20))
+    #expect(plan.endTime == .seconds(20))
     #expect(plan.faults.last?.fault == .restart(5))
     #expect(plan.faults.map(\.time) == plan.faults.map(\.time).sorted())
   }

@@ -6,9 +6,9 @@ actor RacyCounter {
   private(set) var value = 0
 
   func increment() async {
-    let read = value
+    let oldValue = value
     await Task.yield()
-    value = read + 1
+    value = oldValue + 1
   }
 
   func set(_ value: Int) { self.value = value }
@@ -23,14 +23,14 @@ actor Counter {
 
 /// Runs concurrent read-then-write increments, and returns the final value.
 ///
-/// It makes two actor calls instead of yielding, which would add two jobs and enlarge the search.
-@Sendable func race(_ tasks: Int) async -> Int {
+/// Each increment makes two actor calls. Yielding instead would add two jobs to the search.
+@Sendable func runRacyIncrements(_ tasks: Int) async -> Int {
   let counter = RacyCounter()
   await withDiscardingTaskGroup { group in
     for _ in 0..<tasks {
       group.addTask {
-        let read = await counter.value
-        await counter.set(read + 1)
+        let oldValue = await counter.value
+        await counter.set(oldValue + 1)
       }
     }
   }
@@ -38,7 +38,7 @@ actor Counter {
 }
 
 /// Runs concurrent atomic increments, and returns the final value.
-@Sendable func count(_ tasks: Int) async -> Int {
+@Sendable func runAtomicIncrements(_ tasks: Int) async -> Int {
   let counter = Counter()
   await withDiscardingTaskGroup { group in
     for _ in 0..<tasks { group.addTask { await counter.increment() } }
@@ -46,7 +46,7 @@ actor Counter {
   return await counter.value
 }
 
-/// Uses every concurrency construct that learners do, tracing each step.
+/// Uses every concurrency construct that learners use, tracing each step.
 @Sendable func exerciseAllConstructs(_ simulation: Simulation) async throws {
   let counter = RacyCounter()
   let (stream, numbers) = AsyncStream<Int>.makeStream()
@@ -60,7 +60,7 @@ actor Counter {
     }
   }
   let detached = Task.detached { await counter.increment() }
-  let victim = Task {
+  let canceledTask = Task {
     do { try await simulation.clock.sleep(for: .seconds(9)) } catch {
       simulation.record("victim", "cancelled")
     }
@@ -75,10 +75,10 @@ actor Counter {
     }
     for await number in group { simulation.record("group", "\(number)") }
   }
-  victim.cancel()
+  canceledTask.cancel()
   for task in unstructured { await task.value }
   await detached.value
-  await victim.value
+  await canceledTask.value
   await MainActor.run { simulation.record("main", "here") }
   numbers.finish()
   await consumer

@@ -7,7 +7,7 @@ import Tracing
 
 /// Parses an operation such as "put 1" or "swap 1 2".
 func operation(
-  _ client: Int, _ words: String, _ time: ClosedRange<Int64>, _ ending: ClientOperation.Ending,
+  _ client: Int, _ words: String, _ time: ClosedRange<Int64>, _ outcome: ClientOperation.Ending,
   key: String = "x"
 ) -> ClientOperation {
   let words = words.split(separator: " ").map(String.init)
@@ -21,13 +21,13 @@ func operation(
     }
   return ClientOperation(
     client: client, operation, called: time.lowerBound, returned: time.upperBound,
-    ending: ending)
+    ending: outcome)
 }
 
-func done(_ client: Int, _ words: String, _ time: ClosedRange<Int64>) -> ClientOperation {
-  let answer: KeyValue.Answer =
+func succeeded(_ client: Int, _ words: String, _ time: ClosedRange<Int64>) -> ClientOperation {
+  let response: KeyValue.Answer =
     words.hasPrefix("swap") ? .swapped(true) : words == "delete" ? .deleted(true) : .done
-  return operation(client, words, time, .ok(answer))
+  return operation(client, words, time, .ok(response))
 }
 
 func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> ClientOperation {
@@ -52,29 +52,32 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     #expect(isLinearizable())
     #expect(
       isLinearizable(
-        read(1, nil, 0...1), done(1, "put 1", 2...3), read(2, "1", 4...5),
-        done(2, "swap 1 2", 6...7), operation(1, "swap 1 3", 8...9, .ok(.swapped(false))),
-        read(1, "2", 10...11), done(1, "delete", 12...13), read(2, nil, 14...15)))
+        read(1, nil, 0...1), succeeded(1, "put 1", 2...3), read(2, "1", 4...5),
+        succeeded(2, "swap 1 2", 6...7), operation(1, "swap 1 3", 8...9, .ok(.swapped(false))),
+        read(1, "2", 10...11), succeeded(1, "delete", 12...13), read(2, nil, 14...15)))
   }
 
   @Test func `overlapping operations may take effect in either order`() {
-    #expect(isLinearizable(done(1, "put 1", 0...9), read(2, nil, 1...2), read(2, "1", 3...4)))
-    #expect(isLinearizable(done(1, "put 1", 0...9), read(2, "1", 1...2)))
+    #expect(isLinearizable(succeeded(1, "put 1", 0...9), read(2, nil, 1...2), read(2, "1", 3...4)))
+    #expect(isLinearizable(succeeded(1, "put 1", 0...9), read(2, "1", 1...2)))
     #expect(
-      isLinearizable(done(1, "put 1", 0...9), done(2, "put 2", 0...9), read(3, "1", 10...11)))
+      isLinearizable(
+        succeeded(1, "put 1", 0...9), succeeded(2, "put 2", 0...9), read(3, "1", 10...11)))
     #expect(
-      isLinearizable(done(1, "put 1", 0...9), done(2, "put 2", 0...9), read(3, "2", 10...11)))
+      isLinearizable(
+        succeeded(1, "put 1", 0...9), succeeded(2, "put 2", 0...9), read(3, "2", 10...11)))
   }
 
   @Test func `operations that share a timestamp are concurrent`() {
-    #expect(isLinearizable(done(1, "put 1", 0...5), read(2, nil, 5...6)))
-    #expect(!isLinearizable(done(1, "put 1", 0...5), read(2, nil, 6...6)))
+    #expect(isLinearizable(succeeded(1, "put 1", 0...5), read(2, nil, 5...6)))
+    #expect(!isLinearizable(succeeded(1, "put 1", 0...5), read(2, nil, 6...6)))
   }
 
   @Test func `detects a stale read`() {
     let (summary, count) = violation(
-      done(4, "put 0", 0...1), done(1, "put 1", 2...3), read(3, "1", 4...5),
-      done(2, "put 2", 6...7), read(4, "2", 8...9), read(3, "1", 10...11), read(1, "2", 12...13))
+      succeeded(4, "put 0", 0...1), succeeded(1, "put 1", 2...3), read(3, "1", 4...5),
+      succeeded(2, "put 2", 6...7), read(4, "2", 8...9), read(3, "1", 10...11),
+      read(1, "2", 12...13))
     #expect(
       summary == #"Client 3 read "1" at key "x", even though client 1 had put "1", and then "#
         + #"client 2 had put "2"."#)
@@ -84,7 +87,8 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   @Test func `the timeline marks the impossible response`() throws {
     let result = LinearizabilityChecker.result(
       for: ClientHistory([
-        done(1, "put 1", 0...4), read(2, "1", 2...6), read(3, nil, 8...9), read(1, "1", 10...11),
+        succeeded(1, "put 1", 0...4), read(2, "1", 2...6), read(3, nil, 8...9),
+        read(1, "1", 10...11),
       ]))
     guard case .violated(let violation) = result else {
       Issue.record("The lost write wasn't detected.")
@@ -104,7 +108,8 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
         "Tests/SimulatorTests/LinearizabilityTests.swift",
         with: "Chapters/04-Replication/README.md"),
       encoding: .utf8)
-    let lines = Timeline([done(1, "put 1", 0...2), read(2, "1", 1...3), read(3, nil, 4...5)]).lines
+    let lines = Timeline([succeeded(1, "put 1", 0...2), read(2, "1", 1...3), read(3, nil, 4...5)])
+      .lines
     #expect(text.contains(lines.joined(separator: "\n") + "   ← no order explains this\n"))
   }
 
@@ -113,32 +118,33 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     (.failed, "get x → rejected"), (.unknown, "get x → no response"),
   ])
   func `an operation's summary includes its result`(
-    _ ending: ClientOperation.Ending, _ text: String
+    _ outcome: ClientOperation.Ending, _ text: String
   ) {
-    #expect(operation(1, "get", 0...1, ending).summary == text)
+    #expect(operation(1, "get", 0...1, outcome).summary == text)
   }
 
   @Test func `detects a lost write`() {
     let (summary, count) = violation(
-      done(1, "put 1", 0...1), read(2, "1", 2...3), read(2, nil, 4...5))
+      succeeded(1, "put 1", 0...1), read(2, "1", 2...3), read(2, nil, 4...5))
     #expect(count == 2)
     #expect(summary == #"Client 2 found nothing at key "x", even though client 1 had put "1"."#)
     #expect(
-      violation(done(1, "put 1", 0...1), read(2, nil, 2...3))
+      violation(succeeded(1, "put 1", 0...1), read(2, nil, 2...3))
         == (#"Client 2 found nothing at key "x", even though client 1 had put "1"."#, 2))
   }
 
-  @Test func `detects a value that no client wrote`() {
+  @Test func `detects a read of a value that no client wrote`() {
     #expect(
-      violation(done(1, "put 1", 0...1), read(2, "7", 2...3))
+      violation(succeeded(1, "put 1", 0...1), read(2, "7", 2...3))
         == (#"Client 2 read "7" at key "x", but no client had written that value."#, 1))
-    #expect(!isLinearizable(read(2, "7", 0...1), done(1, "put 7", 2...3)))
+    #expect(!isLinearizable(read(2, "7", 0...1), succeeded(1, "put 7", 2...3)))
   }
 
   @Test func `detects reads that go back in time`() {
     #expect(
       violation(
-        done(1, "put 1", 0...1), done(2, "put 2", 2...20), read(3, "2", 4...5), read(4, "1", 6...7)
+        succeeded(1, "put 1", 0...1), succeeded(2, "put 2", 2...20), read(3, "2", 4...5),
+        read(4, "1", 6...7)
       )
         == (
           #"Client 4 read "1" at key "x", even though client 1 had put "1", and then client 3 "#
@@ -149,7 +155,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   @Test func `detects a command that's applied twice`() {
     // The swap was applied, another client restored the old value, and the swap was applied again.
     let (summary, count) = violation(
-      done(1, "put 1", 0...1), done(2, "swap 1 2", 2...3), done(1, "put 1", 4...5),
+      succeeded(1, "put 1", 0...1), succeeded(2, "swap 1 2", 2...3), succeeded(1, "put 1", 4...5),
       read(3, "2", 6...7))
     #expect(count == 3)
     #expect(
@@ -162,23 +168,24 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     #expect(violation(put) == (#"Client 2 found a value at key "x", which is impossible."#, 1))
   }
 
-  @Test func `only one of two swaps from the same value can succeed`() {
+  @Test func `only one of two swaps that expect the same value can succeed`() {
     #expect(
       violation(
-        done(1, "put 1", 0...1), done(2, "swap 1 2", 2...9), done(3, "swap 1 3", 2...10)
+        succeeded(1, "put 1", 0...1), succeeded(2, "swap 1 2", 2...9),
+        succeeded(3, "swap 1 3", 2...10)
       ).1 == 3)
     #expect(
       isLinearizable(
-        done(1, "put 1", 0...1), done(2, "swap 1 2", 2...9),
+        succeeded(1, "put 1", 0...1), succeeded(2, "swap 1 2", 2...9),
         operation(3, "swap 1 3", 2...10, .ok(.swapped(false)))))
-    #expect(isLinearizable(done(1, "swap nothing 1", 0...1), done(1, "swap 1 2", 2...3)))
+    #expect(isLinearizable(succeeded(1, "swap nothing 1", 0...1), succeeded(1, "swap 1 2", 2...3)))
   }
 
   @Test func `a delete that finds nothing counts as a read`() {
     let noOpDelete = operation(2, "delete", 4...5, .ok(.deleted(false)))
-    #expect(isLinearizable(done(1, "put 1", 0...1), done(1, "delete", 2...3), noOpDelete))
+    #expect(isLinearizable(succeeded(1, "put 1", 0...1), succeeded(1, "delete", 2...3), noOpDelete))
     #expect(
-      violation(done(1, "put 1", 0...1), noOpDelete)
+      violation(succeeded(1, "put 1", 0...1), noOpDelete)
         == (#"Client 2 found nothing to delete at key "x", even though client 1 had put "1"."#, 2))
   }
 }
@@ -189,47 +196,52 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
     LinearizabilityChecker.result(for: ClientHistory(operations)) == .linearizable
   }
 
-  @Test func `an unknown put may take effect late or never`() {
+  @Test func `a put with an unknown outcome may take effect late or never`() {
     let put = operation(1, "put 1", 0...1, .unknown)
     #expect(isLinearizable(put, read(2, nil, 2...3), read(2, "1", 50...51)))
     #expect(isLinearizable(put, read(2, nil, 2...3), read(2, nil, 50...51)))
-    #expect(isLinearizable(put, done(2, "put 2", 2...3), read(2, "1", 4...5)))
+    #expect(isLinearizable(put, succeeded(2, "put 2", 2...3), read(2, "1", 4...5)))
   }
 
-  @Test func `an unknown put takes effect at most once`() {
+  @Test func `a put with an unknown outcome takes effect at most once`() {
     let put = operation(1, "put 1", 0...1, .unknown)
     #expect(!isLinearizable(put, read(2, "1", 2...3), read(2, nil, 4...5)))
     #expect(
       !isLinearizable(
-        put, read(2, "1", 2...3), done(2, "put 2", 4...5), read(2, "2", 6...7), read(2, "1", 8...9))
+        put, read(2, "1", 2...3), succeeded(2, "put 2", 4...5), read(2, "2", 6...7),
+        read(2, "1", 8...9))
     )
-    // Two such puts can take effect twice.
+    // With two such puts, the value can reappear.
     #expect(
       isLinearizable(
-        put, operation(3, "put 1", 0...1, .unknown), read(2, "1", 2...3), done(2, "put 2", 4...5),
+        put, operation(3, "put 1", 0...1, .unknown), read(2, "1", 2...3),
+        succeeded(2, "put 2", 4...5),
         read(2, "2", 6...7), read(2, "1", 8...9)))
   }
 
-  @Test func `an unknown put can't take effect before it's called`() {
+  @Test func `a put with an unknown outcome can't take effect before it's called`() {
     #expect(!isLinearizable(read(2, "1", 0...1), operation(1, "put 1", 2...3, .unknown)))
   }
 
-  @Test func `unknown swaps and deletes may take effect`() {
+  @Test func `swaps and deletes with unknown outcomes may take effect`() {
     #expect(
       isLinearizable(
-        done(1, "put 1", 0...1), operation(2, "swap 1 2", 2...3, .unknown), read(1, "2", 9...10)))
+        succeeded(1, "put 1", 0...1), operation(2, "swap 1 2", 2...3, .unknown),
+        read(1, "2", 9...10)))
     #expect(
       !isLinearizable(
-        done(1, "put 0", 0...1), operation(2, "swap 1 2", 2...3, .unknown), read(1, "2", 9...10)))
+        succeeded(1, "put 0", 0...1), operation(2, "swap 1 2", 2...3, .unknown),
+        read(1, "2", 9...10)))
     #expect(
       isLinearizable(
-        done(1, "put 1", 0...1), operation(2, "delete", 2...3, .unknown), read(1, nil, 9...10)))
+        succeeded(1, "put 1", 0...1), operation(2, "delete", 2...3, .unknown), read(1, nil, 9...10))
+    )
   }
 
-  @Test func `an unknown delete lets a swap follow a put that returns later`() {
+  @Test func `an unanswered delete can clear the key between a put and an overlapping swap`() {
     #expect(
       isLinearizable(
-        done(1, "swap nothing 0", 1...6), done(2, "put 2", 2...8),
+        succeeded(1, "swap nothing 0", 1...6), succeeded(2, "put 2", 2...8),
         operation(3, "delete", 1...9, .unknown), read(4, "0", 13...19)))
   }
 
@@ -242,7 +254,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   @Test func `keys are independent`() {
     #expect(
       isLinearizable(
-        done(1, "put 1", 0...1), operation(1, "put 2", 2...3, .ok(.done), key: "y"),
+        succeeded(1, "put 1", 0...1), operation(1, "put 2", 2...3, .ok(.done), key: "y"),
         read(2, "1", 4...5)))
   }
 
@@ -259,7 +271,7 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   }
 
   @Test func `the result is undecided when the budget runs out`() {
-    let operations = [done(1, "put 1", 0...1), read(2, "1", 2...3)]
+    let operations = [succeeded(1, "put 1", 0...1), read(2, "1", 2...3)]
     #expect(
       LinearizabilityChecker.result(for: ClientHistory(operations), budget: 1)
         == .undecided(key: "x"))

@@ -10,28 +10,28 @@ import Tracing
 
 /// Returns the trace of a run with faults, and its first violation.
 private func run(
-  _ kind: (some RaftServer).Type, _ count: Int, seed: UInt64
+  _ serverType: (some RaftServer).Type, _ count: Int, seed: UInt64
 ) throws -> (trace: Trace, violation: InvariantViolation?) {
   var options = ClusterOptions()
   options.conditions = .unreliable
   options.isTraced = true
   let end = Duration.seconds(4)
   let outcome = try ClusterRun(
-    Array(repeating: kind, count: count), seed: seed,
+    Array(repeating: serverType, count: count), seed: seed,
     plan: .seeded(seed, servers: count, until: end), duration: .zero, options: options
-  ).outcome { await load($0, until: end) }
+  ).outcome { await generateLoad($0, until: end) }
   let header = Trace.Header(chapter: 4, servers: count, seed: seed, scenario: "test")
   return (Trace(header: header, events: outcome.events), outcome.violations.first)
 }
 
-/// Returns the first run whose first violation is of the named invariant.
+/// Returns the first run that violates the named invariant before any other invariant.
 private func violatingRun(
-  _ kind: (some RaftServer).Type, _ count: Int, _ name: String
+  _ serverType: (some RaftServer).Type, _ count: Int, _ name: String
 ) throws -> (trace: Trace, event: Trace.Event, violation: InvariantViolation) {
   for seed in 0..<200 as Range<UInt64> {
-    let (trace, violation) = try run(kind, count, seed: seed)
+    let (trace, violation) = try run(serverType, count, seed: seed)
     guard let violation, violation.name == name else { continue }
-    return (trace, try #require(trace.events.first { $0.kind == .broken }), violation)
+    return (trace, try #require(trace.events.first { $0.kind == .invariantViolated }), violation)
   }
   throw NotFound(name: name)
 }
@@ -108,7 +108,7 @@ private struct NotFound: Error {
 
   @Test func `compacted logs can be reconstructed from a trace`() throws {
     var lastIndices: [ServerID: Int] = [:]
-    var compacted = 0
+    var compactedCount = 0
     for event in try run(VariantNode<TakesSnapshots>.self, 3, seed: 3).trace.events {
       guard [.started, .called, .changed].contains(event.kind), let id = event.server,
         let after = event.after ?? event.before
@@ -119,15 +119,17 @@ private struct NotFound: Error {
         event.log.map { $0.kept.number + $0.appended.count }
         ?? max(lastIndices[id, default: 0], base)
       #expect(lastIndices[id] == after.lastIndex.number)
-      if base > 0 { compacted += 1 }
+      if base > 0 { compactedCount += 1 }
     }
-    #expect(compacted > 0)
+    #expect(compactedCount > 0)
   }
 
-  @Test func `the failure comes last and is attributed to the violation's server`() throws {
+  @Test func `the failure is the last event and names the server that violated the invariant`()
+    throws
+  {
     var (trace, event, _) = try violatingRun(
       VariantNode<VotesTwice>.self, 5, "only valid votes are granted")
-    trace.fail("3.8.safe", "Something broke.", at: .zero)
+    trace.recordFailure("3.8.safe", "Something broke.", at: .zero)
     let last = try #require(trace.events.last)
     #expect(last.kind == .failed && last.detail == "3.8.safe")
     #expect(last.server == event.server && last.number == event.number)
@@ -149,7 +151,7 @@ private struct NotFound: Error {
   @Test func `a double vote points to the RequestVote`() throws {
     let (trace, event, violation) = try violatingRun(
       VariantNode<VotesTwice>.self, 5, "only valid votes are granted")
-    let request = try message(event, in: trace)
+    let request = try sendEvent(for: event, in: trace)
     #expect(event.server == violation.servers[0])
     #expect(request.message?.base is RequestVote)
     #expect(request.peer == event.server)
@@ -159,7 +161,7 @@ private struct NotFound: Error {
   @Test func `an unpersisted vote points to the reply`() throws {
     let (trace, event, violation) = try violatingRun(
       VariantNode<ForgetsItsVote>.self, 3, "terms and votes are persisted before sending")
-    let reply = try message(event, in: trace)
+    let reply = try sendEvent(for: event, in: trace)
     #expect([event.server] == violation.servers)
     #expect(reply.message?.base is RequestVote.Reply)
     #expect((reply.message?.base as? RequestVote.Reply)?.voteGranted == true)
@@ -167,20 +169,21 @@ private struct NotFound: Error {
   }
 
   @Test func `a win without a quorum points to the last vote`() throws {
-    let (trace, event, _) = try violatingRun(VariantNode<WinsWithHalf>.self, 4, "Election Safety")
-    let vote = try message(event, in: trace)
+    let (trace, event, _) = try violatingRun(
+      VariantNode<WinsWithHalfOfVotes>.self, 4, "Election Safety")
+    let vote = try sendEvent(for: event, in: trace)
     #expect(vote.message?.base is RequestVote.Reply)
     #expect(vote.peer == event.server)
-    #expect(event.sentence?.contains("\(event.server ?? 0) became leader in term") == true)
+    #expect(event.text?.contains("\(event.server ?? 0) became leader in term") == true)
   }
 
   @Test func `a Log Matching violation points to the AppendEntries`() throws {
     let (trace, event, violation) = try violatingRun(
       VariantNode<AppendsBlindly>.self, 3, "Log Matching")
-    let request = try message(event, in: trace)
+    let request = try sendEvent(for: event, in: trace)
     #expect(event.server == violation.servers[0])
     #expect(request.message?.base is AppendEntries)
-    #expect(request.message?.count ?? 0 > 0)
+    #expect(request.message?.entryCount ?? 0 > 0)
     #expect(request.peer == event.server)
   }
 
@@ -188,7 +191,7 @@ private struct NotFound: Error {
     let (trace, event, violation) = try violatingRun(
       VariantNode<CommitsWithoutQuorum>.self, 3, "committed entries are on a quorum")
     #expect([event.server] == violation.servers)
-    let roleChange = trace.events.last { $0.kind == .role && $0.server == event.server }
+    let roleChange = trace.events.last { $0.kind == .roleChanged && $0.server == event.server }
     #expect(roleChange?.detail == "leader")
   }
 
@@ -196,7 +199,7 @@ private struct NotFound: Error {
     let (trace, event, violation) = try violatingRun(
       VariantNode<AcknowledgesBlindly>.self, 3,
       "entries are persisted before they're sent or acknowledged")
-    let reply = try message(event, in: trace)
+    let reply = try sendEvent(for: event, in: trace)
     #expect([event.server] == violation.servers)
     #expect(reply.message?.base is AppendEntries.Reply)
     #expect((reply.message?.base as? AppendEntries.Reply)?.success == true)
@@ -204,7 +207,7 @@ private struct NotFound: Error {
   }
 
   /// Returns the `sent` event of the message that a violation refers to.
-  private func message(_ event: Trace.Event, in trace: Trace) throws -> Trace.Event {
+  private func sendEvent(for event: Trace.Event, in trace: Trace) throws -> Trace.Event {
     let number = try #require(event.number)
     return try #require(trace.events.first { $0.kind == .sent && $0.number == number })
   }

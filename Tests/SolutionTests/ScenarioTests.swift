@@ -4,17 +4,17 @@ import Grading
 import Testing
 import Tracing
 
-/// What a scenario of `simulate N --faults NAME` must show when the reference solution runs it.
-struct ScenarioPromise: Sendable {
-  /// The options of one run. The defaults are those of the `simulate` command.
+/// The expected behavior of `simulate N --faults NAME` with the reference solution.
+struct ScenarioExpectation: Sendable {
+  /// The options for one run. The defaults match the `simulate` command's defaults.
   struct Options: Sendable {
     var servers: Int? = nil
     var seed: Int = 1
   }
 
   let scenario: String
-  let sentence: String
-  /// The runs that must keep the promise: those that the text suggests, or else the default one.
+  let summary: String
+  /// The runs that the chapter suggests, or the default run if it suggests none.
   let runs: [Options]
   let holds: @Sendable (RecordedRun) -> Bool
 
@@ -23,101 +23,103 @@ struct ScenarioPromise: Sendable {
     holds: @escaping @Sendable (RecordedRun) -> Bool
   ) {
     self.scenario = scenario
-    self.sentence = sentence
+    self.summary = sentence
     self.runs = runs
     self.holds = holds
   }
 
-  static let byChapter: [Int: [ScenarioPromise]] = [
+  static let byChapter: [Int: [ScenarioExpectation]] = [
     3: elections, 4: replicationCommands + replicationPartitions + replicationCrashes, 5: disks,
     7: clients, 8: reads, 9: snapshots, 10: membership,
   ]
 }
 
-private final class Anchor {}
+private final class BundleAnchor {}
 
-/// Each scenario shows what its name, its doc comment and its chapter say that it shows.
+/// Each scenario behaves as its name, doc comment, and chapter describe.
 @Suite(.concurrent) struct ScenarioTests {
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `every scenario has exactly one promise`(_ number: Int) throws {
+  func `every scenario has exactly one expectation`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
     let scenarios: [String] = chapter.scenarios.map(\.name).sorted()
-    let promised: [String] = promises(of: chapter).map(\.scenario).sorted()
-    #expect(promised == scenarios)
+    let covered: [String] = expectations(for: chapter).map(\.scenario).sorted()
+    #expect(covered == scenarios)
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `every scenario keeps its promise`(_ number: Int) async throws {
+  func `every scenario meets its expectation`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    for promise in promises(of: chapter) {
-      for options in promise.runs {
-        let run = try await simulate(chapter, promise.scenario, options)
-        check(promise, against: run)
+    for expectation in expectations(for: chapter) {
+      for options in expectation.runs {
+        let run = try await simulate(chapter, expectation.scenario, options)
+        check(expectation, against: run)
       }
     }
   }
 
   /// A predicate that also holds without faults would say nothing about its scenario.
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `a run without faults keeps no other scenario's promise`(_ number: Int) async throws {
+  func `a fault-free run meets no other scenario's expectation`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
     var controls: [[Int]: RecordedRun] = [:]
-    for promise in promises(of: chapter) where promise.scenario != "none" {
-      for options in promise.runs {
-        let preferred = try options.servers ?? defaultServers(for: promise.scenario, of: chapter)
-        let servers = try min(preferred, sizes(of: "none", in: chapter).upperBound)
+    for expectation in expectations(for: chapter) where expectation.scenario != "none" {
+      for options in expectation.runs {
+        let preferredCount =
+          try options.servers ?? defaultServerCount(for: expectation.scenario, in: chapter)
+        let servers = try min(preferredCount, clusterSizes(for: "none", in: chapter).upperBound)
         let key = [servers, options.seed]
         if controls[key] == nil {
-          let same = ScenarioPromise.Options(servers: servers, seed: options.seed)
-          let run = try await simulate(chapter, "none", same)
+          let controlOptions = ScenarioExpectation.Options(servers: servers, seed: options.seed)
+          let run = try await simulate(chapter, "none", controlOptions)
           controls[key] = run
         }
         guard let control = controls[key] else { continue }
-        let isKept = promise.holds(control)
-        #expect(!isKept, "The promise of \(promise.scenario) also holds for \(control.command).")
+        let isMet = expectation.holds(control)
+        #expect(
+          !isMet, "The expectation for \(expectation.scenario) also holds for \(control.command).")
       }
     }
   }
 
-  /// A single seed draws only a few faults, so this test looks at several.
+  /// A single seed produces only a few faults, so this test tries several seeds.
   @Test(arguments: [3, 4, 5, 7, 8, 9])
   func `the random scenario injects every kind of fault it lists`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let listed: Set<ObservedFault>? = ScenarioPromise.randomFaults[number]
+    let listed: Set<ObservedFault>? = ScenarioExpectation.randomFaults[number]
     var missing: Set<ObservedFault> = try #require(listed)
     for seed in 1...8 where !missing.isEmpty {
-      let run = try await simulate(chapter, "random", ScenarioPromise.Options(seed: seed))
+      let run = try await simulate(chapter, "random", ScenarioExpectation.Options(seed: seed))
       missing.subtract(run.faults)
     }
     #expect(missing.isEmpty)
   }
 
-  private func check(_ promise: ScenarioPromise, against run: RecordedRun) {
-    let isKept = promise.holds(run)
-    let message = "\(run.command) should show this: \(promise.sentence)"
-    #expect(isKept, Comment(rawValue: message))
-    let failures: [String] = run.moments.all(.failed).map { $0.event.sentence ?? "" }
+  private func check(_ expectation: ScenarioExpectation, against run: RecordedRun) {
+    let isMet = expectation.holds(run)
+    let message = "\(run.command) should show this: \(expectation.summary)"
+    #expect(isMet, Comment(rawValue: message))
+    let failures: [String] = run.events.all(.failed).map { $0.traceEvent.text ?? "" }
     #expect(failures.isEmpty, "The reference solution fails \(run.command).")
   }
 
-  private func promises(of chapter: Chapter) -> [ScenarioPromise] {
-    ScenarioPromise.byChapter[chapter.number] ?? []
+  private func expectations(for chapter: Chapter) -> [ScenarioExpectation] {
+    ScenarioExpectation.byChapter[chapter.number] ?? []
   }
 
-  private func sizes(of scenario: String, in chapter: Chapter) throws -> ClosedRange<Int> {
-    let found: FaultScenario? = chapter.scenarios.first(where: { $0.name == scenario })
-    let faults = try #require(found)
-    return faults.servers
+  private func clusterSizes(for scenario: String, in chapter: Chapter) throws -> ClosedRange<Int> {
+    let match: FaultScenario? = chapter.scenarios.first(where: { $0.name == scenario })
+    let faultScenario = try #require(match)
+    return faultScenario.servers
   }
 
-  private func defaultServers(for scenario: String, of chapter: Chapter) throws -> Int {
-    try max(3, sizes(of: scenario, in: chapter).lowerBound)
+  private func defaultServerCount(for scenario: String, in chapter: Chapter) throws -> Int {
+    try max(3, clusterSizes(for: scenario, in: chapter).lowerBound)
   }
 
   private func simulate(
-    _ chapter: Chapter, _ scenario: String, _ options: ScenarioPromise.Options
+    _ chapter: Chapter, _ scenario: String, _ options: ScenarioExpectation.Options
   ) async throws -> RecordedRun {
-    let servers = try options.servers ?? defaultServers(for: scenario, of: chapter)
+    let servers = try options.servers ?? defaultServerCount(for: scenario, in: chapter)
     let file = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString).jsonl")
     defer { try? FileManager.default.removeItem(at: file) }
@@ -125,7 +127,7 @@ private final class Anchor {}
       "simulate", "\(chapter.number)", "--faults", scenario, "--servers", "\(servers)",
       "--seed", "\(options.seed)",
     ]
-    let runner = StepRunner.forTests(of: chapter, anchor: Anchor.self)
+    let runner = StepRunner.forTests(chapter: chapter, anchor: BundleAnchor.self)
     let narration = try await runner.output(
       for: arguments + ["--subject", "solution", "--trace", file.path])
     let trace = try Trace(jsonLines: Data(contentsOf: file))

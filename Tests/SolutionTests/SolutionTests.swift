@@ -4,10 +4,12 @@ import Grading
 import SwiftSource
 import Testing
 
-private final class Anchor {}
+private final class BundleAnchor {}
 
 extension Chapter {
-  fileprivate var stepRunner: StepRunner { StepRunner.forTests(of: self, anchor: Anchor.self) }
+  fileprivate var stepRunner: StepRunner {
+    StepRunner.forTests(chapter: self, anchor: BundleAnchor.self)
+  }
 }
 
 /// The reference solution, graded exactly like a learner's file.
@@ -95,7 +97,8 @@ extension Chapter {
       let unimplemented = try #require(result.unimplementedStep)
       let headings = chapter.steps.map(\.heading)
       let index = try #require(headings.firstIndex(of: unimplemented))
-      // A step may be blocked by an earlier one whose handlers it needs, but never by a later one.
+      // A step may be blocked by an earlier step whose handlers it needs, but never by a later
+      // step.
       #expect(headings[index...].contains(result.step.heading), "\(result.step.heading)")
     }
   }

@@ -3,7 +3,7 @@ import Tracing
 
 @Suite(.concurrent) struct TimelineTests {
   private func lines(_ operations: (String, String, Int64, Int64?)...) -> [String] {
-    Timeline(operations.map { .init(client: $0, $1, called: $2, returned: $3) }).lines
+    Timeline(operations.map { .init(client: $0, $1, callTime: $2, returnTime: $3) }).lines
   }
 
   @Test func `bars show overlap and order`() {
@@ -24,7 +24,7 @@ import Tracing
         == ["A   ├┄┄┄┄┄┄   put x 1", "B     ├─┤     get x → 1"])
   }
 
-  @Test func `a call at the instant of a return overlaps it`() {
+  @Test func `operations overlap if one starts at the instant the other returns`() {
     #expect(
       lines(("A", "put", 0, 5), ("B", "get", 5, 5)) == ["A   ├───┤   put", "B     ├─┤   get"])
   }

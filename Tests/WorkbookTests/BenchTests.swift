@@ -43,7 +43,7 @@ import Testing
       ])
   }
 
-  @Test func `the Markdown table has the same contents`() {
+  @Test func `the Markdown table has the same contents as the terminal table`() {
     #expect(
       report.markdown() == [
         "Abacus 7, 2 cores, 25 GB, Debian 12. Swift 6.3.1, debug build.",
@@ -58,26 +58,26 @@ import Testing
       ])
   }
 
-  @Test func `recording keeps the parts that weren't measured this time`() {
-    let old = report.markdown().map { $0.replacingOccurrences(of: "3.4", with: "2.9") }
+  @Test func `recording keeps the sections that weren't measured this time`() {
+    let oldTable = report.markdown().map { $0.replacingOccurrences(of: "3.4", with: "2.9") }
     let builds = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "debug",
       parts: [.init(title: "builds", figures: [Metric("edit", .milliseconds(3_060))])])
-    let both = builds.markdown(keeping: old)
-    #expect(both == old + ["| **builds** |  |  |", "| edit | 3060.0 ms |  |"])
-    #expect(report.markdown(keeping: both) == report.markdown() + both.suffix(2))
+    let mergedTable = builds.markdown(mergingInto: oldTable)
+    #expect(mergedTable == oldTable + ["| **builds** |  |  |", "| edit | 3060.0 ms |  |"])
+    #expect(report.markdown(mergingInto: mergedTable) == report.markdown() + mergedTable.suffix(2))
   }
 
   @Test func `recording drops the results of a different build`() {
     let release = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "release",
       parts: [.init(title: "builds", figures: [Metric("edit", .milliseconds(3_060))])])
-    #expect(release.markdown(keeping: report.markdown()) == release.markdown())
+    #expect(release.markdown(mergingInto: report.markdown()) == release.markdown())
   }
 
   @Test func `recording drops a table with different columns`() {
-    let old = [report.markdown()[0], "| metric | measured | wanted |", "| **builds** |  |  |"]
-    #expect(report.markdown(keeping: old) == report.markdown())
+    let oldTable = [report.markdown()[0], "| metric | measured | wanted |", "| **builds** |  |  |"]
+    #expect(report.markdown(mergingInto: oldTable) == report.markdown())
   }
 
   @Test func `strict mode names only the rows that missed their targets`() throws {
@@ -94,7 +94,7 @@ import Testing
     let solution = try String(
       contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
     let edited = try FeedbackLoop.editing(step: step, in: solution)
-    let original = try MarkedSource(solution).stripped
+    let original = try MarkedSource(solution).withoutMarkers
     let changes = edited.split(separator: "\n").difference(from: original.split(separator: "\n"))
     #expect(changes.insertions.count == 1 && changes.removals.isEmpty)
     #expect(try FeedbackLoop.editing(step: step, in: solution) != edited)
@@ -115,13 +115,13 @@ import Testing
     (["State.swift:3: error: oops", "Watching State.swift.", "  ✓ 1.1  Sequential awaits"], false),
     (["  ✓ 1.1  Sequential awaits"], false),
   ])
-  func `watch counts only when it reports a pass`(_ lines: [String], _ counts: Bool) async {
+  func `a watch result is timed only if the step passes`(_ lines: [String], _ isTimed: Bool) async {
     var output = AsyncStream<String> { continuation in
       for line in lines { continuation.yield(line) }
       continuation.finish()
     }.makeAsyncIterator()
-    let passed = (try? await FeedbackLoop.waitUntilPassed("1.1", in: &output)) != nil
-    #expect(passed == counts)
+    let passed = (try? await FeedbackLoop.waitUntilPassed("1.1", output: &output)) != nil
+    #expect(passed == isTimed)
   }
 
   @Test func `the JSON has numbers, units and whether each target was met`() throws {
@@ -147,7 +147,7 @@ import Testing
     (Metric.Target.under(2), 1.99, true), (.under(2), 2, false), (.atMost(2), 2, true),
     (.atMost(2), 2.01, false),
   ])
-  func `only an inclusive target is met at its bound`(
+  func `a value equal to the bound meets atMost, but not under`(
     _ target: Metric.Target, _ number: Double, _ isMet: Bool
   ) {
     #expect(Metric("x", .init(number: number, unit: "s"), target: target).isMet == isMet)
@@ -159,7 +159,8 @@ import Testing
       "WARNING: no", header, #""SET","19900.50","9.1","1.5","2.75""#,
     ])
     #expect(
-      writes?.perSecond == 19_900.5 && writes?.medianLatency == 1.5 && writes?.p99Latency == 2.75)
+      writes?.requestsPerSecond == 19_900.5 && writes?.medianLatency == 1.5
+        && writes?.p99Latency == 2.75)
     #expect(
       RedisBenchmarkResult(["Could not connect"]) == nil && RedisBenchmarkResult([header]) == nil)
   }
@@ -172,7 +173,7 @@ import Testing
     #expect(folder.errors.text.hasPrefix("Choose only one of --cluster, --feedback and --all.\n"))
   }
 
-  @Test func `this machine has a name, a core and memory`() {
+  @Test func `the machine info includes the processor, system, cores and memory`() {
     let machine = MachineInfo.current
     #expect(!machine.processor.isEmpty && !machine.system.isEmpty)
     #expect(machine.cores > 0 && machine.memory > 0)

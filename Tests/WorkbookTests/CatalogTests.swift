@@ -52,7 +52,7 @@ import Testing
     ```
     """
 
-  private let tasks = Curriculum.chapters[0]
+  private let tasksChapter = Curriculum.chapters[0]
 
   @Test func `an entry has a step, a rule and patches`() {
     let catalog = Catalog(Self.text, file: "M.md")
@@ -72,8 +72,9 @@ import Testing
     #expect(mutants[1].patches[0].hunks.map(\.position.line) == [13, 15])
   }
 
-  @Test func `an entry is applied to the solution without its markers`() throws {
-    let solution = SourceFile(try MarkedSource(TestWorkbook.solution(of: tasks)).stripped)
+  @Test func `applying an entry also strips the solution's markers`() throws {
+    let solution = SourceFile(
+      try MarkedSource(TestWorkbook.solution(of: tasksChapter)).withoutMarkers)
     let mutants = Catalog(Self.text, file: "M.md").mutants
     let texts = try mutants.map { try $0.applied(to: solution) }
     #expect(!texts.contains { $0.contains("// BEGIN") || $0.contains("todo(") })
@@ -200,7 +201,7 @@ import Testing
     #expect(!folder.exists(".build"))
   }
 
-  @Test func `an unknown name gets a suggestion`() async throws {
+  @Test func `the error for an unknown entry suggests a similar name`() async throws {
     let folder = try TestWorkbook()
     defer { folder.remove() }
     try folder.write(Self.text, to: "Tests/Mutants/01-Tasks.md")

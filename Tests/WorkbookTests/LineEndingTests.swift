@@ -8,22 +8,22 @@ import Tracing
 @testable import ClusterTools
 @testable import MutationTesting
 
-/// Every file that the workbook reads may have CRLF line endings and a byte order mark.
+/// The workbook accepts CRLF line endings and a byte order mark in every file that it reads.
 @Suite(.concurrent) struct LineEndingTests {
   /// Returns a workbook that also has the Markdown files and the mutant catalogs.
-  private func folder() throws -> TestWorkbook {
-    let folder = try TestWorkbook()
+  private func makeWorkbook() throws -> TestWorkbook {
+    let workbook = try TestWorkbook()
     for directory in ["Chapters", "Solutions", "Tests/Mutants"] {
       let source = TestWorkbook.repositoryRoot.appendingPathComponent(directory)
       let names = FileManager.default.enumerator(atPath: source.path)?.compactMap { $0 as? String }
       for name in names ?? []
       where name.hasSuffix(".md") || directory == "Tests/Mutants" && name.hasSuffix(".swift") {
         let text = try String(contentsOf: source.appendingPathComponent(name), encoding: .utf8)
-        try folder.write(text, to: "\(directory)/\(name)")
+        try workbook.write(text, to: "\(directory)/\(name)")
       }
     }
-    try folder.write("put color blue\n\n  get color\n", to: "play")
-    return folder
+    try workbook.write("put color blue\n\n  get color\n", to: "play")
+    return workbook
   }
 
   private func windowsData(_ text: String) -> Data {
@@ -31,9 +31,9 @@ import Tracing
     return Data([0xEF, 0xBB, 0xBF] + lines.joined(separator: "\r\n").utf8)
   }
 
-  /// Returns two copies of a workbook, the second saved as a Windows editor would save it.
-  private func both() throws -> (TestWorkbook, TestWorkbook) {
-    let (unix, windows) = (try folder(), try folder())
+  /// Returns two copies of a workbook. The second has CRLF line endings and byte order marks.
+  private func makeUnixAndWindowsCopies() throws -> (TestWorkbook, TestWorkbook) {
+    let (unix, windows) = (try makeWorkbook(), try makeWorkbook())
     for path in windows.list("") {
       let file = windows.url.appendingPathComponent(path)
       guard !file.hasDirectoryPath, let text = try? windows.read(path) else { continue }
@@ -43,7 +43,7 @@ import Tracing
   }
 
   @Test func `every command produces the same output and the same files`() async throws {
-    let (unix, windows) = try both()
+    let (unix, windows) = try makeUnixAndWindowsCopies()
     defer { unix.remove() }
     defer { windows.remove() }
     let steps = Curriculum.chapters.flatMap(\.steps).map(\.number)
@@ -67,7 +67,7 @@ import Tracing
   }
 
   @Test func `catalogs, figures, and scripts are parsed identically`() throws {
-    let (unix, windows) = try both()
+    let (unix, windows) = try makeUnixAndWindowsCopies()
     defer { unix.remove() }
     defer { windows.remove() }
     let chapters = [Curriculum.chapters[1]]
@@ -76,8 +76,8 @@ import Tracing
     #expect(equivalents.errors.isEmpty)
     #expect(equivalents.reasons == EquivalentMutants(try unix.read(EquivalentMutants.path)).reasons)
     #expect(
-      try RecordedTable.certificates.lines(in: windows.context)
-        == RecordedTable.certificates.lines(in: unix.context))
+      try RecordedTable.mutationResults.lines(in: windows.context)
+        == RecordedTable.mutationResults.lines(in: unix.context))
     for chapter in Curriculum.chapters {
       let path = "Tests/Mutants/\(chapter.folder).md"
       let mutants = Catalog(try unix.read(path), file: path).mutants
@@ -97,12 +97,12 @@ import Tracing
   }
 
   @Test func `a backup preserves every byte of the file`() async throws {
-    let folder = try TestWorkbook()
-    defer { folder.remove() }
-    let old = windowsData(try folder.read("Chapters/01-Tasks/State.swift") + "// mine\n")
-    try old.write(to: folder.url.appendingPathComponent("Chapters/01-Tasks/State.swift"))
-    #expect(await folder.run("reset 1") == 0)
-    let backup = "\(folder.url.path)/.workbook/backups/01-Tasks/State.2026-11-20T21-15-07.swift"
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let old = windowsData(try workbook.read("Chapters/01-Tasks/State.swift") + "// mine\n")
+    try old.write(to: workbook.url.appendingPathComponent("Chapters/01-Tasks/State.swift"))
+    #expect(await workbook.run("reset 1") == 0)
+    let backup = "\(workbook.url.path)/.workbook/backups/01-Tasks/State.2026-11-20T21-15-07.swift"
     #expect(FileManager.default.contents(atPath: backup) == old)
   }
 }

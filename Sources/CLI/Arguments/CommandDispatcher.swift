@@ -19,20 +19,20 @@ package struct CommandDispatcher {
       console.endProgress()
       console.endPanel()
     }
-    let current = URL(fileURLWithPath: FileManager.default.currentDirectoryPath)
+    let currentDirectory = URL(fileURLWithPath: FileManager.default.currentDirectoryPath)
     let executable = Bundle.main.executableURL?.realPath
     let dispatcher = CommandDispatcher(commands: commands, console: console)
     let code = await dispatcher.run(Array(CommandLine.arguments.dropFirst())) {
-      CommandContext(
-        root: try CommandContext.findRoot(from: current, executable: executable), console: console,
-        environment: environment, executable: executable)
+      let root = try CommandContext.findRoot(from: currentDirectory, executable: executable)
+      return CommandContext(
+        root: root, console: console, environment: environment, executable: executable)
     }
     exit(code)
   }
 
-  /// Runs the subcommand named by the first word, or the default one, and returns the exit code.
+  /// Runs the named subcommand, or the default if none is named, and returns the exit code.
   package func run(
-    _ words: [String], in makeContext: @Sendable () throws -> CommandContext
+    _ words: [String], makeContext: @Sendable () throws -> CommandContext
   ) async -> Int32 {
     // The subcommand whose help a usage error refers to.
     var topic = ""
@@ -41,13 +41,13 @@ package struct CommandDispatcher {
       let command = try command(named: words.first.map { $0.hasPrefix("-") ? "" : $0 } ?? "")
       topic = command.name
       let arguments = try Arguments(
-        Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), for: command)
+        Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), command: command)
       let context = try makeContext()
       do {
-        let learner = arguments.values[Subcommand.HelpEntry.learnerFolder.name]
-        return try await command.run(arguments, learner.map(context.forLearner) ?? context)
+        let learnerFolder = arguments.values[Subcommand.HelpEntry.learnerFolder.name]
+        return try await command.run(arguments, learnerFolder.map(context.forLearner) ?? context)
       } catch is ToolsRequired {
-        try CurrentProcess.exec(try await Grader(context).tools(), words)
+        try CurrentProcess.exec(try await ChapterBuilder(context).tools(), words)
       }
     } catch let error as UsageError {
       let help = Subcommand.invocation("help \(topic)").trimmed
@@ -74,7 +74,7 @@ package struct CommandDispatcher {
 
   private func command(named name: String) throws -> Subcommand {
     if let command = commands.first(where: { $0.name == name }) { return command }
-    let known = commands.map(\.name).filter { !$0.isEmpty } + ["help"]
-    throw UsageError("Unknown subcommand '\(name)'.\(name.suggestion(among: known))")
+    let knownNames = commands.map(\.name).filter { !$0.isEmpty } + ["help"]
+    throw UsageError("Unknown subcommand '\(name)'.\(name.suggestion(among: knownNames))")
   }
 }

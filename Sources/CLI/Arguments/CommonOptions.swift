@@ -14,7 +14,7 @@ extension Subcommand.HelpEntry {
   static let stepArgument = Self("<step>", "A step number, such as 1.3.")
 
   /// Returns the `--chapter` option of a subcommand that can run servers from any of `chapters`.
-  static func chapter(of chapters: [Chapter], note: String = "") -> Self {
+  static func chapter(among chapters: [Chapter], note: String = "") -> Self {
     let choices = "The chapter to run: \(chapters.choiceDescription).\(note)"
     return Self("--chapter <n>", "\(choices) (default: \(Chapter.defaultNumber))")
   }
@@ -24,18 +24,21 @@ extension Subcommand.HelpEntry {
 }
 
 extension [Subcommand.HelpEntry] {
-  /// The options with which `cluster`, `finale`, and `soak` record a run.
+  /// The options that `cluster`, `finale`, and `soak` use to record a run.
   static let traceOptions: Self = [
     .init("--trace <file>", "When the run ends, write every event as JSON Lines."),
     .init("--html <file>", "When the run ends, draw its last 50,000 events as a web page."),
   ]
 
-  static let standardExitCodes: Self = [
-    .init("0", "Success."), .init("1", "An error occurred."), .usageError,
-  ]
+  static let standardExitCodes = codes(success: "Success.", failure: "An error occurred.")
+
+  /// Returns exit codes 0 and 1 with the given meanings, followed by the code for a usage error.
+  static func codes(success: String, failure: String) -> Self {
+    [.init("0", success), .init("1", failure), .usageError]
+  }
 }
 
 extension Chapter {
-  /// The default chapter, which is the last one of the first weekend.
+  /// The chapter to run when `--chapter` is omitted.
   package static let defaultNumber = 4
 }

@@ -1,6 +1,6 @@
 package import Grading
 
-/// The options of `simulate` that determine a simulated cluster's run.
+/// The `simulate` options that determine what happens in a simulated cluster.
 package struct SimulationOptions {
   package let chapter: Chapter
   package let target: GradingTarget
@@ -14,11 +14,10 @@ package struct SimulationOptions {
   package var manualFaults: ManualFaults?
 
   package var request: RunnerRequest {
-    RunnerRequest(
-      .simulate, chapter,
-      [
-        .seed: seed, .servers: serverCount, .faults: faults, .keep: keptFaults,
-        .lose: droppedMessages, .byHand: manualFaults,
-      ])
+    let options: RunOptions = [
+      .seed: seed, .servers: serverCount, .faults: faults, .keep: keptFaults,
+      .lose: droppedMessages, .byHand: manualFaults,
+    ]
+    return RunnerRequest(.simulate, chapter, options)
   }
 }

@@ -12,50 +12,47 @@ public struct CarrySource: Sendable {
   let additions: [Declaration]
   private let skeletonLines: [String]
 
-  /// Returns nil if the braces don't match, because then a function has no recognizable end.
+  /// Returns nil if the braces are unbalanced, because it can't tell where each function ends.
   public init?(_ text: String, skeleton: String) {
     file = SourceFile(text)
     guard file.hasBalancedBraces else { return nil }
     declarations = file.declarations
     let skeleton = SourceFile(skeleton)
     (self.skeleton, skeletonLines) = (skeleton.declarations, skeleton.lines)
-    let known = Set(self.skeleton.map(\.key))
-    additions = declarations.filter { !known.contains($0.key) }
+    let skeletonKeys = Set(self.skeleton.map(\.key))
+    additions = declarations.filter { !skeletonKeys.contains($0.key) }
   }
 
-  /// Returns the step in which a function is written, or nil if the skeleton provides it.
-  func step(of key: String) -> StepID? {
-    guard let function = skeleton.first(where: { $0.key == key }), function.isFunction else {
-      return nil
-    }
+  /// Returns the step that implements a function, or nil if the skeleton provides the function.
+  func step(forKey key: String) -> StepID? {
+    let function = skeleton.first { $0.key == key }
+    guard let function, function.isFunction else { return nil }
     let todo = skeletonLines[function.lines].joined().split(separator: "todo(\"").dropFirst().first
-    return todo.flatMap(StepID.init(startOf:))
+    return todo.flatMap(StepID.init(prefixOf:))
   }
 
   /// Returns the learner's version of a function.
   func function(_ key: String) throws(FunctionCarrier.SkipReason) -> Declaration {
-    guard let found = declarations.first(where: { $0.key == key && $0.isMovable }) else {
-      throw .missing
-    }
+    let found = declarations.first { $0.key == key && $0.isMovable }
+    guard let found else { throw .missing }
     guard !found.isUnimplemented else { throw .unimplemented }
     return found
   }
 
   /// Whether a type still has exactly the stored properties and nested types of the skeleton.
   func keepsLayout(of type: String) -> Bool {
-    let given = skeleton.filter { $0.owner == type && !$0.isFunction }
+    let skeletonMembers = skeleton.filter { $0.owner == type && !$0.isFunction }
     return !additions.contains { $0.owner == type && !$0.isMovable && !$0.isFunction }
-      && given.allSatisfy { member in
+      && skeletonMembers.allSatisfy { member in
         declarations.contains { $0.key == member.key && $0.code == member.code }
       }
   }
 
-  /// Returns a declaration and its comments, without the markers of a solution.
+  /// Returns a declaration and its comments, without any `BEGIN` and `END` markers.
   func lines(of declaration: Declaration) -> [String] {
     file.lines[declaration.lines].withoutMarkers
   }
 
-  /// The file's `import` lines.
   var imports: [String] { file.lines.filter { $0.hasPrefix("import ") } }
 }
 
@@ -73,7 +70,6 @@ extension InheritedFile {
 }
 
 extension SourceFile {
-  /// Whether every brace is matched.
   public var hasBalancedBraces: Bool {
     var depth = 0
     for token in tokens {
@@ -89,10 +85,10 @@ extension SourceFile {
   /// - Returns: The carried steps in order, and the restored lines. Any remaining difference from
   ///   the solution is an edit that was made in this file.
   public func undoingCarry(
-    from sources: [CarrySource], to reference: SourceFile, _ inherited: InheritedFile
+    sources: [CarrySource], solution reference: SourceFile, _ inherited: InheritedFile
   ) -> (steps: [String], lines: [String]) {
     guard hasBalancedBraces else { return ([], lines) }
-    let solved = reference.declarations
+    let solutionDeclarations = reference.declarations
     var (steps, result) = ([StepID](), lines)
     for function in declarations.reversed() where function.isMovable {
       let key = inherited.earlierKey(of: function)
@@ -100,14 +96,14 @@ extension SourceFile {
         source.declarations.contains { $0.key == key && source.file.body($0) == body(function) }
       }
       guard let source else { continue }
-      guard let original = solved.first(where: { $0.key == function.key }) else {
+      guard let original = solutionDeclarations.first(where: { $0.key == function.key }) else {
         // Remove a carried helper, along with the blank line that was inserted before it.
         let start = function.lines.lowerBound
         result.removeSubrange(
           (lines[start - 1].isEmpty ? start - 1 : start)...function.lines.upperBound)
         continue
       }
-      if reference.body(original) != body(function), let step = source.step(of: key) {
+      if reference.body(original) != body(function), let step = source.step(forKey: key) {
         steps.append(step)
       }
       result.replaceSubrange(function.lines, with: reference.lines[original.lines])
@@ -115,10 +111,11 @@ extension SourceFile {
     return (steps.unique.sorted().map(\.description), result)
   }
 
-  /// Returns what follows a declaration's name, without indentation or markers.
+  /// Returns the text after a declaration's name, with indentation and markers removed.
   private func body(_ declaration: Declaration) -> [String] {
-    let all = lines[declaration.line - 1...declaration.lines.upperBound].withoutMarkers
-    return [String(all[0].drop { $0 != "(" && $0 != ":" })] + all.dropFirst().map(\.trimmed)
+    let bodyLines = lines[declaration.line - 1...declaration.lines.upperBound].withoutMarkers
+    return [String(bodyLines[0].drop { $0 != "(" && $0 != ":" })]
+      + bodyLines.dropFirst().map(\.trimmed)
   }
 }
 

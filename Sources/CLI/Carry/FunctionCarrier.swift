@@ -2,39 +2,38 @@ public import Grading
 internal import Platform
 internal import SwiftSource
 
-/// Copies a learner's functions from earlier chapters into the files of a later one.
+/// Copies a learner's functions from earlier chapters into a later chapter's files.
 ///
 /// The later chapter starts out with the solution's functions. Each is replaced by the learner's
 /// function with the same signature, along with the helpers that it calls. A function that wouldn't
 /// compile there is skipped, and the reason is recorded.
 public struct FunctionCarrier: Sendable {
-  /// A reason why a function wasn't carried.
+  /// The reason why a function wasn't carried.
   public enum SkipReason: Error, Hashable {
     case missing
     case unimplemented
-    /// It doesn't call a function that the earlier chapter provides and the later one rewrites.
-    case bypasses(String)
-    /// It needs a declaration that can't be moved: its name, line (from 1) and source text.
-    case needs(String, line: Int, text: String)
-    /// It needs a helper whose name the later chapter uses for something else.
+    /// The learner's code skips a call to a skeleton helper that the later chapter reimplements.
+    case bypassesHook(String)
+    /// The function needs a declaration that can't be moved. The line number is one-based.
+    case needsDeclaration(String, line: Int, text: String)
+    /// The function needs a helper whose name the later chapter uses for something else.
     case nameConflict(String, line: Int)
-    /// It uses a member of the earlier skeleton that the later chapter doesn't have.
-    case uses(String)
-    /// Its type's stored properties differ from the skeleton's.
-    case redesigned(String)
-    /// Another function of its type can't be carried, and they only work together.
-    case incomplete(String)
-    /// The later chapter changes it, so the learner has to ask for it and adapt it.
-    case changed
+    /// The function uses a member of the earlier skeleton that the later chapter doesn't have.
+    case usesRemovedMember(String)
+    /// The enclosing type's stored properties differ from the skeleton's.
+    case redesignedType(String)
+    /// The type's functions must be carried together, and another one of them was skipped.
+    case incompleteType(String)
+    /// The later chapter changes the function, so it's only copied with `--adapt`.
+    case requiresAdapting
   }
 
-  /// The outcome for one function.
   public struct Function: Sendable {
     public let file: String
     public let step: StepID
     public let name: String
     /// Why the function was skipped, or nil if it was carried.
-    public fileprivate(set) var reason: SkipReason?
+    public fileprivate(set) var skipReason: SkipReason?
   }
 
   /// The later chapter's files by name, with the learner's functions in them.
@@ -44,9 +43,9 @@ public struct FunctionCarrier: Sendable {
   public private(set) var helpers: [String] = []
 
   private let sources: [Int: CarrySource]
-  private let solved: [String: SourceFile]
+  private let solutionSources: [String: SourceFile]
   private let adaptedStep: StepID?
-  /// The keys of all the solution's declarations, and of just those in its `State.swift`.
+  /// The keys of the declarations in the whole solution, and in its `State.swift` alone.
   private let solutionKeys, solutionStateKeys: Set<String>
   /// The keys of the declarations in the learner's `State.swift` for the later chapter.
   private let learnerStateKeys: Set<String>
@@ -54,33 +53,33 @@ public struct FunctionCarrier: Sendable {
   private var placedHelpers: [(helper: Declaration, isPrivate: Bool)] = []
 
   /// - Parameters:
-  ///   - current: The learner's files by name, except for those that are missing or empty.
-  ///   - solved: The solution's files by name.
+  ///   - learnerFiles: The learner's files by name, omitting missing and empty files.
+  ///   - solutionFiles: The solution's files by name.
   ///   - sources: The learner's earlier chapters by number.
   ///   - adaptedStep: If given, only the changed functions of this step are carried.
   public init(
-    into chapter: Chapter, current: [String: String], solved: [String: String],
-    from sources: [Int: CarrySource], adapting adaptedStep: StepID? = nil
+    chapter: Chapter, learnerFiles: [String: String], solutionFiles: [String: String],
+    sources: [Int: CarrySource], adaptedStep: StepID? = nil
   ) {
-    (files, self.sources, self.adaptedStep) = (current, sources, adaptedStep)
-    self.solved = solved.mapValues(SourceFile.init)
-    let keys = self.solved.mapValues { Set($0.declarations.map(\.key)) }
+    (files, self.sources, self.adaptedStep) = (learnerFiles, sources, adaptedStep)
+    self.solutionSources = solutionFiles.mapValues(SourceFile.init)
+    let keys = self.solutionSources.mapValues { Set($0.declarations.map(\.key)) }
     solutionKeys = Set(keys.values.joined())
     solutionStateKeys = keys["State.swift"] ?? []
-    learnerStateKeys = Set(SourceFile(current["State.swift"] ?? "").declarations.map(\.key))
+    learnerStateKeys = Set(SourceFile(learnerFiles["State.swift"] ?? "").declarations.map(\.key))
     // Changed.swift comes last, so that shared helpers end up in a file that's regenerated.
     let inherited = chapter.inheritedFiles
     for file in inherited.filter(\.origins.isEmpty) + inherited.filter({ !$0.origins.isEmpty }) {
-      if files[file.file] == nil { files[file.file] = solved[file.file] }
+      if files[file.name] == nil { files[file.name] = solutionFiles[file.name] }
       if adaptedStep == nil || !file.origins.isEmpty {
         carry(into: file)
       } else {
-        recordHelpers(SourceFile(files[file.file] ?? ""))
+        recordHelpers(SourceFile(files[file.name] ?? ""))
       }
     }
   }
 
-  /// A function to replace, and what replaces it.
+  /// A function to replace, and its replacement.
   private struct Move {
     let target: Declaration
     let source: CarrySource
@@ -89,9 +88,9 @@ public struct FunctionCarrier: Sendable {
   }
 
   private mutating func carry(into inherited: InheritedFile) {
-    let name = inherited.file
-    guard let reference = solved[name] else { return }
-    // A file with changed functions is edited in place, to keep what the learner has adapted.
+    let name = inherited.name
+    guard let reference = solutionSources[name] else { return }
+    // If this chapter changes the file's functions, edit in place to keep the learner's changes.
     let file = inherited.origins.isEmpty ? reference : SourceFile(files[name] ?? "")
     guard file.hasBalancedBraces else { return }
     let originals = reference.declarations
@@ -99,7 +98,7 @@ public struct FunctionCarrier: Sendable {
     for target in file.declarations {
       let (origin, key) = (inherited.origin(of: target), inherited.earlierKey(of: target))
       guard let source = (origin?.step.chapter ?? inherited.chapter).flatMap({ sources[$0] }),
-        let step = source.step(of: key), adaptedStep == nil || origin?.needsAdapting == true,
+        let step = source.step(forKey: key), adaptedStep == nil || origin?.needsAdapting == true,
         step == adaptedStep ?? step, let original = originals.first(where: { $0.key == target.key })
       else { continue }
       var outcome = Function(file: name, step: step, name: target.name)
@@ -111,20 +110,21 @@ public struct FunctionCarrier: Sendable {
           continue
         }
         let function = try source.function(key)
-        if needsAdapting { throw .changed }
-        let helpers = try helpers(of: function, like: original, in: source, inherited)
+        if needsAdapting { throw .requiresAdapting }
+        let helpers = try helpers(of: function, original: original, source: source, inherited)
         move = Move(target: target, source: source, function: function, helpers: helpers)
       } catch {
-        outcome.reason = error
+        outcome.skipReason = error
       }
       results.append((target, outcome, move))
     }
-    // The functions of a state machine share a format or an invariant, so they move together.
-    let blockedTypes = Set(results.filter { $0.outcome.reason != nil }.compactMap(\.target.owner))
-    for index in results.indices where results[index].outcome.reason == nil {
+    // A state machine's functions share a format or an invariant, so carry all or none of them.
+    let blockedTypes = Set(
+      results.filter { $0.outcome.skipReason != nil }.compactMap(\.target.owner))
+    for index in results.indices where results[index].outcome.skipReason == nil {
       guard let type = results[index].target.owner, type != "State", blockedTypes.contains(type)
       else { continue }
-      (results[index].outcome.reason, results[index].move) = (.incomplete(type), nil)
+      (results[index].outcome.skipReason, results[index].move) = (.incompleteType(type), nil)
     }
     functions += results.map(\.outcome)
     let moves = results.compactMap(\.move)
@@ -139,11 +139,11 @@ public struct FunctionCarrier: Sendable {
 
   /// Returns the learner's own declarations that have to be copied with a function.
   private func helpers(
-    of function: Declaration, like original: Declaration, in source: CarrySource,
+    of function: Declaration, original: Declaration, source: CarrySource,
     _ inherited: InheritedFile
   ) throws(SkipReason) -> [Declaration] {
     if let type = function.owner, type != "State", !source.keepsLayout(of: type) {
-      throw .redesigned(type)
+      throw .redesignedType(type)
     }
     let visible = source.additions.filter { [nil, function.owner, "State"].contains($0.owner) }
     let hooks = source.skeleton.filter {
@@ -152,31 +152,34 @@ public struct FunctionCarrier: Sendable {
     var uncalledHooks = adaptedStep == nil ? hooks.used(in: original.tokens) : []
     var (helpers, pending) = ([Declaration](), [function])
     while let next = pending.popLast() {
-      if let name = inherited.missingNames.first(where: next.code.contains) { throw .uses(name) }
+      if let name = inherited.missingNames.first(where: next.code.contains) {
+        throw .usesRemovedMember(name)
+      }
       let called = uncalledHooks.used(in: next.tokens).map(\.key)
       uncalledHooks.removeAll { called.contains($0.key) }
       for helper in visible.used(in: next.tokens)
       where !helpers.contains(where: { $0.key == helper.key }) {
         guard helper.owner == function.owner || helper.owner == nil || function.owner == "Door",
-          try needsCopy(helper, from: source)
+          try needsCopy(helper, in: source)
         else { continue }
         helpers.append(helper)
         pending.append(helper)
       }
     }
-    if let hook = uncalledHooks.first { throw .bypasses(hook.title) }
+    if let hook = uncalledHooks.first { throw .bypassesHook(hook.title) }
     return helpers
   }
 
-  /// Returns whether a helper has to be copied, or false if the later chapter already has it.
-  private func needsCopy(_ helper: Declaration, from source: CarrySource) throws(SkipReason) -> Bool
-  {
+  /// Returns true unless the later chapter already has the helper. Throws if it can't be copied.
+  private func needsCopy(_ helper: Declaration, in source: CarrySource) throws(SkipReason) -> Bool {
     let text = source.file.lines[helper.line - 1].trimmed
     if helper.isMovable, solutionKeys.contains(helper.key) {
       throw .nameConflict(helper.title, line: helper.line)
     }
     if learnerStateKeys.contains(helper.key) { return false }
-    guard helper.isMovable else { throw .needs(helper.title, line: helper.line, text: text) }
+    guard helper.isMovable else {
+      throw .needsDeclaration(helper.title, line: helper.line, text: text)
+    }
     guard let existing = placedHelpers.first(where: { $0.helper.key == helper.key }),
       !existing.isPrivate || !text.contains("private ")
     else { return true }
@@ -191,21 +194,21 @@ public struct FunctionCarrier: Sendable {
     _ moves: [Move], to file: SourceFile, _ inherited: InheritedFile
   ) -> String {
     var lines = file.lines.map { [$0] }
-    func replace(_ range: ClosedRange<Int>, with new: [String]) {
+    func replace(_ range: ClosedRange<Int>, with newLines: [String]) {
       for index in range { lines[index] = [] }
-      lines[range.lowerBound] = new
+      lines[range.lowerBound] = newLines
     }
     for move in moves {
       let (target, function) = (move.target, move.function)
-      var new = move.source.lines(of: function)
+      var newLines = move.source.lines(of: function)
       guard !inherited.origins.isEmpty else {
-        replace(target.lines, with: new)
+        replace(target.lines, with: newLines)
         continue
       }
       // Keep this chapter's comment, which says what to change.
-      new.removeFirst(function.line - 1 - function.lines.lowerBound)
-      new[0] = new[0].replacing("func \(function.name)", with: "func \(target.name)")
-      replace(target.line - 1...target.lines.upperBound, with: new)
+      newLines.removeFirst(function.line - 1 - function.lines.lowerBound)
+      newLines[0] = newLines[0].replacing("func \(function.name)", with: "func \(target.name)")
+      replace(target.line - 1...target.lines.upperBound, with: newLines)
     }
     let declarations = file.declarations
     var seen: Set<String> = []
@@ -213,14 +216,13 @@ public struct FunctionCarrier: Sendable {
     for (helper, move) in needed.sorted(by: { $0.helper.line < $1.helper.line })
     where seen.insert(helper.key).inserted {
       helpers.append(helper.title)
-      let new = move.source.lines(of: helper)
+      let newLines = move.source.lines(of: helper)
+      let siblings = declarations.filter { $0.owner == helper.owner }
+      let lastInBlock = siblings.last { $0.ownerBraceIndex == move.target.ownerBraceIndex }
       if let old = declarations.first(where: { $0.key == helper.key }) {
-        replace(old.lines, with: new)
-      } else if let last = declarations.last(where: { $0.block == move.target.block })
-        .flatMap({ $0.owner == helper.owner ? $0 : nil })
-        ?? declarations.last(where: { $0.owner == helper.owner })
-      {
-        lines[last.lines.upperBound] += [""] + new
+        replace(old.lines, with: newLines)
+      } else if let last = lastInBlock ?? siblings.last {
+        lines[last.lines.upperBound] += [""] + newLines
       }
     }
     let imports = moves.flatMap(\.source.imports).unique.filter { !file.lines.contains($0) }

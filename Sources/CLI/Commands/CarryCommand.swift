@@ -5,7 +5,7 @@ internal import SwiftSource
 
 extension Subcommand {
   static let carry = Subcommand(
-    name: "carry", summary: "Copy your code from earlier chapters into a later one.",
+    name: "carry", summary: "Copy your code from earlier chapters into a later chapter.",
     usage: ["<chapter>", "10 --adapt <step>", "<chapter> --solution"],
     arguments: [
       .init("<chapter>", "The chapter that should use your code instead of the solution's.")
@@ -19,10 +19,9 @@ extension Subcommand {
       .init("carry 4", "Use your own election code in chapter 4."),
       .init("carry 10 --adapt 3.5", "Copy your vote counting, to adapt it to configurations."),
     ],
-    exitCodes: [
-      .init("0", "Success. The summary lists any functions that weren't carried."),
-      .init("1", "Nothing could be carried, or an error occurred."), .usageError,
-    ],
+    exitCodes: .codes(
+      success: "Success. The summary lists any functions that weren't carried.",
+      failure: "Nothing could be carried, or an error occurred."),
     notes: [
       "Your code is copied without being graded, so make sure it passes its own chapter first. "
         + "Your helper functions are copied too. You can run this again at any time: it "
@@ -32,10 +31,10 @@ extension Subcommand {
   ) { arguments, context in
     let chapter = try arguments.chapter()
     guard !chapter.inheritedFiles.isEmpty else {
-      let others = Curriculum.chapters.filter { $0.predecessor != nil }
+      let supportedChapters = Curriculum.chapters.filter { $0.predecessor != nil }
       throw UsageError(
         "Chapter \(chapter.number) doesn't build on earlier code. 'carry' works with "
-          + "\(others.listDescription).")
+          + "\(supportedChapters.listDescription).")
     }
     let requested = arguments.values["--adapt"]
     let step = requested.flatMap { StepID($0) }
@@ -56,15 +55,16 @@ extension Subcommand {
 }
 
 extension CommandContext {
-  /// Reads the learner's earlier chapters, with an error message for each one that can't be read.
-  func carrySources(of chapter: Chapter) throws -> (sources: [Int: CarrySource], problems: [String])
-  {
+  /// Reads the learner's earlier chapters. Each unreadable chapter produces an error message.
+  func carrySources(for chapter: Chapter) throws -> (
+    sources: [Int: CarrySource], problems: [String]
+  ) {
     var (sources, problems) = ([Int: CarrySource](), [String]())
     let numbers = Set(chapter.inheritedFiles.flatMap(\.sourceChapters))
     for earlier in Curriculum.chapters where numbers.contains(earlier.number) {
       do {
         sources[earlier.number] = CarrySource(
-          try readableState(of: earlier), skeleton: try solution(of: earlier).skeleton)
+          try readStateFile(of: earlier), skeleton: try solution(of: earlier).skeleton)
       } catch let problem as WorkbookError {
         problems.append(problem.description)
       }
@@ -73,32 +73,33 @@ extension CommandContext {
   }
 
   fileprivate func carry(into chapter: Chapter, adapting step: StepID?) throws {
-    var current = ["State.swift": try readableState(of: chapter)]
+    var current = ["State.swift": try readStateFile(of: chapter)]
     var solved = ["State.swift": try read(chapter.solutionPath)]
     for file in chapter.inheritedFiles {
-      solved[file.file] = try read(chapter.solutionPath(of: file))
+      solved[file.name] = try read(chapter.solutionPath(of: file))
       let text = try? read(chapter.path(of: file))
-      current[file.file] = text?.allSatisfy(\.isWhitespace) == false ? text : nil
+      current[file.name] = text?.allSatisfy(\.isWhitespace) == false ? text : nil
     }
-    let (sources, problems) = try carrySources(of: chapter)
+    let (sources, problems) = try carrySources(for: chapter)
     if sources.isEmpty, let problem = problems.last {
       throw WorkbookError(problem + " Nothing was changed.")
     }
     let carrier = FunctionCarrier(
-      into: chapter, current: current, solved: solved, from: sources, adapting: step)
+      chapter: chapter, learnerFiles: current, solutionFiles: solved, sources: sources,
+      adaptedStep: step)
     let summary = CarrySummary(carrier: carrier, chapter: chapter, style: console.style)
-    let changed = chapter.inheritedFiles.filter { carrier.files[$0.file] != current[$0.file] }
+    let changed = chapter.inheritedFiles.filter { carrier.files[$0.name] != current[$0.name] }
     for problem in problems { console.writeError(problem) }
     guard summary.hasCarriedFunctions || !changed.isEmpty else {
-      throw WorkbookError(summary.nothingCarried)
+      throw WorkbookError(summary.nothingCarriedMessage)
     }
     var backups: [String] = []
     for file in changed {
       let path = chapter.path(of: file)
-      if let backup = try backUp(path, of: chapter) { backups.append(backup) }
-      try write(carrier.files[file.file] ?? "", to: path)
+      if let backup = try backUp(path, chapter: chapter) { backups.append(backup) }
+      try write(carrier.files[file.name] ?? "", to: path)
     }
-    let restored = changed.map(\.file).filter { current[$0] == nil }
+    let restored = changed.map(\.name).filter { current[$0] == nil }
     console.write(summary.lines(adapting: step, restored: restored, backups: backups))
   }
 
@@ -106,23 +107,23 @@ extension CommandContext {
   fileprivate func regenerateInheritedFiles(of chapter: Chapter) throws {
     let files = try Dictionary(
       uniqueKeysWithValues: zip(
-        ["State.swift"] + chapter.inheritedFiles.map(\.file), chapter.solutionPaths.map(read)))
+        ["State.swift"] + chapter.inheritedFiles.map(\.name), chapter.solutionPaths.map(read)))
     var sources: [Int: CarrySource] = [:]
     for earlier in chapter.inheritedFiles.flatMap(\.sourceChapters).compactMap(Curriculum.chapter) {
       let solution = try solution(of: earlier)
-      sources[earlier.number] = CarrySource(solution.stripped, skeleton: solution.skeleton)
+      sources[earlier.number] = CarrySource(solution.withoutMarkers, skeleton: solution.skeleton)
     }
-    let generated = FunctionCarrier(into: chapter, current: files, solved: files, from: sources)
-      .files
-    let stale = chapter.inheritedFiles.filter { generated[$0.file] != files[$0.file] }
+    let carrier = FunctionCarrier(
+      chapter: chapter, learnerFiles: files, solutionFiles: files, sources: sources)
+    let stale = chapter.inheritedFiles.filter { carrier.files[$0.name] != files[$0.name] }
     for file in stale {
-      try write(generated[file.file] ?? "", to: chapter.solutionPath(of: file))
+      try write(carrier.files[file.name] ?? "", to: chapter.solutionPath(of: file))
       console.write("Updated \(chapter.solutionPath(of: file)).")
     }
     if stale.isEmpty { console.write("The inherited files are up to date.") }
   }
 
-  private func readableState(of chapter: Chapter) throws -> String {
+  private func readStateFile(of chapter: Chapter) throws -> String {
     let path = chapter.statePath
     guard fileExists(path) else {
       throw WorkbookError(ChapterProblem.missing(path).message(for: chapter))

@@ -30,22 +30,20 @@ extension Subcommand {
       .init("certify --changed --sample 20 --seed 7", "Grade 20 entries, plus whatever changed."),
       .init("certify 3 --generate", "Grade every small mutation of chapter 3's solution."),
     ],
-    exitCodes: [
-      .init(
-        "0",
+    exitCodes: .codes(
+      success:
         "Every mutant was killed by its rule and every variant was accepted. With --generate, "
-          + "every mutant was killed, doesn't compile, or is listed as equivalent."),
-      .init("1", "An entry failed, or an error occurred."), .usageError, .interrupted,
-    ],
+        + "every mutant was killed, doesn't compile, or is listed as equivalent.",
+      failure: "An entry failed, or an error occurred.") + [.interrupted],
     notes: [
       "Results are cached by content in .build/certify, so an interrupted run resumes where it "
         + "stopped, and editing a comment doesn't invalidate the cache. To start over, delete "
         + "that folder.",
-      "Your own files are only read, but they have to compile. In the matrix, ✓ is a step that "
-        + "passed, ✗ one that failed, and · one that wasn't graded.",
-      "A generated mutant is killed if any step of its chapter rejects it. One that doesn't "
-        + "compile is stillborn and doesn't count. A survivor is shown with its change, unless "
-        + "Tests/Mutants/equivalent.md explains why it's correct.",
+      "Your own files aren't changed, but they have to compile. In the matrix, ✓ marks a passed "
+        + "step, ✗ a failed step, and · a step that wasn't graded.",
+      "A generated mutant is killed if any step of its chapter rejects it. A mutant that doesn't "
+        + "compile is stillborn and doesn't count. Each survivor is shown with its mutation, "
+        + "unless Tests/Mutants/equivalent.md explains why it's correct.",
     ]
   )
 }

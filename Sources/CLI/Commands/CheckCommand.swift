@@ -16,43 +16,34 @@ extension Subcommand {
       .init("check 1", "Grade all of chapter 1."), .init("check 1.3", "Grade step 1.3."),
       .init("check 3.8 --runs 1000", "Try 1,000 more clusters, each with different faults."),
     ],
-    exitCodes: [
-      .init("0", "Every step passed."),
-      .init("1", "A step failed or isn't implemented yet, or an error occurred."),
-      .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "Every step passed.",
+      failure: "A step failed or isn't implemented yet, or an error occurred.") + [.interrupted],
     notes: [
-      "The first failure is shown in full, and the rest get one line each. To see another one in "
-        + "full, check that step by itself.",
+      "The first failure is shown in full, and the rest get one line each. To see another failure "
+        + "in full, check its step by itself.",
       "A compile error in one chapter doesn't keep you from checking the others.",
     ]
   ) { arguments, context in
     let selection = try arguments.selection(among: context.chapters)
-    let runs = try extraRuns(in: arguments, for: selection)
+    let runs = try arguments.integer("--runs", in: 1...10_000) ?? 0
+    let steps = selection.step.map { [$0] } ?? selection.chapter.steps
+    // Cluster steps have no functions of their own, because they exercise the earlier steps.
+    guard runs == 0 || steps.contains(where: \.functions.isEmpty) else {
+      throw UsageError("--runs applies only to the steps titled “The cluster”, such as 3.8.")
+    }
     let result = try await Grader(context).grade(
       selection.chapter, step: selection.step, target: arguments.gradingTarget, extraRuns: runs)
     let console = context.console
-    let board = ChapterBoard(
+    let scoreboard = ChapterScoreboard(
       chapter: selection.chapter, result: result, style: console.style,
       isSingleStep: selection.step != nil)
     if arguments.has("--json") {
       console.write(try GradeReport(chapter: selection.chapter, result: result).json)
     } else {
-      console.write(board.lines + [""] + board.nextSteps)
+      console.write(scoreboard.lines + [""] + scoreboard.nextSteps)
     }
-    return board.isDone ? 0 : 1
-  }
-
-  private static func extraRuns(in arguments: Arguments, for selection: ChapterSelection) throws
-    -> Int
-  {
-    guard let runs = try arguments.integer("--runs", in: 1...10_000) else { return 0 }
-    let steps = selection.step.map { [$0] } ?? selection.chapter.steps
-    // Cluster steps have no functions of their own, because they exercise the earlier steps.
-    guard steps.contains(where: \.functions.isEmpty) else {
-      throw UsageError("--runs applies only to the steps titled “The cluster”, such as 3.8.")
-    }
-    return runs
+    return scoreboard.isDone ? 0 : 1
   }
 }
 
@@ -74,7 +65,7 @@ extension StepResult: Encodable {
     case step, title, extra, status, rule, section, message, file, line, picture
   }
 
-  /// Encodes every key, even if its value is nil, so that scripts needn't test for missing keys.
+  /// Encodes nil values as null, so that scripts don't have to test for missing keys.
   public func encode(to encoder: any Encoder) throws {
     var container = encoder.container(keyedBy: Key.self)
     try container.encode(step.number, forKey: .step)

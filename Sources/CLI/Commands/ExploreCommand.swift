@@ -13,16 +13,15 @@ extension Subcommand {
     arguments: [
       .init("2", "How a counter that reads, suspends, and then writes loses updates."),
       .init("2.2", "Your own counter from step 2.2, in the same situation."),
-      .init("6", "A history that one consistency model allows and the next stronger one forbids."),
+      .init(
+        "6", "A history that one consistency model allows and the next stronger model forbids."),
       .init("7", "A command that's applied twice because its client retried."),
     ],
     options: [
       .init("--seed <seed>", "The random seed, which determines the whole run."),
       .init("--tasks <n>", "The number of concurrent tasks, from 1 to 12. (default: 2)"),
       .init("--threads", "Use real threads. These runs aren't reproducible."),
-      .init(
-        "--model <name>",
-        "The consistency model. (values: \(models.joined(separator: ", ")); default: sequential)"),
+      .init("--model <name>", "The consistency model. (values: \(modelList); default: sequential)"),
       .init("--solution", "With 2.2, use the reference solution instead of your code."),
     ],
     examples: [
@@ -50,8 +49,7 @@ extension Subcommand {
     case (6, nil):
       let model = arguments.values["--model"] ?? "sequential"
       guard models.contains(model) else {
-        throw UsageError(
-          "Unknown model '\(model)'. Choose from: \(models.joined(separator: ", ")).")
+        throw UsageError("Unknown model '\(model)'. Choose from: \(modelList).")
       }
       let request = RunnerRequest(.explore, selection.chapter, [.model: model, .seed: seed ?? 1])
       return try await client.show(request, target: .solution)
@@ -64,4 +62,5 @@ extension Subcommand {
   }
 
   private static let models = ConsistencyModel.allCases.reversed().map { "\($0)" }
+  private static let modelList = models.joined(separator: ", ")
 }

@@ -23,7 +23,7 @@ extension Subcommand {
     let selection = try arguments.selection(among: context.chapters)
     let level = try arguments.integer("--level", in: 1...3)
     let hints = HintProvider(chapter: selection.chapter, context: context)
-    context.console.write(try hints.next(for: selection.step, level: level))
+    context.console.write(try hints.nextHint(for: selection.step, level: level))
     return 0
   }
 }
@@ -39,27 +39,29 @@ struct HintProvider {
   private var style: TextStyle { context.console.style }
 
   /// Returns the next hint for `step`, or for the first unimplemented step if `step` is nil.
-  func next(for step: Step?, level: Int?) throws -> [String] {
+  func nextHint(for step: Step?, level: Int?) throws -> [String] {
     guard let step = try step ?? firstUnimplementedStep() else {
       return style.advice(
         "You've started every step of chapter \(chapter.number), so name the step that you need a "
-          + "hint for.", then: [("check \(chapter.number)", "find out which step is failing")])
+          + "hint for.", commands: [("check \(chapter.number)", "find out which step is failing")])
     }
     let hints = try hints(for: step)
     guard hints.count == Self.titles.count else {
       throw WorkbookError("\(chapter.hintsPath) needs three hints for \(step.heading).")
     }
-    var shown = savedProgress
-    let seenCount = shown[step.number, default: 0]
+    var seenCounts = savedProgress
+    let seenCount = seenCounts[step.number, default: 0]
     let levels = level.map { [$0] } ?? (seenCount >= 3 ? [1, 2, 3] : [seenCount + 1])
     let lines = levels.flatMap { level in
       [style.bold("\(step.heading): hint \(level) of 3, \(Self.titles[level - 1])")]
         + style.markdown(hints[level - 1], indent: 2) + [""]
     }
-    shown[step.number] = max(seenCount, levels.last ?? 0)
-    let isSaved = shown == savedProgress || saveProgress(shown)
+    seenCounts[step.number] = max(seenCount, levels.last ?? 0)
+    let isSaved =
+      seenCounts == savedProgress
+      || (try? context.write(seenCounts.json + "\n", to: Self.progressPath)) != nil
     return lines
-      + footer(levels.last ?? 3, of: step, isSaved: isSaved, isLevelExplicit: level != nil)
+      + footer(levels.last ?? 3, step: step, isSaved: isSaved, isLevelExplicit: level != nil)
   }
 
   /// Returns the lines of each hint for `step` in the chapter's Hints.md.
@@ -72,7 +74,7 @@ struct HintProvider {
       if !isInFence, line.hasPrefix("### ") {
         if isInStep { hints.append([]) }
       } else if !isInFence, line.hasPrefix("## ") {
-        isInStep = StepID(startOf: line.dropFirst(3)) == step.id
+        isInStep = StepID(prefixOf: line.dropFirst(3)) == step.id
       } else if isInStep, !hints.isEmpty {
         hints[hints.count - 1].append(line)
       }
@@ -80,31 +82,28 @@ struct HintProvider {
     return hints
   }
 
-  private func footer(_ level: Int, of step: Step, isSaved: Bool, isLevelExplicit: Bool) -> [String]
-  {
-    let next = "hint \(step.number)" + (isLevelExplicit || !isSaved ? " --level \(level + 1)" : "")
-    guard isSaved else {
-      let warning =
-        "Can't write \(Self.progressPath), so the workbook won't remember which hints you've seen."
-      guard level < 3 else { return style.wrapped(warning, indent: 0) }
-      return style.advice(warning, then: [(next, "show the next hint")])
+  private func footer(_ level: Int, step: Step, isSaved: Bool, isLevelExplicit: Bool) -> [String] {
+    let warning =
+      "Can't write \(Self.progressPath), so the workbook won't remember which hints you've seen."
+    if level < 3 {
+      let option = isLevelExplicit || !isSaved ? " --level \(level + 1)" : ""
+      let command = ("hint \(step.number)\(option)", "show the next hint")
+      return style.advice(isSaved ? "Still stuck?" : warning, commands: [command])
     }
-    guard level >= 3 else {
-      return style.advice("Still stuck?", then: [(next, "show the next hint")])
-    }
+    guard isSaved else { return style.wrapped(warning, indent: 0) }
     let commands = [
       ("hint \(step.number)", "show all three again"), ("diff \(step.number)", "see the solution"),
     ]
-    return style.advice("That was the last hint.", then: commands)
+    return style.advice("That was the last hint.", commands: commands)
   }
 
-  /// Returns the first step that still has a `todo`, preferring required steps to optional ones.
+  /// Returns the first step that still has a `todo`, checking required steps first.
   private func firstUnimplementedStep() throws -> Step? {
     let text: String
     do {
       text = try context.read(chapter.statePath)
     } catch {
-      let problem = try ChapterProblem.find(in: chapter, of: context)
+      let problem = try ChapterProblem.find(in: chapter, context: context)
       throw problem.map { WorkbookError($0.message(for: chapter)) } ?? error
     }
     return (chapter.requiredSteps + chapter.steps).first { text.contains("todo(\"\($0.number) ") }
@@ -113,9 +112,5 @@ struct HintProvider {
   private var savedProgress: [String: Int] {
     guard let data = try? Data(contentsOf: context.url(Self.progressPath)) else { return [:] }
     return (try? JSONDecoder().decode([String: Int].self, from: data)) ?? [:]
-  }
-
-  private func saveProgress(_ shown: [String: Int]) -> Bool {
-    (try? context.write(try shown.json + "\n", to: Self.progressPath)) != nil
   }
 }

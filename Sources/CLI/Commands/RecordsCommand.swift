@@ -10,10 +10,9 @@ extension Subcommand {
     arguments: [.init("<folder>", "A server's data folder, such as .workbook/cluster/S1.")],
     options: [.solution],
     examples: [.init("records .workbook/finale/S1", "Show S1's files after `finale --chapter 5`.")],
-    exitCodes: [
-      .init("0", "The files were read to the end."),
-      .init("1", "A file is corrupt, or an error occurred."), .usageError,
-    ],
+    exitCodes: .codes(
+      success: "The files were read to the end.",
+      failure: "A file is corrupt, or an error occurred."),
     notes: [
       "Each record is listed with its offset in the file. A power failure or `kill -9` can leave a "
         + "torn write at the end, which the server truncates when it restarts. This command never "
@@ -27,7 +26,8 @@ extension Subcommand {
     }
     let folder = URL(fileURLWithPath: path)
     guard let chapter = chapter(ofServerIn: folder) else {
-      let command = invocation("cluster --chapter \(Curriculum.chapters(with: .ownDisk)[0].number)")
+      let command = invocation(
+        "cluster --chapter \(Curriculum.chapters(with: .persistence)[0].number)")
       throw WorkbookError(
         "\(path) isn't the data folder of a server that persists its own state. Run `\(command)` "
           + "to create one for each server.")
@@ -40,6 +40,8 @@ extension Subcommand {
   private static func chapter(ofServerIn folder: URL) -> Chapter? {
     let ownerFile = folder.appendingPathComponent(".owner")
     guard let owner = try? String(contentsOf: ownerFile, encoding: .utf8) else { return nil }
-    return Curriculum.chapters(with: .ownDisk).first { owner.hasSuffix(" of chapter \($0.number)") }
+    return Curriculum.chapters(with: .persistence).first {
+      owner.hasSuffix(" of chapter \($0.number)")
+    }
   }
 }

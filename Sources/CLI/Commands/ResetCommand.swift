@@ -18,7 +18,7 @@ extension Subcommand {
     ],
     examples: [
       .init("reset 1", "Start chapter 1 over."), .init("reset 1.3", "Redo step 1.3."),
-      .init("reset 3 --empty", "Write chapter 3 with your own design."),
+      .init("reset 3 --empty", "Implement chapter 3 with your own design."),
     ],
     exitCodes: .standardExitCodes,
     notes: ["Each reset adds a backup to .workbook/backups. Backups are never overwritten."]
@@ -57,10 +57,11 @@ struct ChapterResetter {
     return try install(files)
   }
 
-  /// Strips the chapter's files, including the inherited ones, down to their public interface.
+  /// Strips the chapter's own and inherited files down to their public interface.
   func resetToEmpty() throws -> [String] {
     let predecessors = chapter.inheritedFiles.compactMap { $0.chapter.flatMap(Curriculum.chapter) }
-    let skeleton = EmptySkeleton(of: chapter, try ([chapter] + predecessors).map(context.solution))
+    let skeleton = EmptySkeleton(
+      chapter: chapter, try ([chapter] + predecessors).map(context.solution))
     return try install(
       zip(chapter.paths, chapter.solutionPaths).map { path, solution in
         let reference = try context.read(solution).components(separatedBy: "\n")
@@ -68,25 +69,22 @@ struct ChapterResetter {
       })
   }
 
-  private func install(
-    _ files: [(path: String, text: String, description: String)]
-  ) throws -> [String] {
+  private func install(_ files: [(path: String, text: String, label: String)]) throws -> [String] {
     var lines: [String] = []
     var isChanged = false
     for file in files {
       guard (try? context.read(file.path)) != file.text else {
         if file.path == chapter.statePath {
-          lines += style.wrapped("\(file.path) already matches \(file.description).", indent: 0)
+          lines += style.wrapped("\(file.path) already matches \(file.label).", indent: 0)
         }
         continue
       }
-      let backupLines = try context.replace(file.path, of: chapter, with: file.text)
+      let backupLines = try context.replace(file.path, chapter: chapter, with: file.text)
       isChanged = true
-      lines += style.wrapped("Reset \(file.path) to \(file.description).", indent: 0) + backupLines
+      lines += style.wrapped("Reset \(file.path) to \(file.label).", indent: 0) + backupLines
     }
     guard isChanged else {
-      return report(
-        "\(chapter.statePath) already matches \(files[0].description). Nothing was changed.")
+      return report("\(chapter.statePath) already matches \(files[0].label). Nothing was changed.")
     }
     return lines + nextSteps(hasBackup: lines.count > 1)
   }
@@ -111,7 +109,7 @@ struct ChapterResetter {
     guard source.text != text else {
       return report("\(step.heading) isn't implemented yet. Nothing was changed.")
     }
-    let backupLines = try context.replace(chapter.statePath, of: chapter, with: source.text)
+    let backupLines = try context.replace(chapter.statePath, chapter: chapter, with: source.text)
     return report("Reset \(step.heading) in \(chapter.statePath).", backupLines: backupLines)
   }
 
@@ -122,6 +120,6 @@ struct ChapterResetter {
   private func nextSteps(hasBackup: Bool) -> [String] {
     style.advice(
       hasBackup ? "Otherwise, continue with:" : "Next:",
-      then: [("check \(chapter.number)", "check your work")])
+      commands: [("check \(chapter.number)", "check your work")])
   }
 }

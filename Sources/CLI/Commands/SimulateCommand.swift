@@ -74,14 +74,19 @@ extension Subcommand {
     guard chapter.simulation != nil else {
       throw UsageError("Chapter \(chapter.number) has nothing to simulate.")
     }
-    try checkClusterOptions(arguments, chapter)
+    let clusterOptions = ["--live", "--page", "--by-hand", "--lose"]
+    if chapter.scenarios.isEmpty, let option = clusterOptions.first(where: arguments.has) {
+      throw UsageError("\(option) works only with \(clusterChapters).")
+    }
     let target = arguments.gradingTarget
     let seed = try arguments.seed()
     let maxServers = chapter.scenarios.map(\.servers.upperBound).max() ?? 5
     let servers = try arguments.integer("--servers", in: 1...max(5, maxServers))
-    let faults = try faults(in: arguments, of: chapter)
-    let page = pageURL(in: arguments, of: chapter, context)
-    let output = try outputOptions(in: arguments, of: chapter, page)
+    let faults = try parseScenario(from: arguments, chapter: chapter)
+    let defaultPage = context.url("\(StepRunner.pagesDirectory)/simulate-\(chapter.number).html")
+    let namedPage = arguments.values["--html"].map { URL(fileURLWithPath: $0) }
+    let page = namedPage ?? (arguments.has("--open") ? defaultPage : nil)
+    let output = try outputOptions(from: arguments, chapter: chapter, page)
     let client = RunnerClient(context)
     if chapter.simulation?.kind == .clients, servers != nil {
       throw UsageError("Chapter \(chapter.number) has no servers.")
@@ -92,48 +97,39 @@ extension Subcommand {
       }
       return try await client.showParts(of: chapter, target: target)
     }
-    let count = try serverCount(servers, for: faults, of: chapter)
+    let clusterSize = try serverCount(servers, faults: faults, chapter: chapter)
     if arguments.has("--keep"), faults != "random" {
       throw UsageError("--keep requires --faults random.")
     }
     let keepSyntax = "a seed and fault numbers, such as 7:2,5 or 7:none"
     let loseSyntax = "message numbers, such as 9,12-14"
     let options = SimulationOptions(
-      chapter: chapter, target: target, seed: seed ?? 1, serverCount: count, faults: faults,
+      chapter: chapter, target: target, seed: seed ?? 1, serverCount: clusterSize, faults: faults,
       keptFaults: try arguments.value("--keep", keepSyntax, parse: FaultSelection.init),
       droppedMessages: try arguments.value("--lose", loseSyntax, parse: DroppedMessages.init),
-      manualFaults: try manualFaults(in: arguments, servers: count))
-    if let port = try livePort(in: arguments) {
+      manualFaults: try manualFaults(arguments, servers: clusterSize))
+    if let port = try livePort(from: arguments) {
       try await live(options, port, arguments.has("--open"))
       return 1
     }
-    let checker = try linearizabilityChecker(in: arguments, of: chapter)
-    let history = FileManager.default.temporaryDirectory
-      .appendingPathComponent("workbook-\(UUID().uuidString).json")
+    let checker = try linearizabilityChecker(from: arguments, chapter: chapter)
+    let history = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID()).json")
     defer { try? FileManager.default.removeItem(at: history) }
     var request = options.request
     request.options.merge(output)
     if checker != nil { request.options[.history] = history.path }
-    let code = try await client.show(request, target: target)
-    guard code == 0 else { return code }
+    let exitCode = try await client.show(request, target: target)
+    guard exitCode == 0 else { return exitCode }
     if let checker {
       context.console.write("")
       let request = RunnerRequest(.judge, checker.chapter, [.history: history.path])
       return try await client.show(request, target: checker.target)
     }
-    if let page { await context.show(page, opening: arguments.has("--open")) }
+    if let page { await context.show(page, openInBrowser: arguments.has("--open")) }
     return 0
   }
 
-  /// Rejects cluster options if the chapter has no cluster.
-  private static func checkClusterOptions(_ arguments: Arguments, _ chapter: Chapter) throws {
-    let options = ["--live", "--page", "--by-hand", "--lose"]
-    if chapter.scenarios.isEmpty, let option = options.first(where: arguments.has) {
-      throw UsageError("\(option) works only with \(clusterChapters).")
-    }
-  }
-
-  private static func faults(in arguments: Arguments, of chapter: Chapter) throws -> String {
+  private static func parseScenario(from arguments: Arguments, chapter: Chapter) throws -> String {
     guard let name = arguments.values["--faults"] else { return "none" }
     let names = chapter.scenarios.map(\.name)
     guard !names.isEmpty else { throw UsageError("--faults works only with \(clusterChapters).") }
@@ -143,9 +139,9 @@ extension Subcommand {
         + names.joined(separator: ", ") + ".")
   }
 
-  /// Returns the linearizability checker that `--judge` asks for, if any.
+  /// Returns the linearizability checker selected by `--judge`, if any.
   private static func linearizabilityChecker(
-    in arguments: Arguments, of chapter: Chapter
+    from arguments: Arguments, chapter: Chapter
   ) throws -> (chapter: Chapter, target: GradingTarget)? {
     guard let name = arguments.values["--judge"] else { return nil }
     let targets: [String: GradingTarget] = ["mine": .learner, "solution": .solution]
@@ -157,23 +153,14 @@ extension Subcommand {
     return (checkerChapter, target)
   }
 
-  private static func manualFaults(in arguments: Arguments, servers: Int) throws -> ManualFaults? {
+  private static func manualFaults(_ arguments: Arguments, servers: Int) throws -> ManualFaults? {
     guard let text = arguments.values["--by-hand"] else { return nil }
-    if let faults = ManualFaults(text, servers: servers) { return faults }
+    if let faults = ManualFaults(text, serverCount: servers) { return faults }
     throw UsageError("Can't parse '\(text)'. \(ManualFaults.usage)")
   }
 
-  /// Returns where to write the HTML page, or nil if none was requested.
-  private static func pageURL(
-    in arguments: Arguments, of chapter: Chapter, _ context: CommandContext
-  ) -> URL? {
-    if let file = arguments.values["--html"] { return URL(fileURLWithPath: file) }
-    guard arguments.has("--open") else { return nil }
-    return context.url("\(StepRunner.pagesDirectory)/simulate-\(chapter.number).html")
-  }
-
   /// Returns the port for the live page, or nil without `--live`. Port 0 means any free port.
-  private static func livePort(in arguments: Arguments) throws -> Int? {
+  private static func livePort(from arguments: Arguments) throws -> Int? {
     let port = try arguments.integer("--page", in: 0...65_535)
     guard arguments.has("--live") else {
       guard port == nil else { throw UsageError("--page requires --live.") }
@@ -187,14 +174,14 @@ extension Subcommand {
 
   /// Returns the runner options that select the output formats.
   private static func outputOptions(
-    in arguments: Arguments, of chapter: Chapter, _ page: URL?
+    from arguments: Arguments, chapter: Chapter, _ page: URL?
   ) throws -> RunOptions {
     let start = try arguments.integer("--from", in: 0...3_600_000)
     let end = try arguments.integer("--to", in: (start ?? 0)...3_600_000)
     guard arguments.values["--svg"] != nil || (start == nil && end == nil) else {
       throw UsageError("--from and --to require --svg.")
     }
-    // The runner has the same working directory, but an absolute path makes a clearer error.
+    // The runner has the same working directory, but absolute paths are clearer in error messages.
     func path(_ option: String) -> String? {
       arguments.values[option].map { URL(fileURLWithPath: $0).path }
     }
@@ -209,10 +196,8 @@ extension Subcommand {
     return options
   }
 
-  /// Validates the number of servers, which defaults to 3 or the scenario's minimum if that's more.
-  private static func serverCount(_ servers: Int?, for faults: String, of chapter: Chapter) throws
-    -> Int
-  {
+  /// Validates the number of servers. The default is 3, unless the scenario needs more.
+  private static func serverCount(_ servers: Int?, faults: String, chapter: Chapter) throws -> Int {
     guard let sizes = chapter.scenarios.first(where: { $0.name == faults })?.servers else {
       return servers ?? 3
     }

@@ -12,21 +12,22 @@ extension Subcommand {
     options: [
       .init("--servers <n>", "The number of servers, from 1 to 9. (default: 5)"),
       .solution, .learnerFolder,
-      .chapter(of: Curriculum.chapters(with: .cluster), note: " Chapter 3 only holds elections."),
+      .chapter(
+        among: Curriculum.chapters(with: .cluster),
+        note: " Chapter 3 supports only leader election."),
       .init("--keep", "Keep the logs from the previous run instead of starting empty."),
       .init("--page <port>", "The port for the web dashboard. (default: any free port)"),
       .init("--no-page", "Don't serve the web dashboard."),
-      .init("--script <file>", "Read commands from a file, stopping at the first one that fails."),
+      .init("--script <file>", "Read commands from a file, stopping at the first failure."),
       .init("--json", "Print one JSON object for each command."),
     ] + .traceOptions,
     examples: [
       .init("cluster", "Run five servers from your chapter 4, with real sockets and files."),
       .init("cluster --solution --servers 3", "Run three servers from the reference solution."),
     ],
-    exitCodes: [
-      .init("0", "You entered `quit`, or the script finished."),
-      .init("1", "A command failed, or an error occurred."), .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "You entered `quit`, or the script finished.",
+      failure: "A command failed, or an error occurred.") + [.interrupted],
     notes: [
       "Once the servers are running, enter `help` to list the commands. The servers listen only on "
         + "127.0.0.1, and always stop when this command exits. Their logs remain in "
@@ -47,19 +48,18 @@ extension Subcommand {
     ],
     options: [
       .init("--servers <n>", "The number of servers, from 3 to 9. (default: 5)"),
-      .chapter(of: Curriculum.chapters(with: .keyValueStore)),
+      .chapter(among: Curriculum.chapters(with: .keyValueStore)),
       .solution, .learnerFolder,
     ] + .traceOptions,
     examples: [
-      .init("finale", "Finish the first weekend with a 30-second demo."),
+      .init("finale", "Run a 30-second demo of your chapter 4 servers."),
       .init("finale --chapter 5", "Test your own storage code against power failures."),
       .init("finale --chapter 9", "Catch up a server after the logs have been compacted."),
       .init("finale --chapter 10", "Replace every server while clients increment a counter."),
     ],
-    exitCodes: [
-      .init("0", "Every guarantee held."),
-      .init("1", "A guarantee was violated, or an error occurred."), .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "Every guarantee held.",
+      failure: "A guarantee was violated, or an error occurred.") + [.interrupted],
     notes: [
       "The code that ran in the simulator runs here unchanged, with real sockets, a real clock, "
         + "and a real disk. No two runs are alike, so this is a demonstration: `check` decides "
@@ -80,18 +80,16 @@ extension Subcommand {
       .init("--seconds <n>", "How long to run, from 1 to 3600 seconds. (default: 30)"),
       .init("--seed <seed>", "The random seed for the schedule of faults."),
       .init("--servers <n>", "The number of servers, from 3 to 9. (default: 5)"),
-      .chapter(of: Curriculum.chapters(with: .keyValueStore)),
+      .chapter(among: Curriculum.chapters(with: .keyValueStore)),
       .solution,
       .init("--history <file>", "Write the clients' requests and responses as JSON Lines."),
     ] + .traceOptions,
     examples: [
-      .init("soak --seconds 60 --seed 7", "Soak five servers from your chapter 4 for a minute.")
+      .init("soak --seconds 60 --seed 7", "Run a one-minute soak test of your chapter 4 code.")
     ],
-    exitCodes: [
-      .init("0", "The history is linearizable, and no acknowledged write was lost."),
-      .init("1", "The check failed or was inconclusive, or an error occurred."),
-      .usageError, .interrupted,
-    ],
+    exitCodes: .codes(
+      success: "The history is linearizable, and no acknowledged write was lost.",
+      failure: "The check failed or was inconclusive, or an error occurred.") + [.interrupted],
     notes: [
       "The seed determines the faults, but the timing of real processes and networks varies. A "
         + "violation may not happen again, so it's shown in full. For reproducible runs, use "
@@ -111,7 +109,7 @@ extension Subcommand {
     arguments: [.init("<count>", "The number of servers, from 1 to 9.")],
     options: [
       .init("--output <folder>", "Where to write the files. (default: .workbook/compose)"),
-      .chapter(of: Curriculum.chapters(with: .cluster)),
+      .chapter(among: Curriculum.chapters(with: .cluster)),
       .solution,
     ],
     examples: [.init("compose 5", "Define node1 to node5 on one network.")],

@@ -4,8 +4,8 @@ internal import Platform
 
 /// Turns a submission into a program that can grade and run it, as quickly as possible.
 ///
-/// If the chapter's runner is up to date, only the submission is compiled. Otherwise, or if that
-/// fails for any reason but an error in the submission, `swift build` links it into the runner.
+/// If the chapter's runner is up to date, only the submission is compiled. `swift build` is the
+/// fallback if the runner is stale, or if compiling fails and the submission isn't at fault.
 package struct ChapterBuilder: Sendable {
   private let context: CommandContext
   private let builder: PackageBuilder
@@ -17,15 +17,15 @@ package struct ChapterBuilder: Sendable {
       executable: context.executable)
   }
 
-  /// Returns a program that has the submission as the learner's code, or the compiler's errors.
+  /// Builds a program that runs the submission as the learner's code, or returns the errors.
   func build(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
     let chapter = submission.chapter
     let isLocal = context.learnerRoot == nil
-    // Building the runner links in this workbook's own chapter, which may be all that's needed.
+    // For local code, don't build a stale runner here. The full build below links in that code.
     let runner =
       isLocal || context.wantsFullBuild
       ? upToDateRunner(for: chapter) : try? await runner(for: chapter).get()
-    // Any failure here, such as a full disk, is reported properly by the full build.
+    // Ignore errors here, such as a full disk, because the full build reports them properly.
     if let runner, let result = try? await load(submission, into: runner) { return result }
     let built = isLocal ? try await buildRunner(for: chapter) : try await buildInCopy(submission)
     return built.map { ChapterProgram(executable: $0) }
@@ -43,25 +43,27 @@ package struct ChapterBuilder: Sendable {
   ///
   /// The next call for the same chapter overwrites that runner.
   package func buildInCopy(_ submission: Submission) async throws -> Result<URL, BuildLog> {
-    let copy = try ScratchCopy.shared(of: context.root)
+    let copy = try ScratchCopy.shared(root: context.root)
     try copy.install(submission)
     return try await ChapterBuilder(context.withRoot(copy.folder))
       .buildRunner(for: submission.chapter)
   }
 
-  /// Builds the `tools` executable, which implements the less common subcommands.
-  func buildTools() async throws -> Result<URL, BuildLog> {
-    if let tools = upToDateProduct("tools") { return .success(tools) }
-    return try await build("tools", activity: "building the tools for this command")
+  /// Returns the `tools` executable for the less common subcommands, building it if necessary.
+  func tools() async throws -> URL {
+    if let tools = upToDateProduct("tools") { return tools }
+    let result = try await build("tools", activity: "building the tools for this command")
+    return try result.mapError(Grader.buildError).get()
   }
 
   /// Tries the fast path, and returns nil if its result can't be trusted.
   private func load(
     _ submission: Submission, into runner: URL
   ) async throws -> Result<ChapterProgram, BuildLog>? {
-    guard let compiler = SubmissionCompiler(runner: runner, in: context) else { return nil }
+    guard let compiler = SubmissionCompiler(runner: runner, context: context) else { return nil }
     let chapter = submission.chapter
-    let progress = ProgressIndicator("building chapter \(chapter.number) …", on: context.console)
+    let progress = ProgressIndicator(
+      "building chapter \(chapter.number) …", console: context.console)
     defer { progress.end() }
     switch try await compiler.compile(submission) {
     case .success(let program): return .success(program)
@@ -69,7 +71,7 @@ package struct ChapterBuilder: Sendable {
       // The errors are the submission's fault only if the same commands can build the solution.
       guard log.errors.contains(where: { submission.files[$0.file] != nil }),
         case .success = try await compiler.compile(
-          Submission(chapter.solvedSources(in: context), of: chapter))
+          Submission(chapter.solvedSources(in: context), chapter: chapter))
       else { return nil }
       return .failure(log)
     }
@@ -79,18 +81,17 @@ package struct ChapterBuilder: Sendable {
     try await build(chapter.runnerName, activity: "building chapter \(chapter.number)")
   }
 
-  /// Returns the chapter's runner if it doesn't need to be built.
   func upToDateRunner(for chapter: Chapter) -> URL? { upToDateProduct(chapter.runnerName) }
 
   // MARK: - Skipping `swift build`
 
   /// Builds a product, and records which sources it was built from.
   private func build(_ product: String, activity: String) async throws -> Result<URL, BuildLog> {
-    // Taken first, so that an edit during the build makes the product stale.
-    let stamp = sourceStamp
+    // Take the fingerprint first, so that an edit during the build makes the product stale.
+    let fingerprint = sourceFingerprint
     let result = try await builder.build(product, activity: activity)
     if case .success(let program) = result {
-      try? stamp.write(to: program.appendingPathExtension("sources"), options: .atomic)
+      try? fingerprint.write(to: program.appendingPathExtension("sources"), options: .atomic)
     }
     return result
   }
@@ -99,20 +100,21 @@ package struct ChapterBuilder: Sendable {
   private func upToDateProduct(_ product: String) -> URL? {
     guard !context.wantsFullBuild, let program = builder.products?.appendingPathComponent(product),
       FileManager.default.isExecutableFile(atPath: program.path),
-      (try? Data(contentsOf: program.appendingPathExtension("sources"))) == sourceStamp
+      (try? Data(contentsOf: program.appendingPathExtension("sources"))) == sourceFingerprint
     else { return nil }
     return program
   }
 
   /// A fingerprint of everything that goes into a product, except the learner's files.
   ///
-  /// The `Raft` module represents the toolchain, because `swift run` rebuilds it after an upgrade.
-  private var sourceStamp: Data {
+  /// It includes the built `Raft` module, which `swift run` rebuilds after a toolchain upgrade.
+  private var sourceFingerprint: Data {
     let root = context.root.path
-    let raft = (builder.products?.path).map { SubmissionCompiler.stamps(of: "Raft", in: $0) }
+    let raftStamps = (builder.products?.path).map { SubmissionCompiler.stamps(of: "Raft", in: $0) }
     let stamps =
-      FileStamp.ofFiles(in: "\(root)/Sources") + FileStamp.ofFiles(in: "\(root)/Solutions")
-      + [FileStamp.of("\(root)/Package.swift") ?? ""] + (raft ?? [])
+      FileStamp.stamps(inDirectory: "\(root)/Sources")
+      + FileStamp.stamps(inDirectory: "\(root)/Solutions")
+      + [FileStamp.stamp(forFile: "\(root)/Package.swift") ?? ""] + (raftStamps ?? [])
     return Data(stamps.joined(separator: "\n").utf8)
   }
 }

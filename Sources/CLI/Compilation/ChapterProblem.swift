@@ -10,17 +10,17 @@ enum ChapterProblem: Error, Hashable, Sendable {
   case doesNotCompile([CompileError])
 
   /// Returns any problem with the learner's files that can be found without building them.
-  static func find(in chapter: Chapter, of context: CommandContext) throws -> ChapterProblem? {
-    let others = context.swiftFiles(in: "Chapters/\(chapter.folder)")
+  static func find(in chapter: Chapter, context: CommandContext) throws -> ChapterProblem? {
+    let otherPaths = context.swiftFiles(in: "Chapters/\(chapter.folder)")
       .filter { !chapter.paths.contains($0) }
     if !context.fileExists(chapter.statePath) {
-      for path in others where try context.read(path).line(declaring: "State") != nil {
+      for path in otherPaths where try context.read(path).line(declaring: "State") != nil {
         return .renamed(path)
       }
     }
     // The compiler reads these files too, and its error for a bad encoding is unhelpful.
-    for path in others { _ = try context.read(path) }
-    for path in chapter.paths where !isAbsentFromEdition(path, in: chapter, of: context) {
+    for path in otherPaths { _ = try context.read(path) }
+    for path in chapter.paths where !isAbsentFromEdition(path, chapter: chapter, context: context) {
       guard context.fileExists(path) else { return .missing(path) }
       if try context.read(path).allSatisfy(\.isWhitespace) { return .empty(path) }
     }
@@ -29,14 +29,13 @@ enum ChapterProblem: Error, Hashable, Sendable {
 
   /// Returns whether the learner's files come from an edition that didn't include this file.
   ///
-  /// Only the newer editions of Given.swift refer to the files that were added later.
+  /// The edition is inferred from Given.swift: only newer versions refer to `AtMostOnce`.
   private static func isAbsentFromEdition(
-    _ path: String, in chapter: Chapter, of context: CommandContext
+    _ path: String, chapter: Chapter, context: CommandContext
   ) -> Bool {
+    let addedFiles = chapter.inheritedFiles.filter(\.isAddedAfterRelease)
     guard !context.fileExists(path), let given = chapter.inheritedFiles.first,
-      chapter.inheritedFiles.contains(where: {
-        $0.isAddedAfterRelease && chapter.path(of: $0) == path
-      })
+      addedFiles.contains(where: { chapter.path(of: $0) == path })
     else { return false }
     return (try? context.read(chapter.path(of: given)))?.contains("AtMostOnce") == false
   }
@@ -56,7 +55,6 @@ enum ChapterProblem: Error, Hashable, Sendable {
     }
   }
 
-  /// Returns the path of the affected file.
   func path(in chapter: Chapter) -> String {
     switch self {
     case .missing(let path), .empty(let path), .renamed(let path): path
@@ -64,7 +62,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
     }
   }
 
-  /// Returns the command that restores the file, without resetting an intact State.swift.
+  /// Returns a command that restores the file but leaves an intact State.swift alone.
   func remedy(for chapter: Chapter) -> String {
     "\(path(in: chapter) == chapter.statePath ? "reset" : "carry") \(chapter.number)"
   }
@@ -92,10 +90,9 @@ enum ChapterProblem: Error, Hashable, Sendable {
       lines += excerpt.lines(width: style.width - 6).map { "      " + style.dim($0) }
     }
     if let explanation = error.explanation { lines += style.wrapped(explanation, indent: 4) }
-    let rest = errors.count - 1
-    if rest > 0 {
-      let errors = rest == 1 ? "1 more error" : "\(rest) more errors"
-      lines += style.wrapped("… and \(errors), which may be caused by this one.", indent: 4)
+    if errors.count > 1 {
+      let others = errors.count == 2 ? "1 more error" : "\(errors.count - 1) more errors"
+      lines += style.wrapped("… and \(others), which may be caused by this one.", indent: 4)
     }
     return lines
   }

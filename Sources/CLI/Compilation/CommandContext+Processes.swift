@@ -22,10 +22,10 @@ extension CommandContext {
       environment: environment, directory: folder ?? root)
   }
 
-  /// Prints a page's location, after trying to open it in a browser if `opening` is true.
-  package func show(_ page: URL, opening: Bool) async {
+  /// Prints a page's location, and optionally tries to open it in a browser first.
+  package func show(_ page: URL, openInBrowser: Bool) async {
     let path = page.path.trimmingPrefix(root.path + "/")
-    let isOpen = opening && environment["CI"] == nil ? await open(page) : false
+    let isOpen = openInBrowser && environment["CI"] == nil ? await open(page) : false
     console.write(["", isOpen ? "\(path) is open in your browser." : "Open \(path) in a browser."])
   }
 

@@ -4,12 +4,11 @@ package import Grading
 package import Platform
 internal import Synchronization
 
-/// The result of grading a chapter.
 enum ChapterResult: Sendable {
   case graded([StepResult])
   case problem(ChapterProblem)
 
-  /// The steps' results, which are empty if the chapter couldn't be graded.
+  /// The result of each step, or an empty array if the chapter couldn't be graded.
   var stepResults: [StepResult] {
     if case .graded(let stepResults) = self { stepResults } else { [] }
   }
@@ -20,7 +19,7 @@ extension StepResult {
   var isFailure: Bool { status != .passed && status != .todo }
 }
 
-/// Builds and grades chapters independently, so that an error in one never hides another's results.
+/// Builds and grades each chapter separately, so that its errors can't affect other chapters.
 package struct Grader: Sendable {
   let context: CommandContext
   private let builder: ChapterBuilder
@@ -46,7 +45,7 @@ package struct Grader: Sendable {
   func grade(
     _ chapter: Chapter, step: Step? = nil, target: GradingTarget = .learner, extraRuns: Int = 0
   ) async throws -> ChapterResult {
-    let submission = Submission(of: chapter, in: context)
+    let submission = Submission(chapter: chapter, context: context)
     switch try await build(submission, target: target) {
     case .success(let program):
       let files = target == .solution ? try solutionSources(of: chapter) : submission.sources
@@ -71,7 +70,7 @@ package struct Grader: Sendable {
   ) async throws {
     var isDone = true
     for chapter in chapters {
-      if !isDone, let stepResults = try context.resultsIfUntouched(chapter) {
+      if !isDone, let stepResults = try resultsIfUntouched(chapter) {
         try report(chapter, .graded(stepResults))
         continue
       }
@@ -87,20 +86,17 @@ package struct Grader: Sendable {
   package func runner(
     for chapter: Chapter, target: GradingTarget
   ) async throws -> Result<ChapterProgram, WorkbookError> {
-    try await build(Submission(of: chapter, in: context), target: target)
+    try await build(Submission(chapter: chapter, context: context), target: target)
       .mapError { WorkbookError($0.message(for: chapter)) }
-  }
-
-  /// Returns the `tools` executable, building it if necessary.
-  func tools() async throws -> URL {
-    try await builder.buildTools().mapError(Self.buildError).get()
   }
 
   private func build(
     _ submission: Submission, target: GradingTarget
   ) async throws -> Result<ChapterProgram, ChapterProblem> {
     let chapter = submission.chapter
-    if let problem = try ChapterProblem.find(in: chapter, of: context) { return .failure(problem) }
+    if let problem = try ChapterProblem.find(in: chapter, context: context) {
+      return .failure(problem)
+    }
     // Every runner has the reference solution linked in.
     if target == .solution, let runner = builder.upToDateRunner(for: chapter) {
       return .success(ChapterProgram(executable: runner))
@@ -122,7 +118,7 @@ package struct Grader: Sendable {
     from runner: StepRunner, for chapter: Chapter, step: Step?, target: GradingTarget
   ) async throws -> [StepResult] {
     let activity = "grading chapter \(chapter.number) …"
-    let progress = ProgressIndicator(activity, on: context.console)
+    let progress = ProgressIndicator(activity, console: context.console)
     defer { progress.end() }
     if let step { return [try await runner.grade(step, of: chapter, target: target)] }
     let finished = Atomic(0)
@@ -133,7 +129,7 @@ package struct Grader: Sendable {
     }
   }
 
-  /// Returns the error for a build failure that isn't in any chapter.
+  /// Returns the error for a build failure outside the chapters' code.
   package static func buildError(_ log: BuildLog) -> WorkbookError {
     let errors = log.errors.map { "  \($0.headline)" }
     let shown = errors.isEmpty ? log.lines.suffix(20).map { "  \($0)" } : errors
@@ -141,13 +137,11 @@ package struct Grader: Sendable {
       "The workbook itself failed to build. The errors aren't in any chapter:\n"
         + shown.joined(separator: "\n"))
   }
-}
 
-extension CommandContext {
   /// Returns a `todo` result for every step, or nil if the learner has edited the chapter.
-  fileprivate func resultsIfUntouched(_ chapter: Chapter) throws -> [StepResult]? {
-    let isUntouched = try starterFiles(of: chapter).allSatisfy { (try? read($0.path)) == $0.text }
-    guard isUntouched else { return nil }
+  private func resultsIfUntouched(_ chapter: Chapter) throws -> [StepResult]? {
+    let files = try context.starterFiles(of: chapter)
+    guard files.allSatisfy({ (try? context.read($0.path)) == $0.text }) else { return nil }
     return chapter.steps.map { StepResult(step: $0, status: .todo, unimplementedStep: $0.heading) }
   }
 }

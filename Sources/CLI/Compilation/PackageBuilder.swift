@@ -17,8 +17,8 @@ package struct PackageBuilder: Sendable {
   /// The options that make `swift build` use that folder.
   let options: [String]
 
-  /// - Parameter executable: The running program. Other products are built the same way and, if
-  ///   it's inside `root`, into the same folder, so that they share one set of build artifacts.
+  /// - Parameter executable: The running program. Other products are built the same way. If the
+  ///   program is inside `root`, they also go in its folder, so that build artifacts are shared.
   package init(root: URL, console: Console, environment: [String: String], executable: URL?) {
     self.root = root
     self.console = console
@@ -52,7 +52,7 @@ package struct PackageBuilder: Sendable {
     -> Result<URL, BuildLog>
   {
     try checkThatFolderIsWritable()
-    let progress = ProgressIndicator("\(activity) …", on: console)
+    let progress = ProgressIndicator("\(activity) …", console: console)
     defer { progress.end() }
     var log: BuildLog?
     // In Swift 6.3.1, Swift Build sometimes reports that the compiler failed but loses its errors.
@@ -71,19 +71,18 @@ package struct PackageBuilder: Sendable {
     let lines = Mutex<[String]>([])
     let status = try await swiftBuild(["--product", product]).run { _ in
     } onPartialLine: { [console] part in
-      // SwiftPM doesn't end this line until the other build finishes.
+      // SwiftPM doesn't print this message's newline until the other build finishes.
       if part.hasPrefix("Another instance of SwiftPM"), part.hasSuffix("...") {
         console.writeError(part)
       }
-    } onLine: { colored in
-      let line = colored.withoutColorCodes
+    } onLine: { rawLine in
+      let line = rawLine.withoutColorCodes
       lines.withLock { $0.append(line) }
       if line.hasPrefix("[") { onProgress(line) }
     }
     return status == .exited(0) ? nil : BuildLog(lines: lines.withLock { $0 }, root: root)
   }
 
-  /// Returns the folder that holds the built executables.
   private func findProducts() async throws -> URL {
     if let products { return products }
     let (lines, status) = try await swiftBuild(["--show-bin-path"]).output()
@@ -106,9 +105,9 @@ package struct PackageBuilder: Sendable {
   /// Returns a `swift build` process that uses the first `swift` on the `PATH`.
   private func swiftBuild(_ arguments: [String]) throws -> ChildProcess {
     var environment = environment
-    // SwiftPM replans the build whenever the environment differs from that of the last build, which
-    // is usually the `swift run` that started us. So change nothing except `CHAPTER`, which would
-    // remove the other chapters from the package.
+    // SwiftPM replans the build if the environment has changed since the last build, usually the
+    // `swift run` that started us. So keep the environment, but unset `CHAPTER`. If it's set, the
+    // package omits the other chapters.
     environment["CHAPTER"] = nil
     for folder in environment["PATH", default: ""].split(separator: ":") {
       let file = URL(fileURLWithPath: String(folder)).appendingPathComponent("swift")
@@ -122,7 +121,7 @@ package struct PackageBuilder: Sendable {
 }
 
 extension String {
-  /// The string without ANSI color codes and terminal hyperlinks, which compilers may emit.
+  /// The string with the compiler's ANSI color codes and terminal hyperlinks removed.
   var withoutColorCodes: String {
     guard utf8.contains(0x1B) else { return self }
     return replacing(/\e\[[0-9;]*[A-Za-z]|\e\][^\e]*\e\\/, with: "")

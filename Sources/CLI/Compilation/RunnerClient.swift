@@ -11,25 +11,24 @@ package struct RunnerClient: Sendable {
 
   /// Runs the runner with a request, shows its output, and returns an exit code.
   ///
-  /// If the code crashes, the output suggests grading `step`, or else the whole chapter.
+  /// If the code crashes, the output suggests grading `step`, or the chapter if `step` is nil.
   func show(_ request: RunnerRequest, target: GradingTarget, step: Step? = nil) async throws
     -> Int32
   {
     guard let chapter = Curriculum.chapter(request.chapter) else { fatalError("unknown chapter") }
     let runner = try await Grader(context).runner(for: chapter, target: target).get()
     let output = try await run(request, using: runner, target: target)
-    let check = step?.number ?? "\(request.chapter)"
-    context.console.write(format(output, suggesting: check, style: context.console.style))
+    let selection = step?.number ?? "\(request.chapter)"
+    context.console.write(format(output, suggesting: selection, style: context.console.style))
     return output.status == .exited(0) ? 0 : 1
   }
 
   /// Simulates a cluster, and returns the run's narration and the contents of its trace file.
   package func record(
-    _ request: RunnerRequest, of chapter: Chapter, target: GradingTarget
+    _ request: RunnerRequest, chapter: Chapter, target: GradingTarget
   ) async throws -> (narration: [String], trace: Data) {
     let runner = try await Grader(context).runner(for: chapter, target: target).get()
-    let file = FileManager.default.temporaryDirectory
-      .appendingPathComponent("workbook-\(UUID().uuidString).jsonl")
+    let file = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID()).jsonl")
     defer { try? FileManager.default.removeItem(at: file) }
     var request = request
     request.options[.trace] = file.path
@@ -65,21 +64,20 @@ package struct RunnerClient: Sendable {
   private func run(
     _ request: RunnerRequest, using runner: ChapterProgram, target: GradingTarget
   ) async throws -> ChildProcess.Output {
-    let console = context.console
     var environment = context.environment
     environment["SWIFT_DETERMINISTIC_HASHING"] = "1"
     environment["SWIFT_BACKTRACE"] = "enable=no"
-    let progress = ProgressIndicator("running …", on: console)
+    let progress = ProgressIndicator("running …", console: context.console)
     defer { progress.end() }
     var request = request
-    request.options.merge([.subject: target.rawValue, .width: console.style.width])
+    request.options.merge([.subject: target.rawValue, .width: context.console.style.width])
     let child = runner.process(request.arguments, environment: environment)
     return try await child.output(timeout: StepRunner.timeout)
   }
 
   /// Returns the runner's output, with an explanation if it didn't finish.
   ///
-  /// The runner explains exit codes 1 (a failure) and 74 (an unwritable file) itself.
+  /// The runner prints its own explanation for exit codes 1 (a failure) and 74 (a write error).
   ///
   /// - Parameter selection: The chapter or step to suggest grading after a crash.
   private func format(
@@ -90,20 +88,20 @@ package struct RunnerClient: Sendable {
     case .exited(0), .exited(1), .exited(74): return lines
     case .exited(3):
       // `todo` prints its source position on the last line before it exits.
-      let position = (lines.last ?? "").shorteningPaths(below: context.root)
+      let position = (lines.last ?? "").shorteningPaths(relativeTo: context.root)
       return lines.dropLast() + style.wrapped(position, indent: 0)
     case .exited, .signaled, .timedOut:
       let reason = status == .timedOut ? "timed out" : "crashed"
       let command = ("check \(selection)", "find out why and where")
       return lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") }
-        + style.advice("Your code \(reason) in this run.", then: [command])
+        + style.advice("Your code \(reason) in this run.", commands: [command])
     }
   }
 }
 
 extension String {
   /// Returns the string with paths made relative to the workbook, or to a scratch copy of it.
-  package func shorteningPaths(below root: URL) -> String {
+  package func shorteningPaths(relativeTo root: URL) -> String {
     replacing(root.path + "/", with: "").replacing(/\.build\/copy(?:-\d+)?\//, with: "")
   }
 }

@@ -6,17 +6,17 @@ internal import SwiftSource
 /// A snapshot of the code to grade for one chapter: a learner's files, a mutant, or a solution.
 package struct Submission: Hashable, Sendable {
   package let chapter: Chapter
-  /// The Swift files, by their paths from the workbook's root.
+  /// The Swift files, keyed by their paths relative to the workbook's root.
   let files: [String: Data]
 
-  package init(_ sources: [String: String], of chapter: Chapter) {
+  package init(_ sources: [String: String], chapter: Chapter) {
     self.chapter = chapter
     files = sources.mapValues { Data($0.utf8) }
   }
 
-  /// Reads the files that the compiler would: all Swift files in the chapter's folder and its
-  /// subfolders, except hidden ones such as the `._State.swift` that macOS leaves on USB drives.
-  init(of chapter: Chapter, in context: CommandContext) {
+  /// Reads every Swift file in the chapter's folder and its subfolders. Like the compiler, it skips
+  /// hidden files, such as the `._State.swift` that macOS leaves on USB drives.
+  init(chapter: Chapter, context: CommandContext) {
     self.chapter = chapter
     let folder = "Chapters/\(chapter.folder)"
     let names = try? FileManager.default.subpathsOfDirectory(atPath: context.url(folder).path)
@@ -27,10 +27,8 @@ package struct Submission: Hashable, Sendable {
     self.files = files
   }
 
-  /// The files' contents as strings, by path.
   var sources: [String: String] { files.mapValues { String(decoding: $0, as: UTF8.self) } }
 
-  /// Returns a hash of the files and of `context`.
   func digest(context: String) -> String {
     var hash = ContentHash()
     hash.add(Array(context.utf8))
@@ -41,14 +39,13 @@ package struct Submission: Hashable, Sendable {
     return hash.digest
   }
 
-  /// Writes the files below `root`.
-  func write(below root: URL) throws {
+  func write(to root: URL) throws {
     for (path, data) in files { try data.writeIfChanged(to: root.appendingPathComponent(path)) }
   }
 }
 
 extension Data {
-  /// Writes the file atomically, unless it already has this content, so builds stay incremental.
+  /// Writes the file atomically. An identical file is left alone, so that builds stay incremental.
   func writeIfChanged(to file: URL) throws {
     guard (try? Data(contentsOf: file)) != self else { return }
     try FileManager.default.createDirectory(
@@ -58,9 +55,9 @@ extension Data {
 }
 
 extension Chapter {
-  /// Returns the learner's files as they look when the chapter is solved, by path.
+  /// Returns the contents of a solved chapter's files, keyed by their paths in `Chapters`.
   package func solvedSources(in context: CommandContext) throws -> [String: String] {
-    var files = [statePath: try context.solution(of: self).stripped]
+    var files = [statePath: try context.solution(of: self).withoutMarkers]
     for inherited in inheritedFiles {
       files[path(of: inherited)] = try context.read(solutionPath(of: inherited))
     }
@@ -71,14 +68,13 @@ extension Chapter {
 extension CommandContext {
   /// Runs `body` as if `submissions` were the learner's files. Whatever it writes to `.workbook` is
   /// discarded afterward.
-  package func substituting<Result>(
-    _ submissions: [Submission], on console: Console? = nil,
+  package func withSubmissions<Result>(
+    _ submissions: [Submission], console: Console? = nil,
     _ body: (CommandContext) async throws -> Result
   ) async throws -> Result {
-    let folder = FileManager.default.temporaryDirectory
-      .appendingPathComponent("workbook-\(UUID().uuidString)")
+    let folder = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID())")
     defer { try? FileManager.default.removeItem(at: folder) }
-    for submission in submissions { try submission.write(below: folder) }
+    for submission in submissions { try submission.write(to: folder) }
     var substituted = self
     substituted.console = console ?? self.console
     substituted.learnerRoot = folder

@@ -2,7 +2,7 @@ package import Foundation
 package import Grading
 internal import Platform
 
-/// The fast path: compiles only a submission's files, into a library that a built runner loads.
+/// The fast path: compiles only the submission, producing a library that a prebuilt runner loads.
 ///
 /// Libraries are cached by content. This bypasses SwiftPM and depends on the toolchain's layout, so
 /// a library is used only after the runner has shown that it can load it.
@@ -22,7 +22,7 @@ package struct SubmissionCompiler: Sendable {
   ///   - cache: The cache's name, and how many libraries it keeps per chapter.
   package init?(
     runner: URL, copy: URL? = nil, cache: (name: String, capacity: Int) = ("learner", 50),
-    in context: CommandContext
+    context: CommandContext
   ) {
     products = runner.deletingLastPathComponent()
     // In a release build, the learner's code should be optimized along with everything else.
@@ -39,9 +39,9 @@ package struct SubmissionCompiler: Sendable {
 
   /// Compiles a submission, or finds it in the cache.
   ///
-  /// A failure of the compiler, the linker or the loader may not be the submission's fault.
+  /// A compiler, linker, or loader failure isn't necessarily the submission's fault.
   package func compile(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
-    let folder = cache.appendingPathComponent(submission.digest(context: moduleStamps))
+    let folder = cache.appendingPathComponent(submission.digest(context: moduleFingerprint))
     let library = folder.appendingPathComponent("chapter.so")
     let program = ChapterProgram(executable: runner, plugin: library)
     let manager = FileManager.default
@@ -51,33 +51,33 @@ package struct SubmissionCompiler: Sendable {
     }
     evictLeastRecentlyUsed()
     // Other processes may be compiling the same submission, so each works in its own folder.
-    let work = folder.appendingPathComponent(UUID().uuidString)
-    defer { try? manager.removeItem(at: work) }
-    try submission.write(below: work)
-    try Data(Self.holder(for: submission.chapter).utf8)
-      .write(to: work.appendingPathComponent(Self.holderFile))
-    let built = work.appendingPathComponent(library.lastPathComponent)
-    let commands = toolchain.commands(compiling: arguments(for: submission), into: built)
+    let workFolder = folder.appendingPathComponent(UUID().uuidString)
+    defer { try? manager.removeItem(at: workFolder) }
+    try submission.write(to: workFolder)
+    try Data(Self.holderSource(for: submission.chapter).utf8)
+      .write(to: workFolder.appendingPathComponent(Self.holderFile))
+    let builtLibrary = workFolder.appendingPathComponent(library.lastPathComponent)
+    let commands = toolchain.commands(compiling: arguments(for: submission), into: builtLibrary)
     // The compiler driver leaves a temporary directory behind each time.
-    let environment = context.environment.merging(["TMPDIR": work.path]) { $1 }
+    let environment = context.environment.merging(["TMPDIR": workFolder.path]) { $1 }
     let children = commands.map {
       ChildProcess(
         executable: URL(fileURLWithPath: $0[0]), arguments: Array($0.dropFirst()),
-        environment: environment, directory: work)
+        environment: environment, directory: workFolder)
     }
-    let loadTest = ChapterProgram(executable: runner, plugin: built)
+    let loadTest = ChapterProgram(executable: runner, plugin: builtLibrary)
       .process([], environment: environment)
     for child in children + [loadTest] {
       let (lines, status) = try await child.output()
-      guard status == .exited(0) else { return .failure(BuildLog(lines: lines, root: work)) }
+      guard status == .exited(0) else { return .failure(BuildLog(lines: lines, root: workFolder)) }
     }
-    guard rename(built.path, library.path) == 0 else {
+    guard rename(builtLibrary.path, library.path) == 0 else {
       throw WorkbookError("Can't write \(library.path).")
     }
     return .success(program)
   }
 
-  /// The compiler's arguments, which match those that SwiftPM uses for a chapter in a debug build.
+  /// Returns the same compiler arguments that SwiftPM uses for a chapter in a debug build.
   ///
   /// The paths are relative, so that messages and backtraces name the learner's own files.
   private func arguments(for submission: Submission) -> [String] {
@@ -91,15 +91,15 @@ package struct SubmissionCompiler: Sendable {
       + submission.files.keys.sorted() + [Self.holderFile]
   }
 
-  /// Everything besides the submission that a library depends on. Graders aren't part of it.
-  private var moduleStamps: String {
+  /// A fingerprint of the modules that a submission depends on. The graders aren't among them.
+  private var moduleFingerprint: String {
     ["Raft", "Contracts"].flatMap { Self.stamps(of: $0, in: products.path) }.joined()
   }
 
-  /// Returns the stamps of a built module, which is one file or a folder of files.
+  /// Returns a `FileStamp` for each file of a built module. A module can be a file or a folder.
   static func stamps(of module: String, in products: String) -> [String] {
     moduleFolders(in: products).map { "\($0)/\(module).swiftmodule" }
-      .flatMap { FileStamp.of($0).map { [$0] } ?? FileStamp.ofFiles(in: $0) }
+      .flatMap { FileStamp.stamp(forFile: $0).map { [$0] } ?? FileStamp.stamps(inDirectory: $0) }
   }
 
   /// Returns where the native build system and Swift Build put their modules.
@@ -111,7 +111,7 @@ package struct SubmissionCompiler: Sendable {
 
   /// Returns the code that exposes `State`. Like the linked runner, it compiles only if `State` is
   /// public and conforms to the chapter's contract.
-  private static func holder(for chapter: Chapter) -> String {
+  private static func holderSource(for chapter: Chapter) -> String {
     """
     import Contracts
 
@@ -128,12 +128,11 @@ package struct SubmissionCompiler: Sendable {
     let manager = FileManager.default
     guard let names = try? manager.contentsOfDirectory(atPath: cache.path), names.count >= capacity
     else { return }
-    let dated = names.map { name -> (path: String, date: Date) in
-      let path = "\(cache.path)/\(name)"
-      let date = (try? manager.attributesOfItem(atPath: path))?[.modificationDate] as? Date
-      return (path, date ?? .distantPast)
+    func lastUse(of path: String) -> Date {
+      (try? manager.attributesOfItem(atPath: path))?[.modificationDate] as? Date ?? .distantPast
     }
-    for old in dated.sorted(by: { $0.date > $1.date }).dropFirst(capacity * 4 / 5) {
+    let entries = names.map { "\(cache.path)/\($0)" }.map { (path: $0, date: lastUse(of: $0)) }
+    for old in entries.sorted(by: { $0.date > $1.date }).dropFirst(capacity * 4 / 5) {
       try? manager.removeItem(atPath: old.path)
     }
   }

@@ -3,8 +3,8 @@ internal import SwiftSource
 /// The location of a missing or extra brace.
 ///
 /// The compiler reports this error far below its cause, or blames the code that follows. But we
-/// know which functions a chapter declares, so the error must be just above the first one that's
-/// nested at the wrong depth.
+/// know which functions a chapter declares, so the error must be just above the first function
+/// that's nested at the wrong depth.
 struct BraceMismatch {
   /// The line where the mismatch becomes apparent.
   let line: Int
@@ -15,40 +15,37 @@ struct BraceMismatch {
   /// Returns nil if the braces are balanced.
   ///
   /// - Parameter reference: The solution, which declares the same functions.
-  init?(in text: String, comparedTo reference: String) {
+  init?(source text: String, reference: String) {
     let tokens = SourceFile(text).tokens
-    let declared = DeclarationHeader.all(in: tokens)
-    let known = Dictionary(
+    let headers = DeclarationHeader.all(in: tokens)
+    let expectedDepths = Dictionary(
       DeclarationHeader.all(in: SourceFile(reference).tokens).map { ($0.words, $0.depth) },
       uniquingKeysWith: { first, _ in first })
-    // A nested declaration can reuse a name, so ignore any that also appears at the right depth.
-    let correctlyNested = Set(declared.filter { known[$0.words] == $0.depth }.map(\.words))
-    let first = declared.first { declaration in
-      guard let depth = known[declaration.words] else { return false }
+    // A nested declaration can reuse a name, so ignore names that also appear at the right depth.
+    let correctlyNested = Set(headers.filter { expectedDepths[$0.words] == $0.depth }.map(\.words))
+    let misplaced = headers.first { declaration in
+      guard let depth = expectedDepths[declaration.words] else { return false }
       return declaration.depth != depth && !correctlyNested.contains(declaration.words)
     }
-    let end = first?.start ?? tokens.count
-    let depth = first.map { $0.depth - (known[$0.words] ?? 0) } ?? Self.depth(of: tokens)
+    let end = misplaced?.start ?? tokens.count
+    let finalDepth = tokens.count { $0.text == "{" } - tokens.count { $0.text == "}" }
+    let depth = misplaced.map { $0.depth - (expectedDepths[$0.words] ?? 0) } ?? finalDepth
     guard depth != 0, let last = tokens.last else { return nil }
-    let above = declared.last { $0.start < end && $0.isFunction && $0.depth == 1 }
-    let type = declared.last { $0.start < above?.start ?? 0 && $0.depth == 0 }
-    functionLine = above?.line ?? first?.line ?? last.line
+    let precedingFunction = headers.last { $0.start < end && $0.isFunction && $0.depth == 1 }
+    let type = headers.last { $0.start < precedingFunction?.start ?? 0 && $0.depth == 0 }
+    functionLine = precedingFunction?.line ?? misplaced?.line ?? last.line
     if depth > 0 {
-      line = first?.line ?? last.line
-      message = Self.describeMissing(depth, in: above, of: type, tokens: tokens, end: end)
+      line = misplaced?.line ?? last.line
+      message = Self.describeMissing(
+        depth, function: precedingFunction, type: type, tokens: tokens, end: end)
     } else {
       (line, message) = Self.describeExtra(
-        -depth, in: above, of: type?.name ?? "State", tokens: tokens, end: end)
+        -depth, function: precedingFunction, type: type?.name ?? "State", tokens: tokens, end: end)
     }
-  }
-
-  private static func depth(of tokens: some Sequence<Token>) -> Int {
-    tokens.reduce(0) { $0 + ($1.text == "{" ? 1 : $1.text == "}" ? -1 : 0) }
   }
 
   private static func describeMissing(
-    _ count: Int, in function: DeclarationHeader?, of type: DeclarationHeader?, tokens: [Token],
-    end: Int
+    _ count: Int, function: DeclarationHeader?, type: DeclarationHeader?, tokens: [Token], end: Int
   ) -> String {
     guard let function, let type, let outer = tokens[type.start...].first(where: { $0.text == "{" })
     else { return "A `}` is missing above this line." }
@@ -102,7 +99,7 @@ struct BraceMismatch {
   }
 
   private static func describeExtra(
-    _ count: Int, in function: DeclarationHeader?, of type: String, tokens: [Token], end: Int
+    _ count: Int, function: DeclarationHeader?, type: String, tokens: [Token], end: Int
   ) -> (line: Int, message: String) {
     let problem = count == 1 ? "There's an extra `}`" : "There are \(count) extra closing braces"
     // Find the braces that close the function and then its enclosing type.

@@ -3,7 +3,7 @@ internal import Platform
 
 /// Errors in `State`'s conformance to the chapter's contract.
 ///
-/// These get their own messages, because the compiler points at the type as a whole and at a file
+/// These get their own messages, because the compiler points only at the type and at a file
 /// that the learner has never seen.
 extension CompileErrorAnalyzer {
   /// The errors for functions that exist but have the wrong signature.
@@ -19,7 +19,6 @@ extension CompileErrorAnalyzer {
     return sortedByPosition(errors)
   }
 
-  /// The errors for missing declarations.
   var missingRequirements: [CompileError] {
     let functions = conformanceErrors.flatMap { error in
       let requirements = requirements(of: error)
@@ -40,7 +39,7 @@ extension CompileErrorAnalyzer {
     }
   }
 
-  /// The conformance errors, without duplicates that fail to name a requirement.
+  /// The conformance errors. Duplicates that don't name a requirement are omitted.
   private var conformanceErrors: [Diagnostic] {
     let all = log.errors.filter(isConformanceError)
     return all.filter { error in

@@ -21,8 +21,8 @@ package struct Diagnostic: Hashable, Sendable {
 
 /// A build's output and the diagnostics parsed from it.
 ///
-/// The compiler has two diagnostic styles. One formats notes just like errors, and the other draws
-/// them below an excerpt of the source.
+/// The compiler has two diagnostic styles. The `llvm` style formats notes just like errors, and the
+/// `swift` style draws them below an excerpt of the source.
 package struct BuildLog: Error, Hashable {
   /// The unique errors and warnings, in order of appearance.
   let diagnostics: [Diagnostic]
@@ -30,7 +30,7 @@ package struct BuildLog: Error, Hashable {
 
   package var errors: [Diagnostic] { diagnostics.filter { $0.kind == .error } }
 
-  /// Whether the compiler failed without any of its errors reaching the log.
+  /// Whether the compiler failed, but the build output contains none of its errors.
   var isMissingErrors: Bool { errors.isEmpty && lines.contains("Failed frontend command:") }
 
   /// - Parameter root: The folder that paths are made relative to.
@@ -38,18 +38,18 @@ package struct BuildLog: Error, Hashable {
     self.lines = lines
     let prefix = root.path.hasSuffix("/") ? root.path : root.path + "/"
     var found: [Diagnostic] = []
-    // The position of the source line that the log printed most recently.
-    var current: (file: String, line: Int)?
+    // The position of the source line that appeared most recently in the build output.
+    var current: SourcePosition?
     for line in lines {
       if let headline = Self.parseHeadline(line, rootPrefix: prefix) {
-        current = (headline.file, headline.line)
+        current = headline.position
         if headline.kind == .note, !found.isEmpty {
           found[found.count - 1].notes.append(headline)
         } else {
           found.append(headline)
         }
       } else if let row = line.prefixMatch(of: /\s*(\d+) \|/) {
-        current?.line = Int(row.1) ?? 0
+        current = current.map { SourcePosition(file: $0.file, line: Int(row.1) ?? 0) }
       } else if let current, !found.isEmpty, let note = Self.parseInlineNote(line, at: current) {
         found[found.count - 1].notes.append(note)
       }
@@ -57,7 +57,7 @@ package struct BuildLog: Error, Hashable {
     diagnostics = Self.unique(found)
   }
 
-  /// Merges duplicates. SwiftPM reports most errors twice, for the module's interface and its code.
+  /// Merges duplicates. SwiftPM reports most errors twice: for the interface and for the code.
   private static func unique(_ found: [Diagnostic]) -> [Diagnostic] {
     var indexes: [String: Int] = [:]
     var unique: [Diagnostic] = []
@@ -87,9 +87,7 @@ package struct BuildLog: Error, Hashable {
   }
 
   /// Parses a note that's drawn below the source line at `position`.
-  private static func parseInlineNote(_ line: String, at position: (file: String, line: Int))
-    -> Diagnostic?
-  {
+  private static func parseInlineNote(_ line: String, at position: SourcePosition) -> Diagnostic? {
     guard let match = line.wholeMatch(of: /\s*\| (.*?)[|`]- note: (.*?)(?: \[#[-\w:]+\])?\s*/)
     else { return nil }
     return Diagnostic(

@@ -11,7 +11,7 @@ extension DiagnosticExplainer {
     "fn": "func", "fun": "func",
   ]
 
-  /// Advice for those keywords, and for other keywords and built-ins from the same languages.
+  /// Advice for each key of `keywordEquivalents`, and for other non-Swift keywords and built-ins.
   private static let foreignKeywords: [String: String] = [
     "and": "Swift uses `&&` instead of `and`.", "or": "Swift uses `||` instead of `or`.",
     "not": "Swift uses `!` instead of `not`.", "mut": "Swift uses `var` instead of `let mut`.",
@@ -31,7 +31,6 @@ extension DiagnosticExplainer {
     "Promise": "To await several calls concurrently, use `async let` or a task group.",
   ].merging(keywordEquivalents.mapValues { "The Swift equivalent is `\($0)`." }) { $1 }
 
-  /// Whether the parser expected a different token, or found two statements on one line.
   private var isUnexpectedToken: Bool { message.hasPrefix("expected ") }
   private var isRunOnStatement: Bool { message.hasPrefix("consecutive statements") }
 
@@ -48,16 +47,15 @@ extension DiagnosticExplainer {
       || message.hasPrefix("found an unexpected second identifier")
     guard isUnknownName || isSyntax else { return nil }
     // In a syntax error, the nearby names aren't necessarily the cause.
-    let names = isUnknownName ? quoted.prefix(1) : adjacentTokens.filter { $0 != "this" }[...]
+    let names = isUnknownName ? quotedNames.prefix(1) : adjacentTokens.filter { $0 != "this" }[...]
     let isLoop = isSyntax && line.trimmed.hasPrefix("for")
     if !isLoop, let advice = names.lazy.compactMap({ Self.foreignKeywords[$0] }).first {
       return advice
     }
     guard isUnknownName, let name = names.first else { return nil }
     if name == "=>" { return "Swift's closure syntax is `{ x in … }`." }
-    if let caseIndex = precedingTokens.lastIndex(of: "case"),
-      precedingTokens[caseIndex...].allSatisfy({ $0 != ":" && $0 != "=" })
-    {
+    let pattern = precedingTokens.lastIndex(of: "case").map { precedingTokens[$0...] }
+    if let pattern, !pattern.contains(":"), !pattern.contains("=") {
       return "Add `let` before each name that this `case` binds: `let \(name)`."
     }
     if isDeclared(name, with: "let") || isDeclared(name, with: "var") {
@@ -87,11 +85,10 @@ extension DiagnosticExplainer {
     return nil
   }
 
-  /// Advice for loops, conditions, and literals written as in other languages.
+  /// Advice for loops, conditions, and literals that use another language's syntax.
   var syntaxAdvice: String? {
-    if let open = notes.first(where: { $0.message.contains("to match this opening") }),
-      open.line < lineNumber
-    {
+    let open = notes.first { $0.message.contains("to match this opening") }
+    if let open, open.line < lineNumber {
       let bracket = open.message.contains("'('") ? "(" : open.message.contains("'['") ? "[" : "{"
       return "The `\(bracket)` on line \(open.line) is never closed."
     }
@@ -100,10 +97,9 @@ extension DiagnosticExplainer {
     }
     if isUnexpectedToken, nextToken == "let" { return Self.patternMatchingAdvice }
     if isUnexpectedToken, nextToken == "else" { return "A `}` is missing before `else`." }
-    if mentions("unterminated '/*' comment"),
-      let start = notes.first(where: { $0.message.contains("comment started here") })
-    {
-      return "The comment starts on line \(start.line). Close it with `*/`."
+    let commentStart = notes.first { $0.message.contains("comment started here") }
+    if mentions("unterminated '/*' comment"), let commentStart {
+      return "The comment starts on line \(commentStart.line). Close it with `*/`."
     }
     if isRunOnStatement, nextToken == ",", lineContains("return") {
       return "Swift functions throw errors instead of returning them. Use `try` to propagate an "
@@ -139,8 +135,8 @@ extension DiagnosticExplainer {
     if mentions("the 'do' keyword is used to specify a 'catch' region") {
       return "Write `do { … } catch { … }`, with `try` before each call that can throw."
     }
-    let ahead = tokens[index...].prefix(2).map(\.text)
-    if isRunOnStatement, ahead == [":", "="] {
+    let nextTokens = tokens[index...].prefix(2).map(\.text)
+    if isRunOnStatement, nextTokens == [":", "="] {
       return "Swift has no `:=`. Write `let name = …` or `var name = …`."
     }
     if mentions("for-in loop requires 'Int'") {
@@ -165,7 +161,7 @@ extension DiagnosticExplainer {
   ]
 
   var memberAdvice: String? {
-    if mentions("has no member"), let type = quoted.first, let name = quoted.last {
+    if mentions("has no member"), let type = quotedNames.first, let name = quotedNames.last {
       let isSet = type.hasPrefix("Set<")
       if type.hasPrefix("["), type.contains(" : ") { return dictionaryAdvice(name) }
       let isCollection = isSet || type.hasPrefix("[")
@@ -173,7 +169,9 @@ extension DiagnosticExplainer {
         return "Write `\(isSet ? "insert" : "append")(…)`."
       }
       if name == "pop" { return "Write `removeFirst()` or `removeLast()`." }
-      if isCollection, let other = Self.foreignMembers[name] { return "Write `\(other)`." }
+      if isCollection, let equivalent = Self.foreignMembers[name] {
+        return "Write `\(equivalent)`."
+      }
       if name.first?.isUppercase == true { return "Enum cases start with a lowercase letter." }
     }
     if mentions("missing argument label") {
@@ -183,10 +181,10 @@ extension DiagnosticExplainer {
       if lineContains("remove") {
         return "To remove a key from a dictionary, write `values[key] = nil`."
       }
-      let labels = (quoted.first ?? "").split(separator: ":").map { "\($0): …" }
+      let labels = (quotedNames.first ?? "").split(separator: ":").map { "\($0): …" }
       return "Add the argument labels: `\(labels.joined(separator: ", "))`."
     }
-    if mentions("extraneous argument label"), let label = quoted.first {
+    if mentions("extraneous argument label"), let label = quotedNames.first {
       return "Remove the label `\(label)`."
     }
     if mentions("no exact matches in call to instance method 'remove'") {
@@ -224,13 +222,13 @@ extension DiagnosticExplainer {
     }
   }
 
-  /// A pointer to the definition of the workbook type that the error mentions.
+  /// Advice on where to find the definition of the workbook type that the error mentions.
   var declarationAdvice: String? {
     let type =
-      mentions("has no member") ? quoted.first : mentions("cannot convert") ? quoted.last : nil
-    guard let type, !["T", "T?"].contains(quoted.first), let position = declaration(of: type) else {
-      return nil
-    }
+      mentions("has no member")
+      ? quotedNames.first : mentions("cannot convert") ? quotedNames.last : nil
+    guard let type, !["T", "T?"].contains(quotedNames.first), let position = declaration(of: type)
+    else { return nil }
     let name = type.split { !$0.isLetter && $0 != "." }.last ?? ""
     return "See \(position) for the definition of `\(name)`."
   }
@@ -257,8 +255,8 @@ extension DiagnosticExplainer {
       return "Give the variable an initial value: `var total = 0`."
     }
     if mentions("closure captures", "before it is declared") {
-      return "`\(quoted.first ?? "It")` is declared later in the function. Move this code below "
-        + "its declaration."
+      return "`\(quotedNames.first ?? "It")` is declared later in the function. Move this code "
+        + "below its declaration."
     }
     if mentions("missing return") {
       return notes.contains { $0.message.contains("return the last expression") }

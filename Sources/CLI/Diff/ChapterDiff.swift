@@ -10,7 +10,6 @@ struct ChapterDiff {
 
     let step: Step
     let state: State
-    /// The functions that differ.
     let functions: [(name: String, diff: LineDiff, isMissing: Bool)]
   }
 
@@ -34,8 +33,8 @@ struct ChapterDiff {
   ) {
     self.chapter = chapter
     self.inherited = inherited
-    var learnerRest = SourceFile(learner)
-    let learnerSource = learnerRest
+    var learnerOutline = SourceFile(learner)
+    let learnerSource = learnerOutline
     steps = chapter.steps.map { step in
       let regions = solution.regions.filter { $0.step == step.number }
       let functions = regions.map { region in
@@ -53,11 +52,11 @@ struct ChapterDiff {
     }
     for region in solution.regions {
       guard let name = region.function else { continue }
-      learnerRest.replaceBody(of: name, with: [Self.placeholder(region)])
+      learnerOutline.replaceBody(of: name, with: [Self.placeholder(region)])
     }
-    let rest = solution.replacing { [Self.placeholder($0)] }
+    let solutionOutline = solution.replacingBodies { [Self.placeholder($0)] }
     elsewhere = LineDiff(
-      ignoringCommentsFrom: learnerRest.lines, to: rest.components(separatedBy: "\n"))
+      ignoringCommentsFrom: learnerOutline.lines, to: solutionOutline.components(separatedBy: "\n"))
   }
 
   /// Returns the line that replaces a step's body when the rest of the file is compared.
@@ -67,54 +66,51 @@ struct ChapterDiff {
 
   // MARK: - Text output
 
-  func lines(of selected: Step?, style: TextStyle) -> [String] {
+  func lines(for selectedStep: Step?, style: TextStyle) -> [String] {
     var lines: [String] = []
-    let shown = steps.filter { selected == nil || $0.step == selected }
-    if shown.contains(where: { $0.state == .differs }) || (selected == nil && hasOtherEdits) {
+    let shown = steps.filter { selectedStep == nil || $0.step == selectedStep }
+    if shown.contains(where: { $0.state == .differs }) || (selectedStep == nil && hasOtherEdits) {
       let (minus, plus) = (style.failure("-"), style.success("+"))
       let legend = "\(minus) \(chapter.statePath)   \(plus) \(chapter.solutionPath)"
       lines += style.wrapped(legend, indent: 0) + [""]
     }
-    for step in shown { lines += self.lines(of: step, isAlone: selected != nil, style: style) }
-    guard selected == nil else { return lines }
-    lines += inherited.flatMap { self.lines(of: $0, style: style) }
+    lines += shown.flatMap { self.lines(for: $0, isSingleStep: selectedStep != nil, style: style) }
+    guard selectedStep == nil else { return lines }
+    lines += inherited.flatMap { self.lines(for: $0, style: style) }
     if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
-    return lines + [style.bold("Elsewhere: differs")]
-      + Self.render(elsewhere.lines(context: 2), style: style)
+    return lines + [style.bold("Elsewhere: differs")] + Self.render(elsewhere, style: style)
   }
 
   private var hasOtherEdits: Bool { !elsewhere.isEmpty || inherited.contains { !$0.edits.isEmpty } }
 
-  private func lines(of file: InheritedFileDiff, style: TextStyle) -> [String] {
+  private func lines(for file: InheritedFileDiff, style: TextStyle) -> [String] {
     let carried = "carried \(file.carriedSteps.joined(separator: ", "))"
     guard !file.edits.isEmpty else {
       return style.wrapped(
         "\(file.name): \(file.carriedSteps.isEmpty ? "same" : carried)", indent: 0)
     }
     let heading = "\(file.name): \(file.carriedSteps.isEmpty ? "" : "\(carried); ")edited here"
-    return style.wrapped(heading, indent: 0).map(style.bold)
-      + Self.render(file.edits.lines(context: 2), style: style)
+    return style.wrapped(heading, indent: 0).map(style.bold) + Self.render(file.edits, style: style)
   }
 
-  private func lines(of diff: StepDiff, isAlone: Bool, style: TextStyle) -> [String] {
+  private func lines(for diff: StepDiff, isSingleStep: Bool, style: TextStyle) -> [String] {
     let heading = diff.step.heading
     switch diff.state {
     case .same: return ["\(heading): same"]
-    case .unimplemented where !isAlone: return ["\(heading): not implemented yet"]
+    case .unimplemented where !isSingleStep: return ["\(heading): not implemented yet"]
     case .unimplemented, .differs:
       let state = diff.state == .differs ? "differs" : "not implemented yet"
       return [style.bold("\(heading): \(state)")]
         + diff.functions.flatMap { name, diff, isMissing -> [String] in
           let note = isMissing ? " (missing from your file, or its braces are unbalanced)" : ""
           return style.wrapped(name + note, indent: 2)
-            + Self.render(diff.lines(context: 100), style: style)
+            + Self.render(diff, context: 100, style: style)
         } + [""]
     }
   }
 
-  private static func render(
-    _ lines: [(sign: Character, text: String)], style: TextStyle
-  ) -> [String] {
+  private static func render(_ diff: LineDiff, context: Int = 2, style: TextStyle) -> [String] {
+    let lines = diff.lines(context: context)
     let margin =
       lines.filter { !$0.text.isEmpty && $0.text != "…" }
       .map { $0.text.prefix { $0 == " " }.count }.min() ?? 0
@@ -139,11 +135,11 @@ struct ChapterDiff {
     let edited: [String]?
   }
 
-  func report(of selected: Step?) -> Report {
+  func report(for selectedStep: Step?) -> Report {
     let edited = inherited.filter { !$0.edits.isEmpty }.map(\.name)
     return Report(
       chapter: chapter.number,
-      steps: steps.filter { selected == nil || $0.step == selected }
+      steps: steps.filter { selectedStep == nil || $0.step == selectedStep }
         .map { .init(step: $0.step.number, differs: $0.state != .same) },
       elsewhere: !elsewhere.isEmpty, edited: edited.isEmpty ? nil : edited)
   }

@@ -1,7 +1,7 @@
 internal import Foundation
 internal import Grading
 
-/// The result of one of `doctor`'s checks.
+/// The result of a single `doctor` check.
 struct Diagnosis: Hashable, Sendable {
   enum Status: Sendable {
     case ok
@@ -14,7 +14,6 @@ struct Diagnosis: Hashable, Sendable {
   let topic: String
   let status: Status
   let message: String
-  /// How to fix the problem.
   let remedy: String?
   /// Program output that may help a mentor.
   let details: [String]
@@ -52,11 +51,10 @@ struct DoctorReport {
       }
     let remedy = diagnosis.remedy.map { style.wrapped(redactingHome($0), indent: Self.column) }
     return style.wrapped(
-      redactingHome(diagnosis.message), after: "  \(mark) \(diagnosis.topic)", column: Self.column)
+      redactingHome(diagnosis.message), label: "  \(mark) \(diagnosis.topic)", column: Self.column)
       + (remedy ?? [])
   }
 
-  /// The contents of the report file.
   var text: String {
     let lines = diagnoses.flatMap { diagnosis in
       self.lines(for: diagnosis, style: .plain)

@@ -42,7 +42,7 @@ struct SelfTest {
   private static func details(of result: StepResult) -> [String] {
     let position = result.position?.description ?? "unknown position"
     return ["\(result.step.heading): \(result.status.rawValue), \(position)"]
-      + [result.violation?.summary].compactMap { $0 } + result.printed
+      + [result.violation?.summary].compactMap { $0 } + result.printedLines
   }
 
   /// Grades the chapter's starter files, optionally with `state` as the contents of `State.swift`.
@@ -52,7 +52,7 @@ struct SelfTest {
     do {
       var sources = Dictionary(uniqueKeysWithValues: try context.starterFiles(of: chapter))
       if let state { sources[chapter.statePath] = state }
-      return try await context.substituting([Submission(sources, of: chapter)]) { context in
+      return try await context.withSubmissions([Submission(sources, chapter: chapter)]) { context in
         let grader = Grader(context, drawsDiagrams: false)
         return .success(try await grader.grade(chapter, step: step, target: target))
       }
@@ -76,8 +76,8 @@ struct SelfTest {
   private func checkErrorReporting(in chapter: Chapter, report: (Diagnosis) -> Void) async throws {
     let skeleton = try context.solution(of: chapter).skeleton
     let steps = chapter.steps.prefix(2)
-    // Both snippets compile in any function, whatever it returns. The loop needs a body to have a
-    // line number.
+    // Both snippets compile in any function, whatever it returns. The loop needs a body, because an
+    // empty loop has no line number in a backtrace.
     let bugs: [(topic: String, code: String, status: StepResult.Status)] = [
       ("crash", "_ = [Int]()[0]; fatalError()", .crashed),
       ("infinite loop", "var x = 1; while x != 0 { x |= 1 }; fatalError()", .timeout),
@@ -94,7 +94,7 @@ struct SelfTest {
         file: chapter.statePath, line: Self.line(of: bug.code, in: text))
       switch try await grade(chapter, step: step, state: text) {
       case .success(.graded(let results)):
-        report(Self.diagnose(bug.topic, results[0], expecting: bug.status, at: position))
+        report(Self.diagnose(bug.topic, results[0], expectedStatus: bug.status, position: position))
       case .success(.problem(let problem)):
         report(Self.buildFailure(bug.topic, problem.message(for: chapter)))
       case .failure(let error): report(Self.buildFailure(bug.topic, error.description))
@@ -108,17 +108,18 @@ struct SelfTest {
   }
 
   static func diagnose(
-    _ topic: String, _ result: StepResult, expecting: StepResult.Status, at position: SourcePosition
+    _ topic: String, _ result: StepResult, expectedStatus: StepResult.Status,
+    position: SourcePosition
   ) -> Diagnosis {
-    guard result.status == expecting else {
+    guard result.status == expectedStatus else {
       return Diagnosis(
         topic, .error, "Misreported as “\(result.status.rawValue)”.",
         remedy: "Please send the report.", details: details(of: result))
     }
-    // A loop can be interrupted at an instruction with no line number. The report then points to
-    // its function.
+    // A loop can be interrupted at an instruction with no line number. The result then points to
+    // the start of the enclosing function.
     let functionStart = SourcePosition(file: position.file, line: position.line - 1)
-    if expecting == .timeout, result.position == functionStart {
+    if expectedStatus == .timeout, result.position == functionStart {
       return Diagnosis(topic, .ok, "Reported in the right function.")
     }
     guard result.position == position else {
@@ -156,36 +157,35 @@ struct SelfTest {
   // MARK: - Checks for `--all`
 
   private func checkSwiftTest(of chapter: Chapter) async throws -> Diagnosis {
-    let copy = try ScratchCopy.shared(of: context.root)
-    try copy.install(Submission(chapter.solvedSources(in: context), of: chapter))
-    var environment = context.environment
-    environment["CHAPTER"] = "\(chapter.number)"
-    environment["OWN_TESTS"] = nil
-    return try await checkProgram(
-      "tests", URL(fileURLWithPath: "/usr/bin/env"),
-      ["swift", "test", "--filter", "Chapter\(chapter.number)"], environment, in: copy.folder,
-      success: "`swift test` works.",
+    let copy = try ScratchCopy.shared(root: context.root)
+    try copy.install(Submission(chapter.solvedSources(in: context), chapter: chapter))
+    var context = context
+    context.environment["CHAPTER"] = "\(chapter.number)"
+    context.environment["OWN_TESTS"] = nil
+    let arguments = ["test", "--filter", "Chapter\(chapter.number)"]
+    return try await check(
+      "tests", context.program("swift", arguments, in: copy.folder), success: "`swift test` works.",
       remedy: "Use `swift run workbook check` instead. On macOS, tests may need Xcode.")
   }
 
   private func checkFinale() async throws -> Diagnosis {
     let tools: URL
-    do { tools = try await Grader(context).tools() } catch let error as WorkbookError {
+    do { tools = try await ChapterBuilder(context).tools() } catch let error as WorkbookError {
       return Self.buildFailure("finale", error.description)
     }
-    return try await checkProgram(
-      "finale", tools, ["finale", "--solution"], context.environment, in: context.root,
-      success: "A five-server cluster met every guarantee.", remedy: "Please send the report.")
+    let child = ChildProcess(
+      executable: tools, arguments: ["finale", "--solution"], environment: context.environment,
+      directory: context.root)
+    return try await check(
+      "finale", child, success: "A five-server cluster met every guarantee.",
+      remedy: "Please send the report.")
   }
 
-  private func checkProgram(
-    _ topic: String, _ program: URL, _ arguments: [String], _ environment: [String: String],
-    in folder: URL, success: String, remedy: String
+  private func check(
+    _ topic: String, _ child: ChildProcess, success: String, remedy: String
   ) async throws -> Diagnosis {
-    let progress = ProgressIndicator("checking \(topic) …", on: context.console)
+    let progress = ProgressIndicator("checking \(topic) …", console: context.console)
     defer { progress.end() }
-    let child = ChildProcess(
-      executable: program, arguments: arguments, environment: environment, directory: folder)
     let (lines, status) = try await child.output(timeout: .seconds(1_800))
     guard status != .exited(0) else { return Diagnosis(topic, .ok, success) }
     return Diagnosis(topic, .error, "Failed.", remedy: remedy, details: ["\(status)"] + lines)

@@ -7,12 +7,12 @@ struct SystemInfo: Sendable {
   var machine: MachineInfo
   var isMac: Bool
   /// The output of `swift --version`, or nil if it failed.
-  var swift: String?
+  var swiftVersionOutput: String?
   /// The minimum Swift version, such as "6.3".
   var requiredSwiftVersion: String
   /// The active developer directory on macOS, or nil if there is none.
   var developerFolder: String?
-  var git: String?
+  var gitVersionOutput: String?
   var freeDiskBytes: Int?
   var root: URL
   var home: URL
@@ -27,6 +27,11 @@ struct SystemInfo: Sendable {
   #endif
 
   static func collect(in context: CommandContext) async -> SystemInfo {
+    /// Returns a program's output, or nil if the program is missing or fails.
+    func output(of program: String, _ argument: String) async -> String? {
+      let result = try? await context.program(program, [argument]).output(timeout: .seconds(60))
+      return result?.status == .exited(0) ? result?.lines.joined(separator: "\n") : nil
+    }
     let manager = FileManager.default
     let root = context.root
     let build = context.url(".build").path
@@ -34,10 +39,11 @@ struct SystemInfo: Sendable {
     let toolsVersion = manifest?.firstMatch(of: /swift-tools-version: ?([\d.]+)/)?.1
     let disk = try? manager.attributesOfFileSystem(forPath: root.path)
     return SystemInfo(
-      machine: .current, isMac: Self.isMac, swift: await output(of: "swift", "--version", context),
+      machine: .current, isMac: Self.isMac,
+      swiftVersionOutput: await output(of: "swift", "--version"),
       requiredSwiftVersion: String(toolsVersion ?? ""),
-      developerFolder: Self.isMac ? await output(of: "xcode-select", "-p", context) : nil,
-      git: await output(of: "git", "--version", context),
+      developerFolder: Self.isMac ? await output(of: "xcode-select", "-p") : nil,
+      gitVersionOutput: await output(of: "git", "--version"),
       freeDiskBytes: (disk?[.systemFreeSize] as? NSNumber)?.intValue, root: root,
       home: manager.homeDirectoryForCurrentUser.realPath,
       isWritable: manager.isWritableFile(atPath: root.path)
@@ -45,23 +51,14 @@ struct SystemInfo: Sendable {
       networkProblem: networkProblem)
   }
 
-  /// Returns a program's output, or nil if the program is missing or fails.
-  private static func output(
-    of program: String, _ argument: String, _ context: CommandContext
-  ) async -> String? {
-    let child = context.program(program, [argument])
-    guard let (lines, status) = try? await child.output(timeout: .seconds(60)) else { return nil }
-    return status == .exited(0) ? lines.joined(separator: "\n") : nil
-  }
-
   /// The error from listening on a loopback port and connecting to it, if any.
   private static var networkProblem: String? {
     guard let address = SocketAddress("127.0.0.1:0") else { return nil }
     do {
-      let listener = try Listener(at: address, on: EventLoop())
+      let listener = try Listener(address: address, loop: EventLoop())
       defer { listener.close() }
       _ = try LoopbackConnection(
-        port: listener.address.port, until: MonotonicClock.nanoseconds + 5_000_000_000)
+        port: listener.address.port, deadline: MonotonicClock.nanoseconds + 5_000_000_000)
       return nil
     } catch let error as SystemError {
       return "\(error)"
@@ -74,33 +71,37 @@ struct SystemInfo: Sendable {
 // MARK: - Diagnoses
 
 extension SystemInfo {
-  var diagnoses: [Diagnosis] { [system, compiler, versionControl, disk, folder, network] }
+  var diagnoses: [Diagnosis] {
+    [
+      machineDiagnosis, compilerDiagnosis, gitDiagnosis, diskDiagnosis, folderDiagnosis,
+      networkDiagnosis,
+    ]
+  }
 
-  private var system: Diagnosis {
+  private var machineDiagnosis: Diagnosis {
     guard machine.memory < 3 << 30 else { return Diagnosis("machine", .ok, "\(machine)") }
     return Diagnosis(
       "machine", .warning, "\(machine)",
-      remedy:
-        "The compiler may run out of memory. If a build is killed, close other programs and try "
-        + "again.")
+      remedy: "The compiler may run out of memory. If a build is killed, close other programs and "
+        + "try again.")
   }
 
-  private var compiler: Diagnosis {
-    let install =
+  private var compilerDiagnosis: Diagnosis {
+    let installAdvice =
       isMac
       ? "Install Xcode 26.4 or later, which requires macOS 26.2. On an earlier macOS, run "
         + "`xcode-select --install`, then install Swift from swift.org/install."
       : "Install Swift from swift.org/install."
-    guard let match = swift?.firstMatch(of: /Swift version (\d+(?:\.\d+)*)/) else {
+    guard let match = swiftVersionOutput?.firstMatch(of: /Swift version (\d+(?:\.\d+)*)/) else {
       return Diagnosis(
-        "Swift", .error, "`swift --version` failed.", remedy: install,
-        details: swift.map { [$0] } ?? [])
+        "Swift", .error, "`swift --version` failed.", remedy: installAdvice,
+        details: swiftVersionOutput.map { [$0] } ?? [])
     }
     let version = String(match.1)
     guard version.compare(requiredSwiftVersion, options: .numeric) != .orderedAscending else {
       return Diagnosis(
         "Swift", .error, "\(version) is too old. The workbook requires \(requiredSwiftVersion).",
-        remedy: install)
+        remedy: installAdvice)
     }
     let origin = developerFolder.map { ", with the tools in \($0)" } ?? ""
     guard isMac, developerFolder == nil else { return Diagnosis("Swift", .ok, version + origin) }
@@ -109,8 +110,8 @@ extension SystemInfo {
       remedy: "Run `xcode-select --install`.")
   }
 
-  private var versionControl: Diagnosis {
-    guard let version = git?.firstMatch(of: /\d+(?:\.\d+)+/) else {
+  private var gitDiagnosis: Diagnosis {
+    guard let version = gitVersionOutput?.firstMatch(of: /\d+(?:\.\d+)+/) else {
       return Diagnosis(
         "git", .warning, "Not installed.",
         remedy: "The workbook works without it, but you need it to get updates with `git pull`.")
@@ -118,7 +119,7 @@ extension SystemInfo {
     return Diagnosis("git", .ok, String(version.0))
   }
 
-  private var disk: Diagnosis {
+  private var diskDiagnosis: Diagnosis {
     guard let freeDiskBytes else {
       return Diagnosis("disk", .warning, "Can't determine the free space.")
     }
@@ -130,15 +131,16 @@ extension SystemInfo {
     return Diagnosis("disk", .ok, "\(freeDiskBytes / 1_000_000_000) GB free.")
   }
 
-  private var folder: Diagnosis {
+  private var folderDiagnosis: Diagnosis {
     guard isWritable else {
       return Diagnosis(
         "folder", .error, "Grading needs to build in \(root.path), which isn't writable.",
         remedy: "Copy the workbook to a folder that you own, and run the command there.")
     }
-    let cloud = ["Desktop", "Documents", "Library/Mobile Documents"]
+    let iCloudFolders = ["Desktop", "Documents", "Library/Mobile Documents"]
     let isInCloud =
-      isMac && cloud.contains { root.path.hasPrefix(home.appendingPathComponent($0).path + "/") }
+      isMac
+      && iCloudFolders.contains { root.path.hasPrefix(home.appendingPathComponent($0).path + "/") }
     guard isInCloud else { return Diagnosis("folder", .ok, root.path) }
     return Diagnosis(
       "folder", .warning, "\(root.path) may be synced with iCloud.",
@@ -146,14 +148,13 @@ extension SystemInfo {
         + "allowed”, move the folder out of Desktop and Documents.")
   }
 
-  private var network: Diagnosis {
+  private var networkDiagnosis: Diagnosis {
     guard let networkProblem else {
       return Diagnosis("network", .ok, "Connections to 127.0.0.1 work.")
     }
     return Diagnosis(
       "network", .warning, "Can't connect to 127.0.0.1. \(networkProblem)",
-      remedy:
-        "`check` still works, but `cluster` and `finale` won't. See whether a firewall or sandbox "
-        + "is blocking local connections.")
+      remedy: "`check` still works, but `cluster` and `finale` won't. See whether a firewall or "
+        + "sandbox is blocking local connections.")
   }
 }

@@ -23,7 +23,6 @@ extension Subcommand {
     return page.lines + [""] + style.wrapped(footer, indent: 2)
   }
 
-  /// Returns this subcommand's help page.
   func help(style: TextStyle) -> [String] {
     var page = HelpPage(
       style: style, summary: summary, notes: notes,
@@ -61,7 +60,7 @@ private struct HelpPage {
       let term = "  \(entry.term)"
       lines +=
         term.count < column
-        ? style.wrapped(entry.description, after: term, column: column)
+        ? style.wrapped(entry.description, label: term, column: column)
         : style.wrapped(entry.term, indent: 2, hanging: 4)
           + style.wrapped(entry.description, indent: column)
     }

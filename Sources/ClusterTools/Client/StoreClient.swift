@@ -3,19 +3,18 @@ internal import Foundation
 internal import Networking
 package import Server
 
-/// A client of the replicated key-value store that speaks the Redis protocol.
+/// A client that accesses the replicated key-value store over the Redis protocol.
 ///
-/// It finds the leader, and distinguishes operations that definitely failed from those whose
-/// outcome is unknown. It isn't thread-safe.
+/// The client finds the leader, and distinguishes a definite failure from an unknown outcome. It
+/// isn't thread-safe.
 package final class StoreClient {
-  /// The outcome of one attempt.
   package enum Response: Hashable {
     case answered(KeyValue.Answer)
     /// No server accepted the request, so it's safe to retry.
     case retryable(String)
     /// The request is invalid, and no server will ever accept it.
     case rejected(String)
-    /// The request may have taken effect or may do so later, so a retry could apply it twice.
+    /// The request might have been applied or still be pending, so a retry could apply it twice.
     case unknown(String)
     /// The result belongs to a different request. The outcome is unknown, and a retry won't help.
     case mismatched(String)
@@ -33,15 +32,15 @@ package final class StoreClient {
   /// The servers' client ports, starting with S1.
   private let ports: [Int]
   private let connections = ConnectionPool()
-  /// The server to try first, which is the one that responded last.
-  private var index: Int
+  /// The index of the server that responded last. The client tries this server first.
+  private var currentServerIndex: Int
 
-  package init(ports: [Int], startingAt index: Int = 0) {
+  package init(ports: [Int], firstServerIndex index: Int = 0) {
     self.ports = ports
-    self.index = index % ports.count
+    self.currentServerIndex = index % ports.count
   }
 
-  /// Tries each server in turn until one accepts the operation or the timeout expires.
+  /// Tries each server in turn until the operation is accepted or the timeout expires.
   package func run(_ operation: KeyValue.Operation, timeout: Duration) -> Response {
     let deadline = ContinuousClock.now + timeout
     var response: Response
@@ -54,21 +53,21 @@ package final class StoreClient {
     return response
   }
 
-  package func moveToNextServer() { index = (index + 1) % ports.count }
+  package func moveToNextServer() { currentServerIndex = (currentServerIndex + 1) % ports.count }
 
   /// The maximum number of servers that one attempt visits by following redirects.
   private static let maxHops = 4
 
   /// Sends a request to the current server, and follows its redirects.
   package func attempt(_ request: some StoreRequest, timeout: Duration) -> Response {
-    var port = ports[index]
+    var port = ports[currentServerIndex]
     for _ in 0..<Self.maxHops {
-      let (response, leader) = exchange(request, port: port, timeout: timeout)
-      guard let leader else {
-        if let serverIndex = ports.firstIndex(of: port) { index = serverIndex }
+      let (response, leaderPort) = exchange(request, port: port, timeout: timeout)
+      guard let leaderPort else {
+        if let serverIndex = ports.firstIndex(of: port) { currentServerIndex = serverIndex }
         return response
       }
-      port = leader
+      port = leaderPort
     }
     return .retryable("The servers keep redirecting to each other.")
   }
@@ -78,7 +77,7 @@ package final class StoreClient {
     exchange(operation, port: port, timeout: timeout).0
   }
 
-  /// Sends a request to one server, and returns its response and the port it redirects to, if any.
+  /// Sends a request to one server, and returns the response and the redirect port, if any.
   private func exchange(
     _ request: some StoreRequest, port: Int, timeout: Duration
   ) -> (Response, leader: Int?) {
@@ -98,7 +97,7 @@ package final class StoreClient {
     }
   }
 
-  /// Returns the port in a redirect like "MOVED 9502 127.0.0.1:8101", but only if it's on loopback.
+  /// Returns the port of a redirect to a loopback address, such as "MOVED 9502 127.0.0.1:8101".
   static func redirectPort(in value: RedisValue) -> Int? {
     guard case .error(let text) = value else { return nil }
     let words = text.split(separator: " ")
@@ -111,11 +110,10 @@ package final class StoreClient {
 
 /// A request that a client can send over the Redis protocol.
 package protocol StoreRequest {
-  /// The Redis command and its arguments.
   var redisArguments: [String] { get }
 
-  /// Decodes the store's answer from a Redis value, or returns nil if it doesn't fit this request.
-  func answer(in value: RedisValue) -> KeyValue.Answer?
+  /// Decodes the store's answer. Returns nil if `value` isn't a valid response to this request.
+  func decodeAnswer(from value: RedisValue) -> KeyValue.Answer?
 }
 
 extension KeyValue.Operation: StoreRequest {
@@ -129,7 +127,7 @@ extension KeyValue.Operation: StoreRequest {
     }
   }
 
-  package func answer(in value: RedisValue) -> KeyValue.Answer? {
+  package func decodeAnswer(from value: RedisValue) -> KeyValue.Answer? {
     switch (self, value) {
     case (.get, .bytes(let bytes)): .value(String(decoding: bytes, as: UTF8.self))
     case (.get, .null): .value(nil)
@@ -152,19 +150,18 @@ extension ClientRequest: StoreRequest {
     }
   }
 
-  package func answer(in value: RedisValue) -> KeyValue.Answer? {
+  package func decodeAnswer(from value: RedisValue) -> KeyValue.Answer? {
     switch (self, value) {
     case (.register, .integer(let client)): .registered(client)
     case (.register, _): nil
-    case (.command(let command), _): command.operation.answer(in: value)
+    case (.command(let command), _): command.operation.decodeAnswer(from: value)
     }
   }
 }
 
 extension StoreRequest {
-  /// Classifies a server's response to this request.
   func interpret(_ value: RedisValue, from server: String) -> StoreClient.Response {
-    if let answer = answer(in: value) { return .answered(answer) }
+    if let answer = decodeAnswer(from: value) { return .answered(answer) }
     guard case .error(let text) = value else {
       return .unknown("\(server) sent an unexpected response.")
     }

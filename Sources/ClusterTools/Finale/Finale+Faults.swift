@@ -1,32 +1,31 @@
 internal import CLI
 internal import Contracts
-internal import Foundation
 internal import Grading
 internal import Synchronization
 
 extension Finale {
-  /// How long to wait for an isolated leader. A correct one never acknowledges the write, and a
-  /// buggy one does so immediately.
+  /// How long to wait for an isolated leader's response. A correct leader never acknowledges the
+  /// write, and a buggy leader acknowledges it immediately.
   private static let isolatedWriteTimeout = Duration.seconds(1)
 
-  /// Isolates the leader, checks that it doesn't acknowledge a write, and kills it before healing.
+  /// Isolates the leader, checks that it can't acknowledge a write, and then kills it.
   mutating func killIsolatedLeader() async throws {
-    try await restartAll()
-    reportPass("All \(cluster.plan.servers) servers are running again.")
-    let oldLeader = try await leader()
+    try await restartStoppedServers()
+    reportPass("All \(serverCount) servers are running again.")
+    let oldLeader = try await self.leader()
     try cluster.partition([[oldLeader.server]])
     reportPass("S\(oldLeader.server), the leader in term \(oldLeader.term), is now isolated.")
     try writeToIsolatedLeader(oldLeader.server)
     try await cluster.kill(oldLeader.server)
     try cluster.heal()
-    let next = try await successor(of: oldLeader)
-    reportPass("S\(oldLeader.server) is down, and S\(next.server) leads term \(next.term).")
+    let leader = try await waitForNewLeader(replacing: oldLeader)
+    reportPass("S\(oldLeader.server) is down, and S\(leader.server) leads term \(leader.term).")
   }
 
   private mutating func writeToIsolatedLeader(_ server: Int) throws {
-    let progress = ProgressIndicator("writing to S\(server) …", on: console)
+    let progress = ProgressIndicator("writing to S\(server) …", console: console)
     defer { progress.end() }
-    let (key, value) = nextPair()
+    let (key, value) = nextKeyValuePair()
     // Don't follow a redirect, because another leader could really commit the write.
     let response = client.send(
       .put(key: key, value: value), port: cluster.clientPorts[server - 1],
@@ -43,36 +42,32 @@ extension Finale {
 
   /// Simulates a power failure on every server at once, which loses all unsynced writes.
   ///
-  /// This happens three times, because some bugs need more than one failure. Records appended after
-  /// a torn write are lost in the second, and by the third the server has rewritten its log.
-  mutating func failPower() async throws {
+  /// It does so three times, because some bugs appear late. The second failure can lose records
+  /// appended after a torn write, and the third tests a log file that the server has rewritten.
+  mutating func runPowerFailures() async throws {
     for _ in 1...3 {
       try write(5)
-      let (key, value) = nextPair()
+      let (key, value) = nextKeyValuePair()
       var isAcknowledged = false
-      try await cluster.failPower(cluster.running) { [client] in
+      try await cluster.simulatePowerFailure(cluster.runningServers) { [client] in
         let response = client.run(.put(key: key, value: value), timeout: .seconds(1))
         if case .answered = response { isAcknowledged = true }
       }
-      // No disk has the write, so only a buggy server acknowledges it. The reads will expose that.
-      if isAcknowledged { acknowledged[key] = value }
-      try await restartAll()
+      // Only a buggy server acknowledges this unsynced write. The reads below expose the bug.
+      if isAcknowledged { acknowledgedValues[key] = value }
+      try await restartStoppedServers()
       let leader = try await leader()
       reportPass("All servers are back, and S\(leader.server) leads term \(leader.term).")
-      if let lost = try findLostWrite() {
-        throw cluster.violation(
-          lost.summary,
-          "Steps 5.5 and 5.7: a server saves its state and calls fsync before it responds, so an "
-            + "acknowledged write survives a power failure.", "Figure 2",
-          powerFailureLosses, expected: lost.expected, actual: lost.actual)
-      }
+      try checkForLostWrites(
+        "Steps 5.5 and 5.7: a server saves its state and calls fsync before it responds, so an "
+          + "acknowledged write survives a power failure.", "Figure 2", facts: powerFailureLosses)
       reportPass(noLossMessage)
     }
   }
 
   /// The data that each server reported losing in the last power failure.
   private var powerFailureLosses: [Fact] {
-    zip(1..., cluster.processes.withLock { $0.map(\.lines) }).flatMap { server, lines in
+    zip(1..., cluster.processes.withLock { $0.map(\.outputLines) }).flatMap { server, lines in
       lines.filter { $0.hasPrefix("A power failure lost ") }.map { Fact("S\(server)", $0) }
     }
   }

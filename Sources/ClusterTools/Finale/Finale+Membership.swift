@@ -6,48 +6,48 @@ internal import RaftTesting
 
 /// Chapter 10's finale, which replaces every server while clients increment a counter.
 extension Finale {
-  mutating func replaceAll() async throws {
-    let originals = Array(cluster.servers)
-    beginSection("All \(originals.count) servers agree and compact their logs")
+  mutating func replaceAllServers() async throws {
+    let originalIDs = Array(cluster.servers)
+    beginSection("All \(originalIDs.count) servers agree and compact their logs")
     try await reportLeader(isFirst: true)
     try writeUntilCompacted()
 
     beginSection("The servers are replaced one by one while clients increment a counter")
-    let ports = Array(cluster.allClientPorts.prefix(2 * originals.count))
+    let ports = Array(cluster.allClientPorts.prefix(2 * originalIDs.count))
     let counter = SoakCounter(ports: ports, readsWithoutSession: true)
     counter.start()
     defer { counter.stop() }
-    for _ in originals {
+    for _ in originalIDs {
       do {
-        reportPass(try await replaceOne(of: originals, counter))
+        reportPass(try await replaceServer(from: originalIDs, counter))
       } catch let error as WorkbookError {
         throw cluster.membershipViolation(error)
       }
     }
 
-    beginSection("All \(originals.count) original servers are gone")
+    beginSection("All \(originalIDs.count) original servers are gone")
     reportPass(try await counter.verify(cluster))
     client = StoreClient(ports: cluster.clientPorts)
-    let before = try await leader()
+    let lastIndexBeforeReads = try await leader().lastIndex
     try verifyWrites()
-    let last = try await leader()
+    let leader = try await leader()
     reportPass(
-      last.lastIndex == before.lastIndex
+      leader.lastIndex == lastIndexBeforeReads
         ? "These reads added nothing to the log." : "Reads go through the log until step 10.11.")
-    guard last.servers?.sorted() == cluster.members,
-      Set(cluster.members).isDisjoint(with: originals)
+    guard leader.servers?.sorted() == cluster.members,
+      Set(cluster.members).isDisjoint(with: originalIDs)
     else {
       throw cluster.violation(
-        "The configuration on S\(last.server), the leader, doesn't match the running servers.",
+        "The configuration on leader S\(leader.server) doesn't match the running servers.",
         "Each server uses the latest configuration in its log.", "dissertation, §4.1",
         expected: "configuration \(cluster.members.names)",
-        actual: "configuration \((last.servers ?? []).names)")
+        actual: "configuration \((leader.servers ?? []).names)")
     }
-    reportPass("S\(last.server) is the leader. The configuration is \(cluster.members.names).")
+    reportPass("S\(leader.server) is the leader. The configuration is \(cluster.members.names).")
   }
 
   private mutating func writeUntilCompacted() throws {
-    let progress = ProgressIndicator("writing …", on: console)
+    let progress = ProgressIndicator("writing …", console: console)
     defer { progress.end() }
     let initialCount = writeCount
     var count: Int { writeCount - initialCount }
@@ -64,21 +64,22 @@ extension Finale {
   }
 
   /// Replaces one of the original servers, preferring the leader, while another server is down.
-  private func replaceOne(of originals: [Int], _ counter: SoakCounter) async throws -> String {
-    let progress = ProgressIndicator("replacing …", on: console)
+  private func replaceServer(from originals: [Int], _ counter: SoakCounter) async throws -> String {
+    let progress = ProgressIndicator("replacing …", console: console)
     defer { progress.end() }
     var summary = ""
-    let pause = try await counter.longestPause(within: Self.timeout) {
-      let newServer = try await cluster.add()
+    let pause = try await counter.longestPause(timeout: Self.timeout) {
+      let newServer = try await cluster.addServer()
       let leader = try await leader().server
       let oldServer = originals.contains(leader) ? leader : cluster.members.first ?? leader
-      let bystander = cluster.running.last { ![oldServer, newServer, leader].contains($0) }
-      if let bystander { try await cluster.kill(bystander) }
+      let involvedServers = [oldServer, newServer, leader]
+      let crashedServer = cluster.runningServers.last { !involvedServers.contains($0) }
+      if let crashedServer { try await cluster.kill(crashedServer) }
       try await cluster.remove(oldServer)
-      if let bystander { try await cluster.restart(bystander) }
+      if let crashedServer { try await cluster.restart(crashedServer) }
       summary =
         "S\(newServer) replaced S\(oldServer)\(oldServer == leader ? ", the leader" : ""). "
-        + (bystander.map { "S\($0) was killed during the change, then restarted. " } ?? "")
+        + (crashedServer.map { "S\($0) was killed during the change, then restarted. " } ?? "")
     }
     guard let pause else {
       throw cluster.violation(
@@ -91,7 +92,6 @@ extension Finale {
 }
 
 extension LocalCluster {
-  /// Returns the violation for a membership change that failed with `error`.
   func membershipViolation(_ error: WorkbookError) -> RuleViolation {
     violation(
       "\(error)", "A membership change that's retried eventually completes.", "§6",
@@ -100,6 +100,5 @@ extension LocalCluster {
 }
 
 extension [Int] {
-  /// The servers' names, such as "S1, S2 and S3".
   fileprivate var names: String { map { ServerID($0) }.listed }
 }

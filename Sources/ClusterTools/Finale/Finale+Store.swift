@@ -1,10 +1,8 @@
 internal import CLI
 internal import Contracts
-internal import Foundation
 internal import Grading
 internal import Raft
 
-/// The finale's reads and writes.
 extension Finale {
   /// Sends an operation, retrying even if the last attempt's outcome is unknown.
   ///
@@ -26,44 +24,45 @@ extension Finale {
   }
 
   /// Returns a unique value and a key for it, cycling through `keyCount` keys.
-  mutating func nextPair(keyCount: Int = .max) -> (key: String, value: String) {
+  mutating func nextKeyValuePair(keyCount: Int = .max) -> (key: String, value: String) {
     writeCount += 1
     return ("key-\(writeCount % keyCount)", "value-\(writeCount)")
   }
 
   mutating func write(_ count: Int) throws {
-    let progress = ProgressIndicator("writing …", on: console)
+    let progress = ProgressIndicator("writing …", console: console)
     defer { progress.end() }
     for _ in 1...count { try writeOnce() }
     reportPass("\(count) consecutive writes were acknowledged.")
   }
 
-  /// Makes one write, and remembers its value once it's acknowledged.
+  /// Writes one key, and records the value once the write is acknowledged.
   mutating func writeOnce(keyCount: Int = .max) throws {
-    let (key, value) = nextPair(keyCount: keyCount)
+    let (key, value) = nextKeyValuePair(keyCount: keyCount)
     if let reason = try send(.put(key: key, value: value)).reason {
       throw cluster.violation(
         "A write wasn't acknowledged, although a quorum is running. \(reason)",
         "A connected quorum is enough to commit an entry and respond to its client.", "§5.3",
         expected: "write acknowledged", actual: "no acknowledgment")
     }
-    acknowledged[key] = value
+    acknowledgedValues[key] = value
   }
 
   /// Checks that every acknowledged write can still be read.
   func verifyWrites() throws {
-    guard let lost = try findLostWrite() else { return reportPass(noLossMessage) }
-    throw cluster.violation(
-      lost.summary,
+    try checkForLostWrites(
       "Every later leader has all committed entries, so an acknowledged write is never lost.",
-      "§5.4", expected: lost.expected, actual: lost.actual)
+      "§5.4")
+    reportPass(noLossMessage)
   }
 
-  /// Reads every key, and describes the first one that doesn't have its acknowledged value.
-  func findLostWrite() throws -> (summary: String, expected: String, actual: String)? {
-    let progress = ProgressIndicator("reading …", on: console)
+  /// Reads every key, and reports the first lost write as a violation of `rule`.
+  func checkForLostWrites(
+    _ rule: String, _ section: String, preface: String = "", facts: @autoclosure () -> [Fact] = []
+  ) throws {
+    let progress = ProgressIndicator("reading …", console: console)
     defer { progress.end() }
-    for (key, value) in acknowledged.sorted(by: { $0.key < $1.key }) {
+    for (key, value) in acknowledgedValues.sorted(by: { $0.key < $1.key }) {
       let response = try send(.get(key: key))
       guard response != .answered(.value(value)) else { continue }
       let actual =
@@ -72,80 +71,83 @@ extension Finale {
         case .answered(let answer): "\(answer)"
         default: "no response: \(response.reason?.dropLast() ?? "")"
         }
-      return ("An acknowledged write to \"\(key)\" can't be read back.", "\"\(value)\"", actual)
+      throw cluster.violation(
+        preface + "An acknowledged write to \"\(key)\" can't be read back.", rule, section, facts(),
+        expected: "\"\(value)\"", actual: actual)
     }
-    return nil
   }
 
   var noLossMessage: String {
-    "All \(acknowledged.count) keys have their last acknowledged value."
+    "All \(acknowledgedValues.count) keys have their last acknowledged value."
   }
 
   /// Checks that a cluster without a quorum neither elects a leader nor commits anything.
   mutating func verifyNoProgress() async throws {
-    let time = ResultFormatter.describe(Self.observationTime)
-    let progress = ProgressIndicator("watching for \(time) …", on: console)
+    let duration = ResultFormatter.describe(Self.observationTime)
+    let progress = ProgressIndicator("watching for \(duration) …", console: console)
     defer { progress.end() }
-    let before = cluster.statuses
+    let statusesBefore = cluster.statuses
     let end = ContinuousClock.now + Self.observationTime
     var attempts = 0
     while ContinuousClock.now < end {
-      let (key, value) = nextPair()
+      let (key, value) = nextKeyValuePair()
       attempts += 1
       let put = KeyValue.Operation.put(key: key, value: value)
       if case .answered = client.attempt(put, timeout: .milliseconds(500)) {
         throw cluster.violation(
           "A write was acknowledged with only \(runningDescription).",
-          "Committing an entry takes a majority of all servers, not just of those running.",
+          "Committing an entry takes a majority of all servers, including servers that are down.",
           "§5.3", expected: "no acknowledgment", actual: "write acknowledged")
       }
       client.moveToNextServer()
-      for status in cluster.statuses { try check(status, against: before) }
+      for status in cluster.statuses { try check(status, against: statusesBefore) }
       try await Task.sleep(for: .milliseconds(100))
     }
-    let after = cluster.statuses
-    reportPass("None of \(attempts) writes in \(time) was acknowledged, and nothing was committed.")
-    guard let old = before.map(\.term).max(), let new = after.map(\.term).max() else { return }
-    guard new > old else {
+    reportPass(
+      "None of \(attempts) writes in \(duration) was acknowledged, and nothing was committed.")
+    guard let oldTerm = statusesBefore.map(\.term).max(),
+      let newTerm = cluster.statuses.map(\.term).max()
+    else { return }
+    guard newTerm > oldTerm else {
       throw cluster.violation(
-        "No server started an election during \(time) without a leader.",
+        "No server started an election during \(duration) without a leader.",
         "If a candidate's election timer fires, it starts a new election in a higher term.", "§5.2",
-        expected: "a term above \(old)", actual: "term \(new)")
+        expected: "a term above \(oldTerm)", actual: "term \(newTerm)")
     }
-    reportPass("Elections keep failing: the term rose from \(old) to \(new) without a leader.")
+    reportPass(
+      "Elections keep failing: the term rose from \(oldTerm) to \(newTerm) without a leader.")
   }
 
   private var runningDescription: String {
-    "\(cluster.running.count) of \(cluster.plan.servers) servers running"
+    "\(cluster.runningServers.count) of \(serverCount) servers running"
   }
 
-  private func check(_ status: ServerStatus, against before: [ServerStatus]) throws {
+  private func check(_ status: ServerStatus, against earlierStatuses: [ServerStatus]) throws {
     if status.isLeader {
       throw cluster.violation(
         "S\(status.server) became the leader in term \(status.term) with only "
           + "\(runningDescription).",
-        "A candidate needs votes from a majority of all servers, not just of those that reply.",
+        "A candidate needs votes from a majority of all servers, even if some don't reply.",
         "§5.2", expected: "no leader", actual: "S\(status.server) is the leader")
     }
-    let old = before.first { $0.server == status.server }
-    if let old, let current = status.commitIndex, let earlier = old.commitIndex, current > earlier {
+    let oldIndex = earlierStatuses.first { $0.server == status.server }?.commitIndex
+    if let oldIndex, let newIndex = status.commitIndex, newIndex > oldIndex {
       throw cluster.violation(
         "S\(status.server) advanced its commitIndex, although there's no leader.",
         "A follower advances its commitIndex only when a leader tells it to.", "§5.3",
-        expected: "commitIndex \(earlier)", actual: "commitIndex \(current)")
+        expected: "commitIndex \(oldIndex)", actual: "commitIndex \(newIndex)")
     }
   }
 
-  /// Checks that all the logs converge.
   func compareLogs() async throws {
-    let progress = ProgressIndicator("comparing the logs …", on: console)
+    let progress = ProgressIndicator("comparing the logs …", console: console)
     defer { progress.end() }
     let deadline = ContinuousClock.now + Self.timeout
     var logs: [[ServerStatus.Entry]] = []
     repeat {
       try cluster.checkForUnexpectedExit()
       logs = cluster.servers.compactMap { ServerStatus.fetchLog(port: cluster.clientPorts[$0 - 1]) }
-      if logs.count == cluster.plan.servers, Set(logs).count == 1 {
+      if logs.count == serverCount, Set(logs).count == 1 {
         return reportPass(
           "All \(logs.count) servers have the same log of \(logs[0].count) entries.")
       }
@@ -154,7 +156,7 @@ extension Finale {
     throw cluster.violation(
       "The logs didn't converge within \(Self.timeoutDescription), with all servers running.",
       "The leader sends each follower its missing entries until their logs match.", "§5.3",
-      expected: "\(cluster.plan.servers) identical logs",
+      expected: "\(serverCount) identical logs",
       actual: "\(logs.count) readable logs, \(Set(logs).count) distinct")
   }
 }

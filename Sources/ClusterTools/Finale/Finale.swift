@@ -1,5 +1,4 @@
 internal import CLI
-internal import Foundation
 internal import Grading
 
 /// An end-to-end test that kills and restarts real servers, and checks Raft's guarantees from a
@@ -9,8 +8,7 @@ struct Finale {
   let console: Console
   var client: StoreClient
   /// The last acknowledged value of each key, which must survive every later fault.
-  var acknowledged: [String: String] = [:]
-  /// The number of writes attempted so far.
+  var acknowledgedValues: [String: String] = [:]
   var writeCount = 0
   private var sectionNumber = 0
 
@@ -19,37 +17,36 @@ struct Finale {
   static let timeoutDescription = ResultFormatter.describe(timeout)
   /// How long to watch a cluster that has no quorum.
   static var observationTime: Duration { LocalCluster.electionTimeout.upperBound * 10 }
-  /// The number of keys to overwrite while waiting for compaction. Few keys keep snapshots small.
+  /// How many keys to overwrite while waiting for compaction. A low count keeps snapshots small.
   static let keyCount = 8
   /// The number of writes after which every log must have been compacted.
   static let maxWrites = 5_000
 
-  init(_ cluster: LocalCluster, on console: Console) {
+  init(_ cluster: LocalCluster, console: Console) {
     self.cluster = cluster
     self.console = console
     client = StoreClient(ports: cluster.clientPorts)
   }
 
-  private var servers: Int { cluster.plan.servers }
-  var quorum: Int { servers / 2 + 1 }
+  var serverCount: Int { cluster.plan.serverCount }
+  var quorumSize: Int { serverCount / 2 + 1 }
 
   /// Runs every section, and throws a `RuleViolation` for the first guarantee that doesn't hold.
   mutating func run() async throws {
-    if cluster.plan.holdsBackLastServer { try await startLastServer() }
-    beginSection("All \(servers) servers agree")
+    if cluster.plan.startsLastServerLate { try await startLastServer() }
+    beginSection("All \(serverCount) servers agree")
     let firstLeader = try await reportLeader(isFirst: true)
     try write(20)
     try await verifyStableTerm(of: firstLeader)
     try verifyWrites()
 
-    if cluster.plan.simulatesPowerFailure {
-      beginSection("All \(servers) servers lose power during an fsync")
-      try await failPower()
+    let losesPower = cluster.plan.simulatesPowerFailure
+    if losesPower {
+      beginSection("All \(serverCount) servers lose power during an fsync")
+      try await runPowerFailures()
     }
 
-    beginSection(
-      cluster.plan.simulatesPowerFailure
-        ? "The leader loses power" : "The leader is killed, as with `kill -9`")
+    beginSection(losesPower ? "The leader loses power" : "The leader is killed, as with `kill -9`")
     try await killLeader()
     try write(20)
     try verifyWrites()
@@ -58,17 +55,17 @@ struct Finale {
     try await killIsolatedLeader()
     try verifyWrites()
 
-    beginSection("\(quorum) of \(servers) servers are down")
+    beginSection("\(quorumSize) of \(serverCount) servers are down")
     try await killMajority()
     try await verifyNoProgress()
 
     beginSection("All servers are back")
-    try await restartAll()
+    try await restartStoppedServers()
     try await reportLeader()
     try verifyWrites()
     try write(20)
-    if cluster.plan.holdsBackLastServer {
-      try await readFromEach()
+    if cluster.plan.startsLastServerLate {
+      try await readFromEachServer()
     } else {
       try await compareLogs()
     }
@@ -81,13 +78,13 @@ struct Finale {
 
   func reportPass(_ text: String) {
     console.write(
-      console.style.wrapped(text, after: "    \(console.style.success("✓"))", column: 6))
+      console.style.wrapped(text, label: "    \(console.style.success("✓"))", column: 6))
   }
 
   // MARK: - Leaders
 
   func leader(isFirst: Bool = false) async throws -> ServerStatus {
-    let progress = ProgressIndicator("waiting for a leader …", on: console)
+    let progress = ProgressIndicator("waiting for a leader …", console: console)
     defer { progress.end() }
     if let leader = try await cluster.expectLeader(timeout: Self.timeout) { return leader }
     throw cluster.violation(
@@ -107,22 +104,22 @@ struct Finale {
 
   /// Checks that a healthy leader's heartbeats keep its followers from starting elections.
   ///
-  /// A busy machine can starve a server for longer than an election timeout, so this tries three
-  /// times. Servers that ignore heartbeats fail every time.
+  /// A busy machine can stall a server for longer than an election timeout, so the check gets three
+  /// attempts. Servers that ignore heartbeats fail all three.
   private func verifyStableTerm(of leader: ServerStatus) async throws {
     let time = LocalCluster.electionTimeout.upperBound * 5
-    let length = ResultFormatter.describe(time)
-    let progress = ProgressIndicator("watching for \(length) …", on: console)
+    let duration = ResultFormatter.describe(time)
+    let progress = ProgressIndicator("watching for \(duration) …", console: console)
     defer { progress.end() }
     var terms = [leader.term]
     for _ in 1...3 {
-      let old = try await self.leader()
+      let oldLeader = try await self.leader()
       try await Task.sleep(for: time)
-      let new = try await self.leader()
-      if new.term == old.term {
-        return reportPass("Heartbeats kept the term at \(new.term) for \(length).")
+      let newLeader = try await self.leader()
+      if newLeader.term == oldLeader.term {
+        return reportPass("Heartbeats kept the term at \(newLeader.term) for \(duration).")
       }
-      terms.append(new.term)
+      terms.append(newLeader.term)
     }
     throw cluster.violation(
       "The term kept rising, although there were no faults.",
@@ -131,50 +128,50 @@ struct Finale {
   }
 
   private func killLeader() async throws {
-    let old = try await leader()
+    let oldLeader = try await leader()
     let start = ContinuousClock.now
-    try await cluster.kill(old.server)
-    let new = try await successor(of: old)
+    try await cluster.kill(oldLeader.server)
+    let newLeader = try await waitForNewLeader(replacing: oldLeader)
     let milliseconds = Int((ContinuousClock.now - start) / .milliseconds(1))
     reportPass(
-      "S\(old.server) is down, and S\(new.server) won term \(new.term) after \(milliseconds) ms.")
+      "S\(oldLeader.server) is down, and S\(newLeader.server) won term \(newLeader.term) "
+        + "after \(milliseconds) ms.")
   }
 
-  /// Waits for a new leader to replace one that was killed.
-  func successor(of old: ServerStatus) async throws -> ServerStatus {
-    let new = try await leader()
-    guard new.term > old.term else {
+  /// Waits for a new leader after `oldLeader` has been killed.
+  func waitForNewLeader(replacing oldLeader: ServerStatus) async throws -> ServerStatus {
+    let newLeader = try await leader()
+    guard newLeader.term > oldLeader.term else {
       throw cluster.violation(
-        "S\(new.server) leads term \(new.term), although S\(old.server) already led term "
-          + "\(old.term).", "Each term has at most one leader.", "§5.2",
-        expected: "a term above \(old.term)", actual: "term \(new.term)")
+        "S\(newLeader.server) leads term \(newLeader.term), although S\(oldLeader.server) "
+          + "already led term \(oldLeader.term).", "Each term has at most one leader.", "§5.2",
+        expected: "a term above \(oldLeader.term)", actual: "term \(newLeader.term)")
     }
-    return new
+    return newLeader
   }
 
-  /// Starts every server that is down.
-  func restartAll() async throws {
-    for server in cluster.servers where !cluster.running.contains(server) {
+  func restartStoppedServers() async throws {
+    for server in cluster.servers where !cluster.runningServers.contains(server) {
       try await cluster.restart(server)
     }
   }
 
   /// Kills the leader and enough followers to break the quorum.
   ///
-  /// They're killed together, so that the survivors can't elect a leader in between.
+  /// The servers are killed together, so that the survivors can't elect a leader in between.
   private func killMajority() async throws {
-    let running = cluster.running
-    let current = try await leader()
-    let others = running.filter { $0 != current.server }
-    let count = running.count - (servers - quorum)
-    try await cluster.kill([current.server] + others.prefix(max(0, count - 1)))
-    let names = cluster.servers.filter { !cluster.running.contains($0) }.map { "S\($0)" }
+    let running = cluster.runningServers
+    let currentLeader = try await leader()
+    let followers = running.filter { $0 != currentLeader.server }
+    let count = running.count - (serverCount - quorumSize)
+    try await cluster.kill([currentLeader.server] + followers.prefix(max(0, count - 1)))
+    let names = cluster.servers.filter { !cluster.runningServers.contains($0) }.map { "S\($0)" }
     reportPass("\(names.joined(separator: ", ")) are down, including the leader.")
   }
 }
 
 extension LocalCluster {
-  /// Returns a rule violation that shows each server's current state after the given facts.
+  /// Returns a rule violation that lists the given facts, followed by each server's state.
   func violation(
     _ summary: String, _ rule: String, _ section: String, _ facts: [Fact] = [], expected: String,
     actual: String

@@ -1,4 +1,3 @@
-internal import Foundation
 internal import Platform
 internal import Synchronization
 internal import Tracing
@@ -9,20 +8,23 @@ extension LocalCluster {
   /// Sends SIGKILL to the servers at nearly the same moment, and waits for them to exit.
   func kill(_ servers: [Int]) async throws {
     for server in servers where state(of: server) != .paused { try requireRunning(server) }
-    for server in servers {
-      let child = processes.withLock { processes in
-        processes[server - 1].state = .killed
-        return processes[server - 1].child
-      }
-      child?.kill()
+    await terminate(servers)
+  }
+
+  private func terminate(_ servers: [Int]) async {
+    let children = processes.withLock { processes in
+      for server in servers { processes[server - 1].state = .killed }
+      return servers.map { processes[$0 - 1].child }
     }
+    for child in children { child?.kill() }
     for server in servers { await waitForExit(server) }
   }
 
-  /// Simulates a power failure during an fsync, so that nothing `write` sends reaches a disk.
-  func failPower(_ servers: [Int], while write: () -> Void) async throws {
+  /// Simulates a power failure during an fsync, so that no data from `write` reaches a disk.
+  func simulatePowerFailure(_ servers: [Int], during write: () -> Void) async throws {
     for server in servers {
-      try requireSuccess(injectFault("sync", "", at: server), "Can't stall the disk of S\(server)")
+      let response = injectFault("sync", "", server: server)
+      try requireSuccess(response, "Can't stall the disk of S\(server)")
     }
     write()
     try await kill(servers)
@@ -45,13 +47,13 @@ extension LocalCluster {
     await waitForExit(server)
     launch(server)
     try await waitUntilReady(server)
-    // A new process starts without network faults, and may still be replaying a long log.
+    // Reapply the network faults. Allow extra time, since the server might be replaying a long log.
     let (blockedPeers, delay) = networkFaults(of: server)
     guard !blockedPeers.isEmpty || delay > 0 else { return }
     try applyNetworkFaults(to: server, timeout: plan.startTimeout)
   }
 
-  /// Freezes a server, as heavy swapping or a VM migration would.
+  /// Freezes a server, to simulate heavy swapping or a VM migration.
   func pause(_ server: Int) throws {
     try transition(server, from: .running, to: .paused, orFailWith: "isn't running") { $0.pause() }
     trace?.record(.paused, server)
@@ -60,7 +62,7 @@ extension LocalCluster {
   /// Resumes a paused server, which is unaware that time has passed.
   func resume(_ server: Int) throws {
     try transition(server, from: .paused, to: .running, orFailWith: "isn't paused") {
-      // Record this first, so that it precedes the server's own events in the trace.
+      // Record this event first, so that it precedes the server's own events in the trace.
       trace?.record(.resumed, server)
       $0.resume()
     }
@@ -68,12 +70,12 @@ extension LocalCluster {
   }
 
   private func transition(
-    _ server: Int, from old: ProcessState, to new: ProcessState, orFailWith problem: String,
-    _ action: (RunningChild) -> Void
+    _ server: Int, from oldState: ProcessState, to newState: ProcessState,
+    orFailWith problem: String, _ action: (RunningChild) -> Void
   ) throws {
     let child = processes.withLock { processes -> RunningChild? in
-      guard processes[server - 1].state == old else { return nil }
-      processes[server - 1].state = new
+      guard processes[server - 1].state == oldState else { return nil }
+      processes[server - 1].state = newState
       return processes[server - 1].child
     }
     guard let child else { throw WorkbookError("S\(server) \(problem).") }
@@ -82,46 +84,44 @@ extension LocalCluster {
 
   /// Partitions the network into groups.
   ///
-  /// A server that isn't in any group can reach everyone. A single group is separated from all
-  /// other servers.
+  /// A server that isn't in any group can reach every server. If there's only one group, it's
+  /// isolated from all the other servers.
   func partition(_ groups: [[Int]]) throws {
-    let named = Set(groups.joined())
-    let groups = groups.count == 1 ? groups + [servers.filter { !named.contains($0) }] : groups
+    let unlisted = servers.filter { !groups.joined().contains($0) }
+    let groups = groups.count == 1 ? groups + [unlisted] : groups
     var blocked: [Int: Set<Int>] = [:]
     for group in groups {
-      for server in group { blocked[server] = named.union(groups.joined()).subtracting(group) }
+      for server in group { blocked[server] = Set(groups.joined()).subtracting(group) }
     }
     if !networkFaults.withLock({ $0.blockedPeers.isEmpty }) { trace?.record(.healed) }
     networkFaults.withLock { [blocked] in $0.blockedPeers = blocked }
     for (server, peers) in blocked.sorted(by: { $0.key < $1.key }) {
       for peer in peers.sorted() { trace?.record(.cut, server, peer: peer) }
     }
-    for server in running { try applyNetworkFaults(to: server) }
+    for server in runningServers { try applyNetworkFaults(to: server) }
   }
 
   /// Delays a server's messages to its peers. A delay of 0 removes the fault.
-  package func slow(_ server: Int, by milliseconds: Int) throws {
+  package func slow(_ server: Int, milliseconds: Int) throws {
     try requireRunning(server)
     networkFaults.withLock { $0.delays[server] = milliseconds == 0 ? nil : milliseconds }
-    trace?.record(.conditions, server, delay: Int64(milliseconds) * 1_000_000)
+    trace?.record(.networkChanged, server, delay: Int64(milliseconds) * 1_000_000)
     try applyNetworkFaults(to: server)
   }
 
-  /// Removes all partitions and delays.
   func heal() throws {
-    let delayed = networkFaults.withLock { faults in
+    let delayedServers = networkFaults.withLock { faults in
       defer { faults = NetworkFaults() }
       return faults.delays.keys.sorted()
     }
-    for server in delayed { trace?.record(.conditions, server, delay: 0) }
+    for server in delayedServers { trace?.record(.networkChanged, server, delay: 0) }
     trace?.record(.healed)
-    for server in running { try applyNetworkFaults(to: server) }
+    for server in runningServers { try applyNetworkFaults(to: server) }
   }
 
-  /// Fires a server's election timer.
-  func elect(_ server: Int) throws {
+  func fireElectionTimer(_ server: Int) throws {
     try requireRunning(server)
-    let response = injectFault("elect", "", at: server)
+    let response = injectFault("elect", "", server: server)
     if response?.status == 409 {
       throw WorkbookError(
         "S\(server)'s election timer isn't running. A leader doesn't have one; only the other "
@@ -145,19 +145,19 @@ extension LocalCluster {
 
   /// Tells a server which peers to ignore and how long to delay its messages.
   ///
-  /// A server that's down or paused is told when it returns. Until then, the servers on the other
-  /// side of the partition enforce it.
+  /// A server that's down or paused is updated when it comes back. Until then, the servers on the
+  /// other side enforce the partition.
   private func applyNetworkFaults(to server: Int, timeout: Duration = .seconds(5)) throws {
     let (peers, delay) = networkFaults(of: server)
-    let list = peers.sorted().map(String.init).joined(separator: ",")
+    let peerList = peers.sorted().map(String.init).joined(separator: ",")
     let message = "Can't change the network faults of S\(server)"
     try requireSuccess(
-      injectFault("cut", "{\"peers\":[\(list)]}", at: server, timeout: timeout), message)
-    try requireSuccess(injectFault("slow", "{\"milliseconds\":\(delay)}", at: server), message)
+      injectFault("cut", "{\"peers\":[\(peerList)]}", server: server, timeout: timeout), message)
+    try requireSuccess(injectFault("slow", "{\"milliseconds\":\(delay)}", server: server), message)
   }
 
   private func injectFault(
-    _ name: String, _ body: String, at server: Int, timeout: Duration = .seconds(5)
+    _ name: String, _ body: String, server: Int, timeout: Duration = .seconds(5)
   ) -> ServerResponse? {
     ConnectionPool().request(
       "POST", "/faults/\(name)", body: body, headers: ["X-Workbook: cut"],
@@ -170,15 +170,10 @@ extension LocalCluster {
     throw WorkbookError("\(message): \(problem).")
   }
 
-  /// Kills every server and waits for them to exit. Their state is durable, so killing is safe.
+  /// Kills all servers and waits for them to exit. Their state is durable, so nothing is lost.
   func stop() async {
     trace?.finish()
-    let children = processes.withLock { processes in
-      for index in processes.indices { processes[index].state = .killed }
-      return processes.map(\.child)
-    }
-    for child in children { child?.kill() }
-    for server in servers { await waitForExit(server) }
-    lock.withLock { $0 = nil }
+    await terminate(Array(servers))
+    folderLock.withLock { $0 = nil }
   }
 }

@@ -7,12 +7,11 @@ internal import Synchronization
 
 /// Membership changes, for chapter 10.
 extension LocalCluster {
-  /// The servers that haven't been removed.
   var members: [Int] { servers.filter { !isRemoved($0) } }
 
   func isRemoved(_ server: Int) -> Bool { processes.withLock { $0[server - 1].isRemoved } }
 
-  /// How long a change may take, which includes copying the log to a new server.
+  /// The time limit for a membership change, including copying the log to a new server.
   private static let changeTimeout = Duration.seconds(20)
 
   private static let barrier = KeyValue.Operation.compareAndSet(key: "", expected: "", value: "")
@@ -20,7 +19,7 @@ extension LocalCluster {
   /// Starts a server with a new ID and an empty disk, and adds it to the configuration.
   ///
   /// IDs are never reused, because a server that lost its disk has forgotten its votes and entries.
-  func add() async throws -> Int {
+  func addServer() async throws -> Int {
     let server = try await startSpare()
     try await addToConfiguration(server)
     return server
@@ -28,8 +27,8 @@ extension LocalCluster {
 
   /// Starts a server that isn't in the configuration yet.
   package func startSpare() async throws -> Int {
-    guard plan.spares > 0 else { throw membershipUnsupported }
-    guard servers.count < plan.servers + plan.spares else {
+    guard plan.spareCount > 0 else { throw membershipUnsupportedError }
+    guard servers.count < plan.serverCount + plan.spareCount else {
       throw WorkbookError(
         "All \(servers.count) server IDs have been used. Type `quit`, then start a new cluster.")
     }
@@ -46,7 +45,7 @@ extension LocalCluster {
     try await changeConfiguration { $0.contains(server) ? $0 : $0 + [server] }
   }
 
-  /// Removes a server from the configuration, and leaves its process alone.
+  /// Removes a server from the configuration, but leaves its process running.
   func removeFromConfiguration(_ server: Int) async throws {
     try await changeConfiguration { $0.filter { $0 != server } }
     processes.withLock { $0[server - 1].isRemoved = true }
@@ -55,32 +54,30 @@ extension LocalCluster {
 
   /// Removes a server from the configuration, and kills it.
   func remove(_ server: Int) async throws {
-    guard plan.spares > 0 else { throw membershipUnsupported }
+    guard plan.spareCount > 0 else { throw membershipUnsupportedError }
     guard !isRemoved(server) else { throw WorkbookError("S\(server) was already removed.") }
-    guard members.count > 1 else {
-      throw WorkbookError("Can't remove S\(server), the last server.")
-    }
+    if members.count <= 1 { throw WorkbookError("Can't remove S\(server), the last server.") }
     let oldLeader = leader
     try await removeFromConfiguration(server)
     if [.running, .paused].contains(state(of: server)) { try await kill(server) }
     guard let oldLeader, oldLeader.server == server else { return }
-    try await triggerElection(after: oldLeader.term)
+    try await triggerElection(afterTerm: oldLeader.term)
   }
 
   /// Starts an election right away, since the removed leader is never coming back.
   ///
-  /// Timers fire one at a time to avoid a split vote. Nobody can win until a quorum has timed out
-  /// and forgotten the old leader, so the servers with the longest logs go last.
-  private func triggerElection(after term: Int) async throws {
+  /// Timers fire one at a time to avoid a split vote. No candidate can win until a quorum has timed
+  /// out and forgotten the old leader, so the servers with the longest logs go last.
+  private func triggerElection(afterTerm term: Int) async throws {
     for server in statuses.sorted(by: { $0.lastIndex ?? 0 < $1.lastIndex ?? 0 }).map(\.server) {
       guard statuses.allSatisfy({ $0.term <= term }) else { return }
       // If this fails, the timer will fire on its own.
-      try? elect(server)
+      try? fireElectionTimer(server)
       try await Task.sleep(for: .milliseconds(20))
     }
   }
 
-  private var membershipUnsupported: WorkbookError {
+  private var membershipUnsupportedError: WorkbookError {
     WorkbookError(
       "Chapter \(plan.chapter.number) doesn't support membership changes. Use "
         + "`cluster --chapter 10`.")
@@ -88,22 +85,21 @@ extension LocalCluster {
 
   /// Retries a membership change until it's committed.
   ///
-  /// - Parameter transform: Returns the desired configuration, given the current one.
+  /// - Parameter transform: Maps the current configuration to the desired configuration.
   private func changeConfiguration(_ transform: ([Int]) -> [Int]) async throws {
     let client = StoreClient(ports: clientPorts)
     let deadline = ContinuousClock.now + Self.changeTimeout
     var reason = "There is no leader."
     while ContinuousClock.now < deadline {
       try checkForUnexpectedExit()
-      if let current = leader?.servers {
-        let desired = transform(current)
-        // A configuration that's already in the leader's log commits with the next entry. Reads may
-        // bypass the log, so the barrier is a write that changes nothing.
+      if let currentServers = leader?.servers {
+        let desiredServers = transform(currentServers)
+        // If the leader's log already has this configuration, committing any later entry commits it
+        // too. The barrier is a no-op write, since a read might bypass the log.
         let request: any StoreRequest =
-          desired == current ? Self.barrier : ConfigurationRequest(desired)
-        let response = client.attempt(request, timeout: .seconds(2))
-        if case .answered = response { return }
-        reason = response.reason ?? reason
+          desiredServers == currentServers ? Self.barrier : ConfigurationRequest(desiredServers)
+        guard let failure = client.attempt(request, timeout: .seconds(2)).reason else { return }
+        reason = failure
         client.moveToNextServer()
       }
       try await Task.sleep(for: .milliseconds(20))
@@ -115,21 +111,20 @@ extension LocalCluster {
 }
 
 extension LocalCluster.Plan {
-  /// The initial servers, plus any added or removed in an earlier run whose data was kept.
+  /// The initial servers, plus the membership changes from an earlier run if its data was kept.
   var existingProcesses: [LocalCluster.ServerProcess] {
     func exists(_ name: String) -> Bool {
       FileManager.default.fileExists(atPath: folder.appendingPathComponent(name).path)
     }
-    let count = (servers...servers + spares).last { exists("S\($0)") } ?? servers
+    let count = (serverCount...serverCount + spareCount).last { exists("S\($0)") } ?? serverCount
     return (1...count).map { LocalCluster.ServerProcess(isRemoved: exists("removed-\($0)")) }
   }
 }
 
-/// A request to change the configuration to the given servers.
 private struct ConfigurationRequest: StoreRequest {
   let redisArguments: [String]
 
   init(_ servers: [Int]) { redisArguments = ["SERVERS"] + servers.map { "\($0)" } }
 
-  func answer(in value: RedisValue) -> KeyValue.Answer? { value == .ok ? .done : nil }
+  func decodeAnswer(from value: RedisValue) -> KeyValue.Answer? { value == .ok ? .done : nil }
 }

@@ -7,13 +7,13 @@ internal import Tracing
 
 /// A cluster of server processes on this machine.
 ///
-/// The servers never outlive this process. Each watches a pipe that closes when this process exits,
-/// and a paused server gets the SIGHUP that the system sends to an orphaned process group.
+/// The servers never outlive this process. Each server watches a pipe that closes when this process
+/// exits. A paused server gets the SIGHUP that the system sends to an orphaned process group.
 package final class LocalCluster: Sendable {
   package struct Plan: Sendable {
     package let chapter: Chapter
     package let target: GradingTarget
-    package let servers: Int
+    package let serverCount: Int
     /// The parent of each server's data folder.
     package let folder: URL
     package let root: URL
@@ -21,25 +21,25 @@ package final class LocalCluster: Sendable {
     /// Whether a killed server loses its unsynced writes, as in a power failure.
     var simulatesPowerFailure = false
     /// Whether the last server stays down when the others start.
-    package var holdsBackLastServer = false
-    /// How long a server may take to start, which includes reading its whole log.
+    package var startsLastServerLate = false
+    /// The time limit for a server to start, including reading its whole log.
     var startTimeout = Duration.seconds(30)
 
     package init(
-      chapter: Chapter, target: GradingTarget, servers: Int, folder: URL, root: URL,
-      isTraced: Bool = false, holdsBackLastServer: Bool = false
+      chapter: Chapter, target: GradingTarget, serverCount: Int, folder: URL, root: URL,
+      isTraced: Bool = false, startsLastServerLate: Bool = false
     ) {
       self.chapter = chapter
       self.target = target
-      self.servers = servers
+      self.serverCount = serverCount
       self.folder = folder
       self.root = root
       self.isTraced = isTraced
-      self.holdsBackLastServer = holdsBackLastServer
+      self.startsLastServerLate = startsLastServerLate
     }
 
     /// The number of servers that can join later, in chapters with membership changes.
-    var spares: Int { chapter.features.contains(.membership) ? 20 - servers : 0 }
+    var spareCount: Int { chapter.features.contains(.membership) ? 20 - serverCount : 0 }
   }
 
   enum ProcessState: Hashable, Sendable {
@@ -47,19 +47,18 @@ package final class LocalCluster: Sendable {
     case exited(ServerExit)
   }
 
-  /// Passed to the servers along with `heartbeatInterval`, so that code waiting for an election
-  /// knows how long one takes.
+  /// The servers' election timeout. It's passed to them along with `heartbeatInterval`, so that the
+  /// tools know how long an election takes.
   static let electionTimeout: ClosedRange<Duration> = .milliseconds(300) ... .milliseconds(600)
   static let heartbeatInterval = Duration.milliseconds(75)
 
   /// A server's current or most recent process.
   struct ServerProcess {
     var state = ProcessState.killed
-    /// Whether it has been removed from the configuration.
     var isRemoved = false
     var child: RunningChild?
-    /// The last lines of its output.
-    var lines: [String] = []
+    /// The last lines of the process's output.
+    var outputLines: [String] = []
     /// Finishes when the process exits.
     var task: Task<Void, Never>?
   }
@@ -69,7 +68,6 @@ package final class LocalCluster: Sendable {
   let processes: Mutex<[ServerProcess]>
 
   struct NetworkFaults {
-    /// The peers that each server can't reach.
     var blockedPeers: [Int: Set<Int>] = [:]
     /// The delay of each server's outgoing messages in milliseconds.
     var delays: [Int: Int] = [:]
@@ -79,12 +77,12 @@ package final class LocalCluster: Sendable {
   private let onExit: @Sendable (ServerExit) -> Void
   let trace: LocalClusterTrace?
   /// Reserves the folder until all the servers have exited.
-  let lock: Mutex<FileLock?>
+  let folderLock: Mutex<FileLock?>
 
   /// The ports of all servers, including spares.
   private let ports: [(peer: Int, client: Int)]
 
-  /// Every server so far, including removed ones.
+  /// All servers created so far, including removed servers.
   var servers: ClosedRange<Int> { 1...processes.withLock { $0.count } }
   package var clientPorts: [Int] { servers.map { ports[$0 - 1].client } }
 
@@ -103,18 +101,17 @@ package final class LocalCluster: Sendable {
   ) throws {
     self.plan = plan
     self.onExit = onExit
-    lock = Mutex(try Self.prepareFolder(for: plan, keepingData: keepingData))
-    // A server may restart hours from now, when the cache has long evicted the library.
+    folderLock = Mutex(try Self.prepareFolder(for: plan, keepingData: keepingData))
+    // Copy the library, since the build cache might evict it before a server is restarted.
     let copy = try plugin.map { plugin in
       let copy = plan.folder.appendingPathComponent(".chapter.so")
       try Data(contentsOf: plugin).write(to: copy, options: .atomic)
       return copy
     }
     program = ChapterProgram(executable: runner, plugin: copy)
-    trace =
-      plan.isTraced ? try LocalClusterTrace(plan.folder.appendingPathComponent("traces")) : nil
+    trace = plan.isTraced ? try LocalClusterTrace(plan.folder.appending(path: "traces")) : nil
     var rng = SystemRandomNumberGenerator()
-    let count = plan.servers + plan.spares
+    let count = plan.serverCount + plan.spareCount
     guard let ports = LoopbackPort.allocate(2 * count, using: &rng) else {
       throw WorkbookError("Can't find \(2 * count) free ports between 20000 and 32000.")
     }
@@ -122,20 +119,20 @@ package final class LocalCluster: Sendable {
     processes = Mutex(plan.existingProcesses)
   }
 
-  /// Locks the folder, and empties it unless its data is to be kept.
+  /// Locks the folder, and empties it unless `keepingData` is true.
   private static func prepareFolder(for plan: Plan, keepingData: Bool) throws -> FileLock {
     let manager = FileManager.default
     let marker = plan.folder.appendingPathComponent("servers")
-    let text = "chapter \(plan.chapter.number), \(plan.servers) servers\n"
+    let text = "chapter \(plan.chapter.number), \(plan.serverCount) servers\n"
     do {
       try manager.createDirectory(at: plan.folder, withIntermediateDirectories: true)
       guard let lock = try FileLock(plan.folder.appendingPathComponent("lock")) else {
         throw WorkbookError("Another cluster is using \(plan.folder.path). Stop it first.")
       }
-      let previous = try? String(contentsOf: marker, encoding: .utf8)
-      if keepingData, let previous, previous != text {
+      let previousText = try? String(contentsOf: marker, encoding: .utf8)
+      if keepingData, let previousText, previousText != text {
         throw WorkbookError(
-          "\(plan.folder.path) holds the logs for \(previous.dropLast()). Changing the servers "
+          "\(plan.folder.path) holds the logs for \(previousText.dropLast()). Changing the servers "
             + "between runs could elect two leaders (§6). Omit --keep to start from scratch.")
       }
       if !keepingData {
@@ -152,17 +149,17 @@ package final class LocalCluster: Sendable {
 
   /// Starts the servers, and waits until they're all reachable.
   ///
-  /// - Throws: `WorkbookError` with the server's own message if one fails to start.
+  /// - Throws: `WorkbookError` with the server's own message if a server fails to start.
   func start() async throws {
-    let initial = members.dropLast(plan.holdsBackLastServer ? 1 : 0)
-    for server in initial { launch(server) }
-    for server in initial { try await waitUntilReady(server) }
+    let initialServers = members.dropLast(plan.startsLastServerLate ? 1 : 0)
+    for server in initialServers { launch(server) }
+    for server in initialServers { try await waitUntilReady(server) }
   }
 
   func state(of server: Int) -> ProcessState { processes.withLock { $0[server - 1].state } }
 
   /// The servers that are up and not paused.
-  package var running: [Int] { servers.filter { state(of: $0) == .running } }
+  package var runningServers: [Int] { servers.filter { state(of: $0) == .running } }
 
   /// The servers that exited without being killed, earliest first.
   let unexpectedExits = Mutex<[ServerExit]>([])
@@ -173,40 +170,40 @@ package final class LocalCluster: Sendable {
     let child = program.process(arguments(for: server), environment: Self.environment)
     processes.withLock { processes in
       processes[server - 1].state = .starting
-      processes[server - 1].lines = []
+      processes[server - 1].outputLines = []
       processes[server - 1].task = Task { await self.supervise(server, child) }
     }
   }
 
   private static let environment: [String: String] = {
     var environment = StepRunner.environment
-    // Give each server its own hash seed, as in production, so that none can rely on hash order.
+    // Give each server its own hash seed, as in production, so code can't rely on hash order.
     environment["SWIFT_DETERMINISTIC_HASHING"] = nil
-    // A larger glibc thread cache saves a fifth of a server's time with a thousand clients. Other
+    // A larger glibc thread cache saves 20% of a server's time under 1,000 clients. Other
     // systems ignore this variable.
     let allocator = ["GLIBC_TUNABLES": "glibc.malloc.tcache_count=4000"]
     return environment.merging(allocator) { existing, _ in existing }
   }()
 
   private func arguments(for server: Int) -> [String] {
-    let peers = ports.enumerated().map {
-      "\($0 + 1)=127.0.0.1:\($1.peer)/127.0.0.1:\($1.client)"
-    }
-    let initialMembers = (1...plan.servers).map { "\($0)" }.joined(separator: ",")
+    let peers = zip(1..., ports).map { "\($0)=127.0.0.1:\($1.peer)/127.0.0.1:\($1.client)" }
+    let initialMembers = (1...plan.serverCount).map { "\($0)" }.joined(separator: ",")
     let milliseconds = { (time: Duration) in "\(Int(time / .milliseconds(1)))" }
+    let timeouts = [Self.electionTimeout.lowerBound, Self.electionTimeout.upperBound]
+    let traceArguments = trace.map {
+      ["--trace", $0.makeFile(for: server).path, "--trace-start", "\($0.startTime)"]
+    }
     return [
       "node", "\(plan.chapter.number)", "--subject", plan.target.rawValue, "--id", "\(server)",
       "--data", plan.folder.appendingPathComponent("S\(server)").path,
       "--peers", peers.joined(separator: ","), "--client", "127.0.0.1:\(ports[server - 1].client)",
-      "--election-timeout",
-      milliseconds(Self.electionTimeout.lowerBound) + "-"
-        + milliseconds(Self.electionTimeout.upperBound),
+      "--election-timeout", timeouts.map(milliseconds).joined(separator: "-"),
       "--heartbeat", milliseconds(Self.heartbeatInterval), "--faults",
-    ] + (plan.spares > 0 ? ["--founders", initialMembers] : [])
-      + (plan.simulatesPowerFailure ? ["--power-cuts"] : []) + (trace?.arguments(for: server) ?? [])
+    ] + (plan.spareCount > 0 ? ["--founders", initialMembers] : [])
+      + (plan.simulatesPowerFailure ? ["--power-cuts"] : []) + (traceArguments ?? [])
   }
 
-  /// Runs one incarnation of a server, and records how it ended.
+  /// Runs one server process, and records how it exited.
   private func supervise(_ server: Int, _ child: ChildProcess) async {
     let status: ProcessExit
     do {
@@ -228,7 +225,7 @@ package final class LocalCluster: Sendable {
       processes[server - 1].child = nil
       guard processes[server - 1].state != .killed else { return nil }
       let exit = ServerExit(
-        server, status: status, lines: processes[server - 1].lines, root: plan.root,
+        server, status: status, lines: processes[server - 1].outputLines, root: plan.root,
         chapter: plan.chapter)
       processes[server - 1].state = .exited(exit)
       return exit
@@ -243,10 +240,10 @@ package final class LocalCluster: Sendable {
 
   private func handleOutput(_ line: String, from server: Int) {
     processes.withLock { processes in
-      let process = processes[server - 1]
       if !line.hasPrefix(#"{"ready""#) {
-        processes[server - 1].lines = process.lines.suffix(Self.maxOutputLines - 1) + [line]
-      } else if process.state == .starting {
+        let recentLines = processes[server - 1].outputLines.suffix(Self.maxOutputLines - 1)
+        processes[server - 1].outputLines = recentLines + [line]
+      } else if processes[server - 1].state == .starting {
         processes[server - 1].state = .running
       }
     }

@@ -4,20 +4,20 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// A description of a server that exited unexpectedly.
 package struct ServerExit: Hashable, Sendable {
   let message: String
-  /// Whether it reached a step that isn't implemented yet.
+  /// Whether the server reached a step that isn't implemented yet.
   let isUnimplemented: Bool
 
-  /// Explains an exit from the process's status and its last lines of output.
+  /// Determines why a server exited, based on its exit status and last lines of output.
   init(_ server: Int, status: ProcessExit, lines: [String], root: URL, chapter: Chapter? = nil) {
-    let lastLine = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(below: root)
+    let lastLine = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(relativeTo: root)
     isUnimplemented = status == .exited(3)
+    let isCrash = lines.contains { $0.contains("Fatal error") || $0.hasPrefix("*** ") }
     switch status {
     case .exited(3): message = "S\(server) exited: \(lastLine)."
     case .exited(0): message = "S\(server) shut down on request."
-    case .exited(let code) where !Self.isCrash(lines):
+    case .exited(let code) where !isCrash:
       message =
         lastLine.isEmpty ? "S\(server) exited with code \(code)." : "S\(server) exited: \(lastLine)"
     case .exited, .signaled, .timedOut:
@@ -28,9 +28,5 @@ package struct ServerExit: Hashable, Sendable {
       let location = log.position.map { " (\($0))" } ?? ""
       message = "S\(server) crashed: \(log.reason)\(location)."
     }
-  }
-
-  private static func isCrash(_ lines: [String]) -> Bool {
-    lines.contains { $0.contains("Fatal error") || $0.hasPrefix("*** ") }
   }
 }

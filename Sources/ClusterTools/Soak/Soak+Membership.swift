@@ -1,14 +1,14 @@
 internal import Platform
 
-/// The membership changes of `soak --chapter 10`, which start together with a round's faults.
+/// The membership changes of `soak --chapter 10`. Each change begins when a round's faults do.
 extension Soak {
-  /// Starts the change for a round, if it has one. The task returns a description of the change.
+  /// Starts the round's membership change, if any. The task returns a description of the change.
   ///
   /// Additions and removals alternate, and are spread out so that the spare IDs don't run out.
-  func startChange(inRound number: Int) async throws -> Task<String, any Error>? {
-    let spares = cluster.plan.spares
+  func startMembershipChange(inRound number: Int) async throws -> Task<String, any Error>? {
+    let spares = cluster.plan.spareCount
     guard spares > 0, number.isMultiple(of: rounds.count / (2 * spares) + 1) else { return nil }
-    guard cluster.members.count > cluster.plan.servers else {
+    guard cluster.members.count > cluster.plan.serverCount else {
       let server = try await cluster.startSpare()
       return Task {
         try await cluster.addToConfiguration(server)
@@ -24,7 +24,7 @@ extension Soak {
     }
   }
 
-  /// Waits for a change to finish now that the faults are over, and stops any removed server.
+  /// Waits for a membership change to finish, and stops any removed server.
   func finish(_ change: Task<String, any Error>) async throws -> String {
     do {
       let description = try await withTaskCancellationHandler {
@@ -32,7 +32,7 @@ extension Soak {
       } onCancel: {
         change.cancel()
       }
-      try await cluster.kill(cluster.running.filter(cluster.isRemoved))
+      try await cluster.kill(cluster.runningServers.filter(cluster.isRemoved))
       return description
     } catch let error as WorkbookError {
       throw cluster.membershipViolation(error)

@@ -6,48 +6,47 @@ internal import Platform
 internal import Raft
 internal import RaftTesting
 
-/// A soak test, which injects random faults while clients run and then checks their history.
+/// A soak test, which injects random faults while clients run and then checks the client history.
 struct Soak: Sendable {
   let cluster: LocalCluster
   let rounds: [SoakRound]
   let clients: SoakClients
   let console: Console
-  let history = SoakHistory()
+  let timeline = SoakTimeline()
 
   private static let timeout = Duration.seconds(30)
 
-  /// Runs every round, then reads every key. Throws a `RuleViolation` if the cluster fails either.
+  /// Runs every round, then reads every key. Throws a `RuleViolation` if a check fails.
   func run() async throws {
     try await expectLeader()
-    // The counter's retries are safe only with client sessions.
+    // Retrying an increment is safe only with client sessions.
     let hasSessions = cluster.plan.chapter.features.contains(.sessions)
     let counter = hasSessions ? SoakCounter(ports: cluster.allClientPorts) : nil
     clients.start()
     counter?.start()
-    let progress = ProgressIndicator("running …", on: console)
+    let progress = ProgressIndicator("running …", console: console)
     do {
+      defer { progress.end() }
       for number in rounds.indices {
         try await runRound(number)
         try cluster.checkForUnexpectedExit()
       }
     } catch {
-      progress.end()
       try? await clients.finish()
       throw error
     }
-    progress.end()
     try await clients.finish()
     try await expectLeader()
     if let counter { console.writeWrapped(try await counter.verify(cluster), indent: 0) }
-    if cluster.plan.spares > 0 {
-      let added = cluster.servers.count - cluster.plan.servers
+    if cluster.plan.spareCount > 0 {
+      let added = cluster.servers.count - cluster.plan.serverCount
       let removed = cluster.servers.count(where: cluster.isRemoved)
       console.writeWrapped(
         "During the faults, \(added) servers joined and \(removed) were removed.", indent: 0)
     }
-    let readProgress = ProgressIndicator("reading every key one last time …", on: console)
+    let readProgress = ProgressIndicator("reading every key one last time …", console: console)
     defer { readProgress.end() }
-    if let (key, reason) = clients.readAll() {
+    if let (key, reason) = clients.readAllKeys() {
       throw cluster.violation(
         "All servers are running again, but key \"\(key)\" can't be read. \(reason)",
         "A connected quorum is enough to make progress.", "§5.3",
@@ -59,14 +58,14 @@ struct Soak: Sendable {
   private func runRound(_ number: Int) async throws {
     let round = rounds[number]
     try await Task.sleep(for: round.quietTime)
-    let change = try await startChange(inRound: number)
+    let change = try await startMembershipChange(inRound: number)
     defer { change?.cancel() }
     let time = MonotonicClock.nanoseconds
     let description = try await inject(round.faults)
-    history.record(description, at: time)
+    timeline.record(description, at: time)
     // Without a terminal, progress can't be updated in place, so print every tenth round.
     console.showProgress(
-      "\(history.elapsedSeconds) s, round \(number + 1) of \(rounds.count), \(clients.count) "
+      "\(timeline.elapsedSeconds) s, round \(number + 1) of \(rounds.count), \(clients.count) "
         + "operations: \(description)", isMilestone: number % 10 == 9)
     try await Task.sleep(for: round.faultTime)
     try cluster.heal()
@@ -77,25 +76,25 @@ struct Soak: Sendable {
       case .starting, .running, .killed, .exited: break
       }
     }
-    history.record("all servers are running and connected again", at: MonotonicClock.nanoseconds)
-    if let change { history.record(try await finish(change), at: MonotonicClock.nanoseconds) }
+    timeline.record("all servers are running and connected again", at: MonotonicClock.nanoseconds)
+    if let change { timeline.record(try await finish(change), at: MonotonicClock.nanoseconds) }
   }
 
   /// Injects the faults, and returns a description of them.
   private func inject(_ faults: [SoakRound.Fault]) async throws -> String {
-    var healthy = cluster.running
+    var healthyServers = cluster.runningServers
     let leader = cluster.leader?.server
-    var isolated: [Int] = []
+    var isolatedServers: [Int] = []
     var descriptions: [String] = []
-    /// Picks a server that's still healthy, if there is one, and applies a fault to it.
+    /// Applies a fault to a healthy server, if any are left.
     func apply(
       to target: SoakRound.Target, _ description: String, _ fault: (Int) async throws -> Void
     ) async throws {
-      guard !healthy.isEmpty else { return }
+      guard !healthyServers.isEmpty else { return }
       let server =
         switch target {
-        case .leader: healthy.remove(at: healthy.firstIndex { $0 == leader } ?? 0)
-        case .other(let number): healthy.remove(at: number % healthy.count)
+        case .leader: healthyServers.remove(at: healthyServers.firstIndex { $0 == leader } ?? 0)
+        case .other(let number): healthyServers.remove(at: number % healthyServers.count)
         }
       try await fault(server)
       descriptions.append("S\(server)\(server == leader ? ", the leader," : "") \(description)")
@@ -103,17 +102,19 @@ struct Soak: Sendable {
     for fault in faults {
       switch fault {
       case .killAll:
-        try await cluster.kill(healthy)
+        try await cluster.kill(healthyServers)
         descriptions.append("all servers are killed at once")
       case .kill(let target): try await apply(to: target, "is killed", cluster.kill)
       case .pause(let target): try await apply(to: target, "is paused", cluster.pause)
       case .isolate(let target):
         try await apply(to: target, "is isolated") { server in
-          isolated.append(server)
-          try cluster.partition([isolated])
+          isolatedServers.append(server)
+          try cluster.partition([isolatedServers])
         }
       case .slow(let target, let delay):
-        try await apply(to: target, "is slowed by \(delay) ms") { try cluster.slow($0, by: delay) }
+        try await apply(to: target, "is slowed by \(delay) ms") {
+          try cluster.slow($0, milliseconds: delay)
+        }
       }
     }
     return descriptions.joined(separator: "; ")
@@ -124,7 +125,7 @@ struct Soak: Sendable {
     throw cluster.violation(
       "No leader was elected within \(ResultFormatter.describe(Self.timeout)), although all "
         + "servers are running and connected.",
-      "Servers that don't hear from a leader elect a new one.", "§5.2",
+      "Servers that don't hear from a leader elect a new leader.", "§5.2",
       expected: "a leader", actual: "no leader")
   }
 
@@ -134,12 +135,12 @@ struct Soak: Sendable {
   func checkHistory() throws {
     let history = clients.history
     let count = history.operations.count
-    let progress = ProgressIndicator("checking \(count) operations …", on: console)
+    let progress = ProgressIndicator("checking \(count) operations …", console: console)
     defer { progress.end() }
     switch LinearizabilityChecker.result(for: history) {
     case .linearizable: break
     case .violated(let violation):
-      self.history.add(violation.operations)
+      self.timeline.add(violation.operations)
       throw cluster.violation(
         "On key \"\(violation.key)\": \(violation.summary)",
         "Each operation takes effect at a single instant between its call and its response, as if "
@@ -160,14 +161,14 @@ struct Soak: Sendable {
     guard let leader, let log = ServerStatus.fetchLog(port: cluster.clientPorts[leader.server - 1])
     else { throw WorkbookError("Can't read the leader's whole log.") }
     let commands = Set(log.map(\.command))
-    let lost = history.operations.first {
+    let lostWrite = history.operations.first {
       guard case .put = $0.operation, $0.ending == .ok(.done) else { return false }
       return !commands.contains($0.operation.command.text)
     }
-    guard let lost else { return }
-    self.history.add([lost])
+    guard let lostWrite else { return }
+    self.timeline.add([lostWrite])
     throw cluster.violation(
-      "`\(lost.operation.command.text)` was acknowledged, but it isn't in the leader's log.",
+      "`\(lostWrite.operation.command.text)` was acknowledged, but it isn't in the leader's log.",
       "Every later leader has all committed entries.", "§5.4",
       expected: "an entry for the write", actual: "no such entry")
   }
@@ -175,25 +176,25 @@ struct Soak: Sendable {
 
 extension ClusterCommands {
   static func soak(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
-    let plan = try LocalCluster.Plan(forTest: "soak", arguments, in: context)
-    let seconds = try arguments.integer("--seconds", in: 1...3600) ?? 30
+    let plan = try LocalCluster.Plan(testCommand: "soak", arguments, context: context)
+    let duration = Duration.seconds(try arguments.integer("--seconds", in: 1...3600) ?? 30)
     let seed = try arguments.seed() ?? UInt64.random(in: 1...9_999)
     let console = context.console
-    let recorder = try LocalClusterRecorder(arguments, in: context)
-    let cluster = try await LocalCluster(plan, in: context)
-    let rounds = SoakRound.generate(seed: seed, servers: plan.servers, duration: .seconds(seconds))
+    let recorder = try LocalClusterRecorder(arguments, context: context)
+    let cluster = try await LocalCluster(plan, context: context)
+    let rounds = SoakRound.generate(seed: seed, servers: plan.serverCount, duration: duration)
     let clients = SoakClients(ports: cluster.allClientPorts, seed: seed)
     let soak = Soak(cluster: cluster, rounds: rounds, clients: clients, console: console)
     console.writeWrapped(
-      "Seed \(seed): \(SoakClients.count) clients, \(plan.servers) servers, "
+      "Seed \(seed): \(SoakClients.count) clients, \(plan.serverCount) servers, "
         + "\(rounds.count) rounds of faults.", indent: 0)
     do {
       try await recorder.run(cluster, seed: seed) {
-        let run = await Result(catching: soak.run)
+        let result = await Result(catching: soak.run)
         if let file = arguments.values["--history"] {
           try Data(clients.history.jsonLines.utf8).write(toPath: file)
         }
-        try run.get()
+        try result.get()
         try soak.checkHistory()
       }
       let (ok, failed, unknown) = clients.history.counts
@@ -203,7 +204,7 @@ extension ClusterCommands {
       console.write("The history is linearizable, and no acknowledged write was lost.")
       return 0
     } catch  where !(error is CancellationError) {
-      if !soak.history.lines.isEmpty { console.write(["What happened:"] + soak.history.lines) }
+      if !soak.timeline.lines.isEmpty { console.write(["What happened:"] + soak.timeline.lines) }
       console.write(cluster.failureReport(for: error, style: console.style))
       return 1
     }

@@ -6,21 +6,20 @@ internal import Synchronization
 
 /// Clients that increment a shared counter with compare-and-set while servers fail.
 ///
-/// They use sessions, and retry each command until it gets a response. If any command is applied
+/// The clients use sessions, and retry each command until it's answered. If any command is applied
 /// twice or lost, the final count is wrong.
 package final class SoakCounter: Sendable {
   private static let clientCount = 3
   private static let key = "counter"
-  /// Short enough that a struggling server triggers a retry, which can duplicate a log entry.
+  /// Short enough that a slow server triggers a retry, which can duplicate a log entry.
   private static let attemptTimeout = Duration.milliseconds(300)
   /// Much longer than a round of faults, which lasts a few seconds.
   private static let retryTimeout = Duration.seconds(60)
 
-  /// The totals for all clients.
   private struct Tally {
     /// The number of acknowledged increments.
     var increments = 0
-    var lastIncrement = ContinuousClock.now
+    var lastIncrementTime = ContinuousClock.now
     var longestPause = Duration.zero
     /// The number of times a client resent a command that may already have been in a log.
     var retries = 0
@@ -32,7 +31,7 @@ package final class SoakCounter: Sendable {
   private let tally = Mutex(Tally())
   private let readsWithoutSession: Bool
 
-  /// Creates the clients. Without a session, their reads are plain gets that can use ReadIndex.
+  /// With `readsWithoutSession`, the clients read with a plain get, which can use ReadIndex.
   package init(ports: [Int], readsWithoutSession: Bool = false) {
     self.ports = ports
     self.readsWithoutSession = readsWithoutSession
@@ -41,7 +40,7 @@ package final class SoakCounter: Sendable {
   package func start() {
     threads.start(Self.clientCount) { index in
       do {
-        try self.runClient(using: StoreClient(ports: self.ports, startingAt: index))
+        try self.runClient(using: StoreClient(ports: self.ports, firstServerIndex: index))
       } catch {
         self.tally.withLock { $0.firstError = $0.firstError ?? "\(error)" }
       }
@@ -51,22 +50,22 @@ package final class SoakCounter: Sendable {
   /// Stops the clients without waiting, since a broken cluster may never respond to them.
   package func stop() { threads.stop() }
 
-  /// Returns the longest gap between increments, from the start of `body` to the first increment
-  /// after it. Returns nil if that increment doesn't come within `timeout`.
+  /// Returns the longest gap between increments, measured through the first increment after `body`.
+  /// Returns nil if that increment doesn't happen within `timeout`.
   package func longestPause(
-    within timeout: Duration, while body: () async throws -> Void
+    timeout: Duration, during body: () async throws -> Void
   ) async throws -> Duration? {
     tally.withLock { $0.longestPause = .zero }
     try await body()
     let end = ContinuousClock.now
-    while tally.withLock({ $0.lastIncrement }) < end {
+    while tally.withLock({ $0.lastIncrementTime }) < end {
       guard ContinuousClock.now < end + timeout else { return nil }
       try await Task.sleep(for: .milliseconds(5))
     }
     return tally.withLock { $0.longestPause }
   }
 
-  /// Waits for the clients, checks the counter against their increments, and returns a summary.
+  /// Waits for the clients, checks that each increment counted once, and returns a summary.
   package func verify(_ cluster: LocalCluster) async throws -> String {
     try await threads.finish()
     let tally = tally.withLock { $0 }
@@ -94,43 +93,41 @@ package final class SoakCounter: Sendable {
   }
 
   private func runClient(using store: StoreClient) throws {
-    var client: Int?
+    var clientID: Int?
     var number = 0
     func call(_ operation: KeyValue.Operation) throws -> KeyValue.Answer {
-      if client == nil, case .registered(let new) = try send(ClientRequest.register, using: store) {
-        client = new
+      if clientID == nil, case .registered(let id) = try send(ClientRequest.register, to: store) {
+        clientID = id
       }
       number += 1
       let command = NumberedCommand(
-        client: client ?? 0, number: number, firstAwaited: number, operation)
-      let answer = try send(ClientRequest.command(command), using: store)
+        client: clientID ?? 0, number: number, firstAwaited: number, operation)
+      let answer = try send(ClientRequest.command(command), to: store)
       guard answer == .expired else { return answer }
       throw WorkbookError("Client \(command.client)'s session expired while it was still active.")
     }
     while threads.shouldContinue {
       let (get, minimum) = (KeyValue.Operation.get(key: Self.key), tally.withLock { $0.increments })
-      let read = readsWithoutSession ? try send(get, using: store) : try call(get)
+      let read = readsWithoutSession ? try send(get, to: store) : try call(get)
       guard case .value(let value) = read else { continue }
-      guard !readsWithoutSession || value.flatMap(Int.init) ?? 0 >= minimum else {
+      let count = value.flatMap(Int.init) ?? 0
+      guard !readsWithoutSession || count >= minimum else {
         throw WorkbookError(
           "A read returned \(value ?? "nothing") after the counter had reached \(minimum).")
       }
-      let next = "\((value.flatMap(Int.init) ?? 0) + 1)"
-      let answer = try call(.compareAndSet(key: Self.key, expected: value, value: next))
+      let answer = try call(.compareAndSet(key: Self.key, expected: value, value: "\(count + 1)"))
       guard answer == .swapped(true) else { continue }
       tally.withLock { tally in
         let now = ContinuousClock.now
         tally.increments += 1
-        tally.longestPause = max(tally.longestPause, now - tally.lastIncrement)
-        tally.lastIncrement = now
+        tally.longestPause = max(tally.longestPause, now - tally.lastIncrementTime)
+        tally.lastIncrementTime = now
       }
     }
   }
 
   /// Retries a request until it gets an answer.
-  private func send(_ request: some StoreRequest, using store: StoreClient) throws
-    -> KeyValue.Answer
-  {
+  private func send(_ request: some StoreRequest, to store: StoreClient) throws -> KeyValue.Answer {
     let deadline = ContinuousClock.now + Self.retryTimeout
     while ContinuousClock.now < deadline {
       switch store.attempt(request, timeout: Self.attemptTimeout) {

@@ -12,7 +12,7 @@ package struct MalformedDataError: Error, Hashable, CustomStringConvertible {
 package struct ByteReader {
   private var remaining: ArraySlice<UInt8>
 
-  /// The largest magnitude accepted, which leaves room to add to a decoded number without overflow.
+  /// The largest magnitude accepted, so that adding to a decoded number can't overflow.
   package static let maxMagnitude = 1 << 60
 
   package init(_ bytes: ArraySlice<UInt8>) { remaining = bytes }
@@ -85,7 +85,7 @@ package struct ByteReader {
     return remaining.prefix(count)
   }
 
-  package mutating func readFixed() throws(MalformedDataError) -> UInt32 {
+  package mutating func readFixed32() throws(MalformedDataError) -> UInt32 {
     var number: UInt32 = 0
     for shift in [0, 8, 16, 24] as [UInt32] { number |= UInt32(try readByte()) << shift }
     return number

@@ -3,7 +3,7 @@ package import Simulator
 /// A rule, together with the test that decides whether the learner's code follows it.
 public struct Check: Sendable {
   public private(set) var rule: Rule
-  /// The call under test, as a learner would write it. It's reported if it crashes or hangs.
+  /// The call under test, as a learner would write it. Crash and hang reports quote it.
   private(set) var call: String
   /// Calls the handlers that this check needs from later steps, to see whether they work yet.
   package let preparation: (@Sendable (CheckContext) throws -> Void)?
@@ -12,10 +12,10 @@ public struct Check: Sendable {
   /// Creates a check whose body throws a `RuleViolation` if the rule is broken.
   ///
   /// Any other error is attributed to the learner's code. If the process exits during the
-  /// preparation, the step passes "so far", so checks that have one must come last in their step.
+  /// preparation, the step passes "so far". A check with a preparation must therefore come last.
   package init(
-    _ id: String, _ statement: String, section: String = "", calling call: String = "",
-    preparing preparation: (@Sendable (CheckContext) throws -> Void)? = nil,
+    _ id: String, _ statement: String, section: String = "", call: String = "",
+    preparation: (@Sendable (CheckContext) throws -> Void)? = nil,
     _ body: @escaping @Sendable (CheckContext) throws -> Void
   ) {
     rule = Rule(id, statement, section: section)
@@ -28,10 +28,7 @@ public struct Check: Sendable {
   }
 
   /// Creates a check whose body may return a summary of its coverage, shown when the step passes.
-  package init(
-    _ rule: Rule, calling call: String,
-    reportingCoverage body: @escaping @Sendable () throws -> String?
-  ) {
+  package init(_ rule: Rule, call: String, body: @escaping @Sendable () throws -> String?) {
     self.rule = rule
     self.call = call
     preparation = nil
@@ -40,10 +37,10 @@ public struct Check: Sendable {
 
   /// Returns a check that prints `note` instead of failing the step.
   ///
-  /// Use it for behavior that a released chapter didn't require, so that code written for that
-  /// edition keeps passing. Give it the ID of a rule that's checked earlier in the same step.
-  package func advising(_ note: String) -> Check {
-    Check(rule, calling: call) {
+  /// Use it for behavior that a released chapter didn't require, so that existing solutions keep
+  /// passing. The check must reuse the ID of a rule that's checked earlier in the same step.
+  package func asAdvisory(_ note: String) -> Check {
+    Check(rule, call: call) {
       do {
         return try run()
       } catch is RuleViolation, is ShrinkableViolation {
@@ -54,19 +51,19 @@ public struct Check: Sendable {
 
   /// Returns a check that reports every failure under its own rule.
   ///
-  /// A cluster run otherwise blames the rules of the chapter's cluster step.
-  package func claimingFailures() -> Check {
-    @Sendable func claimed(_ violation: RuleViolation) -> RuleViolation {
+  /// Otherwise, a simulated cluster reports failures under the cluster step's rules.
+  package func reportingUnderOwnRule() -> Check {
+    @Sendable func reattributed(_ violation: RuleViolation) -> RuleViolation {
       var violation = violation
       violation.rule = rule
       return violation
     }
-    return Check(rule, calling: call) {
+    return Check(rule, call: call) {
       do {
         return try run()
       } catch let shrinkable as ShrinkableViolation {
-        throw ShrinkableViolation(violation: claimed(shrinkable.violation)) {
-          try shrinkable.shrink().map(claimed)
+        throw ShrinkableViolation(violation: reattributed(shrinkable.violation)) {
+          try shrinkable.shrink().map(reattributed)
         }
       }
     }
@@ -79,7 +76,7 @@ public struct Check: Sendable {
   @discardableResult
   func run() throws -> String? { try body(context) }
 
-  func calling(_ call: String, section: String) -> Check {
+  func withDefaultCall(_ call: String, section: String) -> Check {
     var check = self
     if check.call.isEmpty { check.call = call }
     if rule.section.isEmpty { check.rule = Rule(rule.id, rule.statement, section: section) }
@@ -93,7 +90,7 @@ struct Advice: Error {
 }
 
 extension SimulationLimits {
-  /// The limits for a process that grades one step, and so may trap.
+  /// The limits for a grading process. Trapping is safe, because each process grades one step.
   package static var grading: SimulationLimits {
     SimulationLimits(maxSteps: 200_000, trapsAtStepLimit: true, jobTimeout: 1)
   }
@@ -101,7 +98,7 @@ extension SimulationLimits {
 
 /// Runs `body` under `count` schedules: first in FIFO order, then in seeded random orders.
 ///
-/// A violation without a trace gets the trace of its run.
+/// If a violation has no trace, the simulation's trace is attached to it.
 package func runWithSeeds<Value: Sendable>(
   _ count: Int, _ body: @escaping @Sendable (Simulation) async throws -> Value
 ) throws {
@@ -118,7 +115,7 @@ package func runWithSeeds<Value: Sendable>(
   }
 }
 
-/// A violation from a long run, with a way to reproduce it in a shorter one.
+/// A violation from a long run, with a way to reproduce it in a shorter run.
 package struct ShrinkableViolation: Error {
   package let violation: RuleViolation
   /// Searches for a shorter run that violates the same rule; nil if its budget runs out first.
@@ -144,13 +141,13 @@ extension ListBuilder<Check> {
   package typealias Defaults = (call: String, section: String)
 
   /// Sets the default call and section for a list of checks. It must be the list's first line.
-  package static func defaults(calling call: String = "", section: String = "") -> Defaults {
+  package static func defaults(call: String = "", section: String = "") -> Defaults {
     (call, section)
   }
 
   package static func buildExpression(_ defaults: Defaults) -> Defaults { defaults }
 
   package static func buildBlock(_ defaults: Defaults, _ parts: [Check]...) -> [Check] {
-    parts.joined().map { $0.calling(defaults.call, section: defaults.section) }
+    parts.joined().map { $0.withDefaultCall(defaults.call, section: defaults.section) }
   }
 }

@@ -12,7 +12,7 @@ package struct CheckContext: Sendable {
     case violatesRule
     /// Reports a violation with this summary, and blames these functions if any are given.
     case violatesRuleBecause(String, in: [String] = [])
-    /// Another check of the step reports it.
+    /// Ignores the deadlock, because another check in the step reports it.
     case ignored
   }
 
@@ -35,7 +35,7 @@ package struct CheckContext: Sendable {
     if !condition { throw violation(summary(), facts(), expected: expected(), actual: actual()) }
   }
 
-  /// Throws a violation that lists the values that differ, if any do.
+  /// Throws a violation if any expected and actual values differ, and lists the differences.
   package func expect(
     _ summary: @autoclosure () -> String, _ facts: @autoclosure () -> [Fact] = [],
     equal values: ComparedValue...
@@ -47,16 +47,16 @@ package struct CheckContext: Sendable {
       actual: mismatches.map(\.actual).joined(separator: ", "))
   }
 
-  /// Runs `body` under every schedule, or under random ones if there are too many.
+  /// Runs `body` under every schedule, or under a random sample if there are too many.
   ///
   /// The solution needs at most 1,680 schedules, but code that suspends more often can need
   /// millions. A depth-first search that can't finish varies only the end of the run, so it's
-  /// abandoned early in favor of seeds, which vary all of it.
+  /// abandoned early in favor of random schedules, which vary the whole run.
   package func runEverySchedule(
     onDeadlock: DeadlockPolicy = .violatesRule,
     _ body: @escaping @Sendable (Simulation) async throws -> Void
   ) throws {
-    // Each watchdog needs a thread, which is slow. Watching one run is enough to catch a loop.
+    // Starting a watchdog thread is slow, and watching one run is enough to catch an infinite loop.
     try runOnce(onDeadlock: onDeadlock, body)
     var limits = SimulationLimits.grading
     limits.jobTimeout = nil
@@ -65,7 +65,7 @@ package struct CheckContext: Sendable {
       run, result in
       try grade(run, result, onDeadlock: onDeadlock)
       explored += 1
-      // The estimate is rough, so give up only if it's a hundred times the limit.
+      // The estimated schedule count is rough, so give up only at 100 times `maxSchedules`.
       return explored < 300 || explored / run.decisions.exploredFraction < 500_000
     }
     if !coverage.isComplete { try runSeeds(400, onDeadlock: onDeadlock, body) }
@@ -104,7 +104,7 @@ package struct CheckContext: Sendable {
       try result.get()
     } catch var violation as RuleViolation {
       if violation.trace.isEmpty { violation.trace = simulation.trace }
-      violation.recording = recording(of: simulation, endingIn: violation)
+      violation.recording = recording(of: simulation, violation: violation)
       throw violation
     } catch SimulationError.deadlock(let time) {
       var violation = RuleViolation.deadlock(in: call, violating: rule, at: time)
@@ -115,24 +115,24 @@ package struct CheckContext: Sendable {
         (violation.summary, violation.functions) = (summary, functions)
       }
       violation.trace = simulation.trace
-      violation.recording = recording(of: simulation, endingIn: violation)
+      violation.recording = recording(of: simulation, violation: violation)
       throw violation
     }
     if let leak = simulation.leaks.first { throw leak }
   }
 
   /// Returns the run's trace for an HTML page, or nil if it has no servers.
-  private func recording(of simulation: Simulation, endingIn violation: RuleViolation) -> Trace? {
-    guard let server = simulation.events.first?.server, let step = StepID(startOf: rule.id)
+  private func recording(of simulation: Simulation, violation: RuleViolation) -> Trace? {
+    guard let server = simulation.events.first?.server, let step = StepID(prefixOf: rule.id)
     else { return nil }
-    // A server that isn't a peer still needs a lane if it was sent a message.
-    let last = simulation.events.compactMap(\.server).max() ?? server
+    // The diagram needs a lane for every recipient, even one that isn't in the cluster.
+    let lastServer = simulation.events.compactMap(\.server).max() ?? server
     var trace = Trace(
       header: Trace.Header(
-        chapter: step.chapter, servers: last.number, seed: nil,
+        chapter: step.chapter, servers: lastServer.number, seed: nil,
         scenario: "\(call): \(server) runs your code, and its peers are scripted"),
       events: simulation.events)
-    trace.fail(violation.rule.id, violation.summary, at: simulation.now, by: server)
+    trace.recordFailure(violation.rule.id, violation.summary, at: simulation.now, server: server)
     return trace
   }
 }

@@ -2,11 +2,11 @@ internal import Foundation
 internal import Platform
 internal import Synchronization
 
-/// Keeps expensive values that depend only on the graders, such as generated test cases, on disk.
+/// An on-disk cache for expensive values that depend only on the graders, such as test cases.
 ///
-/// Each step is graded in a new process, which would otherwise compute them again. The values are
-/// stored beside the runner and expire when it's rebuilt. A cache that can't be read or written
-/// only costs time.
+/// Each step is graded in a new process, so without a cache, every run would recompute them.
+/// They're stored beside the runner and expire when it's rebuilt. If the cache can't be read or
+/// written, grading is slower but still correct.
 package enum GraderCache {
   private static let executable = Mutex<String?>(nil)
 
@@ -24,7 +24,7 @@ package enum GraderCache {
   static func value<Value: Codable>(
     named name: String, besideExecutable path: String, _ compute: () -> Value
   ) -> Value {
-    guard let stamp = FileStamp.of(path) else { return compute() }
+    guard let stamp = FileStamp.stamp(forFile: path) else { return compute() }
     let header = Data("\(stamp)\n".utf8)
     let file = URL(fileURLWithPath: "\(path).cache/\(name)")
     if let data = try? Data(contentsOf: file), data.starts(with: header),

@@ -4,12 +4,12 @@ internal import Platform
 internal import Simulator
 public import Tracing
 
-/// The child process's side of grading.
+/// The part of grading that runs in the child process.
 extension [Check] {
   /// Runs the checks until one fails, appends the outcome to the report, and exits.
   ///
   /// - Parameters:
-  ///   - steps: The current steps. Their titles replace any outdated ones in a learner's `todo`.
+  ///   - steps: The current steps, whose titles replace outdated titles in a learner's `todo`.
   ///   - writePage: Writes the HTML page of a failed run, and returns its path.
   public func runAndExit(reportPath: String, steps: [Step], writePage: (Trace) -> String?) -> Never
   {
@@ -23,7 +23,7 @@ extension [Check] {
     }
     @Sendable func report(_ line: ReportLine) { line.write(to: file) }
     Todo.onReached { heading, path, line in
-      let step = steps.first { $0.id == StepID(startOf: heading) }
+      let step = steps.first { $0.id == StepID(prefixOf: heading) }
       report(.unimplemented(heading: step?.heading ?? heading, path: path, line: line))
       _exit(0)
     }
@@ -45,7 +45,7 @@ extension [Check] {
 
   /// Runs a check, and returns its failure or nil if it passes.
   ///
-  /// A violation is also reported before it's shrunk, in case the learner's code crashes then.
+  /// A violation is reported once before shrinking, in case the learner's code crashes during it.
   private func outcome(
     of check: Check, _ report: (ReportLine) -> Void, _ writePage: (Trace) -> String?
   ) -> ReportLine? {
@@ -66,7 +66,7 @@ extension [Check] {
     } catch SimulationError.deadlock(let time) {
       return .deadlocked(.deadlock(in: check.call, violating: check.rule, at: time))
     } catch let error as SimulationError {
-      return .deadlocked(RuleViolation(interrupting: check.rule, error.description))
+      return .deadlocked(RuleViolation(interruptedRule: check.rule, error.description))
     } catch let leak as SimulationLeak {
       return .failed(.leak(leak, in: check))
     } catch {
@@ -87,8 +87,8 @@ extension RuleViolation {
 
   fileprivate static func leak(_ leak: SimulationLeak, in check: Check) -> RuleViolation {
     let isSleep = leak == .realSleep
-    let rule = isSleep ? ForbiddenCalls.time : ForbiddenCalls.threads
-    return (StepID(startOf: check.rule.id).map { ForbiddenCalls.rule(rule, in: $0) } ?? rule)
+    let rule = isSleep ? ForbiddenAPI.timeRule : ForbiddenAPI.threadsRule
+    return (StepID(prefixOf: check.rule.id).map { ForbiddenAPI.rule(rule, step: $0) } ?? rule)
       .violation(
         "\(check.call): \(leak.description)",
         expected: isSleep ? "a sleep on the injected clock" : "all work runs in the simulator",
@@ -105,15 +105,15 @@ enum ReportLine: Codable, Hashable, Sendable {
   /// A check is calling handlers from later steps. Exiting here doesn't fail the step.
   case preparing
   case unimplemented(heading: String, path: String, line: Int)
-  /// A violation. A later one supersedes it with a shorter run.
+  /// A rule was violated. A later `failed` line, from a shorter run, supersedes this line.
   case failed(RuleViolation)
   /// The call can never return.
   case deadlocked(RuleViolation)
-  /// How much a passing check tested.
+  /// A summary of what a passing check covered.
   case coverage(String)
   /// Advice that doesn't affect the result.
   case note(String)
-  /// Every check passed, using at most this many bytes of memory.
+  /// Every check passed. `peakMemory` is in bytes.
   case passed(peakMemory: Int)
 }
 

@@ -1,4 +1,4 @@
-/// A subset of a seed's random faults, identified by their numbers in its plan, such as "7:2,5".
+/// A subset of a seed's random fault plan. For example, "7:2,5" keeps faults 2 and 5 of seed 7.
 ///
 /// The recovery at the end of a plan is always included.
 public struct FaultSelection: Hashable, Sendable, CustomStringConvertible {

@@ -5,19 +5,19 @@ internal import Tracing
 
 /// Formats step results for the terminal and for test output.
 public enum ResultFormatter {
-  /// Describes a step that isn't implemented, or that depends on one that isn't.
+  /// Describes a step that's unimplemented or blocked by an unimplemented step.
   private static func unimplementedNote(_ result: StepResult) -> String {
     result.blockedDescription ?? (result.step.isOptional ? "optional, " : "")
       + "not implemented yet"
   }
 
   /// Describes what a passing step tested, or what can't be tested yet.
-  private static func coverageNote(of result: StepResult) -> String? {
+  private static func coverageNote(for result: StepResult) -> String? {
     guard result.status == .passed else { return nil }
-    guard let later = result.unimplementedStepID?.description ?? result.unimplementedStep else {
+    guard let laterStep = result.unimplementedStepID?.description ?? result.unimplementedStep else {
       return result.coverage.isEmpty ? nil : result.coverage.joined(separator: ", ")
     }
-    return "so far (the remaining checks need \(later))"
+    return "so far (the remaining checks need \(laterStep))"
   }
 
   /// Formats a duration, such as "0 s", "250 ms" or "1.5 s".
@@ -43,11 +43,11 @@ public enum ResultFormatter {
     case .passed, .todo:
       return [headline(for: result, style: style)]
         + result.notes.flatMap { style.wrapped("Note: \($0)", indent: 4) }
-        + printed(by: result, style: style)
+        + printedOutput(of: result, style: style)
     case .failed, .crashed, .timeout:
       return [headline(for: result, style: style)]
         + (result.violation.map { details(of: $0, for: result, style: style) } ?? [])
-        + printed(by: result, style: style) + nextSteps(after: result)
+        + printedOutput(of: result, style: style) + nextSteps(after: result)
     }
   }
 
@@ -56,7 +56,7 @@ public enum ResultFormatter {
     let heading = "\(result.step.number.padded(to: 4)) \(result.step.title)"
     switch result.status {
     case .passed:
-      let coverage = coverageNote(of: result).map { style.dim(", \($0)") } ?? ""
+      let coverage = coverageNote(for: result).map { style.dim(", \($0)") } ?? ""
       return "  \(style.success("✓")) \(heading)\(coverage)"
     case .todo:
       let position = result.position.map { " (\($0))" } ?? ""
@@ -66,25 +66,26 @@ public enum ResultFormatter {
     }
   }
 
-  /// Returns a result as the message of a test.
+  /// Formats a result as a test's message.
   public static func testOutput(for result: StepResult) -> String {
     let position = result.position.map { " — \($0)" } ?? ""
-    let first: String
+    let firstLine: String
     switch result.status {
     case .passed:
-      first = "\(result.step.heading): passed" + (coverageNote(of: result).map { " \($0)" } ?? "")
+      firstLine =
+        "\(result.step.heading): passed" + (coverageNote(for: result).map { " \($0)" } ?? "")
     case .todo where result.isBlockedByAnotherStep:
-      first = "\(result.step.number) \(unimplementedNote(result))\(position)"
+      firstLine = "\(result.step.number) \(unimplementedNote(result))\(position)"
     case .todo:
-      first = "\(result.step.heading): \(unimplementedNote(result))\(position)"
+      firstLine = "\(result.step.heading): \(unimplementedNote(result))\(position)"
     case .failed, .crashed, .timeout:
-      first = "\(result.step.heading): \(result.violation?.summary ?? "no result")\(position)"
+      firstLine = "\(result.step.heading): \(result.violation?.summary ?? "no result")\(position)"
     }
-    guard let violation = result.violation else { return first }
+    guard let violation = result.violation else { return firstLine }
     let rest =
       details(of: violation, for: result, style: .plain, includingSummary: false)
-      + printed(by: result, style: .plain) + nextSteps(after: result)
-    return ([first] + rest).joined(separator: "\n")
+      + printedOutput(of: result, style: .plain) + nextSteps(after: result)
+    return ([firstLine] + rest).joined(separator: "\n")
   }
 
   /// Returns a failure's summary, rule, facts and trace.
@@ -92,11 +93,11 @@ public enum ResultFormatter {
     of violation: RuleViolation, for result: StepResult, style: TextStyle,
     includingSummary: Bool = true
   ) -> [String] {
-    // After a crash or hang, the rule only gives context; it may not have been broken.
-    let lead = result.status == .failed ? "" : "The grader was checking this rule: "
+    // After a crash or hang, the rule is shown only for context. It wasn't necessarily violated.
+    let prefix = result.status == .failed ? "" : "The grader was checking this rule: "
     var lines = includingSummary ? style.wrapped(violation.summary, indent: 9) : []
     lines += style.wrapped(
-      "\(lead)\(violation.rule.statement) (\(violation.rule.section))", indent: 9)
+      "\(prefix)\(violation.rule.statement) (\(violation.rule.section))", indent: 9)
     lines += facts(of: violation, style: style)
     if !violation.trace.isEmpty {
       let table = TraceTable(violation.trace, width: style.width - 11)
@@ -122,9 +123,10 @@ public enum ResultFormatter {
     }
   }
 
-  private static func printed(by result: StepResult, style: TextStyle) -> [String] {
-    guard !result.printed.isEmpty else { return [] }
-    return ["         Your code printed:"] + result.printed.map { "           \(style.dim($0))" }
+  private static func printedOutput(of result: StepResult, style: TextStyle) -> [String] {
+    guard !result.printedLines.isEmpty else { return [] }
+    return ["         Your code printed:"]
+      + result.printedLines.map { "           \(style.dim($0))" }
   }
 
   /// Returns the source position, the hint command and the ways to replay the failure.

@@ -19,10 +19,10 @@ public struct Rule: Hashable, Codable, Sendable {
   /// Returns a violation of this rule.
   package func violation(
     _ summary: String, _ facts: [Fact] = [], expected: String, actual: String,
-    at time: Duration? = nil, isAboutClients: Bool = false
+    at time: Duration? = nil, showsClientOperations: Bool = false
   ) -> RuleViolation {
     var violation = RuleViolation(self, summary, facts: facts, expected: expected, actual: actual)
-    (violation.time, violation.isAboutClients) = (time, isAboutClients)
+    (violation.time, violation.showsClientOperations) = (time, showsClientOperations)
     return violation
   }
 }
@@ -44,19 +44,20 @@ public struct Mismatch: Hashable, Codable, Sendable {
   public let actual: String
 }
 
-/// A named value to compare, which appears in a failure message only if it's wrong.
+/// A named pair of expected and actual values. A failure message shows it only if they differ.
 package struct ComparedValue {
-  /// The name with each of the two values; nil if they're equal.
+  /// The expected and actual values, each prefixed with the name, or nil if they're equal.
   private(set) var mismatch: Mismatch?
 
   package init<Value: Equatable>(
     _ name: String, expected: Value, actual: Value, describe: (Value) -> String = { "\($0)" }
   ) {
     guard expected != actual else { return }
-    var texts = [expected, actual].map(describe)
+    var descriptions = [expected, actual].map(describe)
     // An abbreviated description can hide the difference.
-    if texts[0] == texts[1] { texts = ["\(expected)", "\(actual)"] }
-    mismatch = Mismatch(expected: "\(name) \(texts[0])", actual: "\(name) \(texts[1])")
+    if descriptions[0] == descriptions[1] { descriptions = ["\(expected)", "\(actual)"] }
+    mismatch = Mismatch(
+      expected: "\(name) \(descriptions[0])", actual: "\(name) \(descriptions[1])")
   }
 }
 
@@ -68,11 +69,11 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var facts: [Fact] = []
   /// The values that differ. Nil only if the process crashed or hung, so there's no value to show.
   public let mismatch: Mismatch?
-  /// The learner's functions that may be at fault, if the check doesn't call them directly.
+  /// The learner's functions that might be at fault, if the check doesn't call them directly.
   public var functions: [String] = []
   /// The task events that led to the failure.
   public var trace: [TaskEvent] = []
-  /// The end of a cluster's run.
+  /// A sequence diagram of the last events in the run.
   public var diagram: SequenceDiagram?
   /// The HTML page that shows the run, relative to the workbook's root.
   public var pagePath: String?
@@ -80,12 +81,12 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var replayCommand: String?
 
   // These are used to draw the run, and aren't sent to the parent process.
-  /// The complete run.
+  /// The trace of the whole run.
   public var recording: Trace?
   /// When the rule was violated, if that was before the run ended.
   public var time: Duration?
   /// Whether the diagram should show client operations instead of messages between servers.
-  public var isAboutClients = false
+  public var showsClientOperations = false
 
   private enum CodingKeys: String, CodingKey {
     case rule, summary, facts, mismatch, functions, trace, diagram, pagePath, replayCommand
@@ -99,8 +100,8 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
     mismatch = Mismatch(expected: expected, actual: actual)
   }
 
-  /// Creates the report of a crash or hang that interrupted the check of a rule.
-  init(interrupting rule: Rule, _ summary: String) {
+  /// Creates a violation for a crash or hang that occurred while checking a rule.
+  init(interruptedRule rule: Rule, _ summary: String) {
     self.rule = rule
     self.summary = summary
     mismatch = nil

@@ -5,7 +5,7 @@ public import Simulator
 public struct TraceTable: Sendable {
   private enum Row {
     case event(TaskEvent)
-    /// The preceding `events` rows repeated `times` more times, ending at `last`.
+    /// A summary that says how many more times the preceding events repeated, and until when.
     case repeated(events: Int, times: Int, last: Duration)
 
     var time: Duration {
@@ -15,7 +15,6 @@ public struct TraceTable: Sendable {
       }
     }
 
-    /// The number of events that this row represents.
     var count: Int {
       switch self {
       case .event: 1
@@ -44,16 +43,18 @@ public struct TraceTable: Sendable {
     let laneWidths = lanes.map { lane in
       max(lane.count, shown.compactMap { $0.text(in: lane)?.count }.max() ?? 0)
     }
-    let isInColumns = timeWidth + laneWidths.reduce(0, { $0 + $1 + 3 }) <= width
+    let fitsInColumns = timeWidth + laneWidths.reduce(0, { $0 + $1 + 3 }) <= width
     var lines: [String] = []
-    let earlier = events.count - shown.reduce(0) { $0 + $1.count }
-    if earlier > 0 { lines.append("… \(earlier) earlier \(earlier == 1 ? "event" : "events")") }
-    if isInColumns { lines.append(Self.row("time", timeWidth, Array(zip(lanes, laneWidths)))) }
+    let omittedCount = events.count - shown.reduce(0) { $0 + $1.count }
+    if omittedCount > 0 {
+      lines.append("… \(omittedCount) earlier \(omittedCount == 1 ? "event" : "events")")
+    }
+    if fitsInColumns { lines.append(Self.row("time", timeWidth, Array(zip(lanes, laneWidths)))) }
     // If the columns don't fit, each line names its task or server instead.
     let laneWidth = lanes.map(\.count).max() ?? 0
     for (row, time) in zip(shown, times) {
       switch row {
-      case .event where isInColumns:
+      case .event where fitsInColumns:
         let cells = lanes.map { row.text(in: $0) ?? "" }
         lines.append(Self.row(time, timeWidth, Array(zip(cells, laneWidths))))
       case .event(let event):
@@ -72,7 +73,7 @@ public struct TraceTable: Sendable {
     var index = 0
     while index < events.count {
       let found = (1...maxCycleLength).lazy
-        .map { (cycle: $0, times: repeats(of: $0, at: index, in: events)) }
+        .map { (cycle: $0, times: repeatCount(cycleLength: $0, at: index, in: events)) }
         .first { $0.times > 1 && $0.cycle * $0.times >= minCollapsedEvents }
       guard let (cycle, times) = found else {
         rows.append(.event(events[index]))
@@ -86,8 +87,10 @@ public struct TraceTable: Sendable {
     return rows
   }
 
-  /// Returns how many times the cycle of this length at `index` repeats after its first occurrence.
-  private static func repeats(of cycle: Int, at index: Int, in events: [TaskEvent]) -> Int {
+  /// Returns how many more times the `cycle` events that start at `index` repeat.
+  private static func repeatCount(cycleLength cycle: Int, at index: Int, in events: [TaskEvent])
+    -> Int
+  {
     var end = index + cycle
     while end < events.count, events[end].lane == events[end - cycle].lane,
       events[end].text == events[end - cycle].text
@@ -100,7 +103,7 @@ public struct TraceTable: Sendable {
   /// The fewest events worth replacing with a summary line.
   private static let minCollapsedEvents = 6
 
-  /// The longest cycle to look for, which is enough for a leader's round trip to four peers.
+  /// The longest cycle to look for. Twelve events cover a leader's round trip to four peers.
   private static let maxCycleLength = 12
 
   /// Returns the tasks and servers, grouped by name in order of appearance and then by number.
@@ -117,6 +120,6 @@ public struct TraceTable: Sendable {
 
   private static func row(_ time: String, _ width: Int, _ cells: [(String, Int)]) -> String {
     ([time.rightAligned(to: width)] + cells.map { $0.padded(to: $1) })
-      .joined(separator: "   ").trimmedEnd
+      .joined(separator: "   ").trimmingTrailingWhitespace
   }
 }

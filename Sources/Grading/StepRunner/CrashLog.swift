@@ -8,31 +8,31 @@ public struct CrashLog: Sendable {
   public let reason: String
   /// The innermost frame in a chapter or solution.
   ///
-  /// If the backtrace has none, as in a macOS release build, it's the line in the error message.
+  /// If there is no such frame, as in macOS release builds, this comes from the error message.
   public let position: SourcePosition?
   /// The innermost frame, if the crash was in the grader's own code.
   let graderPosition: SourcePosition?
   /// Why the watchdog or the step limit stopped the code, if either did.
   let hangReason: String?
   /// The last lines that the code printed before the runtime's crash report.
-  let printed: [String]
+  let printedLines: [String]
 
-  /// Parses a child's output. `paths` lists the files that an error may name by `#fileID`.
+  /// Parses a child's output. `paths` lists the files that an error message can name by `#fileID`.
   public init(_ text: String, signal: Int32?, paths: [String] = []) {
     position =
-      Self.firstPosition(in: text, of: /(?:Chapters|Solutions)\/[^\n:]*\.swift/)
+      Self.firstPosition(in: text, matching: /(?:Chapters|Solutions)\/[^\n:]*\.swift/)
       ?? Self.positionInErrorMessage(in: text, among: paths)
     // A trap in `Raft` or `Contracts` is blamed on its caller.
     let first = Self.firstPosition(
-      in: text, of: /(?:Chapters|Solutions|Sources\/(?!Raft\/|Contracts\/))[^\n:]*\.swift/)
+      in: text, matching: /(?:Chapters|Solutions|Sources\/(?!Raft\/|Contracts\/))[^\n:]*\.swift/)
     graderPosition = first.flatMap { $0.file.hasPrefix("Sources/") ? $0 : nil }
     hangReason = Self.hangReason(in: text)
     reason = Self.reason(in: text, signal: signal)
-    printed = Self.printed(in: text)
+    printedLines = Self.printedLines(in: text)
   }
 
   private static func hangReason(in text: String) -> String? {
-    // Use the first report, since the code may keep running and trigger another.
+    // Use the first watchdog message, since the code might keep running and trigger another.
     switch text.firstMatch(of: /watchdog: this (job computes|job blocks|process exceeded)/)?.1 {
     case "job computes": "it keeps running without ever suspending (an infinite loop?)"
     case "job blocks": "it blocks its thread, so nothing else can run"
@@ -68,7 +68,8 @@ public struct CrashLog: Sendable {
   }
 
   /// Returns the first backtrace frame whose path, relative to the root, matches `files`.
-  private static func firstPosition(in text: String, of files: Regex<Substring>) -> SourcePosition?
+  private static func firstPosition(in text: String, matching files: Regex<Substring>)
+    -> SourcePosition?
   {
     let frame = Regex {
       // The files of a loaded submission have relative paths.
@@ -81,7 +82,7 @@ public struct CrashLog: Sendable {
     return SourcePosition(file: String(match.1), line: line)
   }
 
-  /// Returns the first position in one of `paths` that an error message names.
+  /// Returns the position from the first error message that refers to one of `paths`.
   private static func positionInErrorMessage(in text: String, among paths: [String])
     -> SourcePosition?
   {
@@ -95,7 +96,7 @@ public struct CrashLog: Sendable {
     }.first
   }
 
-  /// Returns the names that `#fileID` may give a file, such as `Chapter01/State.swift`.
+  /// Returns the possible `#fileID` values for a file, such as `Chapter01/State.swift`.
   private static func fileIDs(of path: String) -> [String] {
     let parts = path.split(separator: "/")
     guard parts.count == 3 else { return [path] }
@@ -105,7 +106,7 @@ public struct CrashLog: Sendable {
   }
 
   /// Returns the last twelve lines before the runtime's own output begins.
-  private static func printed(in text: String) -> [String] {
+  private static func printedLines(in text: String) -> [String] {
     let runtimePrefixes = [
       "*** ", "swift-runtime: ", "Thread ", "Fatal error", "watchdog: ", "Backtrace took", "💣",
       "SWIFT TASK", "_Concurrency/", "Swift/", "Crash: ", "Illegal instruction",

@@ -7,10 +7,10 @@ internal import SwiftSource
 extension Catalog {
   typealias Item = (mutant: Mutant, job: GradingJob)
 
-  /// Joins a chapter's files into one text, so that a diff can match a function in any of them.
+  /// Separates a chapter's concatenated files, so that a diff can match a function in any file.
   private static let fileSeparator = "\n// The next file\n"
 
-  /// Returns the entries of whole chapters, plus each chapter's reference solution.
+  /// Returns all entries for the given chapters, plus each chapter's reference solution.
   ///
   /// - Parameters:
   ///   - only: The name of a single entry to return instead.
@@ -22,7 +22,7 @@ extension Catalog {
   ) throws -> [Item] {
     try entries(of: chapters, in: context) { all in
       if let sample { return sample.draw(from: all) }
-      guard let only else { return all + chapters.map(Mutant.reference(of:)) }
+      guard let only else { return all + chapters.map(Mutant.reference(for:)) }
       let chosen = all.filter { $0.name == only }
       guard chosen.isEmpty else { return chosen }
       let hint = only.suggestion(among: all.map(\.name))
@@ -30,13 +30,12 @@ extension Catalog {
     }
   }
 
-  /// Returns a step's mutants, all of its chapter's variants and the reference, each to be graded
-  /// on that step alone.
-  static func entries(
-    for step: Step, of chapter: Chapter, in context: CommandContext
-  ) throws -> [Item] {
+  /// Returns a step's mutants, its chapter's variants and the reference solution. Each entry is
+  /// graded on that step only.
+  static func entries(for step: Step, chapter: Chapter, in context: CommandContext) throws -> [Item]
+  {
     try entries(of: [chapter], in: context) { all in
-      all.filter { $0.step == step || $0.isVariant } + [.reference(of: chapter)]
+      all.filter { $0.step == step || $0.isVariant } + [.reference(for: chapter)]
     }.map { item in
       var item = item
       item.job.steps = item.mutant.kind == .experiment ? [] : [step]
@@ -49,31 +48,32 @@ extension Catalog {
     of chapters: [Chapter], in context: CommandContext,
     choosing choose: ([Mutant]) throws -> [Mutant]
   ) throws -> [Item] {
-    let catalogs = try chapters.map { try Catalog(of: $0, in: context) }
+    let catalogs = try chapters.map { try Catalog(chapter: $0, context: context) }
     let chosen = try choose(catalogs.flatMap(\.mutants))
     var entries: [Item] = []
     var errors: [CatalogError] = []
     for (chapter, catalog) in zip(chapters, catalogs) {
       errors += catalog.errors
-      let chapterFiles = [path(of: chapter), chapter.solutionPath]
+      let chapterFiles = [path(for: chapter), chapter.solutionPath]
       let selected = chosen.filter { chapterFiles.contains($0.position.file) }
       guard !selected.isEmpty else { continue }
-      let solved = try chapter.solvedSources(in: context)
-      let paths = solved.keys.sorted()
-      let solution = SourceFile(paths.compactMap { solved[$0] }.joined(separator: fileSeparator))
-      var names = [normalized(solved): "the solution"]
+      let solutionFiles = try chapter.solvedSources(in: context)
+      let paths = solutionFiles.keys.sorted()
+      let solution = SourceFile(
+        paths.compactMap { solutionFiles[$0] }.joined(separator: fileSeparator))
+      var namesByCode = [normalized(solutionFiles): "the solution"]
       for mutant in selected {
         do {
           let files: [String: String]
           if let folder = mutant.replacementFolder {
-            files = try replacementFiles(folder, of: chapter, mutant, solved, in: context)
+            files = try replacementFiles(folder, chapter, mutant, solutionFiles, in: context)
           } else {
             let texts = try mutant.applied(to: solution).components(separatedBy: fileSeparator)
             files = Dictionary(uniqueKeysWithValues: zip(paths, texts))
           }
-          let steps = try mutant.steps(of: chapter)
+          let steps = try mutant.stepsToGrade(in: chapter)
           if mutant.kind != .reference,
-            let duplicate = names.updateValue(mutant.name, forKey: normalized(files))
+            let duplicate = namesByCode.updateValue(mutant.name, forKey: normalized(files))
           {
             throw mutant.position.error("\(mutant.name) has the same code as \(duplicate)")
           }
@@ -90,17 +90,17 @@ extension Catalog {
     throw WorkbookError(errors.map(\.description).joined(separator: "\n"))
   }
 
-  /// Returns the chapter's files from a folder, using the solution for any that are missing.
+  /// Returns the chapter's files from a folder, using the solution for any missing file.
   private static func replacementFiles(
-    _ folder: String, of chapter: Chapter, _ mutant: Mutant, _ solved: [String: String],
+    _ folder: String, _ chapter: Chapter, _ mutant: Mutant, _ solutionFiles: [String: String],
     in context: CommandContext
   ) throws -> [String: String] {
-    var files = solved
+    var files = solutionFiles
     for path in chapter.paths {
       let name = path.split(separator: "/").last ?? ""
       files[path] = (try? context.read("Tests/Mutants/\(folder)/\(name)")) ?? files[path]
     }
-    guard files != solved else {
+    guard files != solutionFiles else {
       throw mutant.position.error(
         "\(mutant.name): Tests/Mutants/\(folder) has no learner file for chapter \(chapter.number)")
     }
@@ -108,10 +108,7 @@ extension Catalog {
   }
 
   /// Returns the code without indentation or blank lines, for detecting duplicate mutants.
-  private static func normalized(_ files: [String: String]) -> String {
-    files.sorted { $0.key < $1.key }.map { path, text in
-      let lines = text.split(separator: "\n").map(\.trimmed)
-      return path + "\n" + lines.filter { !$0.isEmpty }.joined(separator: "\n")
-    }.joined(separator: "\n")
+  private static func normalized(_ files: [String: String]) -> [String: [String]] {
+    files.mapValues { $0.split(separator: "\n").map(\.trimmed).filter { !$0.isEmpty } }
   }
 }

@@ -7,26 +7,26 @@ extension CertifyCommand {
   ///
   /// - Throws: `WorkbookError` if the list of equivalent mutants is malformed or out of date, or
   ///   `UsageError` for an unknown ID.
-  static func certifyGenerated(
-    of chapters: [Chapter], _ arguments: Arguments, _ context: CommandContext
+  static func certifyGeneratedMutants(
+    for chapters: [Chapter], _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
-    let all = try chapters.flatMap { chapter in
-      try GeneratedMutant.all(of: chapter, solution: context.read(chapter.solutionPath))
+    let allMutants = try chapters.flatMap { chapter in
+      try GeneratedMutant.all(for: chapter, solution: context.read(chapter.solutionPath))
     }
     let equivalents = EquivalentMutants(try context.read(EquivalentMutants.path))
-    let stale = equivalents.staleIDs(given: all, of: chapters).map {
+    let staleErrors = equivalents.staleIDs(mutants: allMutants, chapters: chapters).map {
       "\(EquivalentMutants.path): \($0) is no longer generated. Remove it."
     }
-    let problems = equivalents.errors.map(\.description) + stale
+    let problems = equivalents.errors.map(\.description) + staleErrors
     guard problems.isEmpty else { throw WorkbookError(problems.joined(separator: "\n")) }
     let (only, sample) = (arguments.values["--only"], try arguments.sample())
-    let isPartial = sample != nil || only != nil
-    guard !arguments.has("--record") || !isPartial && !arguments.has("--list") else {
+    if arguments.has("--record"), sample != nil || only != nil || arguments.has("--list") {
       throw UsageError("--record can't be used with --sample, --only or --list.")
     }
-    let mutants = sample?.draw(from: all) ?? all.filter { only == nil || $0.id == only }
+    let mutants =
+      sample?.draw(from: allMutants) ?? allMutants.filter { only == nil || $0.id == only }
     if let only, mutants.isEmpty {
-      let hint = only.suggestion(among: all.map(\.id))
+      let hint = only.suggestion(among: allMutants.map(\.id))
       throw UsageError("Unknown generated mutant '\(only)'.\(hint)")
     }
     let console = context.console
@@ -38,9 +38,9 @@ extension CertifyCommand {
       console.write(mutants.count == 1 ? "1 mutant" : "\(mutants.count) mutants")
       return 0
     }
-    let solved = try Dictionary(
+    let solutionFiles = try Dictionary(
       uniqueKeysWithValues: chapters.map { ($0, try $0.solvedSources(in: context)) })
-    let jobs = mutants.map { $0.job(in: solved[$0.chapter] ?? [:]) }
+    let jobs = mutants.map { $0.job(solutionFiles: solutionFiles[$0.chapter] ?? [:]) }
     func outcome(of mutant: GeneratedMutant, _ grade: Certifier.Grade) -> GeneratedOutcome {
       GeneratedOutcome(grade, reason: equivalents.reasons[mutant.id])
     }
@@ -51,9 +51,10 @@ extension CertifyCommand {
     let results = zip(mutants, grades).compactMap { mutant, grade in
       grade.map { (mutant: mutant, outcome: outcome(of: mutant, $0)) }
     }
-    console.write(GeneratedOutcome.table(of: results, in: chapters, style: console.style))
+    console.write(
+      GeneratedOutcome.table(results: results, chapters: chapters, style: console.style))
     if arguments.has("--record") {
-      try MutationReport.update(in: context) { $0.record(results, of: chapters) }
+      try MutationReport.update(in: context) { $0.record(results, chapters: chapters) }
     }
     return printTotals(results.map(\.outcome.isSuccess), to: console)
   }

@@ -17,11 +17,11 @@ struct GeneratedMutant: Sendable {
   /// The complete mutated file.
   let source: String
 
-  /// Returns a job that grades the mutant together with the chapter's other solved files.
-  func job(in solved: [String: String]) -> GradingJob {
-    var files = solved
+  /// Returns a job that grades the mutant together with the chapter's other solution files.
+  func job(solutionFiles: [String: String]) -> GradingJob {
+    var files = solutionFiles
     files[chapter.statePath] = source
-    // Its own step goes first, since it kills most mutants and the table shows what it misses.
+    // Grade the mutant's own step first, so that the report shows if only another step kills it.
     let steps = [step] + chapter.steps.filter { $0 != step }
     return GradingJob(name: id, files: files, chapter: chapter, steps: steps)
   }
@@ -36,28 +36,29 @@ struct GeneratedMutant: Sendable {
   }
 
   /// Returns every distinct mutant of a chapter's marked function bodies, in source order.
-  static func all(of chapter: Chapter, solution: String) throws -> [GeneratedMutant] {
+  static func all(for chapter: Chapter, solution: String) throws -> [GeneratedMutant] {
     let marked = try MarkedSource(solution)
     let tokens = SourceFile(solution).tokens
-    var seen: Set<String> = [marked.replacing { Array(marked.lines[$0.body]) }]
-    var ids: [String: Int] = [:]
+    var seenSources: Set<String> = [marked.withoutMarkers]
+    var idCounts: [String: Int] = [:]
     var mutants: [GeneratedMutant] = []
     for region in marked.regions {
       guard let step = chapter.steps.first(where: { $0.number == region.step }) else { continue }
-      let body = CodeBody(tokens.filter { region.body.contains($0.line - 1) }, in: marked.lines)
+      let body = FunctionBody(
+        tokens.filter { region.body.contains($0.line - 1) }, lines: marked.lines)
       for (name, change) in changes(in: body) {
-        let (old, new) = lines(of: change, in: marked.lines)
-        let text = marked.replacing { other in
+        let (old, new) = body.lines(affectedBy: change)
+        let text = marked.replacingBodies { other in
           guard other == region else { return Array(marked.lines[other.body]) }
           return marked.lines[other.body.lowerBound..<change.start.line] + new
             + marked.lines[change.end.line + 1..<other.end]
         }
-        guard seen.insert(text).inserted else { continue }
+        guard seenSources.insert(text).inserted else { continue }
         let code = ([region.function ?? ""] + old + ["→"] + new).map(\.trimmed)
         let digits = idSuffix(for: code.joined(separator: "\n"))
         let id = "\(step.number)-\(change.kind ?? name)-\(digits)"
-        ids[id, default: 0] += 1
-        let count = ids[id] ?? 1
+        idCounts[id, default: 0] += 1
+        let count = idCounts[id] ?? 1
         mutants.append(
           GeneratedMutant(
             id: count == 1 ? id : "\(id)-\(count)", chapter: chapter, step: step,
@@ -69,31 +70,21 @@ struct GeneratedMutant: Sendable {
   }
 
   /// Returns four hexadecimal digits of the code's 64-bit FNV-1a hash. Changing this would rename
-  /// every entry of `equivalent.md`.
+  /// every entry in `equivalent.md`.
   private static func idSuffix(for code: String) -> String {
     var hash: UInt64 = 0xcbf2_9ce4_8422_2325
     for byte in code.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
     return String(("000" + String(hash ^ (hash >> 32), radix: 16)).suffix(4))
   }
 
-  private static func changes(in body: CodeBody) -> [(name: String, change: CodeBody.Change)] {
-    let found = MutationOperator.all.flatMap { mutation in
+  /// Returns every change and its operator's name, in source order.
+  private static func changes(in body: FunctionBody) -> [(String, FunctionBody.Change)] {
+    let allChanges = MutationOperator.all.flatMap { mutation in
       mutation.changes(body).map { (name: mutation.name, change: $0) }
     }
     // Break ties by operator order, since sorting isn't guaranteed to be stable.
-    return found.enumerated().sorted {
+    return allChanges.enumerated().sorted {
       ($0.element.change.start, $0.offset) < ($1.element.change.start, $1.offset)
     }.map(\.element)
-  }
-
-  /// Returns the affected lines before and after the change.
-  private static func lines(
-    of change: CodeBody.Change, in lines: [String]
-  ) -> (old: [String], new: [String]) {
-    let old = lines[change.start.line...change.end.line]
-    let line =
-      old[change.start.line].prefix(change.start.column) + change.replacement
-      + old[change.end.line].dropFirst(change.end.column)
-    return (Array(old), line.allSatisfy(\.isWhitespace) ? [] : [String(line)])
   }
 }

@@ -1,7 +1,7 @@
 /// Operators that delete, negate or reorder statements and conditions.
 extension MutationOperator {
-  /// Returns whether an `await` precedes this index, so that a check here revalidates state.
-  private static func isRecheck(_ index: Int, in body: CodeBody) -> Bool {
+  /// Returns whether an `await` precedes `index`. If so, a check at `index` revalidates state.
+  private static func isRecheck(_ index: Int, in body: FunctionBody) -> Bool {
     body.contains("await", in: 0..<index)
   }
 
@@ -14,15 +14,15 @@ extension MutationOperator {
 
   /// Deletes one of several conditions.
   static let dropConjunct = MutationOperator(name: "drop-conjunct") { body in
-    body.conditionLists.flatMap { list -> [CodeBody.Change] in
+    body.conditionLists.flatMap { list -> [FunctionBody.Change] in
       let parts = list.conditions
       guard parts.count > 1 else { return [] }
       return parts.indices.map { index in
         let kind = isRecheck(parts[index].lowerBound, in: body) ? "drop-recheck" : nil
         // Replace this condition and its neighbor with just the neighbor.
         let neighbor = index + 1 < parts.count ? index + 1 : index - 1
-        let both = parts[min(index, neighbor)].lowerBound..<parts[max(index, neighbor)].upperBound
-        return body.change(both, to: body.source(parts[neighbor]), kind: kind)
+        let span = parts[min(index, neighbor)].lowerBound..<parts[max(index, neighbor)].upperBound
+        return body.change(span, to: body.source(parts[neighbor]), kind: kind)
       }
     }
   }
@@ -35,9 +35,8 @@ extension MutationOperator {
 
   /// Negates a condition, unless `comparison` already makes the same change.
   static let negate = MutationOperator(name: "negate") { body in
-    body.conditionLists.flatMap(\.conditions).filter {
-      body.isExpression($0) && !body.isEqualityTest($0)
-    }.map {
+    let expressions = body.conditionLists.flatMap(\.conditions).filter(body.isExpression)
+    return expressions.filter { !body.isEqualityTest($0) }.map {
       body.lexemes[$0.lowerBound].text == "!" && !body.isCompound($0)
         ? body.change($0, to: body.source($0.dropFirst()))
         : body.change($0, to: "!(\(body.source($0)))")
@@ -50,9 +49,8 @@ extension MutationOperator {
       zip(list.conditions, list.conditions.dropFirst()).filter { awaited, check in
         body.contains("await", in: awaited) && !body.contains("await", in: check)
       }.map { awaited, check in
-        body.change(
-          awaited.lowerBound..<check.upperBound,
-          to: "\(body.source(check)), \(body.source(awaited))")
+        let span = awaited.lowerBound..<check.upperBound
+        return body.change(span, to: "\(body.source(check)), \(body.source(awaited))")
       }
     }
   }
@@ -64,13 +62,12 @@ extension MutationOperator {
   static let dropCall = MutationOperator(name: "drop-call") { body in
     body.statements.filter { statement in
       let first = body.lexemes[statement.lowerBound]
-      return first.isWord && !CodeBody.keywords.contains(first.text)
+      return first.isWord && !FunctionBody.keywords.contains(first.text)
         && !body.isAssignment(statement)
         && [")", "}"].contains(body.lexemes[statement.upperBound - 1].text)
     }.map { body.change($0, to: "") }
   }
 
-  /// Deletes a `continue` or `break`.
   static let dropJump = MutationOperator(name: "drop-jump") { body in
     body.statements.filter { ["continue", "break"].contains(body.lexemes[$0.lowerBound].text) }
       .map { body.change($0, to: "") }
@@ -79,19 +76,19 @@ extension MutationOperator {
   /// Deletes one operand of `&&` or `||`.
   static let dropOperand = MutationOperator(name: "drop-operand") { body in
     body.lexemes.indices.filter { ["&&", "||"].contains(body.lexemes[$0].text) }
-      .flatMap { index -> [CodeBody.Change] in
+      .flatMap { index -> [FunctionBody.Change] in
         let lowerPrecedence: Set<String> = body.lexemes[index].text == "&&" ? ["&&", "||"] : ["||"]
-        let stops = lowerPrecedence.union(CodeBody.expressionDelimiters)
+        let stops = lowerPrecedence.union(FunctionBody.expressionDelimiters)
         guard let left = body.operand(before: index, stops: stops),
           let right = body.operand(after: index, stops: stops)
         else { return [] }
-        let both = left.lowerBound..<right.upperBound
-        return [right, left].map { body.change(both, to: body.source($0)) }
+        let span = left.lowerBound..<right.upperBound
+        return [right, left].map { body.change(span, to: body.source($0)) }
       }
   }
 }
 
-extension CodeBody {
+extension FunctionBody {
   /// Keywords that begin a statement other than a call or an assignment.
   fileprivate static let keywords: Set<String> = [
     "if", "guard", "while", "for", "switch", "case", "default", "do", "defer", "repeat", "return",
@@ -106,7 +103,7 @@ extension CodeBody {
   fileprivate func isAssignment(_ statement: Range<Int>) -> Bool {
     let first = lexemes[statement.lowerBound]
     guard first.text != "_", !Self.keywords.contains(first.text) else { return false }
-    let equals = next(from: statement.lowerBound) {
+    let equals = nextIndex(from: statement.lowerBound) {
       ["=", "+=", "-=", "*=", "/="].contains(lexemes[$0].text) && isBinary($0)
     }
     return equals.map { $0 < statement.upperBound } ?? false

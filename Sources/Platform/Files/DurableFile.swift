@@ -3,8 +3,8 @@ public import Foundation
 /// An append-only file with explicit control over durability.
 ///
 /// Use it from one thread at a time. After an error, the end of the file is in an unknown state, so
-/// reopen it before trusting it. In particular, retrying a failed fsync can succeed even though the
-/// dirty pages have been lost.
+/// reopen the file before using it again. In particular, retrying a failed fsync can succeed even
+/// though the dirty pages have been lost.
 public final class DurableFile: Sendable {
   public let path: String
   private let descriptor: Int32
@@ -17,7 +17,7 @@ public final class DurableFile: Sendable {
     guard descriptor >= 0 else { throw .last("opening \(path)") }
   }
 
-  /// Opens an existing file, or returns nil if there isn't one.
+  /// Opens an existing file, or returns nil if the file doesn't exist.
   public init?(existing file: URL) throws(SystemError) {
     path = file.path
     descriptor = open(path, O_RDWR | O_APPEND | O_CLOEXEC)
@@ -90,7 +90,7 @@ public final class DurableFile: Sendable {
     let descriptor = open(directory.path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw .last("opening \(directory.path)") }
     defer { close(descriptor) }
-    // Some file systems don't support syncing a directory, because they don't need it.
+    // Some file systems don't need a directory to be synced, and reject the call.
     guard flush(descriptor, includingMetadata: true) || errno == EINVAL || errno == ENOTSUP else {
       throw .last("syncing \(directory.path)")
     }
@@ -100,9 +100,9 @@ public final class DurableFile: Sendable {
   private static func flush(_ descriptor: Int32, includingMetadata: Bool) -> Bool {
     repeat {
       #if canImport(Darwin)
-        // On macOS, only F_FULLFSYNC flushes the drive's own cache. Fall back to fsync if it's
-        // unsupported (ENOTTY on external drives, ENOTSUP on network volumes), but never after a
-        // data error, when a second attempt could succeed even though the data is lost.
+        // On macOS, only F_FULLFSYNC flushes the drive's own cache. Fall back to fsync where
+        // F_FULLFSYNC is unsupported (ENOTTY on external drives, ENOTSUP on network volumes). Never
+        // fall back after a data error, because fsync could succeed even though the data is lost.
         if fcntl(descriptor, F_FULLFSYNC) == 0 { return true }
         if ![EINTR, EIO, ENOSPC, EDQUOT].contains(errno), fsync(descriptor) == 0 { return true }
       #else
@@ -112,9 +112,9 @@ public final class DurableFile: Sendable {
     return false
   }
 
-  /// Creates a directory and any missing parents, and makes its entry durable.
+  /// Creates a directory and any missing parents, and fsyncs its parent directory.
   ///
-  /// If the entry were lost in a crash, everything in the directory would be lost with it.
+  /// Without that fsync, a crash could lose the new directory and everything in it.
   public static func createDirectory(_ directory: URL) throws(SystemError) {
     let parent = directory.deletingLastPathComponent()
     var isCreated = mkdir(directory.path, 0o755) == 0
@@ -123,8 +123,8 @@ public final class DurableFile: Sendable {
       isCreated = mkdir(directory.path, 0o755) == 0
     }
     guard isCreated || errno == EEXIST else { throw .last("creating directory \(directory.path)") }
-    // Sync even if the directory already existed, because its creator may have crashed before this
-    // point. A parent that this process can't read can't be synced.
+    // Fsync even if the directory already existed, because the process that created it might have
+    // crashed before its own fsync. Skip an unreadable parent, which can't be opened for an fsync.
     if access(parent.path, R_OK) == 0 { try sync(directory: parent) }
   }
 
@@ -138,7 +138,7 @@ public final class DurableFile: Sendable {
   /// `write` fills a temporary file, which is then synced and renamed.
   @discardableResult
   public static func replace(
-    _ name: String, in folder: URL, by write: (DurableFile) throws -> Void
+    _ name: String, in folder: URL, write: (DurableFile) throws -> Void
   ) throws -> DurableFile {
     let temporary = folder.appendingPathComponent(name + ".new")
     let file = try DurableFile(temporary, truncating: true)

@@ -10,18 +10,18 @@ public final class FileLock: Sendable {
   public init?(_ file: URL) throws(SystemError) {
     descriptor = open(file.path, O_CREAT | O_RDWR | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else { throw .last("opening \(file.path)") }
-    // Every property is initialized by now, so `deinit` closes the file even if this fails.
+    // Every property is initialized by now, so `deinit` closes the file even if `flock` fails.
     guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else { return nil }
   }
 
   deinit {
     // Unlock explicitly. A child between fork and exec has a copy of every descriptor, so closing
-    // this one might not release the lock.
+    // this descriptor might not release the lock.
     flock(descriptor, LOCK_UN)
     close(descriptor)
   }
 
-  /// Acquires the lock for the rest of the process's life.
+  /// Acquires the lock and holds it until the process exits.
   ///
   /// - Returns: False if another process holds the lock or the file can't be created.
   public static func holdUntilExit(_ file: URL) -> Bool {

@@ -84,28 +84,28 @@ public struct ChildProcess: Sendable {
     process.standardOutput = output
     process.standardError = output
     // The child watches this pipe, which closes when this process exits for any reason.
-    let lifeline = ChildRegistry.makePipe()
-    process.standardInput = lifeline
+    let livenessPipe = ChildRegistry.makePipe()
+    process.standardInput = livenessPipe
     let timedOut = Locked(false)
     let (completion, continuation) = AsyncStream<Void>.makeStream()
     process.terminationHandler = { _ in continuation.finish() }
     let child = try ChildRegistry.start(process)
     defer { ChildRegistry.remove(child) }
     onStart(RunningChild(pid: child))
-    let killer = timeout.map { timeout in
+    let timeoutTask = timeout.map { timeout in
       Task {
         try await Task.sleep(for: timeout)
         timedOut.withLock { $0 = true }
-        ChildRegistry.killTree(of: child)
+        ChildRegistry.killTree(root: child)
       }
     }
     await withTaskCancellationHandler {
       await Self.wait(for: completion)
     } onCancel: {
-      ChildRegistry.killTree(of: child)
+      ChildRegistry.killTree(root: child)
     }
-    killer?.cancel()
-    try? lifeline.fileHandleForWriting.close()
+    timeoutTask?.cancel()
+    try? livenessPipe.fileHandleForWriting.close()
     // The process may have exited on its own just before the timeout.
     if process.terminationReason == .exit { return .exited(process.terminationStatus) }
     return timedOut.value ? .timedOut : .signaled(process.terminationStatus)
@@ -113,7 +113,7 @@ public struct ChildProcess: Sendable {
 
   /// Waits for a stream to finish, even if the task is canceled.
   ///
-  /// A plain loop would end on cancellation, but a process has no exit status until it exits.
+  /// Cancellation would end a plain `for await` loop early, before the process has an exit status.
   private static func wait(for completion: AsyncStream<Void>) async {
     await Task { for await _ in completion {} }.value
   }
@@ -134,7 +134,7 @@ public struct RunningChild: Hashable, Sendable {
 
 /// Tracks the running child processes, so that an interrupted command leaves none behind.
 public enum ChildRegistry {
-  /// The running children's PIDs, or nil once this process is exiting and may not start any more.
+  /// The running children's PIDs, or nil once this process is exiting and can't start new children.
   private static let running = Mutex<Set<Int32>?>([])
 
   /// Starts and registers a process in one atomic step.
@@ -149,23 +149,21 @@ public enum ChildRegistry {
 
   /// Creates a pipe while no other child is being started.
   ///
-  /// Otherwise, that child could inherit the pipe and hold it open, and the reader wouldn't see end
-  /// of file until both children had exited.
+  /// A child that started at the same moment could inherit the pipe and hold it open. The reader
+  /// then wouldn't see end of file until both children had exited.
   static func makePipe() -> Pipe { running.withLock { _ in Pipe() } }
 
   static func remove(_ child: Int32) { running.withLock { _ = $0?.remove(child) } }
 
   /// Sends a signal to a child unless it has exited, in which case its PID may have been reused.
   static func send(_ signal: Int32, to child: RunningChild) {
-    running.withLock { running in
-      if running?.contains(child.pid) == true { kill(child.pid, signal) }
-    }
+    running.withLock { if $0?.contains(child.pid) == true { _ = kill(child.pid, signal) } }
   }
 
   /// Kills every child and its descendants, and prevents new children from starting.
   public static func terminateAll() {
     running.withLock { running in
-      for child in running.take() ?? [] { killTree(of: child) }
+      for child in running.take() ?? [] { killTree(root: child) }
     }
   }
 }

@@ -11,8 +11,8 @@ public enum ProcessGuard {
 
   /// Limits the process's memory and the size of each file it writes, in bytes.
   ///
-  /// Memory use is polled, because macOS doesn't enforce a limit itself. Exceeding it traps on the
-  /// thread that called this method, so the backtrace shows the responsible code.
+  /// Memory use is polled, because macOS doesn't enforce memory limits. Exceeding the limit traps
+  /// on the thread that called this method, so the backtrace shows the responsible code.
   public static func limit(memory: Int, fileSize: Int) {
     let thread = WatchedThread.current
     Thread {
@@ -20,30 +20,30 @@ public enum ProcessGuard {
       FileHandle.standardError.write(Data((memoryLimitMessage + "\n").utf8))
       thread.trap()
     }.start()
-    #if canImport(Glibc)
-      limit(Resource(RLIMIT_CORE.rawValue), to: 0)
-      limit(Resource(RLIMIT_FSIZE.rawValue), to: fileSize)
-    #else
-      limit(RLIMIT_CORE, to: 0)
-      limit(RLIMIT_FSIZE, to: fileSize)
-    #endif
+    limit(RLIMIT_CORE, to: 0)
+    limit(RLIMIT_FSIZE, to: fileSize)
     signal(SIGXFSZ, SIG_IGN)
   }
 
   #if canImport(Glibc)
-    private typealias Resource = __rlimit_resource_t
+    private typealias Resource = __rlimit_resource
+
+    /// Converts a resource constant, because Glibc's `setrlimit` takes a different type.
+    private static func id(_ resource: Resource) -> __rlimit_resource_t { .init(resource.rawValue) }
   #else
     private typealias Resource = Int32
+
+    private static func id(_ resource: Resource) -> Int32 { resource }
   #endif
 
   private static func limit(_ resource: Resource, to bytes: Int) {
     var limit = rlimit(rlim_cur: rlim_t(bytes), rlim_max: rlim_t(bytes))
-    setrlimit(resource, &limit)
+    setrlimit(id(resource), &limit)
   }
 
   /// Exits the process as soon as its standard input closes.
   ///
-  /// The parent passes a pipe and holds the other end, which closes whenever the parent exits.
+  /// The parent holds the write end of the stdin pipe, so the pipe closes when the parent exits.
   public static func exitWhenStdinCloses() {
     Thread {
       var byte: UInt8 = 0
@@ -56,8 +56,8 @@ public enum ProcessGuard {
 
   /// Exits the process soon after its parent exits, without relying on standard input.
   ///
-  /// A server's standard input may be closed from the start. The check runs on its own thread, so
-  /// it also ends a process that's stuck in a loop.
+  /// Use this for a server, whose standard input might be closed from the start. The parent is
+  /// polled on a separate thread, so this works even if the process is stuck in a loop.
   public static func exitWhenOrphaned() {
     let parent = getppid()
     Thread {
@@ -68,20 +68,15 @@ public enum ProcessGuard {
 
   /// Raises the limit on open files and connections as far as the system allows.
   public static func raiseOpenFileLimit() {
-    #if canImport(Glibc)
-      let resource = Resource(RLIMIT_NOFILE.rawValue)
-    #else
-      let resource = RLIMIT_NOFILE
-    #endif
     var limit = rlimit()
-    getrlimit(resource, &limit)
+    getrlimit(id(RLIMIT_NOFILE), &limit)
     #if os(Linux)
       limit.rlim_cur = min(limit.rlim_max, 65_536)
     #else
-      // macOS reports an unlimited maximum, but the real one is OPEN_MAX.
+      // macOS reports an unlimited maximum, but the real maximum is OPEN_MAX.
       limit.rlim_cur = min(limit.rlim_max, rlim_t(OPEN_MAX))
     #endif
-    setrlimit(resource, &limit)
+    setrlimit(id(RLIMIT_NOFILE), &limit)
   }
 
   /// The process's peak resident memory in bytes.

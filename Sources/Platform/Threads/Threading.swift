@@ -8,7 +8,7 @@
 
 /// A thread-local object reference that takes only a few nanoseconds to read.
 ///
-/// Speed matters because the runtime's hooks are process-wide and read this for every enqueued job.
+/// Speed matters because `RuntimeHooks` reads one for every job that the process enqueues.
 public struct ThreadLocal<Object: AnyObject>: Sendable {
   @usableFromInline let key: pthread_key_t
 
@@ -62,22 +62,21 @@ public struct WatchedThread: @unchecked Sendable {
   /// Terminates the process with a trap on this thread, so the backtrace shows what it was running.
   ///
   /// This takes two signals, because the runtime's handler prints the backtrace and then lets the
-  /// thread continue. The second is sent once the thread is using CPU time again, or after three
-  /// seconds if it's blocked.
+  /// thread continue. The second signal is sent once the thread is using CPU time again, or after
+  /// three seconds if it's blocked.
   public func trap() {
-    let before = cpuSeconds
+    let initialCPUSeconds = cpuSeconds
     pthread_kill(thread, SIGTRAP)
     for _ in 0..<30 {
       usleep(100_000)
-      if cpuSeconds - before > 0.15 { break }
+      if cpuSeconds - initialCPUSeconds > 0.15 { break }
     }
     pthread_kill(thread, SIGTRAP)
   }
 }
 
-/// Looks up symbols in the Swift runtime.
 public enum RuntimeSymbol {
-  /// Returns the address of the named symbol, or nil if this runtime doesn't have it.
+  /// Returns the address of a Swift runtime symbol, or nil if this runtime doesn't have it.
   public static func address(of name: String) -> UnsafeMutableRawPointer? {
     dlsym(dlopen(nil, RTLD_LAZY), name)
   }

@@ -5,18 +5,17 @@ public import Tracing
 
 /// A simulated cluster of one to five servers on a faulty network, in virtual time.
 ///
-/// All randomness comes from `seed` and the simulation's schedule, so those two values replay a
+/// All randomness comes from `seed` and the simulation's schedule, so those two can replay a
 /// run. Confined to the simulation's thread.
 ///
-/// For an incoming request, the host calls the handler, persists and sends the reply in a single
-/// hop to the server's actor. An outgoing RPC takes one more hop inside `send`, to persist before
-/// the message leaves. Other tasks can therefore run between deciding to send and sending, as they
-/// could with a real disk. Handlers are never interrupted, and the only extra suspension points are
-/// inside `send`.
+/// For an incoming request, the host calls the handler, persists the state and sends the reply in
+/// one hop to the server's actor. An outgoing RPC takes an extra hop inside `send`, to persist the
+/// state first. Other tasks can therefore run between the decision to send and the send itself, as
+/// they could with a real disk. Handlers are never interrupted, and the only extra suspension
+/// points are inside `send`.
 public final class Cluster: @unchecked Sendable {
   public let options: ClusterOptions
   let seed: UInt64
-  /// The server IDs in order, starting with S1.
   public let servers: [ServerID]
   let initialMembers: [ServerID]
   public let quorum: Quorum
@@ -40,7 +39,7 @@ public final class Cluster: @unchecked Sendable {
 
   /// Starts every server as a follower. The servers may have different types.
   public init(
-    _ members: [any RaftServer.Type], in simulation: Simulation, seed: UInt64,
+    _ members: [any RaftServer.Type], simulation: Simulation, seed: UInt64,
     options: ClusterOptions = ClusterOptions()
   ) {
     self.simulation = simulation
@@ -56,7 +55,7 @@ public final class Cluster: @unchecked Sendable {
     let disks = options.disks.prefix(members.count)
     let empty = Array(repeating: PersistentState(), count: members.count - disks.count)
     machines = zip(zip(servers, members), disks + empty).map {
-      SimulatedMachine($0.0, $0.1, $1, in: self)
+      SimulatedMachine(id: $0.0, serverType: $0.1, disk: $1, cluster: self)
     }
     for machine in machines { machine.start() }
   }
@@ -70,20 +69,19 @@ public final class Cluster: @unchecked Sendable {
   /// Returns a server's last observed state, or nil if it's down.
   public func state(of id: ServerID) -> ServerState? { machine(id)?.incarnation?.state }
 
-  /// Returns a server's durable state.
-  public func disk(of id: ServerID) -> PersistentState? { machine(id)?.disk }
+  public func durableState(of id: ServerID) -> PersistentState? { machine(id)?.disk }
 
-  /// Returns the last index consumed from a server since it started, or nil if it's down.
+  /// Returns the last index that a server has applied since it started, or nil if it's down.
   public func lastApplied(by id: ServerID) -> LogIndex? {
     machine(id)?.incarnation?.consumer.lastApplied
   }
 
-  /// The highest index that's actually committed, whether or not any server knows it yet. Only
+  /// The highest index that's actually committed, whether or not any server knows that yet. Only
   /// tracked when invariants are checked.
   public var commitIndex: LogIndex { invariants.commits.index }
 
   /// Returns whether the entry is committed, even if it has since been compacted.
-  public func hasCommitted(_ index: LogIndex, of term: Term) -> Bool {
+  public func hasCommitted(_ index: LogIndex, term: Term) -> Bool {
     invariants.commits.contains(index, term: term)
   }
 
@@ -169,16 +167,16 @@ extension Cluster {
     crashedTasks.end()
   }
 
-  /// Records a misuse, at most once per server and kind.
+  /// Records a violation of the host contract, at most once per server and kind.
   func recordMisuse(_ kind: HostMisuse.Kind, by server: ServerID) {
     guard !misuses.contains(where: { $0.server == server && $0.kind == kind }) else { return }
     let misuse = HostMisuse(server: server, kind: kind, time: now)
     misuses.append(misuse)
-    record(Trace.Event(.misuse, server) { $0.sentence = misuse.summary })
+    record(Trace.Event(.misuse, server) { $0.text = misuse.summary })
     wakeWaiters()
   }
 
-  /// Runs an invariant check, and traces any new violations.
+  /// Runs an invariant check, and adds any new violations to the trace.
   func checkInvariants(_ body: (inout InvariantChecker) -> Void) {
     guard options.checksInvariants else { return }
     let previousCount = invariants.violations.count
@@ -186,7 +184,7 @@ extension Cluster {
     body(&invariants)
     guard invariants.violations.count > previousCount else { return }
     for violation in invariants.violations[previousCount...] {
-      record(recorder?.event(of: violation))
+      record(recorder?.event(for: violation))
     }
     wakeWaiters()
   }

@@ -8,25 +8,25 @@ public import Tracing
 ///
 /// The output depends only on the run's events, so it's as deterministic as the run.
 public struct ClusterNarrator {
-  /// Simultaneous blocked links share a line, as do simultaneous commands.
+  /// Links that are blocked at the same time share a line of output. So do simultaneous commands.
   private var blockedLinks: [(from: ServerID, to: ServerID)] = []
   private var acceptedIndices: [LogIndex] = []
   private var startedServers: Set<ServerID> = []
   private var messages: [Int: Trace.Message] = [:]
-  /// The leader and peer of each snapshot transfer in progress, so that retries don't get a line.
+  /// The leader and peer of each snapshot transfer in progress, so that retries can be omitted.
   private var snapshotTransfers: Set<[ServerID]> = []
-  private var received = ReceivedSnapshots()
+  private var receivedSnapshots = ReceivedSnapshots()
 
   /// Returns a timestamped description of each notable event, wrapped to `width` columns.
   public static func lines(_ events: [Trace.Event], width: Int = 100) -> [String] {
     var (narrator, events) = (ClusterNarrator(), events)
-    // Show a server stepping down before the vote or append that caused it to.
+    // If a request made a server step down, show the role change before the vote or append.
     for index in events.indices.dropFirst()
-    where events[index].kind == .role && events[index - 1].kind == .called {
+    where events[index].kind == .roleChanged && events[index - 1].kind == .called {
       events.swapAt(index - 1, index)
     }
     return events.indices.flatMap { index -> [String] in
-      guard let description = narrator.describe(events[index], before: events[(index + 1)...])
+      guard let description = narrator.describe(events[index], laterEvents: events[(index + 1)...])
       else { return [] }
       let prefix = timestamp(.nanoseconds(events[index].time)) + "  "
       let lines = TextStyle(width: width, usesColor: false).wrapped(
@@ -35,21 +35,22 @@ public struct ClusterNarrator {
     }
   }
 
-  /// Returns nil for an event that's omitted or merged with a later one.
+  /// Returns nil for an event that's omitted or merged with a later event.
   private mutating func describe(
-    _ event: Trace.Event, before later: ArraySlice<Trace.Event>
+    _ event: Trace.Event, laterEvents: ArraySlice<Trace.Event>
   ) -> String? {
-    let installed = received.process(event)
-    let simultaneous = later.lazy.prefix { $0.time == event.time }
+    let installed = receivedSnapshots.process(event)
+    let simultaneous = laterEvents.lazy.prefix { $0.time == event.time }
     let isPartitionNext = simultaneous.first?.kind == .cut
     guard let id = event.server else {
-      // A partition starts by healing every link, which isn't worth a line.
-      return event.kind == .healed && !isPartitionNext ? "the network heals" : event.sentence
+      // Creating a partition starts by healing every link. Don't report that as a separate event.
+      return event.kind == .healed && !isPartitionNext ? "the network heals" : event.text
     }
-    let isFirst = [.started, .crashed].contains(event.kind) && startedServers.insert(id).inserted
+    let isFirstStart =
+      [.started, .crashed].contains(event.kind) && startedServers.insert(id).inserted
     switch event.kind {
     case .started:
-      return isFirst ? nil : event.after.map { "\(id) restarts, \($0.recoveryDescription)" }
+      return isFirstStart ? nil : event.after.map { "\(id) restarts, \($0.recoveryDescription)" }
     case .crashed: return event.detail == nil ? "\(id) crashes" : "\(id) loses power"
     case .paused: return "\(id) pauses"
     case .resumed: return "\(id) resumes"
@@ -62,27 +63,30 @@ public struct ClusterNarrator {
       return Self.describeBlockedLinks(blockedLinks)
     case .sent, .delivered: return describeSnapshotTransfer(event, id)
     case .submitted:
-      // A rejection gets its own line, which is enough.
+      // A rejection is reported separately, so don't mention the command twice.
       let isRejected = simultaneous.contains { $0.detail == "refused" && $0.number == event.number }
       return isRejected ? nil : "\(id) receives “\(event.command ?? "")”"
     case .called where event.command != nil:
-      let silent: [Trace.Kind] = [.saved, .timerSet, .timerFired, .timerElapsed, .sent]
-      return describeProposal(event, id, next: simultaneous.first { !silent.contains($0.kind) })
+      let ignoredKinds: [Trace.Kind] = [
+        .saved, .timerSet, .timerFiredManually, .timerExpired, .sent,
+      ]
+      return describeProposal(
+        event, id, next: simultaneous.first { !ignoredKinds.contains($0.kind) })
     case .called, .changed:
       guard (event.message?.base as? RequestVote.Reply)?.voteGranted == true, let peer = event.peer,
         let term = event.message?.term
       else { return Self.describeLogChange(id, event, installed) }
       return "\(id) votes for \(peer) in term \(term)"
-    case .broken: return "\(event.sentence ?? "") (\(event.detail ?? ""))"
-    default: return event.sentence
+    case .invariantViolated: return "\(event.text ?? "") (\(event.detail ?? ""))"
+    default: return event.text
     }
   }
 
   private mutating func describeProposal(
     _ event: Trace.Event, _ id: ServerID, next: Trace.Event?
   ) -> String? {
-    if event.advancesCommitIndex { return event.sentence.map { $0 + " and commits it" } }
-    guard let index = event.index else { return event.sentence }
+    if event.advancesCommitIndex { return event.text.map { $0 + " and commits it" } }
+    guard let index = event.index else { return event.text }
     acceptedIndices.append(index)
     if let next, next.kind == .called, next.server == id, next.index != nil,
       !next.advancesCommitIndex
@@ -91,7 +95,7 @@ public struct ClusterNarrator {
     }
     defer { acceptedIndices = [] }
     return acceptedIndices.count == 1
-      ? event.sentence
+      ? event.text
       : "\(id) accepts \(acceptedIndices.count) commands, starting at index \(acceptedIndices[0])"
   }
 
@@ -116,7 +120,7 @@ public struct ClusterNarrator {
     let after = event.after ?? before
     var actions: [String] = []
     if let change = event.log, change.kept < before.lastIndex {
-      let truncated = range(change.kept.next, before.lastIndex)
+      let truncated = describeRange(change.kept.next, before.lastIndex)
       actions.append("truncates \(truncated)" + (event.peer.map { " to match \($0)'s log" } ?? ""))
     }
     if let installed {
@@ -126,12 +130,12 @@ public struct ClusterNarrator {
     if let change = event.log, !change.appended.isEmpty {
       let asLeader = after.role == .leader ? " as leader of term \(after.term)" : ""
       let source = event.peer.map { " from \($0)" } ?? asLeader
-      actions.append("appends \(range(change.kept.next, after.lastIndex))\(source)")
+      actions.append("appends \(describeRange(change.kept.next, after.lastIndex))\(source)")
     }
     // The entries in the leader's snapshot were already committed.
     let previousCommit = max(before.commitIndex ?? 0, installed?.lastIncludedIndex ?? 0)
     if let committed = after.commitIndex, committed > previousCommit {
-      actions.append("commits \(range(previousCommit.next, committed))")
+      actions.append("commits \(describeRange(previousCommit.next, committed))")
     }
     if let base = after.baseIndex,
       base > max(before.baseIndex ?? 0, installed?.lastIncludedIndex ?? 0)
@@ -143,7 +147,7 @@ public struct ClusterNarrator {
     return "\(id) " + (actions.isEmpty ? last : actions.joined(separator: ", ") + separator + last)
   }
 
-  private static func range(_ first: LogIndex, _ last: LogIndex) -> String {
+  private static func describeRange(_ first: LogIndex, _ last: LogIndex) -> String {
     first == last ? "index \(first)" : "indices \(first) to \(last)"
   }
 
@@ -168,8 +172,9 @@ public struct ClusterNarrator {
 
   /// Formats a virtual time to the millisecond, as in " 1.204 s".
   static func timestamp(_ time: Duration) -> String {
-    let (seconds, rest) = (time.nanoseconds / 1_000_000).quotientAndRemainder(dividingBy: 1_000)
-    return "\(seconds).\(String(1_000 + rest).dropFirst()) s".rightAligned(to: 8)
+    let (seconds, milliseconds) = (time.nanoseconds / 1_000_000).quotientAndRemainder(
+      dividingBy: 1_000)
+    return "\(seconds).\(String(1_000 + milliseconds).dropFirst()) s".rightAligned(to: 8)
   }
 }
 

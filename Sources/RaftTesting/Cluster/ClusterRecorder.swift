@@ -2,22 +2,22 @@ internal import Contracts
 internal import Raft
 internal import Tracing
 
-/// Records a run's events, and links each one to its cause.
+/// Records a run's events, and links each event to its cause.
 final class ClusterRecorder {
   private(set) var events: [Trace.Event] = []
   /// The timestamp for subsequent events.
   var time: Int64 = 0
-  /// The number of the last message delivered to each server. A timer or command clears it.
+  /// The number of the last message delivered to each server. Cleared by a timeout or command.
   private var lastDelivered: [ServerID: Int] = [:]
-  private var received = ReceivedSnapshots()
+  private var receivedSnapshots = ReceivedSnapshots()
 
   func add(_ event: consuming Trace.Event?) {
     guard var event = consume event else { return }
     event.time = time
     guard let id = event.server else { return events.append(event) }
-    event.installedSnapshotIndex = received.process(event)?.lastIncludedIndex
+    event.installedSnapshotIndex = receivedSnapshots.process(event)?.lastIncludedIndex
     switch event.kind {
-    case .started, .unreachable, .timerElapsed, .submitted: lastDelivered[id] = nil
+    case .started, .unreachable, .timerExpired, .submitted: lastDelivered[id] = nil
     case .delivered: lastDelivered[id] = event.number
     case .changed, .called: if event.command == nil { event.number = lastDelivered[id] }
     case .misuse: event.number = events.last { $0.kind == .sent && $0.server == id }?.number
@@ -26,28 +26,29 @@ final class ClusterRecorder {
     if event.kind == .called { insert(event) } else { events.append(event) }
   }
 
-  /// Inserts a call before its effects, which are recorded first because the host records a call
-  /// only after it returns.
+  /// Inserts a call before the events that it caused. Those events are already in the trace,
+  /// because the host records a call only after it returns.
   private func insert(_ call: Trace.Event) {
-    let earlier = events.lastIndex {
-      $0.time != call.time || $0.server != call.server || ($0.kind != .role && $0.kind != .broken)
+    let lastUnrelatedIndex = events.lastIndex {
+      $0.time != call.time || $0.server != call.server
+        || ($0.kind != .roleChanged && $0.kind != .invariantViolated)
     }
-    let index = (earlier ?? -1) + 1
+    let index = (lastUnrelatedIndex ?? -1) + 1
     for later in events.indices[index...] { events[later].number = call.number }
     events.insert(call, at: index)
   }
 
   /// Returns an event for a violation, linked to the responsible server and its latest message.
-  func event(of violation: InvariantViolation) -> Trace.Event {
+  func event(for violation: InvariantViolation) -> Trace.Event {
     let last = events.last {
-      $0.kind != .broken && $0.server.map(violation.servers.contains) == true
+      $0.kind != .invariantViolated && $0.server.map(violation.servers.contains) == true
     }
     let id = last?.server ?? violation.servers.first
-    let before = events.last { $0.kind != .broken }
-    let isSending = before?.kind == .sent && before?.server == id
-    return Trace.Event(.broken, id, peer: violation.servers.first { $0 != id }) {
-      $0.number = isSending ? before?.number : id.flatMap { lastDelivered[$0] }
-      ($0.detail, $0.sentence) = (violation.name, violation.summary)
+    let previousEvent = events.last { $0.kind != .invariantViolated }
+    let isSending = previousEvent?.kind == .sent && previousEvent?.server == id
+    return Trace.Event(.invariantViolated, id, peer: violation.servers.first { $0 != id }) {
+      $0.number = isSending ? previousEvent?.number : id.flatMap { lastDelivered[$0] }
+      ($0.detail, $0.text) = (violation.name, violation.summary)
     }
   }
 }
@@ -56,7 +57,7 @@ extension Trace.Event {
   static func sent(_ envelope: Envelope) -> Self {
     .sent(
       envelope.message, envelope.number, from: envelope.from, to: envelope.to,
-      answering: envelope.requestNumber)
+      inReplyTo: envelope.requestNumber)
   }
 
   static func delivered(_ envelope: Envelope) -> Self {
@@ -70,17 +71,17 @@ extension Trace.Event {
   static func called(
     _ id: ServerID, _ call: HostCall, before: ServerState, after: ServerState
   ) -> Self {
-    var event = changed(id, by: "propose", from: before.report, to: after.report)
+    var event = changed(id, handler: "propose", from: before.report, to: after.report)
     switch call {
     case .deliver(let request, let peer, let reply):
       (event.detail, event.peer) = (request.kind.request, peer)
       event.message = Trace.Message(reply.base)
     case .propose(let command, .accepted(let index, _)):
       (event.command, event.index) = (Trace.abbreviated(command), index)
-      event.sentence = "\(id) accepts “\(Trace.abbreviated(command))” at index \(index)"
+      event.text = "\(id) accepts “\(Trace.abbreviated(command))” at index \(index)"
     case .propose(let command, .refused(let leader)):
       event.command = Trace.abbreviated(command)
-      event.sentence = Trace.describeResponse(id, command, .refused(leader: leader))
+      event.text = Trace.describeResponse(id, command, .refused(leader: leader))
     }
     return event
   }
@@ -93,7 +94,7 @@ extension Trace.Event {
     }
     var event = answered(id, command, nil, number: number)
     if result == .timedOut {
-      event.sentence =
+      event.text =
         "a client times out waiting for \(id) to answer “\(Trace.abbreviated(command))”"
     }
     return event

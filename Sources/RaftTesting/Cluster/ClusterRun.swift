@@ -26,16 +26,16 @@ public struct ClusterRun: Sendable {
     self.limits = limits
   }
 
-  /// Runs the plan for the whole duration, or until the first failure.
+  /// Runs the cluster for the whole duration, or until the first failure.
   public func outcome() throws -> ClusterOutcome { try outcome { await $0.run(for: duration) } }
 
-  /// Runs the plan until `body` returns. The body advances time, and may inject more faults.
+  /// Runs the cluster until `body` returns. The body advances time, and may inject more faults.
   public func outcome(
     _ body: @escaping @Sendable (Cluster) async throws -> Void
   ) throws -> ClusterOutcome {
     let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: limits)
     return try simulation.run { [self] simulation in
-      let cluster = Cluster(members, in: simulation, seed: seed, options: options)
+      let cluster = Cluster(members, simulation: simulation, seed: seed, options: options)
       cluster.schedule(plan)
       defer { cluster.shutDown() }
       try await body(cluster)
@@ -44,7 +44,6 @@ public struct ClusterRun: Sendable {
   }
 }
 
-/// The results of a cluster run.
 public struct ClusterOutcome: Hashable, Sendable {
   public let events: [Trace.Event]
   public let violations: [InvariantViolation]
@@ -53,12 +52,11 @@ public struct ClusterOutcome: Hashable, Sendable {
   public let clientHistory: ClientHistory
   /// Attempts to escape the simulation, such as real sleeps and threads.
   public let leaks: [SimulationLeak]
-  /// The servers' final logs.
-  public let logs: LogTable
+  public let finalLogs: LogTable
   public let time: Duration
   public let powerFailureCount: Int
   /// The number of jobs that the simulation ran.
-  public let steps: Int
+  public let stepCount: Int
 
   init(_ cluster: Cluster, _ simulation: Simulation) {
     events = cluster.events
@@ -67,9 +65,9 @@ public struct ClusterOutcome: Hashable, Sendable {
     liveness = cluster.liveness
     clientHistory = cluster.clientHistory
     leaks = simulation.leaks
-    logs = cluster.logTable
+    finalLogs = cluster.logTable
     time = simulation.now
     powerFailureCount = cluster.powerFailureCount
-    steps = simulation.steps
+    stepCount = simulation.steps
   }
 }

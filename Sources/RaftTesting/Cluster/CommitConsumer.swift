@@ -5,8 +5,8 @@ internal import Tracing
 
 /// Reads one incarnation's commit stream, as an application would.
 ///
-/// It runs in its own task and at its own pace, so blocking it reveals whether a handler or a reply
-/// waits for it. Confined to the simulation's thread.
+/// The consumer runs in its own task and at its own pace. Blocking it reveals whether any handler
+/// or reply depends on the application. Confined to the simulation's thread.
 final class CommitConsumer: @unchecked Sendable {
   private var lastConsumed: LogIndex = 0
   /// The last index of each snapshot that replaced unread commits.
@@ -18,22 +18,22 @@ final class CommitConsumer: @unchecked Sendable {
   /// The highest index received, either as a commit or in a snapshot.
   var lastApplied: LogIndex { max(lastConsumed, snapshotIndices.max() ?? 0) }
 
-  /// Records the snapshot if it skips past `applied`, so that the gap in commits is allowed.
-  func recordSnapshot(_ snapshot: Snapshot?, since applied: LogIndex) {
+  /// Records a snapshot past `applied`, so that the resulting gap in the commit stream is allowed.
+  func recordSnapshot(_ snapshot: Snapshot?, lastApplied applied: LogIndex) {
     guard let index = snapshot?.lastIncludedIndex, index > applied else { return }
     snapshotIndices.insert(index)
   }
 
-  func start(_ commits: AsyncStream<Commit>, of incarnation: Incarnation) {
+  func start(_ commits: AsyncStream<Commit>, incarnation: Incarnation) {
     task = incarnation.cluster.spawn { [self] in
       for await commit in commits {
         while isBlocked(incarnation) { await suspend() }
-        // The entry may have been committed since the host last observed the server.
+        // The entry might have been committed since the host last observed the server.
         if !isStopped, incarnation.cluster.hasNotObserved(commit) {
           await incarnation.host?.observeNow()
         }
         guard !isStopped else { return }
-        process(commit, of: incarnation)
+        process(commit, incarnation: incarnation)
         let delay = incarnation.cluster.options.consumerDelay
         guard delay > .zero else { continue }
         incarnation.cluster.after(delay.nanoseconds) { [self] in resume() }
@@ -60,30 +60,31 @@ final class CommitConsumer: @unchecked Sendable {
 
   private func suspend() async { await withUnsafeContinuation { continuation = $0 } }
 
-  private func process(_ commit: Commit, of incarnation: Incarnation) {
+  private func process(_ commit: Commit, incarnation: Incarnation) {
     let isRestored = commit.index > lastConsumed && snapshotIndices.contains(commit.index.previous)
-    let before = isRestored ? commit.index.previous : lastConsumed
+    let previousIndex = isRestored ? commit.index.previous : lastConsumed
     lastConsumed = commit.index
-    incarnation.cluster.recordCommit(commit, by: incarnation.id, after: before)
+    incarnation.cluster.recordCommit(commit, server: incarnation.id, previousIndex: previousIndex)
   }
 }
 
 extension SimulatedHost {
   func startConsumer() {
     guard let commands else { return }
-    incarnation.consumer.start(commands.commits(server), of: incarnation)
+    incarnation.consumer.start(commands.commits(server), incarnation: incarnation)
   }
 }
 
 extension Cluster {
-  /// Returns whether the invariant checker has yet to see that this entry is committed.
+  /// Returns true if the invariant checker doesn't know yet that this entry is committed.
   fileprivate func hasNotObserved(_ commit: Commit) -> Bool {
     options.checksInvariants && commit.index > invariants.commits.index
   }
 
-  fileprivate func recordCommit(_ commit: Commit, by id: ServerID, after last: LogIndex) {
+  fileprivate func recordCommit(_ commit: Commit, server id: ServerID, previousIndex last: LogIndex)
+  {
     record(.applied(id, commit.command, at: commit.index))
-    checkInvariants { $0.checkApplied(commit, by: id, after: last) }
+    checkInvariants { $0.checkApplied(commit, server: id, previousIndex: last) }
     wakeWaiters()
   }
 }

@@ -8,16 +8,15 @@ final class SimulatedMachine: @unchecked Sendable {
   let id: ServerID
   let peers: [ServerID]
   private let serverType: any RaftServer.Type
-  /// The server's type if it manages its own persistence, or nil if its host does.
+  /// The server's type if it manages its own persistence, or nil if the host persists its state.
   private let persistentServerType: (any DisksChapter.Type)?
   /// Cleared by `shutDown()` to break the reference cycle.
   private(set) var cluster: Cluster!
 
   /// The state that survives a crash.
   private(set) var disk: PersistentState
-  /// The files between incarnations, for a server that manages its own persistence.
+  /// The files that the last incarnation left, if the server manages its own persistence.
   private var contents = DiskContents()
-  /// The disk faults scheduled for the next incarnation.
   private var pendingDiskFaults: [Int: SimulatedFolder.OperationFault] = [:]
   private var survivingWrites = DiskContents.SurvivingWrites.nothing
   private(set) var incarnation: Incarnation?
@@ -26,13 +25,11 @@ final class SimulatedMachine: @unchecked Sendable {
   private var incarnationCount = 0
   /// Everything that arrived while the server was paused, in order.
   private var deferredDeliveries: [() -> Void] = []
-  private var activity = RateCounter()
+  private var floodCounter = RateCounter()
   /// The number of messages that the server sends before it crashes, if a crash is scheduled.
   var messagesUntilCrash: Int?
 
-  init(
-    _ id: ServerID, _ serverType: any RaftServer.Type, _ disk: PersistentState, in cluster: Cluster
-  ) {
+  init(id: ServerID, serverType: any RaftServer.Type, disk: PersistentState, cluster: Cluster) {
     self.id = id
     self.disk = disk
     self.serverType = serverType
@@ -48,20 +45,20 @@ final class SimulatedMachine: @unchecked Sendable {
   func start() {
     guard incarnation == nil, cluster != nil else { return }
     incarnationCount += 1
-    let started = Incarnation(self)
-    incarnation = started
-    if persistentServerType != nil { started.folder = makeFolder(for: started) }
-    let host = started.makeHost(of: serverType, restoring: disk)
-    started.host = host
-    host.open { [self] in begin(started, host) }
+    let newIncarnation = Incarnation(self)
+    incarnation = newIncarnation
+    if persistentServerType != nil { newIncarnation.folder = makeFolder(for: newIncarnation) }
+    let host = newIncarnation.makeHost(serverType: serverType, saved: disk)
+    newIncarnation.host = host
+    host.open { [self] in joinCluster(newIncarnation, host: host) }
   }
 
   /// Brings the server into the cluster once it has recovered its state.
-  private func begin(_ incarnation: Incarnation, _ host: any AnySimulatedHost) {
+  private func joinCluster(_ incarnation: Incarnation, host: any AnySimulatedHost) {
     incarnation.isOpen = true
     let state = host.initialState
     incarnation.state = state
-    incarnation.consumer.recordSnapshot(state.persistent.snapshot, since: 0)
+    incarnation.consumer.recordSnapshot(state.persistent.snapshot, lastApplied: 0)
     cluster.record(.started(id, state.report))
     cluster.checkInvariants { $0.checkStart(id, state, ownsDisk: persistentServerType != nil) }
     cluster.updateAgreement()
@@ -70,22 +67,20 @@ final class SimulatedMachine: @unchecked Sendable {
     host.startConsumer()
   }
 
-  /// Ends the current incarnation.
   func stop() {
-    guard let stopped = incarnation else { return }
+    guard let oldIncarnation = incarnation else { return }
     incarnation = nil
     isPaused = false
     deferredDeliveries = []
     messagesUntilCrash = nil
     // Unsynced writes are in the page cache, which outlives the process. After an I/O error the
     // cache may have data that will never reach the disk, so the machine reboots as well.
-    if let folder = stopped.folder {
+    if let folder = oldIncarnation.folder {
       contents = folder.hasFailed ? folder.contents.afterPowerFailure() : folder.contents
     }
-    stopped.end()
+    oldIncarnation.end()
   }
 
-  /// Stops the server permanently.
   func shutDown() {
     stop()
     cluster = nil
@@ -107,9 +102,9 @@ final class SimulatedMachine: @unchecked Sendable {
     guard isUp, isPaused else { return }
     isPaused = false
     cluster.record(Trace.Event(.resumed, id))
-    let arrived = deferredDeliveries
+    let deliveries = deferredDeliveries
     deferredDeliveries = []
-    for deliver in arrived { deliver() }
+    for deliver in deliveries { deliver() }
     incarnation?.consumer.resume()
   }
 
@@ -128,7 +123,7 @@ final class SimulatedMachine: @unchecked Sendable {
 
   func deferUntilResumed(_ delivery: @escaping () -> Void) { deferredDeliveries.append(delivery) }
 
-  /// Traces a message that arrived for an incarnation that has ended.
+  /// Records the loss of a message that arrived after its recipient crashed.
   func drop(_ envelope: Envelope) { cluster?.record(.lost(envelope, .down)) }
 
   /// Persists the server's state, unless it manages its own persistence.
@@ -141,14 +136,14 @@ final class SimulatedMachine: @unchecked Sendable {
     cluster.checkInvariants { $0.recordSave(id, disk) }
   }
 
-  /// A command may legitimately cause a timeout and a message to each peer.
+  /// Raises the flood limit, since a command can cause one timeout and one message per peer.
   func raiseFloodLimitForCommand() {
-    activity.exclude(events: 1 + peers.count, at: cluster.simulation.nanoseconds)
+    floodCounter.exclude(events: 1 + peers.count, at: cluster.simulation.nanoseconds)
   }
 
-  /// Counts a message or timeout. Stops the server and returns false if there are too many.
+  /// Counts a message or timeout. Stops the server and returns false if it's over the limit.
   func checkFloodLimit() -> Bool {
-    let count = activity.count(at: cluster.simulation.nanoseconds)
+    let count = floodCounter.increment(at: cluster.simulation.nanoseconds)
     guard count > cluster.options.floodLimit else { return true }
     cluster.recordMisuse(.flood(count: cluster.options.floodLimit), by: id)
     stop()
@@ -171,13 +166,13 @@ final class SimulatedMachine: @unchecked Sendable {
 extension SimulatedMachine {
   private func makeFolder(for owner: Incarnation) -> SimulatedFolder {
     let folder = SimulatedFolder(
-      contents, in: cluster.simulation,
+      contents, simulation: cluster.simulation,
       seed: cluster.seed ^ UInt64(id.number << 32 | incarnationCount))
     folder.onSync = { [unowned self] in updateDurableState(of: owner) }
     folder.onFault = { [unowned self] fault in
       switch fault {
-      case .powerFailure: if incarnation === owner { losePower(leaving: survivingWrites) }
-      // Give the server time to react, correctly or not.
+      case .powerFailure: if incarnation === owner { losePower(survivingWrites: survivingWrites) }
+      // Delay the crash, so that a server that mishandles the error has time to show it.
       case .ioError: cluster.after(20_000_000) { [self] in if incarnation === owner { crash() } }
       }
     }
@@ -191,21 +186,21 @@ extension SimulatedMachine {
       cluster.options.checksInvariants
     else { return }
     do {
-      let state = try persistentServerType.state(on: folder.contents.afterPowerFailure())
+      let state = try persistentServerType.recoveredState(from: folder.contents.afterPowerFailure())
       guard state != disk else { return }
       cluster.record(.saved(id, state, before: disk))
       disk = state
       cluster.checkInvariants { $0.recordSave(id, disk) }
     } catch {
-      cluster.checkInvariants { $0.reportOpenFailure(id, because: error) }
+      cluster.checkInvariants { $0.reportOpenFailure(id, error: error) }
     }
   }
 
   /// Crashes the server and discards some or all of its unsynced writes.
-  func losePower(leaving writes: DiskContents.SurvivingWrites) {
+  func losePower(survivingWrites writes: DiskContents.SurvivingWrites) {
     guard isUp else { return }
     stop()
-    contents = contents.afterPowerFailure(leaving: writes)
+    contents = contents.afterPowerFailure(survivingWrites: writes)
     cluster.powerFailureCount += 1
     cluster.record(Trace.Event(.crashed, id) { $0.detail = "power" })
     cluster.updateAgreement()
@@ -216,11 +211,12 @@ extension SimulatedMachine {
     incarnation?.folder?.faults = [:]
   }
 
-  /// Schedules a fault for an upcoming disk operation, where 1 is the next one.
+  /// Schedules a fault for a future disk operation. The next operation is number 1.
   func scheduleDiskFault(
-    _ fault: SimulatedFolder.OperationFault, at number: Int, leaving: DiskContents.SurvivingWrites
+    _ fault: SimulatedFolder.OperationFault, operation number: Int,
+    survivingWrites writes: DiskContents.SurvivingWrites
   ) {
-    survivingWrites = leaving
+    survivingWrites = writes
     if let folder = incarnation?.folder {
       folder.faults[folder.operationCount + number] = fault
     } else {
@@ -235,7 +231,7 @@ struct RateCounter {
   private var eventCount = 0
   private var excludedCount = 0
 
-  mutating func count(at nanoseconds: Int64) -> Int {
+  mutating func increment(at nanoseconds: Int64) -> Int {
     advance(to: nanoseconds)
     eventCount += 1
     return eventCount

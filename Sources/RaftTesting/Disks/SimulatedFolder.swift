@@ -3,7 +3,6 @@ public import Simulator
 
 /// A data folder that simulates I/O errors and power failures. Confined to the simulation's thread.
 public final class SimulatedFolder: DataFolder, @unchecked Sendable {
-  /// A fault in one disk operation.
   public enum OperationFault: Hashable, Sendable {
     /// The operation throws. A write is partly applied, and a sync loses its unsynced data.
     case ioError
@@ -11,7 +10,6 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
     case powerFailure
   }
 
-  /// The error that a failed operation throws.
   public struct Failure: Error, Hashable, CustomStringConvertible {
     public let operation: String
     public var description: String { "the disk failed while \(operation)" }
@@ -22,7 +20,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   public private(set) var contents: DiskContents
   /// The number of writes and syncs that have started.
   public private(set) var operationCount = 0
-  /// The number of file syncs.
+  /// The number of file syncs, not counting directory syncs.
   public private(set) var syncCount = 0
   public private(set) var hasFailed = false
   /// The faults to inject, keyed by operation number starting at 1.
@@ -32,18 +30,16 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   public var onFault: (OperationFault) -> Void = { _ in }
   /// Called when a write or sync starts, and again when it succeeds.
   public var onOperation: (_ operation: String, _ isDone: Bool) -> Void = { _, _ in }
-  /// Whether a file can be read. If not, `read` throws.
+  /// Returns false to make `read` throw for the given file.
   public var isReadable: (_ file: String) -> Bool = { _ in true }
   /// The range of sync latencies, in microseconds.
   public var syncLatency = 500...4_000
   private var isHalted = false
-  /// The suspended operations of a crashed server, which `release()` resumes.
-  private var abandoned: [UnsafeContinuation<Void, Never>] = []
+  /// Operations left suspended by a crash. `release()` resumes them.
+  private var suspendedOperations: [UnsafeContinuation<Void, Never>] = []
   private var isReleased = false
 
-  public init(
-    _ contents: DiskContents = DiskContents(), in simulation: Simulation, seed: UInt64 = 0
-  ) {
+  public init(_ contents: DiskContents = DiskContents(), simulation: Simulation, seed: UInt64 = 0) {
     self.contents = contents
     self.simulation = simulation
     rng = SeededGenerator(seed: seed ^ 0xF01D)
@@ -52,11 +48,11 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   /// Suspends every current and future operation, because the server has crashed.
   public func halt() { isHalted = true }
 
-  /// Cancels the suspended operations so that their tasks can finish. Any later ones never return.
+  /// Cancels the suspended operations so that their tasks can end. Later operations never return.
   public func release() {
     (isHalted, isReleased) = (true, true)
-    for operation in abandoned { operation.resume() }
-    abandoned = []
+    for operation in suspendedOperations { operation.resume() }
+    suspendedOperations = []
   }
 
   // MARK: - Operations
@@ -69,41 +65,42 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   }
 
   nonisolated(nonsending) public func append(_ bytes: [UInt8], to file: String) async throws {
-    switch begin() {
+    switch beginOperation() {
     case nil: contents.append(bytes, to: file)
-    case .ioError: contents.append(Array(bytes.prefix(rng.pick(from: bytes.count + 1))), to: file)
+    case .ioError:
+      contents.append(Array(bytes.prefix(rng.nextIndex(below: bytes.count + 1))), to: file)
     case .powerFailure: break
     }
-    try await finish("writing \(file)", 5...50)
+    try await finishOperation("writing \(file)", latency: 5...50)
   }
 
   nonisolated(nonsending) public func cut(_ file: String, to length: Int) async throws {
-    if begin() == nil { contents.truncate(file, to: length) }
-    try await finish("truncating \(file)", 5...50)
+    if beginOperation() == nil { contents.truncate(file, to: length) }
+    try await finishOperation("truncating \(file)", latency: 5...50)
   }
 
   nonisolated(nonsending) public func sync(_ file: String) async throws {
     syncCount += 1
-    let fault = begin()
-    let mark = contents.mark(file)
-    if fault == .ioError, let mark { contents.lose(upTo: mark) }
-    try await finish("syncing \(file)", syncLatency) {
-      guard let mark, fault == nil else { return }
-      self.contents.sync(upTo: mark)
+    let fault = beginOperation()
+    let checkpoint = contents.checkpoint(for: file)
+    if fault == .ioError, let checkpoint { contents.loseWrites(upTo: checkpoint) }
+    try await finishOperation("syncing \(file)", latency: syncLatency) {
+      guard let checkpoint, fault == nil else { return }
+      self.contents.sync(upTo: checkpoint)
       self.onSync()
     }
   }
 
   nonisolated(nonsending) public func replace(_ file: String, with source: String) async throws {
-    let isDone = begin() == nil && contents.replace(file, with: source)
-    try await finish("renaming \(source)", 5...50)
+    let isDone = beginOperation() == nil && contents.replace(file, with: source)
+    try await finishOperation("renaming \(source)", latency: 5...50)
     if !isDone { throw Failure(operation: "renaming \(source), which doesn't exist") }
   }
 
   nonisolated(nonsending) public func syncFolder() async throws {
-    let fault = begin()
+    let fault = beginOperation()
     let names = contents.names
-    try await finish("syncing the folder", syncLatency) {
+    try await finishOperation("syncing the folder", latency: syncLatency) {
       guard fault == nil else { return }
       self.contents.syncNames(names)
       self.onSync()
@@ -114,8 +111,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
 
   private var currentFault: OperationFault?
 
-  /// Counts an operation, and returns its fault, if any.
-  private func begin() -> OperationFault? {
+  private func beginOperation() -> OperationFault? {
     operationCount += 1
     currentFault = isHalted ? .powerFailure : faults[operationCount]
     if currentFault == .powerFailure { isHalted = true }
@@ -124,8 +120,8 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   }
 
   /// Waits for the operation's latency, and then applies its effect.
-  nonisolated(nonsending) private func finish(
-    _ operation: String, _ microseconds: ClosedRange<Int>, then effect: () -> Void = {}
+  nonisolated(nonsending) private func finishOperation(
+    _ operation: String, latency microseconds: ClosedRange<Int>, then effect: () -> Void = {}
   ) async throws {
     let fault = currentFault
     currentFault = nil
@@ -145,7 +141,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
       }
     }
     guard isHalted else { return }
-    await withUnsafeContinuation { if !isReleased { abandoned.append($0) } }
+    await withUnsafeContinuation { if !isReleased { suspendedOperations.append($0) } }
     throw CancellationError()
   }
 }

@@ -22,11 +22,11 @@ extension FaultPlan {
   /// whole cluster crashes at once.
   public static func seeded(
     _ seed: UInt64, servers count: Int, until end: Duration, kinds: Kinds = .all,
-    leavingDown downCount: Int = 0
+    downCount: Int = 0
   ) -> FaultPlan {
     var builder = Builder(seed: seed, count: count, end: end)
     builder.addFaults(kinds)
-    builder.addRecovery(kinds, leavingDown: downCount)
+    builder.addRecovery(kinds, downCount: downCount)
     return FaultPlan(builder.faults)
   }
 
@@ -43,19 +43,21 @@ extension FaultPlan {
       self.end = end.nanoseconds / 1_000_000
     }
 
-    private mutating func randomServer() -> ServerID { servers[rng.pick(from: servers.count)] }
+    private mutating func randomServer() -> ServerID {
+      servers[rng.nextIndex(below: servers.count)]
+    }
 
     private mutating func add(_ fault: Fault) {
       faults.append(ScheduledFault(.milliseconds(time), fault))
     }
 
     mutating func addFaults(_ kinds: Kinds) {
-      let possible: [Kinds] = [.crashes, .pauses, .partitions, .conditions, .consumers]
+      let enabledKinds: [Kinds] = [.crashes, .pauses, .partitions, .conditions, .consumers]
         .filter(kinds.contains)
-      guard !possible.isEmpty else { return }
+      guard !enabledKinds.isEmpty else { return }
       time = Int64(rng.pick(in: 0...400))
       while time < end {
-        let kind = possible[rng.pick(from: possible.count)]
+        let kind = enabledKinds[rng.nextIndex(below: enabledKinds.count)]
         switch kind {
         case .crashes: addCrash()
         case .partitions: addPartition()
@@ -71,14 +73,14 @@ extension FaultPlan {
       }
     }
 
-    /// Adds a crash and a later restart, usually of one server and occasionally of all.
+    /// Crashes one server, or occasionally every server, and schedules the restarts.
     private mutating func addCrash() {
       for id in rng.pick(in: 0...9) == 0 ? servers : [randomServer()] {
         add(.crash(id), repairedBy: .restart(id), after: 1...1_000)
       }
     }
 
-    /// Adds a fault now, and its repair after a random delay.
+    /// Adds a fault at the current time, and schedules its repair after a random delay.
     private mutating func add(
       _ fault: Fault, repairedBy repair: Fault, after delay: ClosedRange<Int>
     ) {
@@ -99,7 +101,7 @@ extension FaultPlan {
       }
     }
 
-    mutating func addRecovery(_ kinds: Kinds, leavingDown downCount: Int) {
+    mutating func addRecovery(_ kinds: Kinds, downCount: Int) {
       faults = faults.enumerated()
         .sorted { ($0.element.time, $0.offset) < ($1.element.time, $1.offset) }.map(\.element)
       time = end

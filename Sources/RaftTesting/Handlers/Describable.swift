@@ -47,7 +47,7 @@ extension Optional: Describable where Wrapped: Describable {
 }
 
 extension Set: Describable where Element == ServerID {
-  package var shortDescription: String { listed }
+  package var shortDescription: String { isEmpty ? "none" : listed }
 }
 
 extension Dictionary: Describable where Key == ServerID, Value == LogIndex {
@@ -72,14 +72,14 @@ extension RecordedTimer.Effect: Describable {
 // MARK: - Servers and logs
 
 extension ServerReport: Describable {
-  package var shortDescription: String { parts.joined(separator: ", ") }
+  package var shortDescription: String { fieldDescriptions.joined(separator: ", ") }
 
   func describeChanges(since before: ServerReport) -> String {
-    parts.filter { !before.parts.contains($0) }.joined(separator: ", ")
+    fieldDescriptions.filter { !before.fieldDescriptions.contains($0) }.joined(separator: ", ")
   }
 
   /// The fields that are relevant to the server's role.
-  private var parts: [String] {
+  private var fieldDescriptions: [String] {
     var parts = [
       role.rawValue + (role == .candidate ? " with votes from " + votes.listed : ""),
       "term \(currentTerm)", "votedFor \(votedFor.shortDescription)",
@@ -100,7 +100,7 @@ extension Log: Describable {
   package var shortDescription: String { entries.shortDescription }
   package var fullDescription: String { entries.fullDescription }
 
-  /// Returns `fullDescription`, adding the first entry that differs from `other` if it's hidden.
+  /// Returns `fullDescription`, plus the first entry that differs from `other` if it was omitted.
   package func description(comparedWith other: Log) -> String {
     guard fullDescription == other.fullDescription,
       let offset = Array(zip(entries, other.entries)).firstIndex(where: { $0 != $1 })
@@ -110,7 +110,7 @@ extension Log: Describable {
   }
 }
 
-/// An array describes a list of acceptable alternatives.
+/// An array is shown as a list of acceptable alternatives.
 extension Array: Describable where Element: Describable {
   package var shortDescription: String {
     var seen: Set<String> = []
@@ -123,7 +123,7 @@ extension LogEntry {
 }
 
 extension [LogEntry] {
-  /// The terms. The limit is high enough to show the logs of Figure 7 in full.
+  /// The entries' terms. The limit is high enough to show the logs of Figure 7 in full.
   var shortDescription: String { describe(maxCount: 24) { "\($0.term)" } }
   /// The terms and commands, as in `[1:a 2:b]`.
   var fullDescription: String { describe(maxCount: 6, \.termAndCommand) }
@@ -144,8 +144,8 @@ extension AnyMessage {
 
 extension RequestVote: Describable {
   package var shortDescription: String {
-    let isBare = lastLogIndex == 0 && lastLogTerm == 0
-    let log = isBare ? "" : ", lastLogIndex \(lastLogIndex), lastLogTerm \(lastLogTerm)"
+    let omitsLogFields = lastLogIndex == 0 && lastLogTerm == 0
+    let log = omitsLogFields ? "" : ", lastLogIndex \(lastLogIndex), lastLogTerm \(lastLogTerm)"
     return "RequestVote(term \(term), candidate \(candidateID)\(log))"
   }
 }
@@ -165,16 +165,22 @@ extension PreVote.Reply: Describable {
   package var shortDescription: String { "voteGranted \(voteGranted), term \(term)" }
 }
 
-extension AppendEntries: Describable {
-  package var shortDescription: String { describe(with: entries.shortDescription) }
-  package var fullDescription: String { describe(with: entries.fullDescription) }
+extension InstallSnapshot: Describable {
+  package var shortDescription: String {
+    "InstallSnapshot(term \(term), leader \(leaderID), lastIncludedIndex \(lastIncludedIndex))"
+  }
+}
 
-  private func describe(with entries: String) -> String {
-    let isBare = prevLogIndex == 0 && self.entries.isEmpty && leaderCommit == 0
+extension AppendEntries: Describable {
+  package var shortDescription: String { describe(entries: entries.shortDescription) }
+  package var fullDescription: String { describe(entries: entries.fullDescription) }
+
+  private func describe(entries: String) -> String {
+    let omitsLogFields = prevLogIndex == 0 && self.entries.isEmpty && leaderCommit == 0
     let log =
       ", prevLogIndex \(prevLogIndex), prevLogTerm \(prevLogTerm), entries \(entries), "
       + "leaderCommit \(leaderCommit)"
-    return "AppendEntries(term \(term), leader \(leaderID)\(isBare ? "" : log))"
+    return "AppendEntries(term \(term), leader \(leaderID)\(omitsLogFields ? "" : log))"
   }
 }
 
@@ -206,7 +212,6 @@ extension Collection<ServerID> {
   /// The servers as a list in prose, such as "S1, S2 and S3".
   package var listed: String {
     var names = sorted().map(\.description)
-    // No cluster in the workbook is this large, so a count is enough.
     if names.count > 9 { names[8...] = ["\(names.count - 8) more"] }
     guard let last = names.last, names.count > 1 else { return names.first ?? "no server" }
     return names.dropLast().joined(separator: ", ") + " and " + last

@@ -6,7 +6,7 @@ internal import Synchronization
 /// Calls the learner's handlers one at a time and checks each transition.
 ///
 /// A transition is checked against the state that the server itself reported, never against a
-/// reference history. A server that makes a different but legal choice therefore still passes.
+/// reference run. A server that makes a different but legal choice therefore still passes.
 struct HandlerRunner<Server: RaftServer>: Sendable {
   let specification: Specification<Server>
   /// The step being graded. The rules of later steps aren't enforced yet.
@@ -15,7 +15,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
   /// Runs `path` and returns its first divergence, if any.
   func run(_ path: EventPath) async -> Divergence? { await confirmedDivergence(execute(path)) }
 
-  /// Checks one event after an already validated prefix, which many cases can share.
+  /// Checks only `event`. The prefix is shared by many cases and has already been validated.
   func run(_ event: HandlerEvent, after prefix: ExecutionPrefix) async -> Divergence? {
     var extended = prefix
     guard let call = extended.begin(event) else { return nil }
@@ -28,14 +28,14 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
         ? execution : nil
     }
     guard let execution else { return nil }
-    return await confirmedDivergence(execution, after: prefix.transitions.count)
+    return await confirmedDivergence(execution, prefixLength: prefix.transitions.count)
   }
 
-  /// Runs `path`, and returns nil if the server legitimately can't follow it or violates a rule
-  /// along the way. A shorter test case reports such a violation.
+  /// Runs `path`. Returns nil if the server legitimately takes a different path, or if it violates
+  /// a rule along the way. A shorter test case reports that violation.
   func validPrefix(for path: EventPath) async -> ExecutionPrefix? {
     let execution = await execute(path)
-    // This step's own rules have their own checks, so don't enforce them on the prefix.
+    // Separate checks cover this step's rules, so don't enforce them on the prefix.
     let previousStep = Self(specification: specification, step: step - 1)
     guard execution.transitions.count == path.events.count else { return nil }
     return await previousStep.confirmedDivergence(execution) == nil ? execution : nil
@@ -49,7 +49,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     await execute(path.start) { path.events.dropFirst($0.transitions.count).first }
   }
 
-  /// Runs the events that `next` supplies on a new server, in a single hop to its actor.
+  /// Creates a server and runs the events from `next`, all in a single hop to the server's actor.
   func execute(_ start: InitialState, _ next: @Sendable (ExecutionPrefix) -> HandlerEvent?) async
     -> ExecutionPrefix
   {
@@ -80,7 +80,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     timers.clearEffects()
     let output = handler.invoke(call, server)
     execution.record(
-      call, of: handler, output: output, after: server.report,
+      call, handler: handler, output: output, after: server.report,
       election: timers.election.takeEffect(), heartbeat: timers.heartbeat.takeEffect())
     return true
   }
@@ -89,13 +89,15 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     _ = specification.handler(for: call)?.invoke(call, server)
   }
 
-  private func firstDivergence(in execution: ExecutionPrefix, after count: Int) -> Divergence? {
+  private func firstDivergence(in execution: ExecutionPrefix, prefixLength count: Int)
+    -> Divergence?
+  {
     for index in execution.transitions.indices.dropFirst(count) {
-      guard let breach = execution.transitions[index].breach(step) else { continue }
+      guard let failure = execution.transitions[index].firstFailure(step) else { continue }
       let path = EventPath(
         start: execution.path.start, events: Array(execution.path.events[...index]))
       return Divergence(
-        path: path, transitions: Array(execution.transitions[...index]), breach: breach)
+        path: path, transitions: Array(execution.transitions[...index]), failure: failure)
     }
     return nil
   }
@@ -107,7 +109,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     while index >= 0 {
       var path = shortest.path
       path.events.remove(at: index)
-      if let rerun = await run(path), rerun.breach.rule == divergence.breach.rule {
+      if let rerun = await run(path), rerun.failure.rule == divergence.failure.rule {
         shortest = rerun
       }
       index = min(index, shortest.path.events.count - 1) - 1
@@ -116,15 +118,16 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
   }
 }
 
-// A handler may start a task to finish its work, which counts as part of the same transition.
+// A handler can start a task to finish its work. That task is part of the same transition.
 extension HandlerRunner {
   /// Returns the first divergence, provided that it persists after the handlers' tasks have run.
   ///
   /// A server may use a task to apply committed entries or send its first heartbeats. Waiting for
-  /// tasks is slow, so the path is rerun that way only if it appears to fail.
-  func confirmedDivergence(_ execution: ExecutionPrefix, after count: Int = 0) async -> Divergence?
+  /// tasks is slow, so it's done only in a rerun of a path that appears to fail.
+  func confirmedDivergence(_ execution: ExecutionPrefix, prefixLength count: Int = 0) async
+    -> Divergence?
   {
-    guard let divergence = firstDivergence(in: execution, after: count) else { return nil }
+    guard let divergence = firstDivergence(in: execution, prefixLength: count) else { return nil }
     let (timers, network) = (RecordedTimers(), SilentNetwork())
     var rerun = ExecutionPrefix(divergence.path.start)
     let server = makeServer(for: rerun, timers, network)
@@ -133,7 +136,7 @@ extension HandlerRunner {
       guard let call = rerun.begin(event) else { break }
       await perform(call, on: server, timers, network, in: &rerun)
     }
-    return firstDivergence(in: rerun, after: divergence.transitions.count - 1)
+    return firstDivergence(in: rerun, prefixLength: divergence.transitions.count - 1)
   }
 
   /// Makes one call and waits for the tasks that it starts.
@@ -155,9 +158,9 @@ extension HandlerRunner {
     var heartbeat = timers.heartbeat.takeEffect()
     // Sending heartbeats directly is equivalent to firing the heartbeat timer.
     let peers = execution.history.peers
-    if !peers.isEmpty, network.take() == Set(peers) { heartbeat = .fired }
+    if !peers.isEmpty, network.takeRecipients() == Set(peers) { heartbeat = .fired }
     execution.record(
-      call, of: handler, output: output, after: await server.report,
+      call, handler: handler, output: output, after: await server.report,
       election: timers.election.takeEffect(), heartbeat: heartbeat)
   }
 }
@@ -166,8 +169,7 @@ extension HandlerRunner {
 private final class SilentNetwork: Network {
   private let recipients = Mutex<Set<ServerID>>([])
 
-  /// Returns the recipients so far and clears them.
-  func take() -> Set<ServerID> {
+  func takeRecipients() -> Set<ServerID> {
     recipients.withLock { recipients in
       defer { recipients = [] }
       return recipients

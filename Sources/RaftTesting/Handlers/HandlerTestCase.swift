@@ -1,18 +1,18 @@
 internal import Grading
 
-/// A test case for a handler: the events that lead to a situation, and then the event under test.
+/// A test case for a handler: the setup events, followed by the event under test.
 struct HandlerTestCase: Hashable, Sendable {
   var path: EventPath
   /// For each event, the step that implements its handler.
   let steps: [Int]
 }
 
-/// A step's test cases in a form that decodes quickly. Each start and event is stored only once.
+/// A step's test cases in a form that decodes quickly. Initial states and events are deduplicated.
 struct HandlerTestCaseTable: Codable {
   private struct Group: Codable {
     let rule: Rule
     let neededStep: Int
-    /// For each case: the index of its start, the indices of its events, and then its steps.
+    /// One row per case: its initial state's index, its events' indices, and then its steps.
     let rows: [[Int]]
   }
 

@@ -6,9 +6,9 @@ internal import Raft
 package struct Specification<Server: RaftServer>: Sendable {
   struct Handler<Call: HandlerCall>: Sendable {
     let transitionRules: [TransitionRule<Call>]
-    /// The step that implements the handler, or 0 if it's written before the chapter starts.
+    /// The step that implements the handler, or 0 if the chapter starts with it implemented.
     let step: @Sendable (Transition<Call>) -> Int
-    /// The functions to point to on failure. If empty, the step's first function is used.
+    /// The functions to name in a failure report. If empty, the step's first function is used.
     let functions: [String]
     let invoke: @Sendable (Call, isolated Server) -> Call.Output
   }
@@ -18,35 +18,35 @@ package struct Specification<Server: RaftServer>: Sendable {
   /// Each step's rules, in the order they're checked.
   private(set) var rules: [Int: [Rule]] = [:]
 
-  package init(of chapter: Int) { self.chapter = chapter }
+  package init(chapter: Int) { self.chapter = chapter }
 
   /// Returns this specification with a handler added or replaced.
   ///
   /// - Parameters:
   ///   - step: The step of this chapter that implements the handler.
-  ///   - functions: The functions to point to on failure, instead of the step's first function.
-  ///     Each step uses only those that belong to it.
-  package func with<Call: HandlerCall>(
+  ///   - functions: The functions to name in a failure report, instead of the step's first
+  ///     function. A step reports only the functions that it implements.
+  package func withHandler<Call: HandlerCall>(
     _ transitionRules: [TransitionRule<Call>], step: @escaping @Sendable (Transition<Call>) -> Int,
-    in functions: [String] = [],
+    functions: [String] = [],
     _ invoke: @escaping @Sendable (Call, isolated Server) -> Call.Output
   ) -> Self {
     let transitionRules = transitionRules.map { $0.scoped(toChapter: chapter) }
     var copy = self
     copy.handlers[ObjectIdentifier(Call.self)] = Handler(
       transitionRules: transitionRules, step: step, functions: functions, invoke: invoke)
-    for added in transitionRules
-    where !rules[added.step, default: []].contains(where: { $0.id == added.rule.id }) {
-      copy.rules[added.step, default: []].append(added.rule)
+    for newRule in transitionRules
+    where !rules[newRule.step, default: []].contains(where: { $0.id == newRule.rule.id }) {
+      copy.rules[newRule.step, default: []].append(newRule.rule)
     }
     return copy
   }
 
-  package func with<Call: HandlerCall>(
-    _ transitionRules: [TransitionRule<Call>], step: Int, in functions: [String] = [],
+  package func withHandler<Call: HandlerCall>(
+    _ transitionRules: [TransitionRule<Call>], step: Int, functions: [String] = [],
     _ invoke: @escaping @Sendable (Call, isolated Server) -> Call.Output
   ) -> Self {
-    with(transitionRules, step: { _ in step }, in: functions, invoke)
+    withHandler(transitionRules, step: { _ in step }, functions: functions, invoke)
   }
 
   /// Returns the handler for a call, or nil if this chapter's servers don't have one.
@@ -55,7 +55,7 @@ package struct Specification<Server: RaftServer>: Sendable {
   }
 }
 
-/// A type-erased transition and its rules. It's a class because many paths share each one.
+/// A type-erased transition and its rules. It's a class so that paths can share transitions.
 final class AnyTransition: Sendable {
   let call: any HandlerCall
   let before, after: ServerReport
@@ -64,23 +64,22 @@ final class AnyTransition: Sendable {
   let step: Int
   let functions: [String]
   /// Returns the first failure among the rules up to and including `step`.
-  let breach: @Sendable (_ step: Int) -> RuleBreach?
+  let firstFailure: @Sendable (_ step: Int) -> RuleFailure?
   /// Returns the rules of `step` that apply to this transition.
   let rules: @Sendable (_ step: Int) -> [Rule]
 
-  init<Server, Call>(
-    _ transition: Transition<Call>, of handler: Specification<Server>.Handler<Call>
-  ) {
+  init<Server, Call>(_ transition: Transition<Call>, handler: Specification<Server>.Handler<Call>) {
     let handlerStep = handler.step(transition)
     (call, output) = (transition.call, transition.output)
     (before, after) = (transition.before, transition.after)
     (step, functions) = (handlerStep, handler.functions)
-    breach = { step in
-      // If the handler could be called, it's implemented, so its own step's rules apply as well.
-      var breach = handler.transitionRules.breach(by: transition, upTo: max(step, handlerStep))
+    firstFailure = { step in
+      // The handler ran, so it's implemented. Check its rules even if they're from a later step.
+      var failure = handler.transitionRules.firstFailure(
+        in: transition, throughStep: max(step, handlerStep))
       // Attribute an earlier chapter's rule to the step that last changed the handler.
-      if breach?.step == 0 { breach?.step = handlerStep }
-      return breach
+      if failure?.step == 0 { failure?.step = handlerStep }
+      return failure
     }
     rules = { [all = handler.transitionRules] step in
       all.indices.filter { all[$0].step == step && all[$0].applies(transition) }.map {
@@ -127,12 +126,12 @@ package struct TestCaseGenerator<Server: RaftServer>: Sendable {
     server.report = prefix.report
     let output = call.perform(on: &server)
     next.record(
-      call, of: handler, output: output, after: server.report, election: server.electionTimer,
+      call, handler: handler, output: output, after: server.report, election: server.electionTimer,
       heartbeat: server.heartbeatTimer)
     return next
   }
 
-  /// The test cases, shortest first, each assigned to whichever of its rules has the fewest cases.
+  /// The test cases, shortest first. A case for several rules is filed under the least covered.
   var cases: [Rule: [HandlerTestCase]] {
     var counts: [String: Int] = [:]
     for candidate in candidates {

@@ -15,9 +15,8 @@ package struct Transition<Call: HandlerCall>: Sendable {
 extension Transition {
   package var serverID: ServerID { history.serverID }
   package var peers: [ServerID] { history.peers }
-  /// The size of the cluster.
-  package var servers: Int { history.servers }
-  package var isSingleServer: Bool { servers == 1 }
+  package var clusterSize: Int { history.clusterSize }
+  package var isSingleServer: Bool { clusterSize == 1 }
 
   var isElectionTimerRunning: Bool {
     switch electionTimer {
@@ -27,37 +26,37 @@ extension Transition {
     }
   }
 
-  /// Whether the election timer keeps running without a restart or, on a leader, doesn't fire.
-  var leavesElectionTimerAlone: Bool {
+  /// Whether the election timer is running and untouched. A leader only has to avoid firing it.
+  var leavesElectionTimerUnchanged: Bool {
     after.role == .leader ? electionTimer != .fired : electionTimer == nil && isElectionTimerRunning
   }
 
   /// Whether the server is the leader or has a running election timer.
   package var keepsElectionTimerRunning: Bool {
-    leavesElectionTimerAlone || after.role != .leader && electionTimer == .restarted
+    leavesElectionTimerUnchanged || after.role != .leader && electionTimer == .restarted
   }
 
   /// Whether the handler neither triggered nor postponed a heartbeat.
-  package var leavesHeartbeatTimerAlone: Bool {
+  package var leavesHeartbeatTimerUnchanged: Bool {
     after.role == .leader ? heartbeatTimer == nil : heartbeatTimer != .fired
   }
 
-  /// The leaders that the server may report for its previous term: any it knows of, or none.
+  /// The valid values for `leader` if the term didn't change: this term's known leader, or nil.
   var acceptableLeaders: [ServerID?] { [before.leader, history.leaders[before.currentTerm], nil] }
 
   /// Whether the state listed in Figure 2 is unchanged.
   package var keepsState: Bool { after.firstChange(since: before) == nil }
 
   package var changesNothing: Bool {
-    keepsState && acceptableLeaders.contains(after.leader) && leavesElectionTimerAlone
-      && leavesHeartbeatTimerAlone
+    keepsState && acceptableLeaders.contains(after.leader) && leavesElectionTimerUnchanged
+      && leavesHeartbeatTimerUnchanged
   }
 }
 
 extension ServerReport {
   typealias FieldChange = (name: String, old: any Describable, new: any Describable)
 
-  /// Returns the first field that has changed, ignoring those that the current role doesn't use.
+  /// Returns the first field that has changed, ignoring fields that the current role doesn't use.
   func firstChange(since earlier: Self) -> FieldChange? {
     func change<Value: Equatable & Describable>(
       _ name: String, _ field: (Self) -> Value, if isRelevant: Bool = true
@@ -76,19 +75,18 @@ extension ServerReport {
 /// A value that a transition produces, with the name to show if it's wrong.
 package struct TransitionField<Call: HandlerCall, Value: Sendable>: Sendable {
   let name: String
-  let source: RuleBreach.Source
+  let source: RuleFailure.Source
   let value: @Sendable (Transition<Call>) -> Value
-  /// The value before the call. Only state fields have one.
+  /// The value before the call. Nil unless this is a field of the server's state.
   var previousValue: (@Sendable (Transition<Call>) -> Value)?
 
-  /// Creates a field of the server's state.
   package init(_ name: String, _ field: @escaping @Sendable (ServerReport) -> Value) {
     self.init(name) { report, _ in field(report) }
   }
 
   /// Creates a field that's derived from the server's state.
   package init(
-    _ name: String, of report: @escaping @Sendable (ServerReport, Transition<Call>) -> Value
+    _ name: String, value report: @escaping @Sendable (ServerReport, Transition<Call>) -> Value
   ) {
     self.name = name
     source = .state

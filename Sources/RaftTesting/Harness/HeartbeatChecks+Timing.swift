@@ -17,8 +17,8 @@ extension HeartbeatChecks {
           await harness.makeLeader()
           await harness.run(until: .milliseconds(500))
           for peer in harness.peers {
-            let count = harness.heartbeats(for: peer).count
-            // A leader may send missing entries in additional messages.
+            let count = harness.heartbeatTimes(for: peer).count
+            // Allow extra messages, since the leader might be catching up a follower.
             if (8...40).contains(count) { continue }
             if await harness.steppedDownWithoutQuorum { return }
             throw check.violation(
@@ -47,7 +47,7 @@ extension HeartbeatChecks {
     makeCheck(
       "slow-peer", "A slow peer doesn't delay heartbeats: every peer gets one in every interval."
     ) { check in
-      // S2 may have missed the unanswered heartbeat, so it needs the next one too.
+      // The leader can't tell a slow reply from a lost request, so it must keep sending to S2.
       try expectSteadyHeartbeats(
         [2, 3], "while S2 was slow to reply", until: .milliseconds(300), check
       ) { $0 == 2 ? .unreachable(after: .seconds(30)) : reply }
@@ -76,7 +76,7 @@ extension HeartbeatChecks {
 
   /// Runs S1 as leader until `end`, and expects `peers` to get heartbeats throughout.
   ///
-  /// - Parameter circumstance: A clause that ends the failure summary.
+  /// - Parameter circumstance: A clause for the failure message, such as "while S2 was slow".
   private func expectSteadyHeartbeats(
     _ peers: [ServerID], servers: Int = 3, _ circumstance: String, until end: Duration,
     saved: PersistentState = PersistentState(), _ check: CheckContext,
@@ -92,16 +92,17 @@ extension HeartbeatChecks {
     }
   }
 
-  /// Checks that no peer is flooded, or risks an election timeout by waiting over two intervals.
+  /// Checks that no peer gets too many heartbeats or goes more than two intervals without one. A
+  /// long gap could trigger an election.
   private func checkHeartbeatGaps(
     _ peers: [ServerID], _ circumstance: String, _ harness: ServerHarness<State>,
     _ check: CheckContext
   ) async throws {
     let end = harness.simulation.now
     for peer in peers {
-      let sendTimes = harness.heartbeats(for: peer)
+      let sendTimes = harness.heartbeatTimes(for: peer)
       let (count, intervals) = (sendTimes.count, Int(end / .milliseconds(50)))
-      // A leader may send missing entries in additional messages, and retry them.
+      // Allow extra messages and retries, since the leader might be catching up a follower.
       if count > 4 * intervals + 10 {
         throw check.violation(
           "S1 sent \(peer) too many messages \(circumstance).",
@@ -113,12 +114,12 @@ extension HeartbeatChecks {
       if await harness.steppedDownWithoutQuorum { return }
       let (from, to) = (ResultFormatter.describe(gap.0), ResultFormatter.describe(gap.1))
       throw check.violation(
-        "S1 left \(peer) without a heartbeat for too long \(circumstance).",
+        "S1 went too long without sending \(peer) a heartbeat \(circumstance).",
         expected: "a heartbeat every 50 ms", actual: "none from \(from) to \(to)")
     }
   }
 
-  package var slowReplies: Check {
+  package var waitsForSlowReplies: Check {
     makeCheck(
       "slow-replies", "A leader waits for a reply even if it takes longer than one interval.",
       section: "chapter 3, Sending heartbeats"
@@ -144,7 +145,7 @@ extension HeartbeatChecks {
     }
   }
 
-  package var everyReply: Check {
+  package var handlesEveryReply: Check {
     makeCheck(
       "every-reply", "Every reply is passed to its handler, because it may carry a higher term.",
       section: "§5.1"
@@ -182,13 +183,13 @@ extension HeartbeatChecks {
 
 extension ServerHarness {
   /// Returns the times at which the server sent AppendEntries or InstallSnapshot to `peer`.
-  fileprivate func heartbeats(for peer: ServerID) -> [Duration] {
+  fileprivate func heartbeatTimes(for peer: ServerID) -> [Duration] {
     network.sentRPCs.filter {
       $0.peer == peer && ($0.message.base is AppendEntries || $0.message.base is InstallSnapshot)
     }.map(\.time)
   }
 
-  /// Whether the server stepped down because no quorum replied, which is allowed (CheckQuorum).
+  /// Whether the server stepped down because no quorum replied, as CheckQuorum allows.
   fileprivate var steppedDownWithoutQuorum: Bool {
     get async {
       let responders = Set(network.sentRPCs.filter { $0.replyTime != nil }.map(\.peer))

@@ -5,11 +5,11 @@ internal import Simulator
 
 /// The heartbeat checks that chapters share: who sends heartbeats, to whom, and when.
 ///
-/// Each chapter runs them in its own step, because heartbeats carry entries from chapter 4 on.
+/// Each chapter reruns these checks, because, starting in chapter 4, heartbeats also carry entries.
 package struct HeartbeatChecks<State: RaftServer> {
   /// The step that the rule IDs belong to.
   package let step: String
-  /// The peers' reply in checks where its content doesn't matter.
+  /// The reply that peers send when a check doesn't need a particular reply.
   package let reply: ScriptedPeers.Reply
 
   package init(step: String, reply: ScriptedPeers.Reply) {
@@ -22,13 +22,13 @@ package struct HeartbeatChecks<State: RaftServer> {
     _ name: String, _ statement: String, section: String = "§5.2",
     _ body: @escaping @Sendable (CheckContext) throws -> Void
   ) -> Check {
-    Check(
-      "\(step).\(name)", statement, section: section, calling: "heartbeatIntervalElapsed()", body)
+    Check("\(step).\(name)", statement, section: section, call: "heartbeatIntervalElapsed()", body)
   }
 
-  package var leaderOnly: Check {
+  package var sendsOnlyAsLeader: Check {
     makeCheck(
-      "leader-only", "Only a leader sends heartbeats, because the recipient follows the sender."
+      "leader-only",
+      "Only a leader sends heartbeats, because the recipient treats the sender as its leader."
     ) { check in
       for role in ["a follower", "a candidate", "a former leader"] {
         try check.runOnce { simulation in
@@ -60,7 +60,7 @@ package struct HeartbeatChecks<State: RaftServer> {
       "peers-only", "A server sends only to its peers, never to itself or to an unknown server.",
       section: "chapter 3, Sending heartbeats"
     ) { check in
-      try forEachServer(inClustersOf: 1...5) { servers, id in
+      try forEachServer(clusterSizes: 1...5) { servers, id in
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(simulation, servers: servers, id: id) { _, _ in reply }
           _ = await harness.server.receive(RequestVote(term: 3, candidateID: 9))
@@ -71,8 +71,8 @@ package struct HeartbeatChecks<State: RaftServer> {
               recipient == id
                 ? "\(id) sent a heartbeat to itself."
                 : "\(id) sent a heartbeat to \(recipient), which isn't a peer.",
-              expected: "sent to \(harness.peers.listed)",
-              actual: "sent to \(Set(harness.recipients).listed)")
+              expected: "heartbeats to \(harness.peers.listed)",
+              actual: "heartbeats to \(Set(harness.recipients).listed)")
           }
         }
       }
@@ -81,7 +81,7 @@ package struct HeartbeatChecks<State: RaftServer> {
 
   package var sendsToEveryPeer: Check {
     makeCheck("every-peer", "A leader sends every peer one heartbeat per interval.") { check in
-      try forEachServer(inClustersOf: 2...5) { servers, id in
+      try forEachServer(clusterSizes: 2...5) { servers, id in
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(
             simulation, servers: servers, id: id, saved: PersistentState(currentTerm: 3)
@@ -89,7 +89,7 @@ package struct HeartbeatChecks<State: RaftServer> {
           await harness.makeLeader()
           await harness.run(until: .milliseconds(1_200))
           try expectEveryPeerReached(
-            harness, check, "\(id) was leader for over a second without sending to every peer.")
+            harness, check, "\(id) led for over a second, but didn't send every peer a heartbeat.")
           for sent in harness.sentAppendEntries {
             try check.expect(
               "\(id) is the leader in term 4, but sent \(sent.peer) an incorrect heartbeat.",
@@ -118,15 +118,17 @@ package struct HeartbeatChecks<State: RaftServer> {
     }
   }
 
-  /// A request that's built inside the sending task may be built after S1 has stepped down.
-  package var ownTerm: Check {
+  /// Catches requests built inside the sending task, which might run after S1 has stepped down.
+  package var sendsOwnTerm: Check {
     makeCheck(
       "own-term",
-      "A leader's request carries a term that it led, and matches its log in that term.",
+      "A request must carry a term in which its sender was leader, and must match the sender's "
+        + "log as of that term.",
       section: "§5.1"
     ) { check in
       let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
-      try check.everySchedule(of: 3, andSeedsOf: 5) { simulation, servers in
+      try check.exploreSchedules(exhaustiveClusterSize: 3, sampledClusterSize: 5) {
+        simulation, servers in
         let harness = ServerHarness<State>(simulation, servers: servers, saved: saved) { _, _ in
           reply.withDelay(.milliseconds(1))
         }
@@ -163,8 +165,8 @@ package struct HeartbeatChecks<State: RaftServer> {
   ) throws {
     let recipients = Set(harness.recipients)
     try check.expect(
-      recipients == Set(harness.peers), summary, expected: "sent to \(harness.peers.listed)",
-      actual: "sent to \(recipients.listed)")
+      recipients == Set(harness.peers), summary, expected: "heartbeats to \(harness.peers.listed)",
+      actual: "heartbeats to \(recipients.listed)")
   }
 
   private func checkMessages(
@@ -176,7 +178,7 @@ package struct HeartbeatChecks<State: RaftServer> {
       throw check.violation(
         "\(context) S1 then sent \(sent.peer) a request that doesn't match its state as leader.",
         [Fact("S1's log", log.fullDescription)],
-        expected: "term \(term), leader S1 and a slice of its log, or no request",
+        expected: "no request, or one from S1 for term \(term) that matches its log",
         actual: sent.message.fullDescription)
     }
   }

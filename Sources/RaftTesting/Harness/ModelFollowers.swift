@@ -1,7 +1,7 @@
 package import Raft
 internal import Synchronization
 
-/// Correct followers for a `ServerHarness`, which store the entries that they're sent.
+/// Correct followers that store the entries they receive. For use with `ServerHarness`.
 package final class ModelFollowers: Sendable {
   private let servers: Mutex<[ServerID: ModelServer]>
 
@@ -23,7 +23,7 @@ package final class ModelFollowers: Sendable {
       switch message.base {
       case let request as RequestVote:
         let reply = servers[peer]?.receive(request)
-        return .init(to: RequestVote.self, after: delay) { _ in reply }
+        return .init(requestType: RequestVote.self, after: delay) { _ in reply }
       case let request as AppendEntries:
         guard let reply = servers[peer]?.receive(request) else { return .unreachable() }
         return .heartbeat(
@@ -31,7 +31,7 @@ package final class ModelFollowers: Sendable {
           after: delay)
       case let request as InstallSnapshot:
         let reply = servers[peer]?.receive(request)
-        return .init(to: InstallSnapshot.self, after: delay) { _ in reply }
+        return .init(requestType: InstallSnapshot.self, after: delay) { _ in reply }
       default: return .unreachable(after: delay)
       }
     }
@@ -39,7 +39,7 @@ package final class ModelFollowers: Sendable {
 
   package func log(of peer: ServerID) -> Log { servers.withLock { $0[peer]?.log ?? Log() } }
 
-  /// Returns the followers whose log differs from `log`, ignoring where each was compacted.
+  /// Returns the followers whose log differs from `log`, ignoring differences in compaction.
   package func peers(differingFrom log: Log) -> [ServerID] {
     servers.withLock { $0.keys.sorted() }.filter {
       let peerLog = self.log(of: $0)

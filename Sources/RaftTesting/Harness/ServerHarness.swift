@@ -8,9 +8,9 @@ extension CheckContext {
   /// Runs `body` with a harness for the learner's server.
   ///
   /// - Parameters:
-  ///   - disk: The server's own disk, or nil if its host persists state for it.
-  ///   - initialMembers: The initial configuration, or nil for all servers.
-  ///   - seeds: The number of random schedules to try, or nil to run once in order.
+  ///   - disk: The server's own disk, or nil if the host persists the server's state.
+  ///   - founders: The initial configuration, or nil for all servers.
+  ///   - seeds: How many random schedules to try, or nil to run once with the default schedule.
   ///   - script: How the peers reply. By default, they're unreachable.
   package func withServer<State: RaftServer>(
     _: State.Type, servers: Int = 3, id: ServerID = 1, saved: PersistentState = PersistentState(),
@@ -20,7 +20,7 @@ extension CheckContext {
   ) throws {
     @Sendable func run(_ simulation: Simulation) async throws {
       let seed = UInt64(simulation.randomInt(below: 1 << 30))
-      let folder = disk.map { SimulatedFolder($0, in: simulation, seed: seed) }
+      let folder = disk.map { SimulatedFolder($0, simulation: simulation, seed: seed) }
       try await body(
         ServerHarness(
           simulation, servers: servers, id: id, saved: saved, folder: folder, founders: founders,
@@ -30,9 +30,9 @@ extension CheckContext {
   }
 
   /// Runs `body` under every schedule for a small cluster, and under random schedules for a large
-  /// one, where even the reference solution has too many to try.
-  package func everySchedule(
-    of small: Int, andSeedsOf large: Int,
+  /// cluster. Even with the reference solution, a large cluster has too many schedules to try.
+  package func exploreSchedules(
+    exhaustiveClusterSize small: Int, sampledClusterSize large: Int,
     _ body: @escaping @Sendable (Simulation, _ servers: Int) async throws -> Void
   ) throws {
     try runEverySchedule { try await body($0, small) }
@@ -55,7 +55,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
   /// The entries seen so far, for `uncompacted(_:)`.
   let logFragments: SharedVariable<[Log]>
   package let server: State
-  /// The server's own disk, or nil if its host persists state for it.
+  /// The server's own disk, or nil if the host persists the server's state.
   package let folder: SimulatedFolder?
 
   package init(
@@ -67,7 +67,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     self.id = id
     self.folder = folder
     logFragments = SharedVariable([saved.log])
-    peers = RaftTesting.peers(of: id, in: servers)
+    peers = RaftTesting.peers(of: id, clusterSize: servers)
     simulation.clearAttachments()
     network = ScriptedPeers(sender: id, simulation, script)
     server = State(
@@ -85,7 +85,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
   /// Calls the handlers that make the server leader of the next term, with a heartbeat due now.
   package func makeLeader() async {
     let peers = peers
-    await invoke(handler: "becomeCandidate and its peers' votes") { server in
+    await invoke(handler: "becomeCandidate, then a vote from each peer") { server in
       let request = server.becomeCandidate()
       for peer in peers where server.report.role == .candidate {
         let reply = RequestVote.Reply(term: request.term, voteGranted: true)
@@ -95,7 +95,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     timers.clearEffects()
     heartbeatDue.value = simulation.now
     let report = await server.report
-    // A bug in the election handlers may have kept it from winning, so say that in the trace.
+    // Trace the resulting role, because buggy election handlers might not have made it leader.
     let outcome =
       report.role == .leader ? "becomes leader" : "has every vote, but is a \(report.role.rawValue)"
     simulation.record("\(id)", "\(outcome) in term \(report.currentTerm)")
@@ -113,7 +113,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
       remember(append.entries, after: append.prevLogIndex)
     }
     simulation.record("\(request.sender)", "sends \(message.shortDescription) to \(id)")
-    let number = network.recordSent(message, by: request.sender, to: id)
+    let number = network.recordSent(message, from: request.sender, to: id)
     simulation.recordEvent(Trace.Event(.delivered, id, peer: request.sender, number: number))
     let reply = await invoke(handler: message.kind.request) {
       $0.deliver(message)
@@ -131,7 +131,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     describe: (inout Trace.Event, Result) -> Void = { _, _ in }
   ) async -> Result {
     let (before, result, after) = await server.visit { ($0.report, call($0), $0.report) }
-    var event = Trace.Event.changed(id, by: handler, from: before, to: after)
+    var event = Trace.Event.changed(id, handler: handler, from: before, to: after)
     describe(&event, result)
     network.record(event, for: id)
     return result
@@ -143,14 +143,14 @@ package struct ServerHarness<State: RaftServer>: Sendable {
 
   package func fireElectionTimer() {
     simulation.record("host", "election timer fires")
-    simulation.recordEvent(.timer(.timerElapsed, .election, of: id))
+    simulation.recordEvent(.timer(.timerExpired, .election, server: id))
     timers.election.expire()
     simulation.spawn { await server.electionTimeoutElapsed() }
   }
 
   package func fireHeartbeatTimer() {
     simulation.record("host", "heartbeat timer fires")
-    simulation.recordEvent(.timer(.timerElapsed, .heartbeat, of: id))
+    simulation.recordEvent(.timer(.timerExpired, .heartbeat, server: id))
     timers.heartbeat.expire()
     heartbeatDue.value = nil
     simulation.spawn { await server.heartbeatIntervalElapsed() }
@@ -161,8 +161,8 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     if time > simulation.now { try? await simulation.clock.sleep(for: time - simulation.now) }
   }
 
-  /// Advances virtual time to `time`, firing the heartbeat timer whenever it's due: 50 ms after a
-  /// restart, or immediately if the server fires it.
+  /// Advances virtual time to `time`, firing the heartbeat timer whenever it's due: 50 ms after the
+  /// timer is restarted, or immediately if the server calls `fire()`.
   ///
   /// - Parameter pollInterval: How often to check whether a handler has touched the timer.
   package func run(until time: Duration, pollInterval: Duration = .milliseconds(1)) async {
@@ -174,8 +174,8 @@ package struct ServerHarness<State: RaftServer>: Sendable {
       case nil: break
       }
       if let due = heartbeatDue.value, due <= simulation.now { fireHeartbeatTimer() }
-      // Only a running task can touch the timer, so skip the polls before the next one runs.
-      let idle = min(simulation.nextActivity, heartbeatDue.value ?? time, time) - simulation.now
+      // Only a running task can touch the timer, so don't poll again until a task runs.
+      let idle = min(simulation.nextActivityTime, heartbeatDue.value ?? time, time) - simulation.now
       let polls = max(
         1, (idle.nanoseconds + pollInterval.nanoseconds - 1) / pollInterval.nanoseconds)
       await wait(until: min(time, simulation.now + pollInterval * polls))
@@ -199,20 +199,20 @@ package struct ServerHarness<State: RaftServer>: Sendable {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Tells the server to take a snapshot, which a host may do at any time.
+  /// Tells the server to take a snapshot, as a real host can at any time.
   package func takeSnapshot() async { await invoke(handler: "takeSnapshot") { $0.takeSnapshot() } }
 }
 
-/// Calls `body` for each server in a cluster of each size.
+/// Calls `body` for every combination of cluster size and server ID.
 package func forEachServer(
-  inClustersOf sizes: ClosedRange<Int>, _ body: (_ servers: Int, _ id: ServerID) throws -> Void
+  clusterSizes sizes: ClosedRange<Int>, _ body: (_ servers: Int, _ id: ServerID) throws -> Void
 ) rethrows {
   for servers in sizes {
     for number in 1...servers { try body(servers, ServerID(number)) }
   }
 }
 
-package func peers(of id: ServerID, in servers: Int) -> [ServerID] {
+package func peers(of id: ServerID, clusterSize servers: Int) -> [ServerID] {
   (1...servers).map { ServerID($0) }.filter { $0 != id }
 }
 

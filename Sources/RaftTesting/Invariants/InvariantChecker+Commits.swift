@@ -1,30 +1,30 @@
 internal import Contracts
 internal import Raft
 
-/// The entries that are actually committed, whether or not any server knows it yet.
+/// The entries that are actually committed, whether or not any server knows that yet.
 ///
-/// An entry is committed once a quorum has persisted it, or a later entry, from the term that those
-/// servers are in. From then on, every quorum that elects a leader includes a server with that
-/// entry. The leader finds out later, and followers later still.
+/// An entry is committed once a quorum of servers, all in the same term, have persisted an entry
+/// from that term at the same or a higher index. From then on, every quorum that elects a leader
+/// includes a server with the entry. The leader finds out later, and followers later still.
 struct CommitHistory {
   private var lastEntryPerTerm: [EntryID] = []
-  /// A log with every committed entry, except those already in a snapshot when the run began.
+  /// A log with every committed entry, except entries compacted before the run began.
   private var log = Log()
 
   var index: LogIndex { lastEntryPerTerm.last?.index ?? 0 }
 
-  func last(before term: Term) -> EntryID? { lastEntryPerTerm.last { $0.term < term } }
+  func lastEntry(beforeTerm term: Term) -> EntryID? { lastEntryPerTerm.last { $0.term < term } }
 
   /// The committed entry at `index`, if it was ever observed. A server can append, apply and
-  /// compact an entry in a single step, so some never are.
+  /// compact an entry in a single step, so some entries are never observed.
   subscript(index: LogIndex) -> LogEntry? { index <= self.index ? log[index] : nil }
 
-  /// Returns whether an entry from `term` is committed at `index`, as far as is known.
+  /// Returns whether the entry committed at `index` is from `term`. Compacted entries always match.
   func contains(_ index: LogIndex, term: Term?) -> Bool {
     index <= self.index && (index < log.baseIndex || log.term(at: index) == term)
   }
 
-  mutating func recordCommit(_ index: LogIndex, in term: Term, from log: Log) {
+  mutating func recordCommit(_ index: LogIndex, term: Term, log: Log) {
     let last = self.index
     guard index > last else { return }
     if lastEntryPerTerm.last?.term == term { lastEntryPerTerm.removeLast() }
@@ -39,32 +39,32 @@ struct CommitHistory {
 }
 
 extension InvariantChecker {
-  /// Records what a server has persisted, which may commit more entries.
+  /// Records what a server has persisted, which can commit more entries.
   mutating func recordStored(_ id: ServerID, _ saved: PersistentState) {
     let log = saved.log
     guard log.lastIndex > 0, log.lastTerm == saved.currentTerm else { return }
     let didGrow = withTerm(saved.currentTerm) { record in
-      guard log.lastIndex > record.stored[id.number - 1] else { return false }
-      record.stored[id.number - 1] = log.lastIndex
+      guard log.lastIndex > record.storedIndices[id.number - 1] else { return false }
+      record.storedIndices[id.number - 1] = log.lastIndex
       return true
     }
-    if didGrow { updateCommitted(by: id, in: saved.currentTerm, of: log) }
+    if didGrow { updateCommitted(server: id, term: saved.currentTerm, log: log) }
   }
 
   /// Records what's committed in a term, according to the configurations in this server's log.
-  private mutating func updateCommitted(by id: ServerID, in term: Term, of log: Log) {
-    let stored = withTerm(term) { $0.stored }
+  private mutating func updateCommitted(server id: ServerID, term: Term, log: Log) {
+    let stored = withTerm(term) { $0.storedIndices }
     let configurations = logs.configurations(of: id)
-    guard let replicated = configurations.quorumIndex(of: stored) else { return }
-    // Entries beyond this server's log might change the configuration.
-    var index = min(replicated, log.lastIndex)
-    // So might entries that are on its disk but haven't been observed in its log yet.
-    let seen = logs.log(of: id).lastIndex
-    let unseen = log.suffix(from: seen.next).firstIndex { $0.command.servers != nil }
-    if let unseen { index = min(index, LogIndex(seen.number + unseen)) }
-    // A configuration change can cap the index at an earlier term's entry, which doesn't count.
-    if unseen != nil || configurations.count > 1, log.term(at: index) != term { return }
-    commits.recordCommit(index, in: term, from: log)
+    guard let replicatedIndex = configurations.quorumIndex(of: stored) else { return }
+    // Stop at the end of this server's log, because later entries might change the configuration.
+    var index = min(replicatedIndex, log.lastIndex)
+    // Also stop before any configuration entry that `logs` hasn't recorded yet.
+    let lastSeen = logs.log(of: id).lastIndex
+    let configOffset = log.suffix(from: lastSeen.next).firstIndex { $0.command.servers != nil }
+    if let configOffset { index = min(index, LogIndex(lastSeen.number + configOffset)) }
+    // `index` might now be an older term's entry, which can't be committed by counting replicas.
+    if configOffset != nil || configurations.count > 1, log.term(at: index) != term { return }
+    commits.recordCommit(index, term: term, log: log)
   }
 
   /// Checks a change to a server's `commitIndex` or `lastApplied`.
@@ -98,8 +98,10 @@ extension InvariantChecker {
   }
 
   private mutating func checkCommitIndex(_ id: ServerID, _ state: ServerState) {
-    // The leader may have changed the configuration since the entry was saved.
-    if state.role == .leader { updateCommitted(by: id, in: state.currentTerm, of: state.log) }
+    // Recompute what's committed, in case the configuration changed after the entry was saved.
+    if state.role == .leader {
+      updateCommitted(server: id, term: state.currentTerm, log: state.log)
+    }
     let index = state.commitIndex
     guard let term = state.log.term(at: index), !commits.contains(index, term: term) else { return }
     let claim = "In term \(state.currentTerm), \(id) committed index \(index) (term \(term))"
@@ -114,11 +116,11 @@ extension InvariantChecker {
     }
     let quorum = Quorum(of: members.count)
     guard quorum.isReached(by: replicas) else {
-      let holders = durableLogs.isEmpty ? "servers" : "disks"
+      let replicaNoun = durableLogs.isEmpty ? "servers" : "disks"
       return report(
         .committedOnQuorum, "\(claim) before a quorum had stored it.", [id],
-        expected: "stored on at least \(quorum.size) of \(members.count) \(holders)",
-        actual: "stored on \(replicas) of \(members.count) \(holders)")
+        expected: "stored on at least \(quorum.size) of \(members.count) \(replicaNoun)",
+        actual: "stored on \(replicas) of \(members.count) \(replicaNoun)")
     }
     report(
       .committedOnQuorum,
@@ -128,7 +130,7 @@ extension InvariantChecker {
   }
 
   /// Checks that a server compacted only committed entries.
-  mutating func checkCompaction(_ id: ServerID, to log: Log) {
+  mutating func checkCompaction(_ id: ServerID, log: Log) {
     if commits.contains(log.baseIndex, term: log.baseTerm) { return }
     report(
       .committedOnQuorum,
@@ -138,8 +140,8 @@ extension InvariantChecker {
       actual: "a snapshot up to index \(log.baseIndex) (term \(log.baseTerm))")
   }
 
-  /// Checks a commit that follows `last`, the latest index applied or restored from a snapshot.
-  mutating func checkApplied(_ commit: Commit, by id: ServerID, after last: LogIndex) {
+  /// Checks an applied entry. `last` is the previous index applied or restored from a snapshot.
+  mutating func checkApplied(_ commit: Commit, server id: ServerID, previousIndex last: LogIndex) {
     if commit.index != last.next {
       report(
         .appliedInOrder,
@@ -169,7 +171,7 @@ extension InvariantChecker {
 extension [LogHistory.Configuration] {
   /// Returns the highest index stored on a quorum, given the highest index on each server.
   ///
-  /// A leader may count an entry under the configuration in effect at that entry, or any later one.
+  /// A leader may count replicas using the configuration in effect at that index, or a later one.
   fileprivate func quorumIndex(of stored: [LogIndex]) -> LogIndex? {
     indices.map { position in
       let lastIndices = self[position].servers.map { stored[$0.number - 1] }

@@ -13,31 +13,33 @@ extension InvariantChecker {
   mutating func checkNewLeader(_ id: ServerID, _ state: ServerState) {
     let term = state.currentTerm
     let members = logs.members(of: id)
-    let (other, voters) = withTerm(term) { record in
-      let other = record.leader
-      record.leader = other ?? id
-      let voters = members.count {
+    let (existingLeader, voteCount) = withTerm(term) { record in
+      let existingLeader = record.leader
+      record.leader = existingLeader ?? id
+      let voteCount = members.count {
         record.votes[$0.number - 1] ?? ($0 == id ? state.votedFor : nil) == id
       }
-      return (other, voters)
+      return (existingLeader, voteCount)
     }
     let quorum = Quorum(of: members.count)
-    if let other, other != id {
+    if let existingLeader, existingLeader != id {
       report(
-        .electionSafety, "\(other) and \(id) both became leader in term \(term).", [other, id],
-        expected: "at most one leader in term \(term)", actual: "two leaders, \(other) and \(id)")
-    } else if !quorum.isReached(by: voters) {
+        .electionSafety, "\(existingLeader) and \(id) both became leader in term \(term).",
+        [existingLeader, id],
+        expected: "at most one leader in term \(term)",
+        actual: "two leaders, \(existingLeader) and \(id)")
+    } else if !quorum.isReached(by: voteCount) {
       report(
         .electionSafety, "\(id) became leader in term \(term) without a quorum of votes.", [id],
         expected: "votes from at least \(quorum.size) of \(quorum.servers) servers",
-        actual: "votes from \(voters) of \(quorum.servers) servers")
+        actual: "votes from \(voteCount) of \(quorum.servers) servers")
     }
     checkLeaderCompleteness(id, state)
   }
 
   /// Checks that a leader's log contains every entry committed in an earlier term.
   private mutating func checkLeaderCompleteness(_ id: ServerID, _ state: ServerState) {
-    guard let last = commits.last(before: state.currentTerm),
+    guard let last = commits.lastEntry(beforeTerm: state.currentTerm),
       !state.log.hasEntry(last.index, term: last.term)
     else { return }
     report(
@@ -48,23 +50,26 @@ extension InvariantChecker {
       actual: "a log that \(state.log.describeEntry(at: last.index))")
   }
 
-  /// Checks a granted vote against the exact state that the server had before the call.
-  mutating func checkCall(_ call: HostCall, on id: ServerID, before: ServerState) {
+  /// Checks a granted vote against the server's state immediately before the call.
+  mutating func checkCall(_ call: HostCall, server id: ServerID, stateBefore: ServerState) {
     guard case .deliver(let message, from: _, let reply) = call,
       let request = message.base as? RequestVote,
       let reply = reply.base as? RequestVote.Reply, reply.voteGranted
     else { return }
     let candidate = request.candidateID
     let reason: String
-    if request.term < before.currentTerm {
-      reason = "it was already in term \(before.currentTerm)"
-    } else if request.term == before.currentTerm, let other = before.votedFor, other != candidate {
+    if request.term < stateBefore.currentTerm {
+      reason = "it was already in term \(stateBefore.currentTerm)"
+    } else if request.term == stateBefore.currentTerm, let other = stateBefore.votedFor,
+      other != candidate
+    {
       reason = "it had already voted for \(name(other, relativeTo: id))"
     } else if withTerm(request.term, { $0.votes[id.number - 1] }) == candidate {
-      // A repeated vote. The logs were compared the first time, and may have grown since.
+      // The server already voted for this candidate. Don't compare the logs again, because they
+      // might have grown since.
       return
     } else if (request.lastLogTerm, request.lastLogIndex)
-      < (before.log.lastTerm, before.log.lastIndex)
+      < (stateBefore.log.lastTerm, stateBefore.log.lastIndex)
     {
       reason = "\(candidate)'s log was less up to date than its own"
     } else {
@@ -75,21 +80,22 @@ extension InvariantChecker {
       [id, candidate], expected: "voteGranted false", actual: "voteGranted true")
   }
 
-  /// Checks an outgoing vote: either a granted reply, or a candidate's own RequestVote.
+  /// Checks an outgoing vote: either a reply that grants a vote, or a candidate's own RequestVote.
   mutating func checkVote(
-    _ candidate: ServerID, in term: Term, by id: ServerID, disk: PersistentState
+    for candidate: ServerID, term: Term, voter id: ServerID, disk: PersistentState
   ) {
-    let earlier = withTerm(term) { record in
-      let earlier = record.votes[id.number - 1]
-      record.votes[id.number - 1] = earlier ?? candidate
-      return earlier
+    let earlierVote = withTerm(term) { record in
+      let earlierVote = record.votes[id.number - 1]
+      record.votes[id.number - 1] = earlierVote ?? candidate
+      return earlierVote
     }
-    if let earlier, earlier != candidate {
+    if let earlierVote, earlierVote != candidate {
       report(
         .oneVotePerTerm,
-        "\(id) voted twice in term \(term): first for \(name(earlier, relativeTo: id)), "
-          + "then for \(name(candidate, relativeTo: id)).", [id, earlier, candidate],
-        expected: "one vote, for \(earlier)", actual: "votes for \(earlier) and \(candidate)")
+        "\(id) voted twice in term \(term): first for \(name(earlierVote, relativeTo: id)), "
+          + "then for \(name(candidate, relativeTo: id)).", [id, earlierVote, candidate],
+        expected: "one vote, for \(earlierVote)",
+        actual: "votes for \(earlierVote) and \(candidate)")
     }
     if disk.currentTerm == term, disk.votedFor != candidate {
       report(

@@ -5,33 +5,33 @@ internal import Tracing
 extension InvariantChecker {
   /// Checks that a log's terms never decrease, and that it satisfies Log Matching.
   ///
-  /// - Parameter mayBeAhead: Whether entries may have a higher term than the server does. That
-  ///   happens after a power failure between persisting the entries and persisting their term.
+  /// - Parameter mayBeAhead: Whether to allow entry terms above the server's `currentTerm`. That
+  ///   happens if the power fails after the entries are persisted but before the term is.
   @discardableResult
   mutating func checkLog(
-    _ id: ServerID, to state: ServerState, mayBeAhead: Bool = false
+    _ id: ServerID, state: ServerState, mayBeAhead: Bool = false
   ) -> Log.Change {
     let log = state.log
-    if log.baseIndex != logs.log(of: id).baseIndex { checkCompaction(id, to: log) }
+    if log.baseIndex != logs.log(of: id).baseIndex { checkCompaction(id, log: log) }
     var mismatches: [(LogIndex, LogEntry, LogHistory.Mismatch)] = []
     let change = logs.update(id, to: log) { mismatches.append(($0, $1, $2)) }
     for (index, entry, mismatch) in mismatches { reportMismatch(id, index, entry, mismatch) }
-    var last = change.appended.isEmpty ? 0 : log.term(at: change.kept) ?? 0
+    var lastTerm = change.appended.isEmpty ? 0 : log.term(at: change.kept) ?? 0
     for (offset, entry) in change.appended.enumerated() {
       let index = change.kept.number + offset + 1
-      if entry.term < last {
+      if entry.term < lastTerm {
         report(
           .logMatching, "The terms in \(id)'s log decrease at index \(index).", [id],
-          expected: "term \(last) or higher", actual: "term \(entry.term)")
+          expected: "term \(lastTerm) or higher", actual: "term \(entry.term)")
       }
-      last = entry.term
+      lastTerm = entry.term
     }
-    if last > state.currentTerm, !mayBeAhead {
+    if lastTerm > state.currentTerm, !mayBeAhead {
       report(
         .logMatching,
-        "\(id) has an entry from term \(last), but it's only in term \(state.currentTerm).",
+        "\(id) has an entry from term \(lastTerm), but it's only in term \(state.currentTerm).",
         [id], expected: "last entry's term at most \(state.currentTerm)",
-        actual: "last entry's term \(last)")
+        actual: "last entry's term \(lastTerm)")
     }
     return change
   }
@@ -60,20 +60,21 @@ extension InvariantChecker {
 
   /// Checks a state change of a server that is, or just was, the leader.
   mutating func checkLeadership(
-    _ id: ServerID, from before: ServerState, to after: ServerState, kept: LogIndex
+    _ id: ServerID, from before: ServerState, to after: ServerState, lastKeptIndex: LogIndex
   ) {
     let isLeader = after.role == .leader
     let staysLeader = before.role == .leader && isLeader && before.currentTerm == after.currentTerm
-    let isTruncated = kept < before.log.lastIndex
+    let isTruncated = lastKeptIndex < before.log.lastIndex
     if staysLeader, isTruncated {
       report(
         .leaderAppendOnly,
-        "\(id) changed its own log after index \(kept) as leader of term \(after.currentTerm).",
+        "\(id) changed its own log after index \(lastKeptIndex) "
+          + "as leader of term \(after.currentTerm).",
         [id], expected: "entries up to index \(before.log.lastIndex) unchanged",
-        actual: "index \(kept.next) removed or replaced")
+        actual: "index \(lastKeptIndex.next) removed or replaced")
     }
     if before.role == .leader, !staysLeader {
-      // It may have appended entries before stepping down, or had its log truncated afterward.
+      // The server might have appended entries before stepping down, or truncated its log since.
       withTerm(before.currentTerm) { record in
         if record.leader == id { record.leaderLog = isTruncated ? before.log : after.log }
       }
@@ -87,9 +88,9 @@ extension InvariantChecker {
     checkMatchIndex(id, after)
   }
 
-  /// Checks that each `matchIndex` was either acknowledged in this term or happens to be true.
+  /// Checks that each `matchIndex` was acknowledged in this term or agrees with the peer's log.
   private mutating func checkMatchIndex(_ id: ServerID, _ state: ServerState) {
-    let acknowledged = withTerm(state.currentTerm) { $0.acknowledged }
+    let acknowledged = withTerm(state.currentTerm) { $0.acknowledgedIndices }
     for offset in acknowledged.indices {
       let peer = ServerID(offset + 1)
       guard peer != id, let match = state.report.matchIndex[peer], match > acknowledged[offset]

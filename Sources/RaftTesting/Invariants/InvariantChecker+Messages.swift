@@ -26,21 +26,23 @@ extension InvariantChecker {
     case (let request as RequestVote, _):
       checkSender(of: request, "candidateID", id)
       if !maySendBeforeSaving || disk.currentTerm == term && disk.votedFor == id {
-        checkVote(request.candidateID, in: request.term, by: id, disk: disk)
+        checkVote(for: request.candidateID, term: request.term, voter: id, disk: disk)
       }
     case (let reply as RequestVote.Reply, let request as RequestVote):
-      if reply.voteGranted { checkVote(request.candidateID, in: request.term, by: id, disk: disk) }
+      if reply.voteGranted {
+        checkVote(for: request.candidateID, term: request.term, voter: id, disk: disk)
+      }
     case (let request as AppendEntries, _): checkAppendEntries(request, id, sender, disk: disk)
     case (let reply as AppendEntries.Reply, let request as AppendEntries):
       if reply.success, reply.term == request.term {
         let term = request.entries.last?.term ?? request.prevLogTerm
-        checkAcknowledgment(request.lastIndex, term: term, id, to: request, disk: disk)
+        checkAcknowledgment(request.lastIndex, term: term, sender: id, request: request, disk: disk)
       }
     case (let request as InstallSnapshot, _): checkInstallSnapshot(request, id)
     case (let reply as InstallSnapshot.Reply, let request as InstallSnapshot):
       guard reply.term == request.term else { break }
       let (index, term) = (request.snapshot.lastIncludedIndex, request.snapshot.lastIncludedTerm)
-      checkAcknowledgment(index, term: term, id, to: request, disk: disk)
+      checkAcknowledgment(index, term: term, sender: id, request: request, disk: disk)
     default: break
     }
   }
@@ -54,7 +56,7 @@ extension InvariantChecker {
 
   /// Checks that entries or a snapshot come from a leader.
   ///
-  /// A server with a quorum of votes counts, even if it stepped down before its host saw it lead.
+  /// Any server that won a quorum of votes qualifies, even if it was never observed as leader.
   private mutating func checkSenderIsLeader(_ request: any RaftRequest, from id: ServerID) -> Bool {
     let (name, term) = (AnyMessage(request).kind, request.term)
     checkSender(of: request, "leaderID", id)
@@ -138,9 +140,9 @@ extension InvariantChecker {
     }
   }
 
-  /// Checks that an acknowledgment would still be true after a crash.
+  /// Checks that acknowledged entries are on disk, so that they survive a crash.
   private mutating func checkAcknowledgment(
-    _ match: LogIndex, term: Term, _ id: ServerID, to request: any RaftRequest,
+    _ match: LogIndex, term: Term, sender id: ServerID, request: any RaftRequest,
     disk: PersistentState
   ) {
     if !disk.log.hasEntry(match, term: term) {
@@ -151,11 +153,12 @@ extension InvariantChecker {
         actual: "a log on disk that \(disk.log.describeEntry(at: match))")
     }
     withTerm(request.term) { record in
-      record.acknowledged[id.number - 1] = max(record.acknowledged[id.number - 1], match)
+      record.acknowledgedIndices[id.number - 1] = max(
+        record.acknowledgedIndices[id.number - 1], match)
     }
   }
 
-  /// Checks that a duplicate changes nothing except `lastApplied`, which may lag behind commits.
+  /// Checks that a duplicate message changes nothing except `lastApplied`, which can advance late.
   mutating func checkDuplicateDelivery(
     _ envelope: Envelope, afterFirst: ServerState, afterSecond: ServerState
   ) {

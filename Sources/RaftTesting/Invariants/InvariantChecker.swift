@@ -2,9 +2,9 @@ internal import Raft
 
 /// Checks Raft's safety invariants as a run unfolds.
 ///
-/// The checks are incremental: each compares what one step changed against the recorded history.
-/// `checkChange` sees every state change, `recordSave` every write to disk, `checkOutgoing` every
-/// message, and `checkApplied` every applied entry.
+/// The checks are incremental: each check compares the latest change with earlier observations.
+/// Call `checkChange` for every state change, `recordSave` for every write to disk, `checkOutgoing`
+/// for every message, and `checkApplied` for every applied entry.
 struct InvariantChecker {
   struct Invariant {
     /// The number by which graders and tests refer to the invariant.
@@ -43,22 +43,22 @@ struct InvariantChecker {
     var leaderLog: Log?
     /// The vote that each server has sent in a message.
     var votes: [ServerID?]
-    /// For each server, the last entry from this term that it persisted while in this term.
-    var stored: [LogIndex]
-    /// For each server, the highest index that it has truthfully acknowledged.
-    var acknowledged: [LogIndex]
+    /// For each server, the index of the last entry from this term that it persisted in this term.
+    var storedIndices: [LogIndex]
+    /// For each server, the highest index that it has both persisted and acknowledged.
+    var acknowledgedIndices: [LogIndex]
 
     init(servers: Int) {
       votes = Array(repeating: nil, count: servers)
-      stored = Array(repeating: 0, count: servers)
-      acknowledged = stored
+      storedIndices = Array(repeating: 0, count: servers)
+      acknowledgedIndices = storedIndices
     }
   }
 
   private(set) var violations: [InvariantViolation] = []
   var time = Duration.zero
   private var terms: [Term: TermRecord] = [:]
-  /// The terms for which the leader's log is retained. Older terms no longer produce messages.
+  /// The terms whose `leaderLog` is kept. No more messages are sent in older terms.
   private var recentTerms: [Term] = []
   /// The highest term in which each server has sent a message.
   var highestSentTerms: [Term]
@@ -67,7 +67,7 @@ struct InvariantChecker {
   /// The log on disk of each server that manages its own persistence.
   var durableLogs: [ServerID: Log] = [:]
 
-  /// A buggy server violates the same invariant repeatedly, and the repeats add nothing.
+  /// Limits duplicate reports, since a buggy server violates the same invariant repeatedly.
   private static let maxRepeats = 5
 
   /// - Parameter initialMembers: The initial configuration, or nil for all servers.
@@ -91,7 +91,7 @@ struct InvariantChecker {
     body(&terms[term, default: TermRecord(servers: highestSentTerms.count)])
   }
 
-  /// Records that a term has a leader, and releases the oldest retained leader log.
+  /// Records that a term has a leader, and discards the oldest `leaderLog` if too many are kept.
   mutating func recordLeaderTerm(_ term: Term) {
     recentTerms.append(term)
     if recentTerms.count > 2 * highestSentTerms.count {
@@ -106,19 +106,19 @@ extension InvariantChecker {
   /// Checks the state that a server recovered when it started.
   ///
   /// - Parameter ownsDisk: Whether the server manages its own persistence. If so, it may send
-  ///   RequestVote or entries before they're durable, as long as it doesn't count itself yet.
+  ///   RequestVote or entries before saving, but can't count itself toward a quorum until it saves.
   mutating func checkStart(_ id: ServerID, _ state: ServerState, ownsDisk: Bool = false) {
     if ownsDisk { durableLogs[id] = state.log }
-    // A single server never shares its entries, so any that it hadn't persisted are simply gone.
+    // In a single-server cluster, entries that weren't persisted are lost, so forget them.
     if ownsDisk, highestSentTerms.count == 1 { logs = LogHistory(servers: 1, initialMembers: [id]) }
     let log = state.log
     // A snapshot that's present the first time a server starts was committed before the run.
     if log.baseIndex > 0, logs.log(of: id).lastIndex == 0 {
-      commits.recordCommit(log.baseIndex, in: log.baseTerm, from: log)
+      commits.recordCommit(log.baseIndex, term: log.baseTerm, log: log)
     }
     if let snapshot = state.persistent.snapshot { logs.restore(id, from: snapshot) }
     checkStartingTerm(id, state)
-    checkLog(id, to: state, mayBeAhead: ownsDisk)
+    checkLog(id, state: state, mayBeAhead: ownsDisk)
     recordStored(id, state.persistent)
   }
 
@@ -127,7 +127,7 @@ extension InvariantChecker {
     if let snapshot = after.persistent.snapshot, snapshot != before.persistent.snapshot {
       logs.restore(id, from: snapshot)
     }
-    let change = checkLog(id, to: after)
+    let change = checkLog(id, state: after)
     if after.currentTerm < before.currentTerm {
       report(
         .monotonicTerm,
@@ -136,7 +136,7 @@ extension InvariantChecker {
         actual: "currentTerm \(after.currentTerm)")
     }
     if before.role == .leader || after.role == .leader {
-      checkLeadership(id, from: before, to: after, kept: change.kept)
+      checkLeadership(id, from: before, to: after, lastKeptIndex: change.kept)
     }
     checkIndices(id, from: before, to: after)
   }
@@ -148,7 +148,7 @@ extension InvariantChecker {
   }
 
   /// Reports that a server couldn't recover from the data it had synced.
-  mutating func reportOpenFailure(_ id: ServerID, because error: any Error) {
+  mutating func reportOpenFailure(_ id: ServerID, error: any Error) {
     report(
       .recoverableDisk, "\(id) can't restart from the data it synced to disk.", [id],
       expected: "open() succeeds", actual: "open() throws: \(error)")

@@ -16,7 +16,7 @@ struct LogHistory {
     let number: Int
     let server: ServerID
     /// The previous entry's number and this entry's command. Nil if the entry has only been
-    /// observed as the last one in a snapshot.
+    /// observed as a snapshot's last entry.
     var entry: (previous: Int, command: Command)?
   }
 
@@ -31,40 +31,42 @@ struct LogHistory {
   /// A configuration and the index at which it takes effect.
   typealias Configuration = (from: LogIndex, servers: [ServerID])
 
-  /// A server's most recently observed log, which survives restarts.
+  /// A server's most recently observed log. This record is kept when the server restarts.
   private struct ObservedLog {
     var log = Log()
-    /// The prefix number of the log's base. `numbers` has one for each entry after it.
+    /// The prefix number of the log's base. `numbers` has the prefix numbers of later entries.
     var base = 0
     var numbers: [Int] = []
-    /// The configurations in this log.
-    var members: [Configuration]
+    var configurations: [Configuration]
   }
 
   private var knownEntries: [EntryID: KnownEntry] = [:]
-  private var count = 0
-  private var observed: [ObservedLog]
+  private var prefixCount = 0
+  private var observedLogs: [ObservedLog]
   private let initialMembers: [ServerID]
 
   init(servers: Int, initialMembers: [ServerID]) {
     self.initialMembers = initialMembers
-    observed = Array(repeating: ObservedLog(members: [(0, initialMembers)]), count: servers)
+    observedLogs = Array(
+      repeating: ObservedLog(configurations: [(0, initialMembers)]), count: servers)
   }
 
-  func log(of id: ServerID) -> Log { observed[id.number - 1].log }
+  func log(of id: ServerID) -> Log { observedLogs[id.number - 1].log }
 
-  /// Returns the configurations in a server's log, in order. The server uses the last one.
-  func configurations(of id: ServerID) -> [Configuration] { observed[id.number - 1].members }
+  /// Returns the configurations in a server's log, ending with the current configuration.
+  func configurations(of id: ServerID) -> [Configuration] {
+    observedLogs[id.number - 1].configurations
+  }
 
   func members(of id: ServerID) -> [ServerID] {
-    observed[id.number - 1].members.last?.servers ?? []
+    observedLogs[id.number - 1].configurations.last?.servers ?? []
   }
 
-  /// Replaces the configurations that a snapshot covers with the snapshot's own.
+  /// Replaces the configurations that a snapshot covers with the snapshot's configuration.
   mutating func restore(_ id: ServerID, from snapshot: Snapshot) {
     let last = snapshot.lastIncludedIndex
-    observed[id.number - 1].members.removeAll { $0.from <= last }
-    observed[id.number - 1].members.insert((last, snapshot.servers), at: 0)
+    observedLogs[id.number - 1].configurations.removeAll { $0.from <= last }
+    observedLogs[id.number - 1].configurations.insert((last, snapshot.servers), at: 0)
   }
 
   /// Records a server's current log, and returns what changed.
@@ -72,69 +74,73 @@ struct LogHistory {
     _ id: ServerID, to log: Log, onMismatch: (LogIndex, LogEntry, Mismatch) -> Void
   ) -> Log.Change {
     let offset = id.number - 1
-    let change = log.changes(since: observed[offset].log)
-    let numbered = min(change.kept, rebase(offset, to: log))
-    observed[offset].log = log
-    observed[offset].numbers.removeLast(
-      observed[offset].numbers.count - (numbered.number - log.baseIndex.number))
-    while let last = observed[offset].members.last, last.from > numbered {
-      observed[offset].members.removeLast()
+    let change = log.changes(since: observedLogs[offset].log)
+    let keptIndex = min(change.kept, rebase(offset, to: log))
+    observedLogs[offset].log = log
+    observedLogs[offset].numbers.removeLast(
+      observedLogs[offset].numbers.count - (keptIndex.number - log.baseIndex.number))
+    while let last = observedLogs[offset].configurations.last, last.from > keptIndex {
+      observedLogs[offset].configurations.removeLast()
     }
     // The server crashed before persisting its first snapshot, so it has its whole log again.
-    if observed[offset].members.isEmpty { observed[offset].members = [(0, initialMembers)] }
-    var index = numbered
-    for entry in numbered == change.kept ? change.appended : log.suffix(from: numbered.next) {
+    if observedLogs[offset].configurations.isEmpty {
+      observedLogs[offset].configurations = [(0, initialMembers)]
+    }
+    var index = keptIndex
+    for entry in keptIndex == change.kept ? change.appended : log.suffix(from: keptIndex.next) {
       index = index.next
-      let previous = observed[offset].numbers.last ?? observed[offset].base
-      let (number, mismatch) = register(entry, at: index, after: previous, by: id)
-      observed[offset].numbers.append(number)
-      if let servers = entry.command.servers { observed[offset].members.append((index, servers)) }
+      let previous = observedLogs[offset].numbers.last ?? observedLogs[offset].base
+      let (number, mismatch) = register(entry, at: index, previousPrefix: previous, server: id)
+      observedLogs[offset].numbers.append(number)
+      if let servers = entry.command.servers {
+        observedLogs[offset].configurations.append((index, servers))
+      }
       if let mismatch { onMismatch(index, entry, mismatch) }
     }
     return change
   }
 
-  /// Realigns a log's prefix numbers with its new base, and returns the last index that has one.
+  /// Realigns a log's prefix numbers with its new base, and returns the last numbered index.
   private mutating func rebase(_ offset: Int, to log: Log) -> LogIndex {
-    let old = observed[offset]
+    let old = observedLogs[offset]
     if log.baseIndex > 0 || old.log.baseIndex > 0 {
-      let base = number(ofBaseOf: log, by: ServerID(offset + 1))
-      let dropped = log.baseIndex.number - old.log.baseIndex.number
-      let isSame =
-        dropped == 0 && old.base == base
-        || old.numbers.indices.contains(dropped - 1) && old.numbers[dropped - 1] == base
-      observed[offset].base = base
-      if dropped != 0 || !isSame {
-        observed[offset].numbers = isSame ? Array(old.numbers.dropFirst(dropped)) : []
+      let base = basePrefixNumber(log: log, server: ServerID(offset + 1))
+      let shift = log.baseIndex.number - old.log.baseIndex.number
+      let hasSamePrefix =
+        shift == 0 && old.base == base
+        || old.numbers.indices.contains(shift - 1) && old.numbers[shift - 1] == base
+      observedLogs[offset].base = base
+      if shift != 0 || !hasSamePrefix {
+        observedLogs[offset].numbers = hasSamePrefix ? Array(old.numbers.dropFirst(shift)) : []
       }
     }
-    return LogIndex(log.baseIndex.number + observed[offset].numbers.count)
+    return LogIndex(log.baseIndex.number + observedLogs[offset].numbers.count)
   }
 
-  private mutating func number(ofBaseOf log: Log, by id: ServerID) -> Int {
+  private mutating func basePrefixNumber(log: Log, server id: ServerID) -> Int {
     guard log.baseIndex > 0 else { return 0 }
     let key = EntryID(index: log.baseIndex, term: log.baseTerm)
     if let base = knownEntries[key] { return base.number }
-    count += 1
-    knownEntries[key] = KnownEntry(number: count, server: id)
-    return count
+    prefixCount += 1
+    knownEntries[key] = KnownEntry(number: prefixCount, server: id)
+    return prefixCount
   }
 
-  /// Returns the entry's prefix number, which is new if the entry conflicts with an earlier one.
+  /// Returns the entry's prefix number. If it conflicts with a known entry, it gets a new number.
   private mutating func register(
-    _ entry: LogEntry, at index: LogIndex, after previous: Int, by id: ServerID
+    _ entry: LogEntry, at index: LogIndex, previousPrefix previous: Int, server id: ServerID
   ) -> (Int, Mismatch?) {
     let key = EntryID(index: index, term: entry.term)
     guard let other = knownEntries[key], let seen = other.entry else {
-      if knownEntries[key] == nil { count += 1 }
-      let number = knownEntries[key]?.number ?? count
+      if knownEntries[key] == nil { prefixCount += 1 }
+      let number = knownEntries[key]?.number ?? prefixCount
       knownEntries[key] = KnownEntry(number: number, server: id, entry: (previous, entry.command))
       return (number, nil)
     }
     if seen.command == entry.command, seen.previous == previous { return (other.number, nil) }
-    count += 1
-    if seen.command == entry.command { return (count, .differentPrefix(other.server)) }
-    return (count, .differentCommand(seen.command, other.server))
+    prefixCount += 1
+    if seen.command == entry.command { return (prefixCount, .differentPrefix(other.server)) }
+    return (prefixCount, .differentCommand(seen.command, other.server))
   }
 }
 

@@ -3,14 +3,14 @@ public import Grading
 public import Tracing
 
 extension Timeline {
-  /// Creates a timeline of client operations, optionally marking one as impossible.
+  /// Creates a timeline of client operations, optionally marking one operation as impossible.
   public init(_ operations: some Sequence<ClientOperation>, impossible: ClientOperation? = nil) {
     self.init(
       operations.map {
         Operation(
           client: "client \($0.client)",
           $0.summary + ($0 == impossible ? "   ← no order explains this" : ""),
-          called: $0.called, returned: $0.ending == .unknown ? nil : $0.returned)
+          callTime: $0.called, returnTime: $0.ending == .unknown ? nil : $0.returned)
       })
   }
 
@@ -19,7 +19,7 @@ extension Timeline {
 }
 
 extension LinearizabilityChecker.Violation {
-  /// The maximum number of operations to draw. It matches the count in the summary.
+  /// The maximum number of operations to draw. The summary mentions the same number.
   private static let maxOperationCount = 6
 
   public var expected: String { "a result that some sequential order of the operations explains" }
@@ -28,7 +28,7 @@ extension LinearizabilityChecker.Violation {
     operations.last.map { "client \($0.client): \($0.summary)" } ?? "no such order"
   }
 
-  /// The operations, with the impossible one marked.
+  /// A timeline that marks the impossible operation.
   public var timeline: Timeline {
     Timeline(operations.suffix(Self.maxOperationCount), impossible: operations.last)
   }

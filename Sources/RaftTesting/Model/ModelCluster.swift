@@ -3,16 +3,16 @@ package import Raft
 /// A cluster of model servers that produces the messages for handler checks.
 ///
 /// Because every message comes from these servers, the learner's server sees only situations that a
-/// real cluster can reach. Each term has at most one leader, elected by a quorum whose logs are no
-/// more up to date than its own. All of that leader's messages come from one log, and every
-/// acknowledged entry is really stored.
+/// real cluster can reach. Each term has at most one leader, whose log is at least as up to date as
+/// its voters' logs. All of that leader's messages come from one log, and every acknowledged entry
+/// is really stored.
 package struct ModelCluster: Hashable, Sendable {
   /// A term's leader, and the log that all of its messages come from.
   package struct LeaderTerm: Hashable, Sendable {
     package let leader: ServerID
     package var log: Log
-    /// The commit indexes that the leader has had in this term, including 0 for after a restart.
-    package var commitIndexes: [LogIndex]
+    /// Every value of the leader's `commitIndex` in this term, including 0 (as after a crash).
+    package var commitIndices: [LogIndex]
     /// How much of the log each server is known to have, including the leader.
     package var matchIndex: [ServerID: LogIndex] = [:]
   }
@@ -23,10 +23,10 @@ package struct ModelCluster: Hashable, Sendable {
   /// Every server, ordered by ID.
   private var members: [ModelServer]
   package private(set) var leaderTerms: [Term: LeaderTerm] = [:]
-  /// The request from every election that has started.
+  /// The RequestVote from each election so far.
   package private(set) var voteRequests: [RequestVote] = []
 
-  package init(size: Int, around serverID: ServerID = 1) {
+  package init(size: Int, serverUnderTest serverID: ServerID = 1) {
     let ids = (1...size).map { ServerID($0) }
     self.serverID = serverID
     peers = ids.filter { $0 != serverID }
@@ -51,25 +51,24 @@ package struct ModelCluster: Hashable, Sendable {
 // MARK: - Elections
 
 extension ModelCluster {
-  /// Starts the candidate's election in `term`, if it hasn't already. Returns nil if it's too late.
-  mutating func startElection(_ candidate: ServerID, in term: Term) -> RequestVote? {
-    let earlier = voteRequests.first { $0.term == term && $0.candidateID == candidate }
-    if let earlier { return earlier }
+  /// Starts an election in `term` if the candidate hasn't yet. Returns nil if `term` is too low.
+  mutating func startElection(_ candidate: ServerID, term: Term) -> RequestVote? {
+    let existingRequest = voteRequests.first { $0.term == term && $0.candidateID == candidate }
+    if let existingRequest { return existingRequest }
     guard self[candidate].term < term else { return nil }
-    let request = self[candidate].becomeCandidate(in: term)
+    let request = self[candidate].becomeCandidate(minTerm: term)
     voteRequests.append(request)
     return request
   }
 
   /// Tries to elect `candidate` with as few votes as possible, and returns whether it won.
   ///
-  /// The candidate keeps any votes that it already has, and asks `voters` for the rest, in order.
-  package mutating func elect(
-    _ candidate: ServerID, in term: Term, asking voters: [ServerID]
-  ) -> Bool {
+  /// The candidate keeps any votes that it already has, and asks `voters`, in order, for more.
+  package mutating func elect(_ candidate: ServerID, term: Term, voters: [ServerID]) -> Bool {
     if let leaderTerm = leaderTerms[term] { return leaderTerm.leader == candidate }
     var next = self
-    guard let request = next.startElection(candidate, in: term), next[candidate].term == term else {
+    guard let request = next.startElection(candidate, term: term), next[candidate].term == term
+    else {
       return false
     }
     var votes = Set(
@@ -80,7 +79,7 @@ extension ModelCluster {
     guard quorum.isReached(by: votes) else { return false }
     let (log, commitIndex) = (next[candidate].log, next[candidate].report.commitIndex)
     next.leaderTerms[term] = LeaderTerm(
-      leader: candidate, log: log, commitIndexes: commitIndex == 0 ? [0] : [0, commitIndex],
+      leader: candidate, log: log, commitIndices: commitIndex == 0 ? [0] : [0, commitIndex],
       matchIndex: [candidate: log.lastIndex])
     self = next
     return true
@@ -91,7 +90,7 @@ extension ModelCluster {
 
 extension ModelCluster {
   /// Has the leader of `term` append `count` commands. Returns false if it has stepped down.
-  package mutating func propose(_ count: Int, in term: Term) -> Bool {
+  package mutating func propose(count: Int, term: Term) -> Bool {
     guard count > 0 else { return true }
     guard var leaderTerm = leaderTerms[term], self[leaderTerm.leader].term == term else {
       return false
@@ -108,15 +107,14 @@ extension ModelCluster {
   }
 
   /// Replicates the leader's log through `index`. Returns false if `follower` has a higher term.
-  package mutating func replicate(_ term: Term, to follower: ServerID, upTo index: LogIndex) -> Bool
-  {
+  package mutating func replicate(term: Term, to follower: ServerID, upTo index: LogIndex) -> Bool {
     guard var leaderTerm = leaderTerms[term], follower != leaderTerm.leader,
       self[follower].term <= term
     else { return false }
     let entries = Array(leaderTerm.log.entries.prefix(index.number))
     let request = AppendEntries(
       term: term, leaderID: leaderTerm.leader, entries: entries,
-      leaderCommit: leaderTerm.commitIndexes.last ?? 0)
+      leaderCommit: leaderTerm.commitIndices.last ?? 0)
     _ = self[follower].receive(request)
     leaderTerm.matchIndex[follower] = max(leaderTerm.matchIndex[follower] ?? 0, request.lastIndex)
     leaderTerms[term] = leaderTerm
@@ -125,28 +123,28 @@ extension ModelCluster {
   }
 
   /// Records that the server under test acknowledged the leader's log up to `index`.
-  package mutating func acknowledge(_ term: Term, _ index: LogIndex) {
+  package mutating func acknowledge(term: Term, upTo index: LogIndex) {
     let matchIndex = leaderTerms[term]?.matchIndex[serverID] ?? 0
     leaderTerms[term]?.matchIndex[serverID] = max(matchIndex, index)
     commit(term)
   }
 
-  /// Replicates the leader's log until all of it is committed, if the other servers allow that.
-  package mutating func commitAll(_ term: Term) {
+  /// Replicates the leader's log until all of it is committed, if enough servers accept it.
+  package mutating func commitAll(term: Term) {
     guard let leaderTerm = leaderTerms[term], leaderTerm.log.lastTerm == term else { return }
     for follower in peers {
-      if leaderTerms[term]?.commitIndexes.last == leaderTerm.log.lastIndex { return }
-      _ = replicate(term, to: follower, upTo: leaderTerm.log.lastIndex)
+      if leaderTerms[term]?.commitIndices.last == leaderTerm.log.lastIndex { return }
+      _ = replicate(term: term, to: follower, upTo: leaderTerm.log.lastIndex)
     }
   }
 
-  /// Commits the highest index on a quorum, if that entry is from the leader's term (§5.4.2).
+  /// Commits the highest index that a quorum has, if that entry is from `term` (§5.4.2).
   private mutating func commit(_ term: Term) {
     guard let leaderTerm = leaderTerms[term] else { return }
     let replicated = quorum.quorumIndex(of: members.map { leaderTerm.matchIndex[$0.id] ?? 0 })
-    let committed = leaderTerm.commitIndexes.last ?? 0
+    let committed = leaderTerm.commitIndices.last ?? 0
     guard replicated > committed, leaderTerm.log.term(at: replicated) == term else { return }
-    leaderTerms[term]?.commitIndexes.append(replicated)
+    leaderTerms[term]?.commitIndices.append(replicated)
     self[leaderTerm.leader].report.commitIndex = replicated
   }
 }
@@ -158,11 +156,11 @@ extension ModelCluster {
 /// Servers are identified by position: 1 is the server under test, and the others follow in order.
 /// The same history therefore works for any member of the cluster.
 package enum PastTerm: Hashable, Codable, Sendable {
-  /// A leader won the term, accepted some commands, and replicated its log up to the given indexes.
+  /// A leader was elected, appended `commands` entries, and replicated up to the given indices.
   case led(Term, of: Int, commands: Int, reaching: [Int: LogIndex])
   /// The server under test voted for the candidate, possibly itself. The outcome is unknown.
   case vote(Term, for: Int)
-  /// The server under test saw the term without voting.
+  /// The server under test advanced to the term but didn't vote in it.
   case seen(Term)
 }
 
@@ -172,7 +170,7 @@ package struct InitialState: Hashable, Codable, Sendable {
   package var pastTerms: [PastTerm] = []
   /// The server under test.
   var serverID: ServerID = 1
-  /// The figure in the paper that this state comes from, if any.
+  /// The name of the Raft paper figure that this state is based on, if any.
   package var name: String?
 
   package init(
@@ -182,13 +180,15 @@ package struct InitialState: Hashable, Codable, Sendable {
     (self.serverID, self.name) = (serverID, name)
   }
 
-  private var replayed: ModelCluster? {
-    ModelCluster(size: servers, around: serverID, pastTerms: pastTerms)
+  private var replayedCluster: ModelCluster? {
+    ModelCluster(size: servers, serverUnderTest: serverID, pastTerms: pastTerms)
   }
-  var cluster: ModelCluster { replayed ?? ModelCluster(size: servers, around: serverID) }
+  var cluster: ModelCluster {
+    replayedCluster ?? ModelCluster(size: servers, serverUnderTest: serverID)
+  }
 
   /// Whether a real cluster could have this history.
-  package var isReachable: Bool { replayed != nil }
+  package var isReachable: Bool { replayedCluster != nil }
 
   var shortDescription: String {
     if servers == 1 { return "1 server" }
@@ -199,8 +199,8 @@ package struct InitialState: Hashable, Codable, Sendable {
 
 extension ModelCluster {
   /// Creates a cluster with the given history, or returns nil if the history is impossible.
-  package init?(size: Int, around serverID: ServerID = 1, pastTerms: [PastTerm]) {
-    self.init(size: size, around: serverID)
+  package init?(size: Int, serverUnderTest serverID: ServerID = 1, pastTerms: [PastTerm]) {
+    self.init(size: size, serverUnderTest: serverID)
     for term in pastTerms {
       guard replay(term) else { return nil }
     }
@@ -216,19 +216,19 @@ extension ModelCluster {
       return true
     case .vote(let term, let number):
       let candidate = server(at: number)
-      guard let request = startElection(candidate, in: term) else { return false }
+      guard let request = startElection(candidate, term: term) else { return false }
       return candidate == serverID || self[serverID].receive(request).voteGranted
     case .led(let term, let number, let commands, let matchIndices):
-      // Ask the servers that the leader reached first, and the server under test only if necessary.
+      // Ask the servers in `matchIndices` first, then the rest, ending with the server under test.
       let positions = Array(1...peers.count + 1)
       let voters =
         positions.filter { matchIndices[$0] != nil }
         + positions.filter { matchIndices[$0] == nil }.reversed()
-      guard elect(server(at: number), in: term, asking: voters.map(server)),
-        propose(commands, in: term)
+      guard elect(server(at: number), term: term, voters: voters.map(server)),
+        propose(count: commands, term: term)
       else { return false }
       for (follower, index) in matchIndices.sorted(by: { $0.key < $1.key }) {
-        guard replicate(term, to: server(at: follower), upTo: index) else { return false }
+        guard replicate(term: term, to: server(at: follower), upTo: index) else { return false }
       }
       return true
     }

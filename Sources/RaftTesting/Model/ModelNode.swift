@@ -3,8 +3,8 @@ public import Raft
 
 /// A correct server that can run in a simulated cluster.
 ///
-/// It serves as the learner's peers, and in tests of hosts and simulators. The solutions would work
-/// too, but they change along with the chapters.
+/// Graders use it as the learner's peers, and tests use it to exercise hosts and simulators. The
+/// solutions would work too, but they change along with the chapters.
 public typealias ModelNode = VariantNode<StandardModel>
 
 /// Connects a `ModelServer` and a variant to a host's network, timers and clients.
@@ -12,7 +12,7 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
   private var variant = Variant()
   private var model: ModelServer
   private let setup: ServerSetup
-  private let committed: AsyncStream<Commit>.Continuation
+  private let commitContinuation: AsyncStream<Commit>.Continuation
   public nonisolated let commits: AsyncStream<Commit>
   public private(set) var store = Variant.Store()
   private var clients: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
@@ -20,12 +20,12 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
   public init(_ setup: ServerSetup) {
     self.setup = setup
     model = variant.start(setup)
-    (commits, committed) = AsyncStream.makeStream()
-    if let snapshot = setup.saved.snapshot { store = Self.restored(from: snapshot) }
+    (commits, commitContinuation) = AsyncStream.makeStream()
+    if let snapshot = setup.saved.snapshot { store = Self.restoredStore(from: snapshot) }
   }
 
-  /// Restores a store from a snapshot, which always comes from the same type of store.
-  private static func restored(from snapshot: Snapshot) -> Variant.Store {
+  /// Restores the state machine. Assumes that the same `Store` type created the snapshot.
+  private static func restoredStore(from snapshot: Snapshot) -> Variant.Store {
     let machine = Variant.Store.self as? any SnapshotMachine.Type
     return (try? machine?.init(contents: snapshot.contents)) as? Variant.Store ?? Variant.Store()
   }
@@ -38,10 +38,10 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
     let before = model.report
     model.clearTimerEffects()
     let result = handler(&variant, &model)
-    variant.afterHandler(on: &model, since: before)
+    variant.afterHandler(on: &model, stateBefore: before)
     update(setup.electionTimer, model.electionTimer)
     update(setup.heartbeatTimer, model.heartbeatTimer)
-    // Do this before applying, because a new leader's entry may have replaced a client's.
+    // Answer clients before applying entries: a new leader might have overwritten their commands.
     if before.role == .leader, report.role != .leader {
       let waiting = clients.sorted { $0.key < $1.key }
       clients = [:]
@@ -64,16 +64,18 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
     if let snapshot = model.report.persistent.snapshot,
       snapshot.lastIncludedIndex > before.lastApplied
     {
-      store = Self.restored(from: snapshot)
+      store = Self.restoredStore(from: snapshot)
     }
     let applied = model.commits(after: before.lastApplied, upTo: report.lastApplied)
-    for commit in variant.publish(applied, of: model, since: before) {
-      committed.yield(commit)
+    for commit in variant.publish(applied, on: model, stateBefore: before) {
+      commitContinuation.yield(commit)
       let result = store.apply(commit.command)
       clients.removeValue(forKey: commit.index)?.resume(returning: .applied(result))
     }
-    if !applied.isEmpty, variant.takesSnapshot(model), let store = store as? any SnapshotMachine {
-      model.takeSnapshot(of: store.contents)
+    if !applied.isEmpty, variant.shouldTakeSnapshot(model),
+      let store = store as? any SnapshotMachine
+    {
+      model.takeSnapshot(contents: store.contents)
     }
   }
 
@@ -110,7 +112,7 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
   public func propose(_ command: Command) -> Proposal {
     runHandler { $0.propose(command, on: &$1) }
   }
-  public func entries(for peer: ServerID) -> AppendEntries { variant.entries(for: peer, of: model) }
+  public func entries(for peer: ServerID) -> AppendEntries { variant.entries(for: peer, on: model) }
   public func advanceCommitIndex() { runHandler { $1.advanceCommitIndex() } }
 
   // MARK: Outgoing RPCs

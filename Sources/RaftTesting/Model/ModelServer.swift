@@ -3,15 +3,15 @@ public import Raft
 
 /// A value-type implementation of Figure 2 of the Raft paper.
 ///
-/// Because it can be copied, compared and put into any state, graders use it to generate test cases
-/// and to play the learner's peers. Results are never graded by comparison with it.
+/// A model server can be copied, compared and put into any state, so graders use it to generate
+/// test cases and to simulate peers. The learner's results are never graded by comparison with it.
 public struct ModelServer: Hashable, Sendable {
   public let id: ServerID
   public var peers: [ServerID]
-  /// Whether the server is in the configuration. It may be waiting to join, or have been removed.
+  /// Whether the server is in the configuration. False before it joins and after it's removed.
   public var isMember = true
   public var report: ServerReport
-  /// What handlers have done to each timer since `clearTimerEffects()`.
+  /// The last call that a handler made on each timer since `clearTimerEffects()`.
   public var electionTimer: RecordedTimer.Effect?
   public var heartbeatTimer: RecordedTimer.Effect?
 
@@ -67,7 +67,7 @@ extension ModelServer {
   }
 
   /// Starts an election in the next term, or in `minTerm` if that's higher.
-  public mutating func becomeCandidate(in minTerm: Term? = nil) -> RequestVote {
+  public mutating func becomeCandidate(minTerm: Term? = nil) -> RequestVote {
     report.persistent.currentTerm = max(term.next, minTerm ?? 0)
     report.persistent.votedFor = id
     report.role = .candidate
@@ -134,7 +134,7 @@ extension ModelServer {
     guard follow(request) else { return AppendEntries.Reply(term: term, success: false) }
     guard log.hasEntry(request.prevLogIndex, term: request.prevLogTerm) else {
       return AppendEntries.Reply(
-        term: term, success: false, conflict: log.conflict(at: request.prevLogIndex))
+        term: term, success: false, conflict: log.conflictHint(at: request.prevLogIndex))
     }
     log.merge(request.entries, after: request.prevLogIndex)
     commit(min(request.leaderCommit, request.lastIndex))
@@ -161,7 +161,7 @@ extension ModelServer {
     return InstallSnapshot(term: term, leaderID: id, snapshot: snapshot)
   }
 
-  /// Installs the leader's snapshot, keeping any entries that follow it in this log (§7).
+  /// Installs the leader's snapshot, keeping any local entries that follow the snapshot (§7).
   public mutating func receive(_ request: InstallSnapshot) -> InstallSnapshot.Reply {
     guard follow(request) else { return InstallSnapshot.Reply(term: term) }
     let snapshot = request.snapshot
@@ -184,7 +184,7 @@ extension ModelServer {
   }
 
   /// Compacts the applied entries into a snapshot.
-  public mutating func takeSnapshot(of contents: [UInt8]) {
+  public mutating func takeSnapshot(contents: [UInt8]) {
     let index = report.lastApplied
     guard index > log.baseIndex, let term = log.term(at: index) else { return }
     report.persistent.snapshot = Snapshot(
@@ -201,14 +201,14 @@ extension ModelServer {
     advanceCommitIndex()
   }
 
-  /// Commits the highest index on a quorum, if that entry is from the current term (§5.3, §5.4.2).
+  /// Commits the highest index that a quorum has, if it's from the current term (§5.3, §5.4.2).
   public mutating func advanceCommitIndex() {
     guard report.role == .leader else { return }
     let replicated = highestIndex(replicatedOn: quorum.size)
     if log.term(at: replicated) == term { commit(replicated) }
   }
 
-  /// Returns the highest index known to be on `count` servers, including the leader.
+  /// Returns the highest index known to be stored on `count` servers, including the leader.
   public func highestIndex(replicatedOn count: Int) -> LogIndex {
     let lastIndices = peers.map { report.matchIndex[$0] ?? 0 } + (isMember ? [log.lastIndex] : [])
     return lastIndices.sorted(by: >)[count - 1]
@@ -234,7 +234,7 @@ extension Quorum {
 }
 
 extension AppendEntries {
-  /// The index of the request's last entry, or `prevLogIndex` if it has none.
+  /// The index of the request's last entry, or `prevLogIndex` if it has no entries.
   public var lastIndex: LogIndex { LogIndex(prevLogIndex.number + entries.count) }
 }
 
@@ -251,7 +251,7 @@ extension Log {
   }
 
   /// Returns the conflict hint for a mismatch at `index` (end of §5.3).
-  fileprivate func conflict(at index: LogIndex) -> AppendEntries.Conflict {
+  fileprivate func conflictHint(at index: LogIndex) -> AppendEntries.Conflict {
     guard let term = term(at: index) else {
       return AppendEntries.Conflict(term: nil, firstIndex: lastIndex.next)
     }

@@ -12,12 +12,12 @@ extension ClusterGrader {
   /// Scenarios, each with the cluster sizes to run it on.
   package typealias ScenarioMatrix = [(Scenario, servers: ClosedRange<Int>)]
 
-  /// Returns a check that runs each scenario at each size. A run may violate a different rule.
+  /// Returns a check that runs each scenario at each size. It can fail rules other than `rule`.
   package static func check(
     _ rule: Rule, _ scenarios: [Scenario], servers: ClosedRange<Int>, seeds: UInt64
   ) -> Check {
     let names = scenarios.map(\.rawValue).joined(separator: ", ")
-    return Check(rule, calling: "The cluster (faults: \(names))") {
+    return Check(rule, call: "The cluster (faults: \(names))") {
       for scenario in scenarios {
         for count in servers {
           for seed in 1...seeds { try gradeRun(scenario, servers: count, seed: seed) }
@@ -27,21 +27,21 @@ extension ClusterGrader {
     }
   }
 
-  /// Returns a check that cuts the power at each disk operation of each server in turn.
+  /// Returns a check that injects a power failure at every disk operation on every server.
   ///
-  /// The seed selects the server and the operation. The sweep ends when no run gets that far.
+  /// The seed selects the server and the operation. The sweep ends after the last operation.
   ///
   /// - Parameter maxOperations: The number of operations to cover on each server.
   package static func powerFailureSweep(
     _ rule: Rule, _ scenario: Scenario, servers: [Int], maxOperations: UInt64 = 150
   ) -> Check {
-    Check(rule, calling: "The cluster (faults: \(scenario.rawValue))") {
+    Check(rule, call: "The cluster (faults: \(scenario.rawValue))") {
       var failureCount = 0
       for count in servers {
-        var misses = 0
-        for seed in 0..<maxOperations * UInt64(count) where misses < count {
+        var runsWithoutFailure = 0
+        for seed in 0..<maxOperations * UInt64(count) where runsWithoutFailure < count {
           let outcome = try gradeRun(scenario, servers: count, seed: seed)
-          misses = outcome.powerFailureCount == 0 ? misses + 1 : 0
+          runsWithoutFailure = outcome.powerFailureCount == 0 ? runsWithoutFailure + 1 : 0
           failureCount += outcome.powerFailureCount
         }
       }
@@ -49,9 +49,9 @@ extension ClusterGrader {
     }
   }
 
-  /// Returns a check that runs the learner's server in each position of a cluster of model servers.
+  /// Returns a check that runs the learner's server under each ID, with model servers as peers.
   package static func mixedCluster(_ matrix: ScenarioMatrix) -> Check {
-    Check(Scenario.properties.safety, calling: "Your server in a cluster of reference servers") {
+    Check(Scenario.properties.safety, call: "Your server in a cluster of reference servers") {
       for (scenario, servers) in matrix {
         for count in servers {
           for position in 0..<count {
@@ -66,13 +66,13 @@ extension ClusterGrader {
     }
   }
 
-  /// Returns the additional runs that a learner requested, which cycle through the scenarios and
-  /// sizes with a new seed each time.
-  package static func extraRuns(_ runs: Int, of matrix: ScenarioMatrix) -> [Check] {
+  /// Returns a check for the additional runs that a learner requested. The runs cycle through the
+  /// scenarios and cluster sizes, with a new seed each time.
+  package static func extraRuns(_ runs: Int, matrix: ScenarioMatrix) -> [Check] {
     guard runs > 0 else { return [] }
     let setups = matrix.flatMap { scenario, servers in servers.map { (scenario, $0) } }
     return [
-      Check(Scenario.properties.safety, calling: "The cluster (\(runs) runs)") {
+      Check(Scenario.properties.safety, call: "The cluster (\(runs) runs)") {
         for run in 1...runs {
           let (scenario, count) = setups[run % setups.count]
           try gradeRun(scenario, servers: count, seed: UInt64(run))
@@ -94,13 +94,14 @@ extension ClusterGrader {
   package static func simulate(_ options: RunOptions) throws -> RunOutput? {
     let servers = options.number(.servers, default: 3)
     guard let scenario = Scenario(rawValue: options[.faults] ?? "none"),
-      scenario.sizes.contains(servers)
+      scenario.clusterSizes.contains(servers)
     else { return nil }
     let run = ScenarioRun(
       scenario, members: Array(repeating: Server.self, count: servers),
-      seed: options.number(.seed, default: 1), keeping: options[.keep].flatMap(FaultSelection.init),
-      dropping: options[.lose].flatMap(DroppedMessages.init),
-      manualFaults: options[.byHand].flatMap { ManualFaults($0, servers: servers) })
+      seed: options.number(.seed, default: 1),
+      selection: options[.keep].flatMap(FaultSelection.init),
+      dropped: options[.lose].flatMap(DroppedMessages.init),
+      manualFaults: options[.byHand].flatMap { ManualFaults($0, serverCount: servers) })
     let result = try run.execute(tracing: true)
     return .cluster(
       run.narration(of: result, asDiagram: options[.format] == "diagram", width: options.width),

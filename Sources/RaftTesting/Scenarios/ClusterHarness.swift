@@ -28,15 +28,17 @@ package struct ClusterHarness: Sendable {
   package var servers: [ServerID] { cluster.servers }
   package var runningServers: [ServerID] { servers.filter { cluster.state(of: $0) != nil } }
 
-  package func others(than ids: ServerID...) -> [ServerID] { servers.filter { !ids.contains($0) } }
+  package func otherServers(excluding ids: ServerID...) -> [ServerID] {
+    servers.filter { !ids.contains($0) }
+  }
 
-  /// The time allowed for an election: five times what the reference solution needs without faults.
+  /// The time allowed for an election: five times what the solution needs without faults.
   var electionTimeLimit: Duration { cluster.options.maxElectionTimeout * 10 }
 
   /// Returns the time allowed for every server to apply some commands.
   ///
-  /// That's three heartbeats and four network delays, plus a heartbeat for each additional command,
-  /// because a leader may send one entry at a time.
+  /// The limit is three heartbeat intervals and four network delays. Each additional command adds
+  /// an interval, because a leader may send one entry at a time.
   package func applyTimeLimit(commands: Int = 1) -> Duration {
     let options = cluster.options
     return options.heartbeatInterval * (2 + commands)
@@ -45,8 +47,8 @@ package struct ClusterHarness: Sendable {
 
   /// Returns the time allowed for a server to catch up.
   ///
-  /// A leader may back up one entry per heartbeat and then send one entry per heartbeat. It may
-  /// also wait for an earlier, lost RPC to time out.
+  /// In the worst case, a leader waits for a lost RPC to time out, decrements `nextIndex` once per
+  /// heartbeat, and then sends one entry per heartbeat.
   package func catchUpTimeLimit(entries: Int) -> Duration {
     let options = cluster.options
     return applyTimeLimit() + options.rpcTimeout + options.heartbeatInterval * 5 / 4 * (2 * entries)
@@ -54,7 +56,7 @@ package struct ClusterHarness: Sendable {
 
   /// The length of the longest log, which bounds how far behind any server can be.
   var maxLogLength: Int {
-    servers.map { cluster.disk(of: $0)?.log.lastIndex.number ?? 0 }.max() ?? 0
+    servers.map { cluster.durableState(of: $0)?.log.lastIndex.number ?? 0 }.max() ?? 0
   }
 
   /// One fact per server, showing its role, term and log position.
@@ -75,7 +77,7 @@ package struct ClusterHarness: Sendable {
 extension ClusterHarness {
   /// Waits for a leader that every reachable server recognizes.
   ///
-  /// - Parameter when: A phrase that follows a duration in the failure, such as "after the crash".
+  /// - Parameter when: Text for the failure message, such as "after the crash".
   @discardableResult
   package func waitForLeader(
     _ when: String, excluding oldLeader: ServerID? = nil, rule: Rule? = nil
@@ -98,14 +100,14 @@ extension ClusterHarness {
 
   /// Separates a leader from all but one server, and expects a new leader despite the partition.
   ///
-  /// The server that still hears the old leader is part of a connected quorum, and the remaining
-  /// servers can reach only that one. This needs at least four servers: with three, a leader and
-  /// one follower are a quorum.
+  /// One server, the bridge, can still reach the old leader and is part of a connected quorum.
+  /// Servers outside that quorum can reach only the bridge. This needs at least four servers,
+  /// because with three, the old leader and the bridge would be a quorum.
   ///
-  /// - Parameter isStar: Whether all the other servers can reach only that one server.
+  /// - Parameter isStar: Whether every other server can reach only the bridge.
   package func partitionPartially(_ oldLeader: ServerID, isStar: Bool = false) async throws {
     var rng = SeededGenerator(seed: seed)
-    let others = others(than: oldLeader).shuffled(using: &rng)
+    let others = otherServers(excluding: oldLeader).shuffled(using: &rng)
     let (bridge, term) = (others[0], cluster.liveness.highestTerm)
     let size = isStar ? 1 : cluster.quorum.size
     let rest = others[size...].map { [bridge, $0] }
@@ -126,8 +128,8 @@ extension ClusterHarness {
 
 extension ClusterHarness {
   /// Proposes a command, and expects the leader to accept it.
-  package func propose(_ command: Command, at leader: ServerID) async throws -> AcceptedCommand {
-    let proposal = await cluster.propose(command, at: leader)
+  package func propose(_ command: Command, to leader: ServerID) async throws -> AcceptedCommand {
+    let proposal = await cluster.propose(command, to: leader)
     guard case .accepted(let index, let term)? = proposal else {
       throw properties.agreement.violation(
         "\(leader) is the leader, but it didn't accept \(command.quoted).", serverFacts,
@@ -136,21 +138,21 @@ extension ClusterHarness {
     return AcceptedCommand(command: command, leader: leader, index: index, term: term)
   }
 
-  package func propose(_ commands: [Command], at leader: ServerID) async throws -> [AcceptedCommand]
+  package func propose(_ commands: [Command], to leader: ServerID) async throws -> [AcceptedCommand]
   {
     var accepted: [AcceptedCommand] = []
-    for command in commands { accepted.append(try await propose(command, at: leader)) }
+    for command in commands { accepted.append(try await propose(command, to: leader)) }
     return accepted
   }
 
-  /// Proposes commands and waits until `servers`, or all running servers, have applied them.
+  /// Proposes commands and waits until `servers` (by default, all running servers) apply them.
   package func replicate(_ commands: Command..., on servers: [ServerID]? = nil) async throws {
     try await replicate(commands, on: servers)
   }
 
   package func replicate(_ commands: [Command], on servers: [ServerID]? = nil) async throws {
     let leader = try await waitForLeader("later")
-    let accepted = try await propose(commands, at: leader)
+    let accepted = try await propose(commands, to: leader)
     try await waitUntilApplied(accepted, on: servers ?? runningServers)
   }
 
@@ -177,8 +179,8 @@ extension ClusterHarness {
     }
   }
 
-  /// Returns how far the shortest log lags behind. A leader that can commit without that server may
-  /// pull one entry further ahead with each command.
+  /// Returns how many entries the shortest log trails the longest by. The gap can grow with each
+  /// command, because the leader needs only a quorum to commit.
   private func maxLag(on servers: [ServerID]) -> Int {
     let last = servers.compactMap { cluster.state(of: $0)?.log.lastIndex.number }
     return maxLogLength - (last.min() ?? maxLogLength)
@@ -190,7 +192,7 @@ extension ClusterHarness {
   {
     let leader = try await waitForLeader("later", excluding: oldLeader)
     let put = KeyValue.Operation.put(key: "x", value: value)
-    let result = await cluster.submit(put.command, at: leader, timeout: .milliseconds(1_200))
+    let result = await cluster.submit(put.command, to: leader, timeout: .milliseconds(1_200))
     if result == .answered(.applied(.done)) { return leader }
     throw properties.agreement.violation(
       "\(leader) is the leader, but it didn't execute “put x \(value)”.",
@@ -210,11 +212,11 @@ extension SubmitResult {
 }
 
 extension Cluster {
-  /// Returns the servers that haven't applied an entry, which is all of them until it's committed.
+  /// Returns the servers that haven't applied an entry, or all of `servers` if it's uncommitted.
   ///
   /// This doesn't search the logs, because a committed entry may have been compacted.
   func serversMissing(_ index: LogIndex, term: Term, among servers: [ServerID]) -> [ServerID] {
-    let isCommitted = hasCommitted(index, of: term)
+    let isCommitted = hasCommitted(index, term: term)
     return servers.filter { !isCommitted || lastApplied(by: $0) ?? 0 < index }
   }
 }

@@ -7,8 +7,7 @@ package protocol ClusterScenario: RawRepresentable, CaseIterable, Hashable, Send
 where RawValue == String {
   static var properties: ClusterProperties { get }
 
-  /// The cluster sizes that the scenario supports.
-  var sizes: ClosedRange<Int> { get }
+  var clusterSizes: ClosedRange<Int> { get }
 
   /// The scenario with no faults.
   static var none: Self { get }
@@ -30,14 +29,14 @@ where RawValue == String {
 extension ClusterScenario {
   package static var chapter: Int { properties.step.chapter }
 
-  package var sizes: ClosedRange<Int> { 1...5 }
+  package var clusterSizes: ClosedRange<Int> { 1...5 }
 
   package func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {}
 
   package func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan { .none }
 }
 
-/// The chapter's rule for each property that a cluster must have. Properties may share a rule.
+/// The rule to cite when a cluster fails each property. Several properties can share a rule.
 package struct ClusterProperties: Sendable {
   let step: StepID
   /// A leader is elected promptly.
@@ -49,12 +48,12 @@ package struct ClusterProperties: Sendable {
   let linearizability: Rule
   /// Every invariant holds.
   package let safety: Rule
-  /// A leader has a quorum of votes. Nil if `safety` covers this.
+  /// A leader has a quorum of votes. Nil if the `safety` rule covers this property.
   let quorum: Rule?
   /// Servers follow the contract with their host.
   let hostContract: Rule
 
-  /// Creates the properties of a cluster step. Each liveness rule defaults to the one before it.
+  /// Creates the properties. An omitted liveness rule defaults to the parameter before it.
   package init(
     step: StepID, election: Rule, agreement: Rule? = nil, recovery: Rule? = nil,
     linearizability: Rule? = nil, safety: Rule, quorum: Rule? = nil
@@ -68,9 +67,9 @@ package struct ClusterProperties: Sendable {
       section: "chapter \(step.chapter), The cluster")
   }
 
-  /// Returns a violation of the rule that covers the invariant.
+  /// Converts an invariant violation to a violation of the corresponding rule.
   func violation(for invariant: InvariantViolation, facts: [Fact] = []) -> RuleViolation {
-    // An Election Safety violation names either two leaders, or one that lacked a quorum.
+    // If an Election Safety violation names only one server, that server won without a quorum.
     let rule = invariant.number == 1 && invariant.servers.count == 1 ? quorum ?? safety : safety
     return rule.violation(
       invariant.summary, facts, expected: invariant.expected, actual: invariant.actual)

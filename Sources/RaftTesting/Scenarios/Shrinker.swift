@@ -4,7 +4,7 @@ internal import Tracing
 /// Searches for a run that violates the same rule with fewer faults and messages.
 ///
 /// It doesn't reduce the cluster's size, because checks already try the smallest size first. The
-/// search is bounded by steps rather than time, so the same code always gets the same result.
+/// search is bounded by simulation steps rather than time, so it's deterministic.
 struct Shrinker<Scenario: ClusterScenario> {
   typealias Run = ScenarioRun<Scenario>
 
@@ -15,12 +15,12 @@ struct Shrinker<Scenario: ClusterScenario> {
 
     /// The number of faults, including dropped messages.
     var faultCount: Int { (run.selection?.numbers.count ?? 0) + run.dropped.numbers.count }
-    /// How hard the run is to read. A fault takes more thought than a message.
+    /// An estimate of how hard the run is to follow. A fault counts more than a message.
     var size: Int { 5 * faultCount + messageCount }
   }
 
   private static var seeds: ClosedRange<UInt64> { 1...30 }
-  /// The seeds to try after removing faults, since that changes the timing of later messages.
+  /// Other seeds to try. Removing a fault changes message timing, which can hide the failure.
   private static var retrySeeds: ClosedRange<UInt64> { 1...6 }
   /// How many consecutive messages to drop at once: up to about one round of RPCs.
   private static var dropBatchSizes: ClosedRange<Int> { 1...3 }
@@ -30,25 +30,25 @@ struct Shrinker<Scenario: ClusterScenario> {
   private let rule: Rule
   private let original: Run
 
-  init(of run: Run, violating rule: Rule) {
+  init(run: Run, rule: Rule) {
     self.rule = rule
     original = run
   }
 
-  mutating func smallest() -> Run {
-    var best = failure(in: original)
+  mutating func smallestRun() -> Run {
+    var best = failingRun(from: original)
     for seed in Self.seeds where seed != original.seed {
       var run = original
       run.seed = seed
-      best = smaller(of: best, failure(in: run))
+      best = smaller(of: best, failingRun(from: run))
     }
     guard let best else { return original }
     return withFewerMessages(withFewerFaults(best)).run
   }
 
-  private func smaller(of one: FailingRun?, _ other: FailingRun?) -> FailingRun? {
-    guard let one, let other else { return one ?? other }
-    return other.size < one.size ? other : one
+  private func smaller(of first: FailingRun?, _ second: FailingRun?) -> FailingRun? {
+    guard let first, let second else { return first ?? second }
+    return second.size < first.size ? second : first
   }
 
   /// Removes progressively smaller chunks of the plan, as long as the run still fails.
@@ -60,8 +60,8 @@ struct Shrinker<Scenario: ClusterScenario> {
       while let selection = best.run.selection, start < selection.numbers.count {
         var run = best.run
         run.selection = selection.removing(chunkSize, from: start)
-        if let fewer = reseeded(run, smallerThan: best.size) {
-          best = fewer
+        if let smallerRun = reseeded(run, smallerThan: best.size) {
+          best = smallerRun
         } else {
           start += chunkSize
         }
@@ -71,12 +71,12 @@ struct Shrinker<Scenario: ClusterScenario> {
     return best
   }
 
-  /// Returns a smaller failure from this run, or from the same run with another seed.
+  /// Tries the run with several seeds, and returns the first failing run that's small enough.
   private mutating func reseeded(_ run: Run, smallerThan size: Int) -> FailingRun? {
     for seed in [run.seed] + Self.retrySeeds {
       var run = run
       run.seed = seed
-      if let found = failure(in: run), found.size < size { return found }
+      if let found = failingRun(from: run), found.size < size { return found }
     }
     return nil
   }
@@ -90,7 +90,7 @@ struct Shrinker<Scenario: ClusterScenario> {
         for index in delivered.indices.dropLast(count - 1) {
           var run = best.run
           run.dropped.numbers.formUnion(delivered[index..<index + count])
-          next = smaller(of: next, failure(in: run)) ?? next
+          next = smaller(of: next, failingRun(from: run)) ?? next
         }
       }
       guard next.size < best.size else { break }
@@ -99,24 +99,24 @@ struct Shrinker<Scenario: ClusterScenario> {
     return best
   }
 
-  /// Returns the delivered messages' numbers, or nil if message loss would excuse the failure.
+  /// Returns the delivered messages' numbers, or nil if drops could fail even a correct server.
   private mutating func deliveredMessages(in run: Run) -> [Int]? {
     guard remainingSteps > 0, let result = try? run.execute(tracing: true), result.isUnsafe else {
       return nil
     }
-    remainingSteps -= result.outcome.steps
+    remainingSteps -= result.outcome.stepCount
     return Set(result.outcome.events.filter { $0.kind == .delivered }.compactMap(\.number)).sorted()
   }
 
-  /// Returns the run without the faults that follow its violation, or nil if the rule holds.
-  private mutating func failure(in run: Run) -> FailingRun? {
+  /// Executes the run and removes any faults after the violation. Returns nil if the rule holds.
+  private mutating func failingRun(from run: Run) -> FailingRun? {
     guard remainingSteps > 0 else { return nil }
     guard let result = try? run.execute(tracing: false) else {
       // The run hung or ended abnormally, so stop searching.
       remainingSteps = 0
       return nil
     }
-    remainingSteps -= result.outcome.steps
+    remainingSteps -= result.outcome.stepCount
     guard result.outcome.leaks.isEmpty, result.violation?.rule == rule,
       run.dropped.numbers.isEmpty || result.isUnsafe
     else { return nil }
@@ -125,7 +125,7 @@ struct Shrinker<Scenario: ClusterScenario> {
       servers: run.members.count, seed: run.selection?.seed ?? run.seed)
     if !plan.faults.isEmpty {
       run.selection = FaultSelection(
-        run.selection, of: plan, seed: run.seed, until: result.outcome.time)
+        run.selection, plan: plan, seed: run.seed, endTime: result.outcome.time)
     }
     return FailingRun(run: run, messageCount: result.outcome.liveness.messageCount)
   }

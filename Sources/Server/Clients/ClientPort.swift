@@ -24,7 +24,7 @@ package final class ClientPort: @unchecked Sendable {
   private let limits: NodeLimits
   private let handler: Handler
   /// The handler for Redis commands, or nil if the port serves only HTTP.
-  private let redis: RedisClient.Handler?
+  private let redisHandler: RedisClient.Handler?
   private let limiter: AdmissionLimiter
   private var clients: [ObjectIdentifier: any AcceptedClient] = [:]
   private var lastRedisClientID = 0
@@ -37,7 +37,7 @@ package final class ClientPort: @unchecked Sendable {
   ) {
     self.listener = listener
     self.limits = limits
-    self.redis = redis
+    redisHandler = redis
     limiter = AdmissionLimiter(maxCount: limits.maxCommandsInFlight)
     self.handler = handler
   }
@@ -50,7 +50,7 @@ package final class ClientPort: @unchecked Sendable {
   private func accept(_ connection: Connection) {
     guard clients.count < limits.maxClients else {
       let reason = "\(limits.maxClients) clients are already connected. Try again later."
-      if redis == nil {
+      if redisHandler == nil {
         connection.send(HTTPResponse.error(.unavailable, reason).bytes(isKeepAlive: false))
       } else {
         connection.send(RedisValue.error("ERR max number of clients reached: \(reason)").bytes)
@@ -58,12 +58,12 @@ package final class ClientPort: @unchecked Sendable {
       return connection.closeAfterSending()
     }
     let client = HTTPConnection(connection, limits, handler)
-    if let redis {
-      client.onRedis = { [weak self, weak client, limits, limiter] bytes in
+    if let redisHandler {
+      client.onRedisDetected = { [weak self, weak client, limits, limiter] bytes in
         guard let self else { return }
         client?.onEnd?()
         lastRedisClientID += 1
-        let client = RedisClient(connection, id: lastRedisClientID, limits, limiter, redis)
+        let client = RedisClient(connection, id: lastRedisClientID, limits, limiter, redisHandler)
         add(client)
         bytes.withUnsafeBytes { client.read($0) }
       }
@@ -101,10 +101,10 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   }
 
   var onEnd: (() -> Void)?
-  /// Takes over the connection, and the bytes received so far, if the client speaks Redis.
+  /// Called if the client speaks Redis, to hand over the connection and the bytes received so far.
   ///
-  /// Nil if the port serves only HTTP or the client is already known to speak HTTP.
-  var onRedis: (([UInt8]) -> Void)?
+  /// This is nil if the port serves only HTTP or the client is already known to speak HTTP.
+  var onRedisDetected: (([UInt8]) -> Void)?
   private var detector = ProtocolDetector()
   private let connection: Connection
   private let limits: NodeLimits
@@ -144,14 +144,14 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
 
   func read(_ bytes: UnsafeRawBufferPointer) {
     if case .streaming = phase { return }
-    guard let onRedis else {
+    guard let onRedisDetected else {
       parser.add(bytes)
       return processNextRequest()
     }
     switch detector.add(bytes) {
-    case .redis: onRedis(detector.bytes)
+    case .redis: onRedisDetected(detector.bytes)
     case .http:
-      self.onRedis = nil
+      self.onRedisDetected = nil
       parser.add(detector.bytes)
       processNextRequest()
     case nil: enter(detector.bytes.isEmpty ? .idle : .receiving)
@@ -161,14 +161,14 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   /// Dispatches the next request if it's complete and the previous one has been answered.
   private func processNextRequest() {
     if case .awaitingResponse = phase {
-      // Pipelining is allowed, but only a limited amount is buffered.
-      connection.isReading = parser.count <= HTTPParser.maxHeadSize
+      // Buffer pipelined requests, but stop reading once they exceed `maxHeadSize`.
+      connection.isReading = parser.bufferedByteCount <= HTTPParser.maxHeadSize
       return
     }
     connection.isReading = true
     do {
       guard let request = try parser.next() else {
-        if parser.takeContinue() { connection.send(HTTPResponse.continueBytes) }
+        if parser.takeContinueExpectation() { connection.send(HTTPResponse.continueBytes) }
         return enter(parser.hasPartialRequest ? .receiving : .idle)
       }
       dispatch(request)
@@ -177,10 +177,10 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
     }
   }
 
-  private func enter(_ next: Phase) {
-    // Trickling in more bytes must not extend a request's deadline.
-    if case .receiving = next, case .receiving = phase { return }
-    phase = next
+  private func enter(_ nextPhase: Phase) {
+    // A client must not be able to extend a request's deadline by sending bytes slowly.
+    if case .receiving = nextPhase, case .receiving = phase { return }
+    phase = nextPhase
     phaseStart = MonotonicClock.nanoseconds
   }
 
@@ -224,7 +224,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   }
 
   func sweep(_ now: Int64, responseTimeout: Int64) {
-    if connection.isStalled(for: limits.stallTimeout, at: now) { return close() }
+    if connection.isStalled(timeout: limits.stallTimeout, now: now) { return close() }
     switch phase {
     case .idle: if now - phaseStart > limits.idleTimeout { close() }
     case .receiving:
@@ -234,16 +234,10 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
     case .streaming: break
     case .awaitingResponse(let number, _, _):
       guard now - phaseStart > responseTimeout else { return }
-      respond(to: number, with: .unknownOutcome(after: responseTimeout))
+      let seconds = responseTimeout / 1_000_000_000
+      let message = "Timed out after \(seconds) seconds. The command may or may not take effect."
+      let body = JSON.object([("outcome", .string("unknown")), ("error", .string(message))])
+      respond(to: number, with: HTTPResponse(.gatewayTimeout, body))
     }
-  }
-}
-
-extension HTTPResponse {
-  fileprivate static func unknownOutcome(after nanoseconds: Int64) -> HTTPResponse {
-    let seconds = nanoseconds / 1_000_000_000
-    let message = "Timed out after \(seconds) seconds. The command may or may not take effect."
-    return HTTPResponse(
-      .gatewayTimeout, .object([("outcome", .string("unknown")), ("error", .string(message))]))
   }
 }

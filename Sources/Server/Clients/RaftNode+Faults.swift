@@ -4,10 +4,8 @@ internal import Raft
 extension RaftNode {
   private static let maxDelayMilliseconds = 10_000
 
-  /// Injects a fault (a partition, a message delay, a stuck fsync, or an election) or heals one.
-  func handleFault(_ request: HTTPRequest, _ respond: @escaping ResponseHandler)
-    throws(HTTPResponse)
-  {
+  /// Injects a fault (a partition, a delay, a stuck fsync, or an election) or heals the network.
+  func handleFault(_ request: HTTPRequest, _ respond: @escaping Responder) throws(HTTPResponse) {
     try validateFaultRequest(request)
     let success = HTTPResponse(.ok, .object([("outcome", .string("ok"))]))
     switch request.path {
@@ -22,16 +20,15 @@ extension RaftNode {
       }
       folder.blockSyncs()
     case "/faults/elect":
-      let timerNotRunning = HTTPResponse.error(
-        .conflict, "\(environment.settings.id)'s election timer isn't running.")
-      return host.triggerElection { respond($0 ? success : timerNotRunning) }
+      let failure = HTTPResponse.error(.conflict, "\(settings.id)'s election timer isn't running.")
+      return host.triggerElection { respond($0 ? success : failure) }
     default: throw .error(.notFound, "Unknown fault. Use cut, slow, sync, elect, or heal.")
     }
     respond(success)
   }
 
   private func validateFaultRequest(_ request: HTTPRequest) throws(HTTPResponse) {
-    guard environment.settings.allowsFaultInjection else {
+    guard settings.allowsFaultInjection else {
       throw .error(.notFound, "Fault injection is disabled. Start the server with --faults.")
     }
     // A browser can't send this header without a CORS preflight, which this server never approves.
@@ -39,28 +36,27 @@ extension RaftNode {
       Self.isLoopback(host: request.headers["host"] ?? "")
     else { throw .error(.forbidden, "Fault requests must be local and include X-Workbook: cut.") }
     guard request.method == "POST" else {
-      throw .error(.methodNotAllowed, "Fault requests must use POST.", allowed: "POST")
+      throw .error(.methodNotAllowed, "Fault requests must use POST.", allowedMethods: "POST")
     }
   }
 
-  /// Decodes one field of a JSON object.
-  private static func decodeField<Value: Decodable>(_ name: String, in body: [UInt8]) -> Value? {
+  private static func decodeField<Value: Decodable>(_ name: String, from body: [UInt8]) -> Value? {
     (try? JSONDecoder().decode([String: Value].self, from: Data(body)))?[name]
   }
 
   private func parsePeers(_ body: [UInt8]) throws(HTTPResponse) -> Set<ServerID> {
-    guard let peers: [ServerID] = Self.decodeField("peers", in: body) else {
+    guard let peers: [ServerID] = Self.decodeField("peers", from: body) else {
       throw .error(.badRequest, #"Expected a body like {"peers":[2,3]}."#)
     }
-    for peer in peers where !environment.settings.peers.contains(peer) {
-      throw .error(.badRequest, "\(peer) is not a peer of \(environment.settings.id).")
+    for peer in peers where !settings.peers.contains(peer) {
+      throw .error(.badRequest, "\(peer) is not a peer of \(settings.id).")
     }
     return Set(peers)
   }
 
   /// Returns the requested delay in nanoseconds.
   private static func parseDelay(_ body: [UInt8]) throws(HTTPResponse) -> Int64 {
-    guard let milliseconds: Int = decodeField("milliseconds", in: body),
+    guard let milliseconds: Int = decodeField("milliseconds", from: body),
       (0...maxDelayMilliseconds).contains(milliseconds)
     else {
       throw .error(

@@ -4,37 +4,33 @@ internal import Raft
 extension RaftNode {
   static let maxStatusEntries = 1_000
 
-  func handleStatus(_ request: HTTPRequest, _ respond: @escaping ResponseHandler)
-    throws(HTTPResponse)
-  {
-    guard ["GET", "HEAD"].contains(request.method) else {
-      throw .error(.methodNotAllowed, "/status supports only GET and HEAD.", allowed: "GET, HEAD")
+  func handleStatus(_ request: HTTPRequest, _ respond: @escaping Responder) throws(HTTPResponse) {
+    func parameter(_ name: String, maximum: Int) throws(HTTPResponse) -> Int? {
+      guard let text = request.query[name] else { return nil }
+      guard let number = Int(text), (0...maximum).contains(number) else {
+        throw .error(.badRequest, "\(name) must be a number from 0 to \(maximum).")
+      }
+      return number
     }
-    let count = try Self.integerParameter("entries", of: request, upTo: Self.maxStatusEntries)
-    let from = try Self.integerParameter("from", of: request, upTo: 1 << 60)
-    let since = try Self.integerParameter("since", of: request, upTo: 1 << 60)
+    guard ["GET", "HEAD"].contains(request.method) else {
+      throw .error(
+        .methodNotAllowed, "/status supports only GET and HEAD.", allowedMethods: "GET, HEAD")
+    }
+    let count = try parameter("entries", maximum: Self.maxStatusEntries)
+    let from = try parameter("from", maximum: 1 << 60)
+    let since = try parameter("since", maximum: 1 << 60)
     guard request.query.keys.allSatisfy({ ["entries", "from", "since"].contains($0) }) else {
       throw .error(.badRequest, "/status accepts only the parameters entries, from, and since.")
     }
     host.fetchReport { [self] report in
-      let fields = statusFields(report, entries: count, from: from) + trafficFields(since: since)
+      let fields = statusFields(report, count: count, from: from) + trafficFields(since: since)
       respond(HTTPResponse(.ok, .object(fields)))
     }
   }
 
-  private static func integerParameter(
-    _ name: String, of request: HTTPRequest, upTo maxValue: Int
-  ) throws(HTTPResponse) -> Int? {
-    guard let text = request.query[name] else { return nil }
-    guard let number = Int(text), (0...maxValue).contains(number) else {
-      throw .error(.badRequest, "\(name) must be a number from 0 to \(maxValue).")
-    }
-    return number
-  }
-
-  private func statusFields(_ report: ServerReport, entries: Int?, from: Int?) -> [(String, JSON)] {
+  private func statusFields(_ report: ServerReport, count: Int?, from: Int?) -> [(String, JSON)] {
     var fields: [(String, JSON)] = [
-      ("server", .number(environment.settings.id.number)), ("chapter", .number(chapter)),
+      ("server", .number(settings.id.number)), ("chapter", .number(chapter)),
       ("role", .string(report.role.rawValue)), ("term", .number(report.currentTerm.number)),
       ("votedFor", JSON(report.votedFor?.number)),
     ]
@@ -44,7 +40,7 @@ extension RaftNode {
         ("commitIndex", .number(report.commitIndex.number)),
         ("lastApplied", .number(report.lastApplied.number)),
         ("lastIndex", .number(report.log.lastIndex.number)),
-        ("log", Self.entries(of: report.log, count: entries, from: from)),
+        ("log", Self.entriesJSON(log: report.log, count: count, startIndex: from)),
       ]
     }
     if host.supportsMembershipChanges {
@@ -55,10 +51,11 @@ extension RaftNode {
       let size = JSON.number(snapshot.contents.count)
       fields.append(("snapshot", .object([("lastIncludedIndex", index), ("bytes", size)])))
     }
-    let states = peers.states.map { ("\($0.0.number)", JSON.string($0.1.rawValue)) }
+    let states = peers.linkStates.map { ("\($0.0.number)", JSON.string($0.1.rawValue)) }
     return fields + [
       ("peers", .object(states)), ("storage", storageStatus),
-      ("clients", .number(port?.clientCount ?? 0)), ("memory", .number(ProcessGuard.peakMemory)),
+      ("clients", .number(clientPort?.clientCount ?? 0)),
+      ("memory", .number(ProcessGuard.peakMemory)),
     ]
   }
 
@@ -74,7 +71,7 @@ extension RaftNode {
     guard let sequence else { return fields }
     let messages = environment.traffic.messages(after: sequence).map { message in
       JSON.object([
-        ("id", .number(message.number)), ("from", .number(environment.settings.id.number)),
+        ("id", .number(message.messageID)), ("from", .number(settings.id.number)),
         ("to", .number(message.peer.number)), ("kind", .string(message.kind.request)),
         ("reply", .bool(message.kind.isReply)), ("term", .number(message.term.number)),
         ("lost", .bool(message.loss != nil)),
@@ -84,15 +81,16 @@ extension RaftNode {
     return fields + [("messages", .array(messages))]
   }
 
-  /// Returns up to `count` entries starting at `from`, or the last entries if `from` is nil.
-  private static func entries(of log: Log, count: Int?, from: Int?) -> JSON {
-    let count = count ?? (from == nil ? 10 : maxStatusEntries)
-    let last = log.lastIndex.number
-    let first = max(log.baseIndex.number + 1, from ?? last - count + 1)
+  /// Returns up to `count` entries from `startIndex` on. With no `startIndex`, returns the newest.
+  private static func entriesJSON(log: Log, count: Int?, startIndex: Int?) -> JSON {
+    let count = count ?? (startIndex == nil ? 10 : maxStatusEntries)
+    let lastIndex = log.lastIndex.number
+    let firstIndex = max(log.baseIndex.number + 1, startIndex ?? lastIndex - count + 1)
     // Bound the response size, since clients can write very large values.
     var remainingBytes = 1 << 20
     var entries: [JSON] = []
-    for index in first..<max(first, min(last, first + count - 1) + 1) where remainingBytes > 0 {
+    for index in firstIndex..<max(firstIndex, min(lastIndex, firstIndex + count - 1) + 1)
+    where remainingBytes > 0 {
       guard let entry = log[LogIndex(index)] else { break }
       remainingBytes -= entry.command.text.utf8.count
       entries.append(
@@ -106,18 +104,14 @@ extension RaftNode {
 
   private var storageStatus: JSON {
     let statistics = environment.storage.statistics
-    let mean = statistics.fsyncs == 0 ? 0 : statistics.nanoseconds / Int64(statistics.fsyncs)
-    let timings = [("mean", mean), ("longest", statistics.longest)]
+    let meanDuration =
+      statistics.fsyncCount == 0 ? 0 : statistics.totalNanoseconds / Int64(statistics.fsyncCount)
+    // Convert nanoseconds to milliseconds with three decimal places.
+    let timings = [("mean", meanDuration), ("longest", statistics.maxNanoseconds)]
     return .object([
-      ("fsyncs", .number(statistics.fsyncs)), ("saves", .number(environment.outbox.count)),
-      ("fsyncMilliseconds", .object(timings.map { ($0, .milliseconds($1)) })),
+      ("fsyncs", .number(statistics.fsyncCount)),
+      ("saves", .number(environment.outbox.releasedCount)),
+      ("fsyncMilliseconds", .object(timings.map { ($0, .decimal(Double($1 / 1_000) / 1_000)) })),
     ])
-  }
-}
-
-extension JSON {
-  /// Converts nanoseconds to milliseconds with three decimal places.
-  static func milliseconds(_ nanoseconds: Int64) -> JSON {
-    .decimal(Double(nanoseconds / 1_000) / 1_000)
   }
 }

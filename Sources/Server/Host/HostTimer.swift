@@ -6,21 +6,23 @@ internal import Tracing
 
 /// A server timer that runs on the real clock.
 ///
-/// Restarting, stopping, or firing the timer starts a new generation. An expiry takes effect only
-/// if its generation is still current by the time it reaches the server.
+/// Each call to `restart`, `stop`, or `fire` starts a new generation. An expiration is ignored if
+/// the generation changes before the expiration reaches the server's actor.
 final class HostTimer: RestartableTimer {
+  typealias ExpiryHandler = @Sendable (HostTimer, _ generation: Int) -> Void
+
   private struct State {
     var generation = 0
-    var due: Int64?
+    var deadline: Int64?
     /// The full duration in nanoseconds.
     var period: Int64 = 0
-    /// When the timer next checks whether it's due. One scheduled check covers many restarts.
+    /// When `checkExpiry` runs next. Many calls to `restart` can share one scheduled check.
     var nextCheck = Int64.max
 
-    /// Cancels the pending expiry and returns the new generation.
+    /// Cancels the pending expiration and returns the new generation.
     @discardableResult mutating func invalidate() -> Int {
       generation += 1
-      due = nil
+      deadline = nil
       return generation
     }
   }
@@ -28,12 +30,9 @@ final class HostTimer: RestartableTimer {
   let kind: TimerKind
   private let state = Mutex(State())
   private let environment: HostEnvironment
-  private let onExpiry: @Sendable (HostTimer, Int) -> Void
+  private let onExpiry: ExpiryHandler
 
-  init(
-    _ kind: TimerKind, _ environment: HostEnvironment,
-    onExpiry: @escaping @Sendable (HostTimer, _ generation: Int) -> Void
-  ) {
+  init(_ kind: TimerKind, _ environment: HostEnvironment, onExpiry: @escaping ExpiryHandler) {
     self.kind = kind
     self.environment = environment
     self.onExpiry = onExpiry
@@ -41,44 +40,44 @@ final class HostTimer: RestartableTimer {
 
   /// The deadline and full duration in nanoseconds, or nil if the timer isn't running.
   var schedule: (due: Int64, period: Int64)? {
-    state.withLock { state in state.due.map { ($0, state.period) } }
+    state.withLock { state in state.deadline.map { ($0, state.period) } }
   }
 
   func isCurrent(_ generation: Int) -> Bool { state.withLock { $0.generation == generation } }
 
   func restart() {
-    let period = environment.period(of: kind)
+    let period = environment.nextDuration(for: kind)
     let due = MonotonicClock.nanoseconds + period
     let needsCheck = state.withLock { state in
       state.generation += 1
-      (state.due, state.period) = (due, period)
+      (state.deadline, state.period) = (due, period)
       guard due < state.nextCheck else { return false }
       state.nextCheck = due
       return true
     }
-    environment.tracer?.timer(.timerSet, kind, dueIn: period)
+    environment.tracer?.recordTimer(.timerSet, kind, dueIn: period)
     if needsCheck { scheduleCheck(at: due) }
   }
 
   func stop() {
     state.withLock { _ = $0.invalidate() }
-    environment.tracer?.timer(.timerStopped, kind)
+    environment.tracer?.recordTimer(.timerStopped, kind)
   }
 
   func fire() {
     let generation = state.withLock { $0.invalidate() }
-    environment.tracer?.timer(.timerFired, kind)
+    environment.tracer?.recordTimer(.timerFiredManually, kind)
     onExpiry(self, generation)
   }
 
   /// Expires the timer without calling `onExpiry`, and returns whether it was running.
   func expireEarly() -> Bool {
     let wasRunning = state.withLock { state in
-      guard state.due != nil else { return false }
+      guard state.deadline != nil else { return false }
       state.invalidate()
       return true
     }
-    if wasRunning { environment.tracer?.timer(.timerFired, kind) }
+    if wasRunning { environment.tracer?.recordTimer(.timerFiredManually, kind) }
     return wasRunning
   }
 
@@ -91,19 +90,19 @@ final class HostTimer: RestartableTimer {
 
   private func checkExpiry(scheduledFor time: Int64) {
     let now = MonotonicClock.nanoseconds
-    let (expired, nextCheck) = state.withLock { state -> (Int?, Int64?) in
-      // A restart may have scheduled an earlier check, which supersedes this one.
+    let (expiredGeneration, nextCheck) = state.withLock { state -> (Int?, Int64?) in
+      // `restart` may have scheduled an earlier check, which supersedes this one.
       guard state.nextCheck == time else { return (nil, nil) }
       state.nextCheck = .max
-      guard let due = state.due else { return (nil, nil) }
+      guard let due = state.deadline else { return (nil, nil) }
       if due > now {
         state.nextCheck = due
         return (nil, due)
       }
-      state.due = nil
+      state.deadline = nil
       return (state.generation, nil)
     }
     if let nextCheck { scheduleCheck(at: nextCheck) }
-    if let expired { onExpiry(self, expired) }
+    if let expiredGeneration { onExpiry(self, expiredGeneration) }
   }
 }

@@ -40,39 +40,34 @@ extension NodeSettings {
       id: ServerID(number), servers: servers,
       client: try Self.parseAddress(value("--client"), "--client"),
       folder: URL(fileURLWithPath: try value("--data")))
-    if let text = values["--founders"] { founders = try Self.parseFounders(text, among: servers) }
-    if let text = values["--election-timeout"] {
-      electionTimeout = try Self.parseTimeoutRange(text)
-    }
+    if let text = values["--founders"] { founders = try parseFounders(text) }
+    if let text = values["--election-timeout"] { electionTimeout = try Self.parseTimeout(text) }
     if let text = values["--heartbeat"] { heartbeatInterval = try Self.parseMilliseconds(text) }
-    trace = try Self.parseTrace(values)
-    isOpen = flags.contains("--open")
+    try configureTrace(values)
+    allowsRemoteAccess = flags.contains("--open")
     logsRoleChanges = flags.contains("--tell")
     allowsFaultInjection = flags.contains("--faults")
     simulatesPowerFailures = flags.contains("--power-cuts")
-    try requireLoopbackUnlessOpen()
+    if !allowsRemoteAccess, let address = addresses.first(where: { !$0.isLoopback }) {
+      throw WorkbookError(
+        "\(address) is not a loopback address. There are no passwords, so anyone who can reach it "
+          + "can read and write all data. To allow this, add --open.")
+    }
   }
 
-  private static func parseTrace(
-    _ values: [String: String]
-  ) throws(WorkbookError) -> (file: URL, start: Int64?)? {
-    let text = values["--trace-start"]
-    guard let file = values["--trace"] else {
-      if text != nil { throw WorkbookError("--trace-start requires --trace.") }
-      return nil
-    }
-    guard let text else { return (URL(fileURLWithPath: file), nil) }
+  private mutating func configureTrace(_ values: [String: String]) throws(WorkbookError) {
+    if let file = values["--trace"] { trace = (URL(fileURLWithPath: file), nil) }
+    guard let text = values["--trace-start"] else { return }
+    guard trace != nil else { throw WorkbookError("--trace-start requires --trace.") }
     guard let start = Int64(text), start >= 0 else {
       throw WorkbookError("--trace-start: \(text) is not a number of nanoseconds.")
     }
-    return (URL(fileURLWithPath: file), start)
+    trace?.start = start
   }
 
   private static let maxServerCount = 99
 
-  private static func parseFounders(
-    _ text: String, among servers: [ServerID: Addresses]
-  ) throws(WorkbookError) -> [ServerID] {
+  private func parseFounders(_ text: String) throws(WorkbookError) -> [ServerID] {
     let numbers = text.split(separator: ",", omittingEmptySubsequences: false).map { Int($0) }
     let founders = numbers.compactMap { $0.map { ServerID($0) } }
     guard founders.count == numbers.count, founders.allSatisfy({ servers[$0] != nil }),
@@ -83,23 +78,15 @@ extension NodeSettings {
     return founders.sorted()
   }
 
-  /// Rejects any address that isn't a loopback address, unless `--open` was given.
-  private func requireLoopbackUnlessOpen() throws(WorkbookError) {
-    guard !isOpen, let address = addresses.first(where: { !$0.isLoopback }) else { return }
-    throw WorkbookError(
-      "\(address) is not a loopback address. There are no passwords, so anyone who can reach it "
-        + "can read and write all data. To allow this, add --open.")
-  }
-
   private var addresses: [SocketAddress] {
-    [client] + servers.sorted { $0.key < $1.key }.map(\.value.peer)
+    [clientListenAddress] + servers.sorted { $0.key < $1.key }.map(\.value.peer)
   }
 
   /// The warning to show if other machines can reach this server, or nil if they can't.
   public var warning: String? {
-    guard isOpen, addresses.contains(where: { !$0.isLoopback }) else { return nil }
+    guard allowsRemoteAccess, addresses.contains(where: { !$0.isLoopback }) else { return nil }
     return "\(id) is open to other machines. There are no passwords, so anyone who can reach "
-      + "\(client) can read and write all data."
+      + "\(clientListenAddress) can read and write all data."
   }
 
   private static func parseServers(_ text: String) throws(WorkbookError) -> [ServerID: Addresses] {
@@ -140,16 +127,16 @@ extension NodeSettings {
     return number
   }
 
-  private static func parseTimeoutRange(_ text: String) throws(WorkbookError) -> ClosedRange<Int> {
+  private static func parseTimeout(_ text: String) throws(WorkbookError) -> ClosedRange<Int> {
     let parts = text.split(separator: "-")
     guard parts.count == 2 else {
       throw WorkbookError(
         "--election-timeout must be a range of milliseconds like 300-600, but got \(text).")
     }
-    let (low, high) = (try parseMilliseconds(parts[0]), try parseMilliseconds(parts[1]))
-    guard low <= high else {
-      throw WorkbookError("--election-timeout: \(low) is greater than \(high).")
+    let (minimum, maximum) = (try parseMilliseconds(parts[0]), try parseMilliseconds(parts[1]))
+    guard minimum <= maximum else {
+      throw WorkbookError("--election-timeout: \(minimum) is greater than \(maximum).")
     }
-    return low...high
+    return minimum...maximum
   }
 }

@@ -10,13 +10,12 @@ protocol AnyServerHost: AnyObject, Sendable {
   ///
   /// Don't deliver any request until `completion` has been called on the event loop's thread.
   func start(then completion: @escaping @Sendable () -> Void)
-  /// Runs the handler for a peer's request, persists the state, and passes on the reply.
-  ///
-  /// `completion` runs on the event loop's thread.
+  /// Runs the handler for a peer's request, persists the state, and then calls `completion` with
+  /// the reply on the event loop's thread.
   func deliver(
     _ request: AnyMessage, requestID: Int, from peer: ServerID,
     then completion: @escaping @Sendable (AnyMessage) -> Void)
-  /// Fires the election timer if it's running, and reports whether it was.
+  /// Fires the election timer if it's running, and passes `completion` whether the timer fired.
   func triggerElection(then completion: @escaping @Sendable (Bool) -> Void)
   /// Calls `completion` with the server's report once its persistent state is durable.
   func fetchReport(then completion: @escaping @Sendable (ServerReport) -> Void)
@@ -27,7 +26,7 @@ protocol AnyServerHost: AnyObject, Sendable {
   var supportsMembershipChanges: Bool { get }
   /// Submits a command and calls `completion` once its outcome is durable.
   ///
-  /// - Parameter bypassingLog: Whether the command may execute without a log entry.
+  /// - Parameter bypassingLog: Whether the command is allowed to execute without a log entry.
   func submit(
     _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void)
   var electionTimer: HostTimer { get }
@@ -37,9 +36,9 @@ protocol AnyServerHost: AnyObject, Sendable {
 
 /// Drives a `RaftServer`, delivering its messages, timers, and commands.
 ///
-/// Each event is a task that prefers the event loop, so handlers normally run on the loop's thread.
-/// The server is an actor and may safely use other threads too. The host's own mutable state is
-/// confined to the loop's thread. Code that doesn't need the server's type lives elsewhere.
+/// Each event runs in a task whose preferred executor is the event loop, so handlers normally run
+/// on the loop's thread. The server is an actor, so other threads are safe too. The host's own
+/// mutable state is confined to the loop's thread.
 final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   private let server: Server
   private let loop: EventLoop
@@ -48,8 +47,8 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   let electionTimer: HostTimer
   private let heartbeatTimer: HostTimer
   private let commands: Commands<Server>?
-  /// Nil if the host persists the server's state.
-  private let saving: Saving<Server>?
+  /// The server's persistence hooks, or nil if the host persists the server's state.
+  private let persistence: Saving<Server>?
   private let sendRPC: @Sendable (PendingRPC) -> Void
   private let selfReference: Locked<ServerHost?>
   private let tracer: NodeTracer?
@@ -57,7 +56,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
 
   /// - Parameter sendRPC: Sends an RPC to its peer. Called on the event loop's thread.
   init(
-    _ environment: HostEnvironment, _ commands: Commands<Server>?, _ saving: Saving<Server>?,
+    _ environment: HostEnvironment, _ commands: Commands<Server>?, _ persistence: Saving<Server>?,
     sendRPC: @escaping @Sendable (PendingRPC) -> Void
   ) {
     let host = Locked<ServerHost?>(nil)
@@ -66,13 +65,11 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     storage = environment.storage
     outbox = environment.outbox
     tracer = environment.tracer
-    let onExpiry: @Sendable (HostTimer, Int) -> Void = {
-      host.value?.handleExpiry($0, generation: $1)
-    }
+    let onExpiry: HostTimer.ExpiryHandler = { host.value?.handleExpiry($0, generation: $1) }
     electionTimer = HostTimer(.election, environment, onExpiry: onExpiry)
     heartbeatTimer = HostTimer(.heartbeat, environment, onExpiry: onExpiry)
     self.commands = commands
-    self.saving = saving
+    self.persistence = persistence
     self.sendRPC = sendRPC
     let network = PeerNetwork { rpc in
       guard let host = host.value else { return rpc.complete(with: .failure(CancellationError())) }
@@ -84,24 +81,24 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     server = Server(
       ServerSetup(
         id: id, peers: founders.filter { $0 != id }, network: network, electionTimer: electionTimer,
-        heartbeatTimer: heartbeatTimer, saved: storage.saved, folder: storage.folder,
+        heartbeatTimer: heartbeatTimer, saved: storage.initialState, folder: storage.folder,
         founders: founders, clock: environment.clock))
     host.withLock { $0 = self }
     if let commits = commands?.commits(server) {
-      // Clients get their responses from `submit`, so nothing needs the commit stream. Once its
-      // consumer is canceled, it buffers nothing, even when a restart reapplies the whole log.
+      // Clients get their responses from `submit`, so nothing needs the commit stream. Cancel it,
+      // or it would buffer every commit, including the whole log after the server restarts.
       Task(executorPreference: loop) { for await _ in commits {} }.cancel()
     }
   }
 
   func start(then completion: @escaping @Sendable () -> Void) {
     Task(executorPreference: loop) { [self] in
-      if let saving, let folder = storage.folder {
+      if let persistence, let folder = storage.folder {
         do {
-          try await saving.open(server)
+          try await persistence.open(server)
           let state = await server.report.persistent
-          if folder.wantsRewrite || state.isWorthRewriting(fileSize: folder.lastReadSize) {
-            try await saving.rewrite(server)
+          if folder.forcesRewrite || state.isWorthRewriting(fileSize: folder.lastReadSize) {
+            try await persistence.rewrite(server)
           }
         } catch {
           return folder.fail(error)
@@ -122,7 +119,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   func stop() {
     electionTimer.stop()
     heartbeatTimer.stop()
-    // Break the retain cycle from the server through its network and host.
+    // Break the retain cycle between the server, its network, and this host.
     selfReference.withLock { $0 = nil }
   }
 
@@ -130,16 +127,16 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     _ request: AnyMessage, requestID: Int, from peer: ServerID,
     then completion: @escaping @Sendable (AnyMessage) -> Void
   ) {
-    let messageID = TrafficRecorder.messageID(requestID, from: peer, isReply: false)
+    let messageID = TrafficRecorder.messageID(requestID: requestID, requester: peer, isReply: false)
     Task(executorPreference: loop) { [self] in
       do {
         try await server.handleRequest(request) { server in
           tracer?.observe(server.report)
-          tracer?.delivered(request, messageID, from: peer)
+          tracer?.recordDelivery(request, messageID, from: peer)
         } then: { [self] server, reply in
-          let call = NodeTracer.HandledRequest(
-            request: request, reply: reply, peer: peer, number: messageID)
-          tracer?.observe(server.report, after: call)
+          let handledRequest = NodeTracer.HandledRequest(
+            request: request, reply: reply, peer: peer, messageID: messageID)
+          tracer?.observe(server.report, after: handledRequest)
           outbox.send(afterPersisting: server.report.persistent) { completion(reply) }
         }
       } catch {
@@ -148,12 +145,11 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     }
   }
 
-  /// Runs the server's timeout method for an expired timer.
   private func handleExpiry(_ timer: HostTimer, generation: Int) {
     Task(executorPreference: loop) { [self] in
       await server.elapse(timer.kind) { server in
         guard timer.isCurrent(generation) else { return false }
-        traceExpiry(timer.kind, at: server)
+        traceExpiry(timer.kind, server: server)
         return true
       }
     }
@@ -162,9 +158,10 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   func triggerElection(then completion: @escaping @Sendable (Bool) -> Void) {
     Task(executorPreference: loop) { [self] in
       await server.elapse(.election) { server in
-        // Expire the timer on the server's actor, or a queued heartbeat could restart it first.
+        // Expire the timer while on the server's actor. Otherwise, a queued heartbeat could run
+        // first and restart the timer.
         let wasRunning = electionTimer.expireEarly()
-        if wasRunning { traceExpiry(.election, at: server) }
+        if wasRunning { traceExpiry(.election, server: server) }
         outbox.send(afterPersisting: server.report.persistent) { completion(wasRunning) }
         return wasRunning
       }
@@ -180,7 +177,6 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     }
   }
 
-  /// Persists the server's state and then sends the RPC.
   private func dispatch(_ rpc: PendingRPC) async {
     await server.visit { server in
       tracer?.observe(server.report)
@@ -193,12 +189,12 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   ) {
     guard let execute = bypassingLog ? commands?.serve : commands?.submit else { return }
     Task(executorPreference: loop) { [self] in
-      let client = tracer?.submitted(command)
+      let client = tracer?.recordSubmission(command)
       if client != nil { scheduleTraceUpdate() }
       await server.executeCommand(command, using: execute) { [self] server, outcome in
         if let tracer, let client {
           tracer.observe(server.report)
-          tracer.answered(command, outcome, to: client)
+          tracer.recordOutcome(command, outcome, client: client)
         }
         outbox.send(afterPersisting: server.report.persistent) { completion(outcome) }
       }
@@ -209,14 +205,14 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
 // MARK: - Tracing
 
 extension ServerHost {
-  private func traceExpiry(_ kind: TimerKind, at server: isolated Server) {
+  private func traceExpiry(_ kind: TimerKind, server: isolated Server) {
     guard let tracer else { return }
     tracer.observe(server.report)
-    tracer.timer(.timerElapsed, kind)
+    tracer.recordTimer(.timerExpired, kind)
     scheduleTraceUpdate()
   }
 
-  /// Traces, after a short delay, any changes made by the server's `async` methods.
+  /// Schedules a trace update to record any changes made by the server's `async` methods.
   private func scheduleTraceUpdate() {
     guard let tracer else { return }
     loop.perform { [self] in
@@ -232,11 +228,11 @@ extension ServerHost {
 }
 
 extension RaftServer {
-  /// Routes a request to its handler, which may persist state itself.
+  /// Routes a request to its handler. Some handlers persist the server's state themselves.
   ///
   /// If there's a reply, `completion` receives it before anything else can run on the actor.
   fileprivate func handleRequest(
-    _ request: AnyMessage, after prepare: @Sendable (isolated Self) -> Void,
+    _ request: AnyMessage, prepare: @Sendable (isolated Self) -> Void,
     then completion: @Sendable (isolated Self, AnyMessage) -> Void
   ) async throws {
     prepare(self)
@@ -248,7 +244,6 @@ extension RaftServer {
     _ command: Command, using execute: @Sendable (isolated Self, Command) async -> Outcome,
     then completion: @Sendable (isolated Self, Outcome) -> Void
   ) async {
-    let outcome = await execute(self, command)
-    completion(self, outcome)
+    completion(self, await execute(self, command))
   }
 }

@@ -7,8 +7,8 @@ internal import Tracing
 /// The connection that carries this server's requests to one peer.
 ///
 /// A request that can't be sent right away is dropped, as on any unreliable network, because a
-/// fresh request is more useful than a stale one. Its RPC doesn't fail until the reply timeout
-/// expires. Use only on the event loop's thread.
+/// fresh request is more useful than a stale one. The dropped request's RPC fails only when the
+/// reply timeout expires. Use only on the event loop's thread.
 final class OutgoingLink: @unchecked Sendable {
   /// The link's state, as reported by `/status`.
   enum State: String { case connected, connecting, cut }
@@ -16,23 +16,24 @@ final class OutgoingLink: @unchecked Sendable {
   private let peer: ServerID
   private let address: SocketAddress
   private let environment: HostEnvironment
+  private var limits: NodeLimits { environment.limits }
   private var connection: Connection?
   private var queue: SendQueue?
   private var reader = FrameReader()
   private var isEstablished = false
   private var connectStart: Int64 = 0
   private var backoff: Int64
-  /// Identifies the current connection attempt, so callbacks from earlier ones can be ignored.
+  /// Identifies the current connection attempt, so that stale callbacks can be ignored.
   private var attempt = 0
   private var pendingRPCs: [Int: PendingRPC] = [:]
   /// The request ID of the snapshot in flight.
   ///
-  /// A leader may resend its snapshot with every heartbeat, and each copy can be as large as the
-  /// store. Until the reply arrives, further snapshots are replaced by heartbeats.
+  /// A leader might resend its snapshot with every heartbeat, and each copy can be as large as the
+  /// store. Until the reply arrives, this link sends a heartbeat in place of each further copy.
   private var snapshotInFlight: Int?
-  /// When the peer disconnected or stopped replying, or nil if it's reachable.
+  /// When the peer disconnected or this link began waiting for a reply, or nil if neither applies.
   private var unreachableSince: Int64? = MonotonicClock.nanoseconds
-  /// Whether the peer's address refuses connections, which means it's down rather than partitioned.
+  /// Whether connections are refused, which means that the peer is down rather than partitioned.
   private(set) var isDown = false
   private var isStopped = false
 
@@ -46,7 +47,7 @@ final class OutgoingLink: @unchecked Sendable {
 
   var state: State { isPartitioned ? .cut : isEstablished ? .connected : .connecting }
 
-  init(to peer: ServerID, at address: SocketAddress, _ environment: HostEnvironment) {
+  init(peer: ServerID, address: SocketAddress, environment: HostEnvironment) {
     self.peer = peer
     self.address = address
     self.environment = environment
@@ -54,40 +55,35 @@ final class OutgoingLink: @unchecked Sendable {
   }
 
   /// Returns whether the peer has been unreachable for at least `duration` nanoseconds.
-  func isUnreachable(for duration: Int64, at now: Int64) -> Bool {
+  func isUnreachable(for duration: Int64, now: Int64) -> Bool {
     unreachableSince.map { now - $0 >= duration } ?? false
   }
 
   func sendRPC(_ rpc: PendingRPC) {
-    guard !isStopped, pendingRPCs.count < environment.limits.maxPendingRPCs else {
+    guard !isStopped, pendingRPCs.count < limits.maxPendingRPCs else {
       return rpc.complete(with: .failure(Unreachable(peer)))
     }
     let requestID = environment.traffic.nextRequestID()
     pendingRPCs[requestID] = rpc
     if unreachableSince == nil { unreachableSince = MonotonicClock.nanoseconds }
-    environment.loop.after(environment.limits.replyTimeout) { [weak self] in
-      self?.timeOut(requestID)
-    }
+    environment.loop.after(limits.replyTimeout) { [weak self] in self?.timeOut(requestID) }
     let isDuplicateSnapshot = snapshotInFlight != nil && rpc.request.base is InstallSnapshot
     let loss = transmit(rpc.request, requestID: requestID)
     environment.traffic.recordSent(rpc.request, requestID, to: peer, loss)
-    if isDuplicateSnapshot { sendHeartbeat(inPlaceOf: rpc.request) }
+    // Replace the dropped snapshot with an empty heartbeat, which passes any consistency check.
+    // Otherwise, the follower's election timer could fire while it installs the first copy.
+    if isDuplicateSnapshot, let leader = rpc.request.sender {
+      let heartbeat = AppendEntries(term: rpc.request.term, leaderID: leader)
+      sendRPC(PendingRPC(AnyMessage(heartbeat), peer: peer))
+    }
   }
 
-  /// Sends a heartbeat that matches any log, since installing a snapshot can outlast the follower's
-  /// election timeout.
-  private func sendHeartbeat(inPlaceOf request: AnyMessage) {
-    guard let leader = request.sender else { return }
-    let heartbeat = AppendEntries(term: request.term, leaderID: leader)
-    sendRPC(PendingRPC(AnyMessage(heartbeat), to: peer))
-  }
-
-  /// Sends a request and returns nil, or returns the reason it was lost.
+  /// Sends a request. Returns the reason if the request is lost, or nil otherwise.
   private func transmit(_ request: AnyMessage, requestID: Int) -> LossReason? {
     guard isEstablished, let queue else { return isPartitioned ? .cut : .down }
     let isSnapshot = request.base is InstallSnapshot
     guard !queue.isFull, !isSnapshot || snapshotInFlight == nil else { return .dropped }
-    guard let frame = PeerMessage.raft(number: requestID, request).frame else {
+    guard let frame = PeerMessage.raft(requestID: requestID, request).frame else {
       let message =
         "Dropped a message to \(peer) that exceeds \(PeerMessage.maxSize >> 20) MB. Use "
         + "log.batch(from:) to limit the entries per message. A snapshot must fit in one message."
@@ -105,7 +101,7 @@ final class OutgoingLink: @unchecked Sendable {
     guard let rpc = removeRPC(requestID) else { return }
     // With no request in flight, a silent peer isn't a sign of failure.
     if pendingRPCs.isEmpty, isEstablished { unreachableSince = nil }
-    environment.traffic.recordTimeout(requestID, to: peer)
+    environment.traffic.recordTimeout(requestID, peer: peer)
     rpc.complete(with: .failure(Unreachable(peer)))
   }
 
@@ -128,7 +124,7 @@ extension OutgoingLink {
   /// Resets the backoff and connects immediately, because the peer is known to be up.
   func reconnectNow() {
     guard !isEstablished else { return }
-    backoff = environment.limits.backoff.lowerBound
+    backoff = limits.backoff.lowerBound
     connect()
   }
 
@@ -179,10 +175,9 @@ extension OutgoingLink {
   private func scheduleReconnect() {
     guard !isStopped, !isPartitioned else { return }
     attempt += 1
-    let thisAttempt = attempt
     let delay = environment.randomDelay(in: backoff / 2...backoff)
-    backoff = min(backoff * 2, environment.limits.backoff.upperBound)
-    environment.loop.after(delay) { [weak self] in
+    backoff = min(backoff * 2, limits.backoff.upperBound)
+    environment.loop.after(delay) { [weak self, thisAttempt = attempt] in
       guard let self, attempt == thisAttempt else { return }
       connect()
     }
@@ -191,8 +186,8 @@ extension OutgoingLink {
   /// Closes the connection if the handshake is overdue or the peer has stopped reading.
   func sweep(_ now: Int64) {
     guard let connection else { return }
-    let isOverdue = !isEstablished && now - connectStart > environment.limits.handshakeTimeout
-    if isOverdue || connection.isStalled(for: environment.limits.stallTimeout, at: now) {
+    let isOverdue = !isEstablished && now - connectStart > limits.handshakeTimeout
+    if isOverdue || connection.isStalled(timeout: limits.stallTimeout, now: now) {
       handleDisconnect()
     }
   }
@@ -220,7 +215,7 @@ extension OutgoingLink {
       isEstablished = true
       unreachableSince = nil
       reader.limit = PeerMessage.maxSize
-      backoff = environment.limits.backoff.lowerBound
+      backoff = limits.backoff.lowerBound
       return true
     case .raft(let requestID, let reply) where isEstablished && reply.kind.isReply:
       let rpc = removeRPC(requestID)

@@ -8,36 +8,35 @@ final class TrafficRecorder: @unchecked Sendable {
   struct SentMessage {
     /// The message's position among all messages that this server has sent.
     let sequence: Int
-    let number: Int
+    let messageID: Int
     let peer: ServerID
     let kind: AnyMessage.Kind
     let term: Term
     let loss: LossReason?
-    /// The last index in the message's snapshot, if it carries one.
+    /// The snapshot's last included index, if the message carries a snapshot.
     let snapshotIndex: LogIndex?
   }
 
   /// The injected delay for outgoing messages, in nanoseconds.
   var delay: Int64 = 0
 
-  /// The number of recent messages to keep.
   static let capacity = 64
 
   private let id: ServerID
   private let tracer: NodeTracer?
   private var lastRequestID: Int
   private(set) var lastSequence: Int
-  private var recent: [SentMessage] = []
+  private var recentMessages: [SentMessage] = []
 
-  /// - Parameter start: The server's start time in nanoseconds. Both counters are derived from it,
-  ///   so they keep increasing across restarts as long as the server sends fewer than 100,000
-  ///   messages per second.
-  init(of id: ServerID, _ tracer: NodeTracer? = nil, since start: Int64) {
+  /// - Parameter start: The server's start time in nanoseconds. It seeds `lastRequestID` and
+  ///   `lastSequence`, so both keep increasing across server restarts as long as the server sends
+  ///   fewer than 100,000 messages per second.
+  init(server id: ServerID, tracer: NodeTracer? = nil, startTime start: Int64) {
     self.id = id
     self.tracer = tracer
     lastRequestID = Int(start / 10_000) / Self.capacity * Self.capacity
     lastSequence = lastRequestID
-    recent.reserveCapacity(Self.capacity)
+    recentMessages.reserveCapacity(Self.capacity)
   }
 
   /// Returns the ID for a new request. Its reply carries the same ID.
@@ -49,48 +48,50 @@ final class TrafficRecorder: @unchecked Sendable {
   /// Returns a cluster-wide message ID, which the sender and receiver compute independently.
   ///
   /// `requestID` comes off the wire and can have any value, so the arithmetic wraps.
-  static func messageID(_ requestID: Int, from requester: ServerID, isReply: Bool) -> Int {
+  static func messageID(requestID: Int, requester: ServerID, isReply: Bool) -> Int {
     (requestID &* 100 &+ requester.number) &* 2 &+ (isReply ? 1 : 0)
   }
 
-  /// Records an outgoing request or reply, along with the reason if it's already known to be lost.
+  /// Records an outgoing request or reply. `loss` is non-nil if the message couldn't be sent.
   func recordSent(_ message: AnyMessage, _ requestID: Int, to peer: ServerID, _ loss: LossReason?) {
     let kind = message.kind
     let requester = kind.isReply ? peer : id
-    let number = Self.messageID(requestID, from: requester, isReply: kind.isReply)
-    retain(message, number: number, to: peer, loss)
-    let request = kind.isReply ? Self.messageID(requestID, from: requester, isReply: false) : nil
-    tracer?.sent(message, number, to: peer, inReplyTo: request, loss)
+    let globalID = Self.messageID(requestID: requestID, requester: requester, isReply: kind.isReply)
+    store(message, messageID: globalID, peer: peer, loss: loss)
+    let request = Self.messageID(requestID: requestID, requester: requester, isReply: false)
+    tracer?.recordSend(message, globalID, to: peer, inReplyTo: kind.isReply ? request : nil, loss)
   }
 
   /// Records an incoming reply and whether its RPC was still waiting.
   func recordReceived(_ reply: AnyMessage, _ requestID: Int, from peer: ServerID, isAwaited: Bool) {
     guard let tracer else { return }
-    let number = Self.messageID(requestID, from: id, isReply: true)
-    guard isAwaited else { return tracer.lost(number, from: peer, to: id, .unawaited) }
-    let requestMessageID = Self.messageID(requestID, from: id, isReply: false)
-    tracer.delivered(reply, number, from: peer, inReplyTo: requestMessageID)
+    let globalID = Self.messageID(requestID: requestID, requester: id, isReply: true)
+    guard isAwaited else { return tracer.recordLoss(globalID, from: peer, to: id, .unawaited) }
+    let request = Self.messageID(requestID: requestID, requester: id, isReply: false)
+    tracer.recordDelivery(reply, globalID, from: peer, inReplyTo: request)
   }
 
-  func recordTimeout(_ requestID: Int, to peer: ServerID) {
-    tracer?.timedOut(Self.messageID(requestID, from: id, isReply: false), to: peer)
+  func recordTimeout(_ requestID: Int, peer: ServerID) {
+    tracer?.recordTimeout(
+      Self.messageID(requestID: requestID, requester: id, isReply: false), peer: peer)
   }
 
-  private func retain(_ message: AnyMessage, number: Int, to peer: ServerID, _ loss: LossReason?) {
+  private func store(_ message: AnyMessage, messageID: Int, peer: ServerID, loss: LossReason?) {
     lastSequence += 1
     let message = SentMessage(
-      sequence: lastSequence, number: number, peer: peer, kind: message.kind, term: message.term,
+      sequence: lastSequence, messageID: messageID, peer: peer, kind: message.kind,
+      term: message.term,
       loss: loss, snapshotIndex: (message.base as? InstallSnapshot)?.snapshot.lastIncludedIndex)
-    if recent.count < Self.capacity {
-      recent.append(message)
+    if recentMessages.count < Self.capacity {
+      recentMessages.append(message)
     } else {
-      // The sequence starts at a multiple of `capacity`, so this overwrites the oldest message.
-      recent[(lastSequence - 1) % Self.capacity] = message
+      // `lastSequence` starts at a multiple of `capacity`, so this overwrites the oldest message.
+      recentMessages[(lastSequence - 1) % Self.capacity] = message
     }
   }
 
   /// Returns the retained messages that were sent after `sequence`, oldest first.
   func messages(after sequence: Int) -> [SentMessage] {
-    recent.filter { $0.sequence > sequence }.sorted { $0.sequence < $1.sequence }
+    recentMessages.filter { $0.sequence > sequence }.sorted { $0.sequence < $1.sequence }
   }
 }

@@ -1,45 +1,45 @@
 /// Applies backpressure by limiting the commands in flight across all clients.
 ///
-/// Without it, a thousand clients could keep the leader too busy to send heartbeats. So could just
-/// four clients with large values, because heartbeats wait until the log is durable.
+/// Without a limit, a thousand clients could keep the leader too busy to send heartbeats. Just four
+/// clients with large values could do the same, because heartbeats wait until the log is durable.
 ///
 /// The limit is soft: an admitted client submits everything it has buffered, while the others wait
 /// their turn. Use only on the event loop's thread.
 final class AdmissionLimiter {
-  /// The limit on bytes in flight, which is about what fits in one message.
+  /// The limit on bytes in flight, which is about what fits in one AppendEntries request.
   private static let maxBytes = 1 << 20
 
   private let maxCount: Int
-  private var count = 0
-  private var bytes = 0
+  private var commandsInFlight = 0
+  private var bytesInFlight = 0
   private var waitingClients: [RedisClient] = []
   private var isAdmitting = false
 
   init(maxCount: Int) { self.maxCount = maxCount }
 
-  /// Whether there's capacity for another client and no one is ahead of it.
+  /// Whether there's capacity for another client, and admitting it wouldn't skip a waiting client.
   var canAdmit: Bool {
-    count < maxCount && !isAtByteLimit && (waitingClients.isEmpty || isAdmitting)
+    commandsInFlight < maxCount && !isAtByteLimit && (waitingClients.isEmpty || isAdmitting)
   }
 
   /// Whether so many bytes are in flight that even an admitted client must wait.
-  var isAtByteLimit: Bool { bytes >= Self.maxBytes }
+  var isAtByteLimit: Bool { bytesInFlight >= Self.maxBytes }
 
   func acquire(bytes size: Int) {
-    count += 1
-    bytes += size
+    commandsInFlight += 1
+    bytesInFlight += size
   }
 
   func enqueue(_ client: RedisClient) { waitingClients.append(client) }
 
   /// Releases the capacity held by commands that have completed or whose client disconnected.
   func release(commands: Int, bytes size: Int) {
-    count -= commands
-    bytes -= size
+    commandsInFlight -= commands
+    bytesInFlight -= size
     // An admitted client may get an immediate response, which reenters this method.
     guard !isAdmitting else { return }
     isAdmitting = true
-    while count < maxCount, !isAtByteLimit, !waitingClients.isEmpty {
+    while commandsInFlight < maxCount, !isAtByteLimit, !waitingClients.isEmpty {
       waitingClients.removeFirst().admit()
     }
     isAdmitting = false

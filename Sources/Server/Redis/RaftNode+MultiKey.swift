@@ -3,10 +3,9 @@ internal import Contracts
 extension RaftNode {
   /// Submits one operation per key and responds with the number of keys that existed.
   ///
-  /// Unlike in Redis, the command isn't atomic: another client may observe it half done.
+  /// Unlike in Redis, the command isn't atomic: another client might see a partial result.
   func submitForEachKey(
-    _ call: RedisCommand.Call,
-    _ operation: (RedisCommand.Call) throws(RedisValue) -> KeyValue.Operation
+    _ call: RedisCommand.Call, _ operation: (_ key: String) -> KeyValue.Operation
   ) throws(RedisValue) {
     let keys = call.arguments.dropFirst()
     guard keys.count == 1 || call.attachSession == nil else {
@@ -21,7 +20,7 @@ extension RaftNode {
       var subcommand = call
       subcommand.arguments = [call.arguments[0], key]
       subcommand.respond = { combiner.add($0) }
-      subcommands.append((subcommand, try operation(subcommand)))
+      subcommands.append((subcommand, operation(try RedisCommand.parseKey(subcommand))))
     }
     for (subcommand, operation) in subcommands {
       do throws(RedisValue) {
@@ -47,10 +46,9 @@ private final class MultiKeyResponse: @unchecked Sendable {
   }
 
   func add(_ response: RedisValue) {
-    if case .integer(let number) = response {
-      existingKeyCount += number
-    } else {
-      errors.append(response)
+    switch response {
+    case .integer(let number): existingKeyCount += number
+    default: errors.append(response)
     }
     responseCount += 1
     if responseCount == keyCount { call.respond(combined) }
@@ -60,8 +58,8 @@ private final class MultiKeyResponse: @unchecked Sendable {
     guard let error = errors.first else { return .integer(existingKeyCount) }
     // A read is always safe to retry. Retrying a partly applied write would return the wrong count.
     if RedisCommand.named(call.arguments[0])?.flags.contains("readonly") == true { return error }
-    let isPartlyDone =
+    let isPartiallyApplied =
       keyCount > 1 && (errors.count < keyCount || errors.contains(where: \.isUnknown))
-    return isPartlyDone ? .unknown("The command didn't complete for every key") : error
+    return isPartiallyApplied ? .unknown("The command didn't complete for every key") : error
   }
 }

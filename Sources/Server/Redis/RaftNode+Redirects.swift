@@ -2,7 +2,7 @@ internal import Networking
 internal import Platform
 internal import Raft
 
-/// A command that never entered the log and whose client is waiting to be redirected.
+/// A command that never entered the Raft log. Its client is waiting to be redirected.
 struct RejectedCommand {
   let call: RedisCommand.Call
   /// When to give up and tell the client that there's no leader.
@@ -12,26 +12,23 @@ struct RejectedCommand {
 }
 
 extension RaftNode {
-  /// Returns the leader in `report`, unless there's reason to think that it's out of date.
+  /// Returns `report.leader`, or nil if that value might be stale.
   ///
-  /// A follower keeps reporting a dead leader until its election timer fires, and a leader without
-  /// a quorum may not know that it has been replaced.
+  /// A follower keeps reporting a dead leader until the follower's election timer fires, and a
+  /// leader without a quorum might not know that it has been replaced.
   func reachableLeader(in report: ServerReport) -> ServerID? {
     guard let leader = report.leader else { return nil }
-    let isReachable =
-      leader == environment.settings.id ? !peers.hasLostQuorum : peers.isConnected(to: leader)
+    let isReachable = leader == settings.id ? !peers.hasLostQuorum : peers.isConnected(to: leader)
     return isReachable ? leader : nil
   }
 
   /// Redirects the client to the leader. The command must be safe to retry there.
   ///
-  /// If there's no leader, the response waits for one. Most clients retry a few times in quick
-  /// succession and would give up before an election finishes.
+  /// If there's no leader, the response is delayed until one is elected. Most clients retry only a
+  /// few times in quick succession and would give up before an election finishes.
   func redirect(_ call: RedisCommand.Call) {
-    guard rejectedCommands.count < environment.limits.maxPendingCommands else {
-      return call.respond(.noLeader)
-    }
-    let deadline = MonotonicClock.nanoseconds + environment.limits.leaderWaitTimeout
+    guard rejectedCommands.count < limits.maxPendingCommands else { return call.respond(.noLeader) }
+    let deadline = MonotonicClock.nanoseconds + limits.leaderWaitTimeout
     rejectedCommands.append(RejectedCommand(call: call, deadline: deadline))
     if !isPollingForLeader { pollForLeader() }
   }
@@ -53,25 +50,23 @@ extension RaftNode {
     }
   }
 
-  /// Where to redirect clients if this server is in a minority or was removed without knowing it.
+  /// Where to send clients if this server is in a minority or might have been removed.
   ///
-  /// Every client follows redirects, but not all of them try another server on their own. These
-  /// redirects are rate limited, or clients would bounce forever if neither side had a quorum.
+  /// All clients follow redirects, but only some try another server on their own. The rate limit
+  /// keeps clients from being redirected forever when neither side of a partition has a quorum.
   private var blindRedirectTarget: ServerID? {
     let now = MonotonicClock.nanoseconds
     let mayBeRemoved =
-      host.supportsMembershipChanges && now - leaderSeenAt >= environment.limits.leaderWaitTimeout
+      host.supportsMembershipChanges && now - lastLeaderSeenTime >= limits.leaderWaitTimeout
     guard peers.hasLostQuorum || mayBeRemoved, let server = redirectCandidate else { return nil }
     if now - blindRedirects.since > 1_000_000_000 { blindRedirects = (now, 0) }
     blindRedirects.count += 1
-    return blindRedirects.count > environment.limits.maxBlindRedirectsPerSecond ? nil : server
+    return blindRedirects.count > limits.maxBlindRedirectsPerSecond ? nil : server
   }
 
-  /// A server that might know the leader. The choice rotates every second in case one is down.
+  /// A server that might know the leader. The choice rotates every second, in case one is down.
   var redirectCandidate: ServerID? {
-    let candidates = peers.redirectCandidates.filter {
-      environment.settings.clientAddress(of: $0) != nil
-    }
+    let candidates = peers.redirectCandidates.filter { settings.clientAddress(of: $0) != nil }
     let second = Int(MonotonicClock.nanoseconds / 1_000_000_000)
     return candidates.isEmpty ? nil : candidates[second % candidates.count]
   }
@@ -83,9 +78,9 @@ extension RaftNode {
       return peers.hasLostQuorum || isOverdue ? .noLeader : nil
     }
     // Redirect to this server only if it has just become the leader. Otherwise, a server that
-    // wrongly claims to lead would send the client into an endless loop.
-    guard leader != environment.settings.id || command.hasWaited else { return .noLeader }
-    guard let address = environment.settings.clientAddress(of: leader) else {
+    // wrongly claims to be the leader would cause a redirect loop.
+    guard leader != settings.id || command.hasWaited else { return .noLeader }
+    guard let address = settings.clientAddress(of: leader) else {
       return .error("CLUSTERDOWN \(leader) is the leader, but its client address is unknown.")
     }
     let arguments = command.call.arguments

@@ -15,9 +15,9 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     var version: Int
     /// The total size of the arguments in bytes.
     let size: Int
-    /// Whether the command may modify the store. If not, it's safe to retry, here or elsewhere.
+    /// Whether the command might modify the store. If not, it's safe to retry on any server.
     var mayWrite = false
-    /// The command's arguments, which are cleared when it's retried.
+    /// The command's arguments. A retry clears them, so that the command is retried only once.
     var arguments: [[UInt8]]
     var response: RedisValue?
   }
@@ -26,7 +26,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   /// An ID that's unique among this server's clients.
   let id: Int
   /// The protocol version: 2, unless the client has asked for 3.
-  var version = 2
+  var protocolVersion = 2
   private let connection: Connection
   private let limits: NodeLimits
   private let limiter: AdmissionLimiter
@@ -86,12 +86,12 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     processCommands()
   }
 
-  /// Marks the command being dispatched as one that may modify the store.
+  /// Marks the command being dispatched as one that might modify the store.
   func markAsWrite() { pipeline[pipeline.count - 1].mayWrite = true }
 
   func closeWhenDrained() { isClosing = true }
 
-  /// Returns whether the current read may bypass the log, and if so, blocks later commands.
+  /// Returns whether the current read can bypass the Raft log. If so, later commands wait for it.
   ///
   /// Only the log keeps a client's commands in order, so a read can bypass it only when it's the
   /// client's sole command in flight.
@@ -124,7 +124,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
       {
         dispatch(arguments, to: handler)
       }
-      if !isAdmitted || limiter.isAtByteLimit, !isAwaitingAdmission, reader.count > 0 {
+      if !isAdmitted || limiter.isAtByteLimit, !isAwaitingAdmission, reader.bufferedByteCount > 0 {
         isAwaitingAdmission = true
         limiter.enqueue(self)
       }
@@ -135,7 +135,10 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     }
     // Let further commands accumulate in the socket so they can be read as one batch.
     connection.isReading = hasCapacity && !isAwaitingAdmission && respondedCount == pipeline.count
-    closeIfDrained()
+    if isClosing, respondedCount == pipeline.count {
+      connection.closeAfterSending()
+      notifyClosed()
+    }
   }
 
   private func dispatch(_ arguments: [[UInt8]], to handler: Handler) {
@@ -143,11 +146,12 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     let size = arguments.reduce(0) { $0 + $1.count }
     pipeline.append(
       PendingCommand(
-        startTime: MonotonicClock.nanoseconds, version: version, size: size, arguments: arguments))
+        startTime: MonotonicClock.nanoseconds, version: protocolVersion, size: size,
+        arguments: arguments))
     limiter.acquire(bytes: size)
     handler(arguments, self) { [weak self] in self?.respond(to: sequence, with: $0) }
     // The response to HELLO uses the version that HELLO asked for.
-    if sequence >= firstSequence { pipeline[sequence - firstSequence].version = version }
+    if sequence >= firstSequence { pipeline[sequence - firstSequence].version = protocolVersion }
   }
 
   private func respond(to sequence: Int, with value: RedisValue) {
@@ -174,14 +178,8 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     processCommands()
   }
 
-  private func closeIfDrained() {
-    guard isClosing, respondedCount == pipeline.count else { return }
-    connection.closeAfterSending()
-    notifyClosed()
-  }
-
   func sweep(_ now: Int64, responseTimeout: Int64) {
-    if connection.isStalled(for: limits.stallTimeout, at: now) { return close() }
+    if connection.isStalled(timeout: limits.stallTimeout, now: now) { return close() }
     if respondedCount == pipeline.count, now - lastActivity > limits.idleTimeout { return close() }
     expireCommands(startedBefore: now - responseTimeout)
     // The client may have caught up on its responses, which frees capacity.
@@ -215,7 +213,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
 extension RedisValue {
   /// Returns the error for a write whose outcome is unknown.
   ///
-  /// It avoids the standard error codes that clients retry, since a retry could apply it twice.
+  /// It uses a custom code because clients retry on the standard ones and could write twice.
   static func unknown(_ reason: String) -> RedisValue {
     .error("UNKNOWN \(reason). The command may or may not take effect.")
   }

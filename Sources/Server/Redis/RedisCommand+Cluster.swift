@@ -5,35 +5,35 @@ extension RedisCommand {
   /// The commands that clients use to find the leader.
   ///
   /// The leader appears as the master of every slot, and the other servers as its replicas.
-  static let cluster = [
+  static let clusterCommands = [
     RedisCommand("HELLO [version [AUTH user password] [SETNAME name]]", "fast") {
       node, call throws(RedisValue) in
       let client = call.client
-      client.version = try requestedVersion(in: call)
-      let (id, version) = (client.id, client.version)
-      node.respondWithTopology(call) { cluster in
+      client.protocolVersion = try requestedVersion(in: call)
+      let (id, version) = (client.id, client.protocolVersion)
+      node.respondWithTopology(call) { topology in
         .map([
           .text("server"), .text("redis"), .text("version"), .text(RedisTopology.version),
           .text("proto"), .integer(version), .text("id"), .integer(id),
           .text("mode"), .text("cluster"), .text("role"),
-          .text(cluster.isMaster ? "master" : "replica"), .text("modules"), .array([]),
+          .text(topology.isMaster ? "master" : "replica"), .text("modules"), .array([]),
         ])
       }
     },
     RedisCommand("INFO [sections]", "loading") { node, call in
-      node.respondWithTopology(call) { cluster in
+      node.respondWithTopology(call) { topology in
         .text(
           """
           # Server\r
           redis_version:\(RedisTopology.version)\r
           redis_mode:cluster\r
-          tcp_port:\(node.environment.settings.client.port)\r
+          tcp_port:\(node.settings.clientListenAddress.port)\r
           # Clients\r
-          connected_clients:\(node.port?.clientCount ?? 0)\r
+          connected_clients:\(node.clientPort?.clientCount ?? 0)\r
           # Persistence\r
           loading:0\r
           # Replication\r
-          role:\(cluster.isMaster ? "master" : "slave")\r
+          role:\(topology.isMaster ? "master" : "slave")\r
           # Cluster\r
           cluster_enabled:1\r
 
@@ -46,7 +46,7 @@ extension RedisCommand {
       case "SHARDS": node.respondWithTopology(call) { $0.shards }
       case "NODES": node.respondWithTopology(call) { $0.nodes }
       case "INFO": node.respondWithTopology(call) { $0.info }
-      default: throw unknownSubcommand(of: call)
+      default: throw unknownSubcommandError(for: call)
       }
     },
   ]
@@ -55,7 +55,7 @@ extension RedisCommand {
   ///
   /// Like a Redis server without a password, this accepts any password for the user "default".
   private static func requestedVersion(in call: Call) throws(RedisValue) -> Int {
-    guard call.arguments.count > 1 else { return call.client.version }
+    guard call.arguments.count > 1 else { return call.client.protocolVersion }
     guard let version = Int(call.keyword(at: 1)) else {
       throw .error("ERR Protocol version is not an integer or out of range")
     }
@@ -111,16 +111,16 @@ private struct RedisTopology {
   let members: [Member]
 
   init(_ node: RaftNode, _ report: ServerReport) {
-    let (settings, peers) = (node.environment.settings, node.peers)
+    let (settings, peers) = (node.settings, node.peers)
     let leader = node.reachableLeader(in: report)
     let localID = settings.id
     self.localID = localID
     term = report.currentTerm
     hasLeader = leader != nil
-    // Clients always expect a master. If this server knows of no leader, name one that might.
+    // Clients always expect a master. If the leader is unknown, name a server that might know it.
     let servers = node.servers(in: report)
-    let others = servers.filter { $0 != localID }
-    let candidates = [leader, node.redirectCandidate].compactMap { $0 } + others + [localID]
+    let otherServers = servers.filter { $0 != localID }
+    let candidates = [leader, node.redirectCandidate].compactMap { $0 } + otherServers + [localID]
     let master = candidates.first { settings.clientAddress(of: $0) != nil }
     // The master and this server are listed even if they aren't in the configuration.
     members =
@@ -158,8 +158,7 @@ private struct RedisTopology {
         .text("replication-offset"), .integer(0), .text("health"), .text("online"),
       ])
     }
-    let slots = RedisValue.array(Self.slotRange)
-    return .array([.map([.text("slots"), slots, .text("nodes"), .array(members)])])
+    return .array([.map([.text("slots"), .array(Self.slotRange), .text("nodes"), .array(members)])])
   }
 
   var nodes: RedisValue {

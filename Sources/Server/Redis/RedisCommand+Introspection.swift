@@ -1,4 +1,4 @@
-/// Command metadata, which client libraries use to locate keys and `redis-cli` shows as help.
+/// Command metadata. Client libraries use it to locate keys, and `redis-cli` shows it as help.
 ///
 /// See redis.io/docs/latest/commands/command.
 extension RedisCommand {
@@ -12,37 +12,38 @@ extension RedisCommand {
   static let groups: [Group] = [
     Group(
       name: "store", summary: "Reads and writes keys. Each key is a separate atomic operation.",
-      commands: store),
-    Group(name: "sessions", summary: "Makes retries safe. See chapter 7.", commands: sessions),
+      commands: storeCommands),
+    Group(
+      name: "sessions", summary: "Makes retries safe. See chapter 7.", commands: sessionCommands),
     Group(
       name: "servers", summary: "Shows or changes the configuration. See chapter 10.",
-      commands: servers),
-    Group(name: "connection", summary: "Manages this connection.", commands: connection),
-    Group(name: "cluster", summary: "Locates the leader.", commands: cluster),
-    Group(name: "server", summary: "Describes the supported commands.", commands: [command]),
+      commands: membershipCommands),
+    Group(name: "connection", summary: "Manages this connection.", commands: connectionCommands),
+    Group(name: "cluster", summary: "Locates the leader.", commands: clusterCommands),
+    Group(name: "server", summary: "Describes the supported commands.", commands: [introspection]),
   ]
 
-  private static let command = RedisCommand("COMMAND [word [words]]", "loading") {
+  private static let introspection = RedisCommand("COMMAND [word [words]]", "loading") {
     _, call throws(RedisValue) in
     guard call.arguments.count > 1 else { return call.respond(.array(all.map(\.commandInfo))) }
     let names = Array(call.arguments[2...])
     switch call.keyword(at: 1) {
     case "COUNT": call.respond(.integer(all.count))
     case "INFO":
-      let requested = names.map { named($0)?.commandInfo ?? .null }
-      call.respond(.array(names.isEmpty ? all.map(\.commandInfo) : requested))
+      let requestedInfo = names.map { named($0)?.commandInfo ?? .null }
+      call.respond(.array(names.isEmpty ? all.map(\.commandInfo) : requestedInfo))
     case "DOCS":
-      let all = groups.flatMap { group in
+      let docs = groups.flatMap { group in
         group.commands.filter { names.isEmpty || names.contains(where: $0.isNamed) }
-          .flatMap { [.text($0.name.lowercased()), $0.documentation(in: group)] }
+          .flatMap { [.text($0.name.lowercased()), $0.documentation(group: group)] }
       }
-      call.respond(.map(all))
+      call.respond(.map(docs))
     case "GETKEYS": call.respond(.array(try keys(in: names).map(RedisValue.bytes)))
-    default: throw unknownSubcommand(of: call)
+    default: throw unknownSubcommandError(for: call)
     }
   }
 
-  /// Returns the arguments of a command that are keys.
+  /// Returns the keys among a command's arguments.
   private static func keys(in arguments: [[UInt8]]) throws(RedisValue) -> ArraySlice<[UInt8]> {
     guard let command = arguments.first.flatMap(named) else {
       throw .error("ERR Invalid command specified")
@@ -87,8 +88,8 @@ extension RedisCommand {
     ])
   }
 
-  private func documentation(in group: Group) -> RedisValue {
-    // Report all optional arguments as one, so that they're displayed exactly as in `usage`.
+  private func documentation(group: Group) -> RedisValue {
+    // Report the optional arguments as a single argument, so they appear exactly as in `usage`.
     let parts = usage.split(separator: " [", maxSplits: 1)
     let required = parts[0].split(separator: " ").dropFirst().map { word -> RedisValue in
       let isKeyword = word == word.uppercased()

@@ -3,7 +3,7 @@ internal import Raft
 
 extension RedisCommand {
   /// The key-value commands. The operation on each key is a single log entry, so it's atomic.
-  static let store = [
+  static let storeCommands = [
     RedisCommand("GET key", "readonly", "fast") { node, call throws(RedisValue) in
       try node.submit(.get(key: parseKey(call)), call)
     },
@@ -11,17 +11,16 @@ extension RedisCommand {
       try node.submit(try parseSet(call), call)
     },
     RedisCommand("DEL key [key ...]", "write") { node, call throws(RedisValue) in
-      try node.submitForEachKey(call) { call throws(RedisValue) in try .delete(key: parseKey(call))
-      }
+      try node.submitForEachKey(call) { .delete(key: $0) }
     },
     RedisCommand("EXISTS key [key ...]", "readonly", "fast") { node, call throws(RedisValue) in
-      try node.submitForEachKey(call) { call throws(RedisValue) in .get(key: try parseKey(call)) }
+      try node.submitForEachKey(call) { .get(key: $0) }
     },
   ]
 
   private static let maxKeySize = 4 << 10
 
-  private static func parseKey(_ call: Call) throws(RedisValue) -> String {
+  static func parseKey(_ call: Call) throws(RedisValue) -> String {
     guard call.arguments[1].count <= maxKeySize else {
       throw .error("ERR A key can't exceed \(maxKeySize) bytes.")
     }
@@ -53,7 +52,7 @@ extension RaftNode {
     // A read inside a session must go through the log so that the session records it.
     let isRead = if case .get = operation { request == nil } else { false }
     try submit(request?.command ?? operation.command, isRead: isRead, call) {
-      Self.redisValue(of: $0, to: operation, checksExistenceOnly)
+      Self.redisValue(answer: $0, operation: operation, checksExistenceOnly: checksExistenceOnly)
     }
   }
 
@@ -71,7 +70,7 @@ extension RaftNode {
         "ERR Chapter \(chapter) servers only elect a leader. The store is added in chapter 4.")
     }
     try checkCapacity()
-    // Without a quorum, a new entry won't commit any time soon and may be lost.
+    // Without a quorum, a new entry won't commit any time soon and might be overwritten.
     guard !peers.hasLostQuorum else { return redirect(call) }
     if !isRead { call.client.markAsWrite() }
     pendingCommandCount += 1
@@ -88,13 +87,13 @@ extension RaftNode {
   }
 
   func checkCapacity() throws(RedisValue) {
-    guard pendingCommandCount < environment.limits.maxPendingCommands else {
+    guard pendingCommandCount < limits.maxPendingCommands else {
       throw .error("TRYAGAIN \(pendingCommandCount) commands are already pending.")
     }
   }
 
   private static func redisValue(
-    of answer: KeyValue.Answer, to operation: KeyValue.Operation, _ checksExistenceOnly: Bool
+    answer: KeyValue.Answer, operation: KeyValue.Operation, checksExistenceOnly: Bool
   ) -> RedisValue {
     switch (answer, operation) {
     case (.done, .put), (.swapped(true), .compareAndSet): .ok
@@ -108,7 +107,7 @@ extension RaftNode {
     }
   }
 
-  /// Returns the error for an answer that isn't the kind the operation should produce.
+  /// Returns the error response for an answer that doesn't match its operation.
   static func errorResponse(for answer: KeyValue.Answer) -> RedisValue {
     switch answer {
     case .expired:

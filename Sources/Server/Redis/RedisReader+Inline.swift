@@ -3,8 +3,8 @@ internal import Contracts
 extension RedisReader {
   /// Splits an inline command into its whitespace-separated arguments.
   ///
-  /// Quoting follows Redis's `sdssplitargs`, which is also how `redis-cli` prints values. Double
-  /// quotes allow escapes, as in "a \"b\"\n\x00". In single quotes, a backslash is literal.
+  /// Quoting follows Redis's `sdssplitargs`, so values printed by `redis-cli` can be pasted in.
+  /// Double quotes allow escapes, as in "a \"b\"\n\x00". In single quotes, the only escape is `\'`.
   static func inlineArguments(in line: ArraySlice<UInt8>) throws(MalformedDataError) -> [[UInt8]] {
     var arguments: [[UInt8]] = []
     var rest = line.drop(while: isWhitespace)
@@ -40,17 +40,17 @@ extension RedisReader {
   }
 
   private static func parseQuoted(
-    _ rest: inout ArraySlice<UInt8>, until end: UInt8
+    _ rest: inout ArraySlice<UInt8>, until delimiter: UInt8
   ) throws(MalformedDataError) -> [UInt8] {
     var text: [UInt8] = []
     while let byte = rest.popFirst() {
-      if byte == end {
+      if byte == delimiter {
         guard rest.first.map(isWhitespace) ?? true else { break }
         return text
       }
       if byte != backslash {
         text.append(byte)
-      } else if end == quote {
+      } else if delimiter == quote {
         text.append(parseEscape(&rest))
       } else if rest.first == apostrophe {
         text.append(rest.removeFirst())

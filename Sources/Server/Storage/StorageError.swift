@@ -5,7 +5,7 @@ internal import Platform
 package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Another process has locked the folder.
   case inUse(folder: String)
-  /// The file doesn't start with a log header.
+  /// The file doesn't start with a write-ahead log header.
   case notALog(file: String)
   case unknownVersion(file: String, version: UInt32)
   /// The log or folder belongs to another server, or to another chapter.
@@ -17,11 +17,11 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Any other failure, such as an I/O error.
   case failed(String)
 
-  // These apply to servers that manage their own files.
+  // The remaining cases apply only to servers that manage their own files.
 
   /// The folder contains a file that this kind of server didn't create.
   case foreignFile(file: String, opener: String)
-  /// The server's own code rejected what it read.
+  /// The learner's code rejected the file's contents.
   case unusable(file: String, reason: String)
   case missing(file: String)
   case invalidFileName(String)
@@ -61,7 +61,7 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
 
 extension FileLock {
   /// Creates a server's folder if necessary and locks it for this process.
-  static func lockingServerFolder(in folder: URL) throws -> FileLock {
+  static func lockServerFolder(_ folder: URL) throws -> FileLock {
     try DurableFile.createDirectory(folder)
     guard let lock = try FileLock(folder.appendingPathComponent(".lock")) else {
       throw StorageError.inUse(folder: folder.path)

@@ -4,79 +4,79 @@ internal import Platform
 /// Tracks which writes to a folder are durable, so that a power failure can be simulated.
 ///
 /// Killing a process loses nothing, because the page cache survives. This journal records how much
-/// of each file has been fsynced and which directory entries haven't. When the server restarts, the
-/// folder is rolled back accordingly. Use it from one thread at a time.
+/// of each file has been fsynced and which directory entries aren't durable yet. When the server
+/// restarts, the folder is rolled back accordingly. This class isn't thread-safe.
 final class UnsyncedWriteJournal {
   private struct Record: Codable {
-    /// How many times the server has started.
-    var starts = 0
+    var startCount = 0
     /// The durable length of each file, keyed by inode.
-    var synced: [Int: Int] = [:]
-    /// The names changed since the folder's last fsync, and whether each has a backup of its old
-    /// file.
+    var syncedLengths: [Int: Int] = [:]
+    /// The file names created or replaced since the folder's last fsync. The value is true if the
+    /// old file was backed up.
     var changedNames: [String: Bool] = [:]
 
     private enum CodingKeys: String, CodingKey {
-      case starts, synced
+      case startCount = "starts"
+      case syncedLengths = "synced"
       case changedNames = "given"
     }
   }
 
   private let folder: URL
   private var record = Record()
-  /// The journal file. Each change appends a full record, so the last complete line is current.
+  /// The journal file. Each change appends a whole `Record`; only the last complete one counts.
   private let file: DurableFile
-  private let manager = FileManager.default
+  private let fileManager = FileManager.default
 
-  /// Opens the journal and applies the power failure that ended the server's last incarnation.
+  /// Opens the journal and rolls the folder back as if the previous run ended in a power failure.
   ///
   /// - Parameter onDataLoss: Called with a message for each file that lost data.
   init(_ folder: URL, onDataLoss: (String) -> Void) throws {
     self.folder = folder
     file = try DurableFile(folder.appendingPathComponent(".synced"))
-    let last = try file.contents().split(separator: 10).reversed().lazy.compactMap { line in
+    let lastRecord = try file.contents().split(separator: 10).reversed().lazy.compactMap { line in
       try? JSONDecoder().decode(Record.self, from: Data(line))
     }.first
-    if let last {
-      record = last
+    if let lastRecord {
+      record = lastRecord
       try revertDirectoryChanges()
       try tearUnsyncedWrites(onDataLoss)
     }
-    record = Record(starts: record.starts + 1)
+    record = Record(startCount: record.startCount + 1)
     for name in try serverFileNames() {
       guard let file = try DurableFile(existing: url(name)) else { continue }
-      record.synced[try file.inode] = try file.size
+      record.syncedLengths[try file.inode] = try file.size
     }
     try write()
   }
 
-  /// Whether the server should rewrite its log, which it does at every other startup.
+  /// Whether the server should rewrite its write-ahead log. This is true on odd-numbered startups.
   ///
-  /// A rewrite right after the first power failure would hide how it handled the torn write.
-  var wantsRewrite: Bool { record.starts % 2 == 1 }
+  /// Rewriting right after the first power failure would hide how the server handled a torn write.
+  var forcesRewrite: Bool { record.startCount % 2 == 1 }
 
   // MARK: - Recording
 
   func didCreate(_ file: DurableFile, as name: String) throws {
-    record.synced[try file.inode] = 0
+    record.syncedLengths[try file.inode] = 0
     if record.changedNames[name] == nil { record.changedNames[name] = false }
     try write()
   }
 
   func willTruncate(_ file: DurableFile, to length: Int) throws {
-    record.synced[try file.inode] = min(record.synced[try file.inode] ?? 0, length)
+    record.syncedLengths[try file.inode] = min(record.syncedLengths[try file.inode] ?? 0, length)
     try write()
   }
 
   func didSync(_ file: DurableFile) throws {
-    record.synced[try file.inode] = try file.size
+    record.syncedLengths[try file.inode] = try file.size
     try write()
   }
 
   func willReplace(_ name: String, with temporary: String) throws {
     for name in [name, temporary] where record.changedNames[name] == nil {
-      let exists = manager.fileExists(atPath: url(name).path)
-      if exists { try manager.linkItem(at: url(name), to: backupURL(name)) }
+      let exists = fileManager.fileExists(atPath: url(name).path)
+      if exists { try fileManager.linkItem(at: url(name), to: backupURL(name)) }
       record.changedNames[name] = exists
     }
     try write()
@@ -86,7 +86,7 @@ final class UnsyncedWriteJournal {
     let changedNames = exchange(&record.changedNames, with: [:])
     try write()
     for (name, hasBackup) in changedNames where hasBackup {
-      try manager.removeItem(at: backupURL(name))
+      try fileManager.removeItem(at: backupURL(name))
     }
   }
 
@@ -98,18 +98,18 @@ final class UnsyncedWriteJournal {
   private func backupURL(_ name: String) -> URL { url(".kept-" + name) }
 
   private func serverFileNames() throws -> [String] {
-    try manager.contentsOfDirectory(atPath: folder.path).filter { !$0.hasPrefix(".") }.sorted()
+    try fileManager.contentsOfDirectory(atPath: folder.path).filter { !$0.hasPrefix(".") }.sorted()
   }
 
-  /// Undoes the creations and renames since the folder was last fsynced.
+  /// Undoes any file creation or rename that happened after the folder's last fsync.
   private func revertDirectoryChanges() throws {
     for (name, hasBackup) in record.changedNames {
-      try? manager.removeItem(at: url(name))
-      if hasBackup { try manager.moveItem(at: backupURL(name), to: url(name)) }
+      try? fileManager.removeItem(at: url(name))
+      if hasBackup { try fileManager.moveItem(at: backupURL(name), to: url(name)) }
     }
-    for name in try manager.contentsOfDirectory(atPath: folder.path) where name.hasPrefix(".kept-")
-    {
-      try manager.removeItem(at: url(name))
+    for name in try fileManager.contentsOfDirectory(atPath: folder.path)
+    where name.hasPrefix(".kept-") {
+      try fileManager.removeItem(at: url(name))
     }
   }
 
@@ -117,9 +117,9 @@ final class UnsyncedWriteJournal {
   private func tearUnsyncedWrites(_ onDataLoss: (String) -> Void) throws {
     for name in try serverFileNames() {
       guard let file = try DurableFile(existing: url(name)) else { continue }
-      let (size, synced) = (try file.size, record.synced[try file.inode] ?? 0)
-      guard size > synced else { continue }
-      let newSize = synced + (size - synced) / 2
+      let (size, syncedSize) = (try file.size, record.syncedLengths[try file.inode] ?? 0)
+      guard size > syncedSize else { continue }
+      let newSize = syncedSize + (size - syncedSize) / 2
       try file.truncate(to: newSize)
       onDataLoss("A power failure lost \(size - newSize) unsynced bytes of \(name).")
     }

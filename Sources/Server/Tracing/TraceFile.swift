@@ -9,7 +9,7 @@ internal import Tracing
 /// If the process is killed, the latest events are lost and the last line may be incomplete.
 final class TraceFile: @unchecked Sendable {
   private struct Queue {
-    var pending: [Trace.Event] = []
+    var pendingEvents: [Trace.Event] = []
     var isWriting = false
     var isClosed = false
   }
@@ -26,13 +26,13 @@ final class TraceFile: @unchecked Sendable {
   private let writer = Trace.LineWriter()
   private var size = 0
 
-  /// Creates the file. If a limit is reached, a final event says so and later events are dropped.
+  /// Creates the file. If a limit is reached, the trace ends with an event that gives the reason.
   ///
   /// - Parameters:
-  ///   - start: The `MonotonicClock` reading that counts as time 0.
-  ///   - maxPendingEvents: How many events may be waiting to be written.
+  ///   - start: The `MonotonicClock` reading to use as time 0.
+  ///   - maxPendingEvents: The maximum number of events waiting to be written.
   init(
-    _ url: URL, of id: ServerID, header: Trace.Header, since start: Int64,
+    _ url: URL, server id: ServerID, header: Trace.Header, startTime start: Int64,
     maxBytes: Int = 64 << 20, maxPendingEvents: Int = 50_000
   ) throws(StorageError) {
     self.id = id
@@ -50,36 +50,36 @@ final class TraceFile: @unchecked Sendable {
   }
 
   /// Adds an event with the current time. Events from any thread are written in time order.
-  func add(_ event: (_ time: Int64) -> Trace.Event) {
+  func add(_ makeEvent: (_ time: Int64) -> Trace.Event) {
     let shouldStartWriter = queue.withLock { queue -> Bool in
       guard !queue.isClosed else { return false }
       let time = MonotonicClock.nanoseconds - start
-      if queue.pending.count < maxPendingEvents {
-        queue.pending.append(event(time))
+      if queue.pendingEvents.count < maxPendingEvents {
+        queue.pendingEvents.append(makeEvent(time))
       } else {
-        queue.pending.append(truncationEvent(time, "events arrive faster than they can be written"))
+        let reason = "events arrive faster than they can be written"
+        queue.pendingEvents.append(truncationEvent(time, reason))
         queue.isClosed = true
       }
       return !exchange(&queue.isWriting, with: true)
     }
-    if shouldStartWriter { worker.run { self.write() } }
+    if shouldStartWriter { worker.run { self.writePendingEvents() } }
   }
 
   private func truncationEvent(_ time: Int64, _ reason: String) -> Trace.Event {
-    var event = Trace.Event(at: time, .untold, id)
-    event.sentence = "\(id)'s trace ends here: \(reason)"
+    var event = Trace.Event(time: time, .recordingStopped, id)
+    event.text = "\(id)'s trace ends here: \(reason)"
     return event
   }
 
-  /// Writes events until none are pending.
-  private func write() {
+  private func writePendingEvents() {
     while let events = takePending() {
       var lines = Data()
       do {
         for event in events {
           guard size + lines.count < maxBytes else {
-            let last = truncationEvent(event.time, "it reached the limit of \(maxBytes) bytes")
-            try append(lines + writer.line(last))
+            let reason = "it reached the limit of \(maxBytes) bytes"
+            try append(lines + writer.line(truncationEvent(event.time, reason)))
             return close()
           }
           lines += writer.line(event)
@@ -103,13 +103,11 @@ final class TraceFile: @unchecked Sendable {
 
   private func takePending() -> [Trace.Event]? {
     queue.withLock { queue in
-      defer { queue.pending = [] }
-      queue.isWriting = !queue.pending.isEmpty
-      return queue.isWriting ? queue.pending : nil
+      defer { queue.pendingEvents = [] }
+      queue.isWriting = !queue.pendingEvents.isEmpty
+      return queue.isWriting ? queue.pendingEvents : nil
     }
   }
 
-  private func close() {
-    queue.withLock { $0 = Queue(isClosed: true) }
-  }
+  private func close() { queue.withLock { $0 = Queue(isClosed: true) } }
 }

@@ -3,8 +3,8 @@ internal import Raft
 
 /// Encodes a value's fields in order, without their names.
 ///
-/// Both ends of a connection have the same types, so the order identifies each field, and the
-/// synthesized `Codable` conformance is all that a message needs. `BinaryDecoder` is the inverse.
+/// Both ends of a connection have the same types, so a field is identified by its position. A
+/// message needs only the synthesized `Codable` conformance. `BinaryDecoder` reverses the encoding.
 final class BinaryEncoder: Encoder, SingleValueEncodingContainer {
   fileprivate(set) var writer: ByteWriter
 
@@ -28,7 +28,7 @@ final class BinaryEncoder: Encoder, SingleValueEncodingContainer {
     // Entries are most of the traffic, so they have a fast path. The type check is needed because
     // any empty array casts to any array type.
     case let entries as [LogEntry] where Value.self == [LogEntry].self: writer.put(entries)
-    // A snapshot can contain millions of bytes.
+    // Byte arrays have a fast path too, because a snapshot can contain millions of bytes.
     case let bytes as [UInt8] where Value.self == [UInt8].self: writer.put(bytes)
     default: try value.encode(to: self)
     }

@@ -15,18 +15,16 @@ struct CommitBatch<Callback: Sendable> {
 
 /// Implements group commit, in which many saves share one fsync.
 ///
-/// Saves that arrive while the disk is busy all wait for the next fsync, so a slow disk makes the
-/// batches larger instead of the queue longer. Only the worker thread touches the file.
+/// Saves that arrive while the disk is busy all wait for the next fsync, so a slow disk produces
+/// larger batches rather than a longer queue. Only the worker thread accesses the file.
 final class GroupCommitter: @unchecked Sendable {
-  /// Receives nil once the state is durable, or the error that prevented it.
+  /// Called with nil once the state is durable, or with an error if the save fails.
   typealias Completion = @Sendable ((any Error)?) -> Void
 
   private struct Queue {
-    var saved: PersistentState
-    /// The batch being written.
-    var current: CommitBatch<Completion>?
-    /// The batch to write next.
-    var next: CommitBatch<Completion>?
+    var durableState: PersistentState
+    var currentBatch: CommitBatch<Completion>?
+    var nextBatch: CommitBatch<Completion>?
     var failure: (any Error)?
     var statistics = DiskStatistics()
   }
@@ -36,32 +34,32 @@ final class GroupCommitter: @unchecked Sendable {
   private let queue: Mutex<Queue>
 
   init(_ file: sending WriteAheadLog) {
-    queue = Mutex(Queue(saved: file.state))
+    queue = Mutex(Queue(durableState: file.state))
     self.file = file
   }
 
   var statistics: DiskStatistics { queue.withLock { $0.statistics } }
 
-  /// Persists `state` and calls `completion` once it's durable, which may be immediately.
+  /// Persists `state` and calls `completion` once it's durable, or immediately if it already is.
   ///
-  /// States must arrive in order, so don't suspend between reading `state` and calling this. A
-  /// newer state supersedes an older one that's still waiting, and completes its callbacks too.
+  /// States must arrive in order, so don't suspend between reading `state` and calling this method.
+  /// A newer state supersedes any state that's still waiting, and both saves complete together.
   func save(_ state: PersistentState, then completion: @escaping Completion) {
     let (isComplete, failure, startsWorker) = queue.withLock {
       queue -> (Bool, (any Error)?, Bool) in
       if let failure = queue.failure { return (true, failure, false) }
-      if queue.next != nil {
-        queue.next?.add(completion, for: state)
-      } else if let current = queue.current {
+      if queue.nextBatch != nil {
+        queue.nextBatch?.add(completion, for: state)
+      } else if let current = queue.currentBatch {
         if current.state == state {
-          queue.current?.callbacks.append(completion)
+          queue.currentBatch?.callbacks.append(completion)
         } else {
-          queue.next = CommitBatch(state: state, callbacks: [completion])
+          queue.nextBatch = CommitBatch(state: state, callbacks: [completion])
         }
-      } else if queue.saved == state {
+      } else if queue.durableState == state {
         return (true, nil, false)
       } else {
-        queue.current = CommitBatch(state: state, callbacks: [completion])
+        queue.currentBatch = CommitBatch(state: state, callbacks: [completion])
         return (false, nil, true)
       }
       return (false, nil, false)
@@ -70,25 +68,24 @@ final class GroupCommitter: @unchecked Sendable {
     if startsWorker { worker.run { [self] in writeBatches() } }
   }
 
-  /// Writes batches until none are left.
   private func writeBatches() {
-    while let state = queue.withLock({ $0.current?.state }) {
+    while let state = queue.withLock({ $0.currentBatch?.state }) {
       let start = MonotonicClock.nanoseconds
       do {
         try file.save(state)
       } catch {
         return fail(error)
       }
-      finish(state, after: MonotonicClock.nanoseconds - start)
+      finish(state, duration: MonotonicClock.nanoseconds - start)
     }
   }
 
-  private func finish(_ state: PersistentState, after duration: Int64) {
+  private func finish(_ state: PersistentState, duration: Int64) {
     let completions = queue.withLock { queue in
-      let completions = queue.current?.callbacks ?? []
-      queue.saved = state
-      queue.current = queue.next.take()
-      queue.statistics.add(duration, serving: completions.count)
+      let completions = queue.currentBatch?.callbacks ?? []
+      queue.durableState = state
+      queue.currentBatch = queue.nextBatch.take()
+      queue.statistics.recordSync(duration, batchSize: completions.count)
       return completions
     }
     for completion in completions { completion(nil) }
@@ -98,7 +95,8 @@ final class GroupCommitter: @unchecked Sendable {
   private func fail(_ error: any Error) {
     let completions = queue.withLock { queue in
       queue.failure = error
-      return (queue.current.take()?.callbacks ?? []) + (queue.next.take()?.callbacks ?? [])
+      return (queue.currentBatch.take()?.callbacks ?? [])
+        + (queue.nextBatch.take()?.callbacks ?? [])
     }
     for completion in completions { completion(error) }
   }

@@ -3,11 +3,12 @@ internal import Contracts
 /// A checksummed group of changes that one fsync makes durable.
 ///
 /// The header has three four-byte fields: the payload's length, the payload's checksum, and a
-/// checksum of those two and of the frame's offset in the file. A header is therefore valid only
-/// where it was written, so nothing in a client's command can be mistaken for one.
+/// header checksum. The header checksum covers the first two fields and the frame's offset in the
+/// file, so a header is valid only where it was written. A client's command therefore can't imitate
+/// a header.
 ///
-/// Each frame is durable before the next is written. A torn write can occur only at the end of the
-/// file, and invalid data anywhere else is corruption.
+/// Each frame is durable before the next is written, so a torn write can occur only at the end of
+/// the file. Invalid data anywhere else is corruption.
 enum WALFrame {
   static let headerSize = 12
   /// The maximum size of a frame. A larger save is split into several frames.
@@ -24,11 +25,11 @@ enum WALFrame {
     let checksum = Checksum.of(writer.bytes[headerSize...])
     writer.set(fixed: length, at: 0)
     writer.set(fixed: checksum, at: 4)
-    writer.set(fixed: headerChecksum(writer.bytes[0..<8], at: offset), at: 8)
+    writer.set(fixed: headerChecksum(writer.bytes[0..<8], offset: offset), at: 8)
     return writer.bytes
   }
 
-  private static func headerChecksum(_ fields: ArraySlice<UInt8>, at offset: Int) -> UInt32 {
+  private static func headerChecksum(_ fields: ArraySlice<UInt8>, offset: Int) -> UInt32 {
     var checksum = Checksum()
     checksum.add(UInt64(offset))
     checksum.add(fields)
@@ -45,9 +46,9 @@ enum WALFrame {
   static func parse(at offset: Int, in bytes: [UInt8]) -> ParseResult {
     guard offset + headerSize <= bytes.count else { return .invalidHeader }
     var reader = ByteReader(bytes[offset..<offset + headerSize])
-    guard let length = try? reader.readFixed(), let checksum = try? reader.readFixed(),
-      let storedHeaderChecksum = try? reader.readFixed(), length <= maxSize,
-      storedHeaderChecksum == headerChecksum(bytes[offset..<offset + 8], at: offset)
+    guard let length = try? reader.readFixed32(), let checksum = try? reader.readFixed32(),
+      let storedHeaderChecksum = try? reader.readFixed32(), length <= maxSize,
+      storedHeaderChecksum == headerChecksum(bytes[offset..<offset + 8], offset: offset)
     else { return .invalidHeader }
     let start = offset + headerSize
     let end = start + Int(length)
@@ -66,23 +67,23 @@ enum WALFrame {
 
   /// Returns whether a crash during the last write explains the invalid data at `offset`.
   ///
-  /// It does if no valid frame follows and the frame is either incomplete or has a sector of zeros
-  /// that was never written. A flipped bit produces neither.
+  /// A frame is torn if no valid frame follows it and it's either incomplete or has an unwritten,
+  /// all-zero sector. A flipped bit causes neither, so it's reported as corruption.
   static func isTornWrite(at offset: Int, in bytes: [UInt8]) -> Bool {
     let end: Int
     switch parse(at: offset, in: bytes) {
     case .valid: return false
-    case .invalidPayload(let expected): end = expected
+    case .invalidPayload(let declaredEnd): end = declaredEnd
     case .invalidHeader: end = bytes.count
     }
     let isIncomplete = end > bytes.count || bytes.count - offset < headerSize
-    guard isIncomplete || hasZeroedSector(in: offset..<end, of: bytes) else { return false }
+    guard isIncomplete || hasZeroedSector(in: offset..<end, bytes: bytes) else { return false }
     return !(offset + 1..<max(offset + 1, bytes.count - headerSize)).contains { index in
       if case .valid = parse(at: index, in: bytes) { true } else { false }
     }
   }
 
-  private static func hasZeroedSector(in range: Range<Int>, of bytes: [UInt8]) -> Bool {
+  private static func hasZeroedSector(in range: Range<Int>, bytes: [UInt8]) -> Bool {
     var start = range.lowerBound
     while start < range.upperBound {
       let end = min((start / 512 + 1) * 512, range.upperBound)

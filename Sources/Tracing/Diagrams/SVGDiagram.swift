@@ -4,7 +4,7 @@ internal import Raft
 ///
 /// Time runs from left to right, each server has a lane, and messages are arrows. Idle periods are
 /// shortened and labeled with their length. Coordinates are whole pixels, so the same trace always
-/// produces the same text.
+/// produces the same SVG.
 public struct SVGDiagram {
   private static let leftMargin = 92
   private static let topMargin = 46
@@ -17,7 +17,7 @@ public struct SVGDiagram {
   private var xPositions: [Int64: Int] = [:]
   private var elements: [String] = []
   private var labelBoxes: [Box] = []
-  private var right = leftMargin
+  private var rightEdge = leftMargin
 
   public private(set) var svg = ""
 
@@ -26,7 +26,7 @@ public struct SVGDiagram {
     let x: ClosedRange<Int>
     let y: Int
 
-    init(_ text: String, from x: Int, y: Int) {
+    init(_ text: String, x: Int, y: Int) {
       self.x = x...(x + text.count * 13 / 2 + 6)
       self.y = y
     }
@@ -35,8 +35,8 @@ public struct SVGDiagram {
   }
 
   /// Draws the events within `span`, which is in nanoseconds since the start of the run.
-  public init(of trace: Trace, between span: ClosedRange<Int64>) {
-    model = SVGDiagramModel(of: trace, span: span)
+  public init(trace: Trace, span: ClosedRange<Int64>) {
+    model = SVGDiagramModel(trace: trace, span: span)
     layOutTimeAxis()
     for server in 1...model.segments.count { drawLane(server) }
     drawNetworkEvents()
@@ -48,36 +48,38 @@ public struct SVGDiagram {
 
   private func y(_ server: Int) -> Int { Self.topMargin + 30 + (server - 1) * Self.laneSpacing }
 
-  private var bottom: Int { y(model.segments.count) + 52 }
+  private var bottomEdge: Int { y(model.segments.count) + 52 }
 
   private func x(_ time: Int64) -> Int { xPositions[time] ?? Self.leftMargin }
+
+  private func isUnoccupied(_ box: Box) -> Bool { !labelBoxes.contains(where: box.overlaps) }
 
   // MARK: Time
 
   private mutating func layOutTimeAxis() {
     var x = Double(Self.leftMargin) + 14
-    var last: Int64?
+    var previousTime: Int64?
     var nextTick = 0
     for time in model.eventTimes {
-      let gap = Double(time - (last ?? time)) / 1e6
-      let shown = min(gap, Self.maxIdleTime)
-      if shown < gap {
-        let middle = Int(x + shown * Self.pixelsPerMillisecond / 2)
-        drawVerticalLine(at: middle, "break")
-        drawText("\(Int(gap.rounded())) ms later", middle, bottom + 14, "quiet middle")
+      let gap = Double(time - (previousTime ?? time)) / 1e6
+      let drawnGap = min(gap, Self.maxIdleTime)
+      if drawnGap < gap {
+        let middle = Int(x + drawnGap * Self.pixelsPerMillisecond / 2)
+        drawVerticalLine(at: middle, "time-gap")
+        drawText("\(Int(gap.rounded())) ms later", middle, bottomEdge + 14, "muted centered")
       }
-      x += shown * Self.pixelsPerMillisecond
-      xPositions[time] = Int(x.rounded())
+      x += drawnGap * Self.pixelsPerMillisecond
+      let tickX = Int(x.rounded())
+      xPositions[time] = tickX
       if Int(x) >= nextTick {
-        let tickX = Int(x.rounded())
         drawVerticalLine(at: tickX, "tick")
-        drawText(Trace.formatTime(time), tickX, 16, "quiet middle")
+        drawText(Trace.formatTime(time), tickX, 16, "muted centered")
         nextTick = tickX + 58
       }
-      last = time
+      previousTime = time
     }
-    let ends = model.notes.map { Box($0.text, from: self.x($0.time), y: 0).x.upperBound + 8 }
-    right = max(Int(x) + 90, ends.max() ?? 0)
+    let noteEnds = model.notes.map { Box($0.text, x: self.x($0.time), y: 0).x.upperBound + 8 }
+    rightEdge = max(Int(x) + 90, noteEnds.max() ?? 0)
   }
 
   // MARK: Lanes
@@ -86,30 +88,30 @@ public struct SVGDiagram {
     let segments = model.segments[server - 1]
     let y = y(server)
     let first = segments.lastIndex { $0.time <= model.span.lowerBound } ?? 0
-    drawText("S\(server)", 8, y + 5, "name")
+    drawText("S\(server)", 8, y + 5, "server-name")
     for index in first..<segments.count where segments[index].time <= model.span.upperBound {
       let segment = segments[index]
       let start = index == first ? Self.leftMargin : x(segment.time)
-      let next = index + 1 < segments.count ? segments[index + 1].time : .max
-      let end = next <= model.span.upperBound ? x(next) : right - 24
+      let nextTime = index + 1 < segments.count ? segments[index + 1].time : .max
+      let end = nextTime <= model.span.upperBound ? x(nextTime) : rightEdge - 24
       guard end > start else { continue }
       if segment.lane != .down {
         let bounds = "x='\(start)' y='\(y - 9)' width='\(end - start)' height='18'"
-        add("rect", "t\(segment.term % 4)", bounds)
+        add("rect", "term\(segment.term % 4)", bounds)
       }
       add("line", segment.lane.rawValue, "x1='\(start)' y1='\(y)' x2='\(end)' y2='\(y)'")
       if index == first {
-        drawText(segment.lane.rawValue, 34, y - 1, "quiet")
-        drawText("term \(segment.term)", 34, y + 13, "quiet")
+        drawText(segment.lane.rawValue, 34, y - 1, "muted")
+        drawText("term \(segment.term)", 34, y + 13, "muted")
       }
     }
   }
 
   private mutating func drawNetworkEvents() {
     for (time, text) in model.networkEvents {
-      drawVerticalLine(at: x(time), "cut")
-      drawText(text, x(time) + 4, 32, "strong")
-      labelBoxes.append(Box(text, from: x(time) + 4, y: 32))
+      drawVerticalLine(at: x(time), "partition")
+      drawText(text, x(time) + 4, 32, "fault")
+      labelBoxes.append(Box(text, x: x(time) + 4, y: 32))
     }
   }
 
@@ -118,39 +120,35 @@ public struct SVGDiagram {
       let start = x(note.time)
       if note.text == "crashes" { drawCross(start, y(note.server)) }
       // Use the first row below the lane that has room.
-      for row in 0..<3 {
-        let box = Box(note.text, from: start, y: y(note.server) + 23 + row * 13)
-        guard !labelBoxes.contains(where: box.overlaps) else { continue }
-        labelBoxes.append(box)
-        drawText(note.text, start, box.y, note.text == "crashes" ? "strong" : "note")
-        break
-      }
+      let boxes = (0..<3).map { Box(note.text, x: start, y: y(note.server) + 23 + $0 * 13) }
+      guard let box = boxes.first(where: isUnoccupied) else { continue }
+      labelBoxes.append(box)
+      drawText(note.text, start, box.y, note.text == "crashes" ? "fault" : "note")
     }
   }
 
   // MARK: Messages
 
-  private func line(of arrow: SVGDiagramModel.Arrow) -> (x1: Int, y1: Int, x2: Int, y2: Int) {
+  private func endpoints(of arrow: SVGDiagramModel.Arrow) -> (x1: Int, y1: Int, x2: Int, y2: Int) {
     let (x1, y1, x2, y2) = (x(arrow.start), y(arrow.from), x(arrow.end), y(arrow.to))
-    // A lost message stops short. One that's lost immediately still gets a stub of an arrow.
+    // A lost message's arrow ends early. Even an immediately lost message gets a short arrow.
     guard arrow.isLost else { return (x1, y1, x2, y2) }
     if x1 == x2 { return (x1, y1, x1 + 8, y1 + (y2 - y1) * 2 / 5) }
     return (x1, y1, x1 + (x2 - x1) * 4 / 5, y1 + (y2 - y1) * 4 / 5)
   }
 
   private func style(of arrow: SVGDiagramModel.Arrow) -> String {
-    if arrow.isHeartbeat { return "beat" }
+    if arrow.isHeartbeat { return "heartbeat" }
     return arrow.message.kind.request == "RequestVote" ? "vote" : "append"
   }
 
   private mutating func draw(_ arrow: SVGDiagramModel.Arrow) {
-    let (x1, y1, x2, y2) = line(of: arrow)
+    let (x1, y1, x2, y2) = endpoints(of: arrow)
     let style = style(of: arrow)
-    add(
-      "line", style + (arrow.isReply ? " reply" : ""),
-      "x1='\(x1)' y1='\(y1)' x2='\(x2)' y2='\(y2)'"
-        + (arrow.isLost ? "" : " marker-end='url(#\(style))'")
-        + (arrow.message.base is InstallSnapshot ? " style='stroke-width: 5px'" : ""))
+    var attributes = "x1='\(x1)' y1='\(y1)' x2='\(x2)' y2='\(y2)'"
+    if !arrow.isLost { attributes += " marker-end='url(#\(style))'" }
+    if arrow.message.base is InstallSnapshot { attributes += " style='stroke-width: 5px'" }
+    add("line", style + (arrow.isReply ? " reply" : ""), attributes)
     if arrow.isLost { drawCross(x2, y2) }
   }
 
@@ -158,22 +156,22 @@ public struct SVGDiagram {
   private mutating func drawLabel(_ arrow: SVGDiagramModel.Arrow) {
     let labels = arrow.message.labels
     let text = labels.count > 3 ? labels[2] : labels[1]
-    let (x1, y1, x2, y2) = line(of: arrow)
+    let (x1, y1, x2, y2) = endpoints(of: arrow)
     for percent in [50, 35, 65, 25, 75] {
       let middle = x1 + (x2 - x1) * percent / 100
       let labelY = y1 + (y2 - y1) * percent / 100 + 4
-      let box = Box(text, from: middle - text.count * 3, y: labelY)
+      let box = Box(text, x: middle - text.count * 3, y: labelY)
       let isOnLane = (1...model.segments.count).contains { abs(y($0) + 4 - labelY) < 16 }
-      guard !isOnLane, !labelBoxes.contains(where: box.overlaps) else { continue }
+      guard !isOnLane, isUnoccupied(box) else { continue }
       labelBoxes.append(box)
-      return drawText(text, middle, labelY, style(of: arrow) + " middle")
+      return drawText(text, middle, labelY, style(of: arrow) + " centered")
     }
   }
 
   // MARK: Elements
 
   private mutating func drawVerticalLine(at x: Int, _ style: String) {
-    add("line", style, "x1='\(x)' y1='22' x2='\(x)' y2='\(bottom)'")
+    add("line", style, "x1='\(x)' y1='22' x2='\(x)' y2='\(bottomEdge)'")
   }
 
   private mutating func drawCross(_ x: Int, _ y: Int) {
@@ -196,22 +194,22 @@ public struct SVGDiagram {
     let title =
       "Chapter \(header.chapter), \(header.servers) servers, faults: \(header.scenario)"
       + (header.seed.map { ", seed \($0)" } ?? "")
-    let height = bottom + 44
-    let markers = ["vote", "append", "beat"].map {
+    let height = bottomEdge + 44
+    let markers = ["vote", "append", "heartbeat"].map {
       "<marker id='\($0)' viewBox='0 0 10 10' refX='9' refY='5' markerWidth='8' markerHeight='8' "
         + "markerUnits='userSpaceOnUse' orient='auto'>"
-        + "<path class='\($0) head' d='M0 1L10 5L0 9z'/></marker>"
+        + "<path class='\($0) arrowhead' d='M0 1L10 5L0 9z'/></marker>"
     }
     let legend =
       "Lanes: thin = follower, dashed = candidate, thick = leader. Arrows: dashed = reply, "
       + "gray = heartbeat, ✗ = lost"
       + (model.arrows.contains { $0.message.base is InstallSnapshot } ? ", thick = snapshot." : ".")
     let head = [
-      "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 \(right) \(height)' role='img'>",
+      "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 \(rightEdge) \(height)' role='img'>",
       "<title>\(Self.escape(title))</title>", "<style>\(Self.stylesheet)</style>", "<defs>",
     ]
-    let ground = ["</defs>", "<rect class='ground' width='\(right)' height='\(height)' rx='6'/>"]
-    let foot = ["<text class='quiet' x='8' y='\(height - 8)'>\(legend)</text>", "</svg>", ""]
-    return (head + markers + ground + elements + foot).joined(separator: "\n")
+    let background = "<rect class='background' width='\(rightEdge)' height='\(height)' rx='6'/>"
+    let footer = ["<text class='muted' x='8' y='\(height - 8)'>\(legend)</text>", "</svg>", ""]
+    return (head + markers + ["</defs>", background] + elements + footer).joined(separator: "\n")
   }
 }

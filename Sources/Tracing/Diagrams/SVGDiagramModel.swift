@@ -8,7 +8,7 @@ struct SVGDiagramModel {
     let start, end: Int64
     let message: Trace.Message
     let isReply: Bool
-    /// Whether the message is a heartbeat or the reply to one.
+    /// Whether the message is a heartbeat or a heartbeat reply.
     let isHeartbeat: Bool
     let isLost: Bool
   }
@@ -31,9 +31,9 @@ struct SVGDiagramModel {
   private(set) var segments: [[Segment]]
   private(set) var notes: [Note] = []
   private(set) var networkEvents: [(time: Int64, text: String)] = []
-  private var sent: [Int: (event: Trace.Event, message: Trace.Message, isHeartbeat: Bool)] = [:]
+  private var sentMessages: [Int: (event: Trace.Event, isHeartbeat: Bool)] = [:]
 
-  init(of trace: Trace, span: ClosedRange<Int64>) {
+  init(trace: Trace, span: ClosedRange<Int64>) {
     self.span = span
     segments = Array(
       repeating: [Segment(time: 0, lane: .down, term: 0)], count: trace.header.servers)
@@ -49,14 +49,19 @@ struct SVGDiagramModel {
 
   private mutating func add(_ event: Trace.Event) {
     switch event.kind {
-    case .sent: recordSend(event)
+    case .sent:
+      guard let number = event.number, let message = event.message else { return }
+      let request = event.inReplyTo.flatMap { sentMessages[$0] }
+      sentMessages[number] = (event, message.isHeartbeat || request?.isHeartbeat == true)
     case .delivered, .lost: addArrow(event)
-    case .cut, .healed: addNetworkEvent(event.time, event.kind == .cut ? "partition" : "healed")
+    case .cut, .healed:
+      guard span.contains(event.time), networkEvents.last?.time != event.time else { return }
+      networkEvents.append((event.time, event.kind == .cut ? "partition" : "healed"))
     default:
       guard let server = event.server?.number, segments.indices.contains(server - 1) else { return }
       addSegment(for: event, server: server)
       guard span.contains(event.time) else { return }
-      let isTimeout = event.kind == .timerElapsed && event.timer == .election
+      let isTimeout = event.kind == .timerExpired && event.timer == .election
       guard let label = isTimeout ? "times out" : event.eventLabel else { return }
       notes.append(Note(server: server, time: event.time, text: label))
     }
@@ -69,25 +74,14 @@ struct SVGDiagramModel {
     segments[server - 1].append(Segment(time: event.time, lane: lane, term: term))
   }
 
-  private mutating func recordSend(_ event: Trace.Event) {
-    guard let number = event.number, let message = event.message else { return }
-    let request = event.inReplyTo.flatMap { sent[$0] }
-    sent[number] = (event, message, message.isHeartbeat || request?.isHeartbeat == true)
-  }
-
   private mutating func addArrow(_ event: Trace.Event) {
-    guard let number = event.number, let (start, message, isHeartbeat) = sent[number],
-      let from = start.server?.number, let to = start.peer?.number,
+    guard let number = event.number, let (start, isHeartbeat) = sentMessages[number],
+      let message = start.message, let from = start.server?.number, let to = start.peer?.number,
       span.contains(start.time), span.contains(event.time)
     else { return }
     arrows.append(
       Arrow(
         from: from, to: to, start: start.time, end: event.time, message: message,
         isReply: start.inReplyTo != nil, isHeartbeat: isHeartbeat, isLost: event.kind == .lost))
-  }
-
-  private mutating func addNetworkEvent(_ time: Int64, _ text: String) {
-    guard span.contains(time), networkEvents.last?.time != time else { return }
-    networkEvents.append((time, text))
   }
 }

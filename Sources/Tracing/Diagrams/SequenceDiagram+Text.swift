@@ -16,44 +16,43 @@ extension SequenceDiagram {
   public static let legend = "│ follower   ┊ candidate   ║ leader   · paused   ✗ lost"
 }
 
-/// The layout of lanes in a terminal of a given width.
 private struct TextLayout {
   private let width: Int
-  private let lanes: [Int]
+  private let laneColumns: [Int]
   /// The width of the time column, such as "  1.204 s  ".
   private static let margin = 11
 
   init(width: Int, servers: Int) {
     self.width = max(width, 40)
-    let step = max(4, min(26, (self.width - Self.margin - 1) / max(servers, 1)))
-    lanes = (0..<servers).map { Self.margin + 1 + $0 * step }
+    let spacing = max(4, min(26, (self.width - Self.margin - 1) / max(servers, 1)))
+    laneColumns = (0..<servers).map { Self.margin + 1 + $0 * spacing }
   }
 
   var header: String {
     var line = [Character](repeating: " ", count: width)
     line.overwrite("time", at: 4)
-    for (index, lane) in lanes.enumerated() { line.overwrite("S\(index + 1)", at: lane) }
+    for (index, lane) in laneColumns.enumerated() { line.overwrite("S\(index + 1)", at: lane) }
     return line.trimmedString
   }
 
   func line(_ row: SequenceDiagram.Row) -> String {
     var line = [Character](repeating: " ", count: width)
-    for (lane, column) in zip(row.lanes, lanes) {
+    for (lane, column) in zip(row.lanes, laneColumns) {
       line.overwrite(Self.symbol(for: lane), at: column)
     }
     if case .omitted(let count) = row.content {
       line.overwrite("⋮", at: 6)
-      line.overwrite(" \(count) heartbeats and replies ", at: lanes[0] + 2)
+      line.overwrite(" \(count) heartbeats and replies ", at: laneColumns[0] + 2)
       return line.trimmedString
     }
     let time = Trace.formatTime(row.time)
     line.overwrite(time, at: 9 - time.count)
     switch row.content {
     case .message(let from, let to, let labels, let isLost):
-      drawArrow(&line, lanes[from.number - 1], lanes[to.number - 1], labels, isLost)
-    case .event(let id, let text): drawLabel(&line, "●", text, at: lanes[id.number - 1])
-    case .violation(let id, let text): drawLabel(&line, "✗", text, at: lanes[id.number - 1])
-    case .network(let text): line.overwrite("~ \(text) ", at: lanes[0] + 2)
+      drawArrow(&line, laneColumns[from.number - 1], laneColumns[to.number - 1], labels, isLost)
+    case .event(let id, let text): drawLabel(&line, "●", text, at: laneColumns[id.number - 1])
+    case .violation(let id, let text): drawLabel(&line, "✗", text, at: laneColumns[id.number - 1])
+    case .network(let text): line.overwrite("~ \(text) ", at: laneColumns[0] + 2)
     case .omitted: break
     }
     return line.trimmedString
@@ -79,22 +78,22 @@ private struct TextLayout {
     line.overwrite(from < to ? "├" : "┤", at: from)
     let head = to > from ? to - 1 : to + 1
     line.overwrite(isLost ? "✗" : (to > from ? "▶" : "◀"), at: head)
-    let room = right - left - 4
-    guard let label = labels.first(where: { $0.count <= room }) ?? labels.last,
-      label.count <= room + 1
+    let maxLength = right - left - 4
+    guard let label = labels.first(where: { $0.count <= maxLength }) ?? labels.last,
+      label.count <= maxLength + 1
     else { return }
     // Put the label next to the sender, since the arrowhead already marks the receiver.
     line.overwrite(label, at: from < to ? left + 2 : right - 1 - label.count)
   }
 
-  /// Draws a label to the right of its lane, or to the left if it only fits there.
-  private func drawLabel(_ line: inout [Character], _ symbol: String, _ text: String, at lane: Int)
-  {
-    line.overwrite(symbol, at: lane)
-    let room = width - lane - 2
-    if text.count <= room || lane - TextLayout.margin < text.count + 2 {
-      line.overwrite(
-        " \(text.count <= room ? text : text.prefix(max(0, room - 1)) + "…") ", at: lane + 1)
+  /// Draws a label to the right of its lane, or to the left if there's room only on the left.
+  private func drawLabel(_ line: inout [Character], _ mark: String, _ text: String, at lane: Int) {
+    line.overwrite(mark, at: lane)
+    let maxLength = width - lane - 2
+    if text.count <= maxLength {
+      line.overwrite(" \(text) ", at: lane + 1)
+    } else if lane - Self.margin < text.count + 2 {
+      line.overwrite(" \(text.prefix(max(0, maxLength - 1)))… ", at: lane + 1)
     } else {
       line.overwrite(" \(text) ", at: lane - text.count - 2)
     }

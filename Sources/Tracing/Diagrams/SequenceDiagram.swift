@@ -3,10 +3,10 @@ internal import Raft
 /// A sequence diagram of a run, with time flowing down and one lane per server.
 ///
 /// To fit in a terminal, each message takes one row, at the time it's delivered or lost. Heartbeats
-/// that change nothing and repeatedly lost snapshots are omitted, and a long run of them is
-/// replaced by a count.
+/// that change nothing are omitted, as are repeated losses of a snapshot. A long series of omitted
+/// messages is replaced by a count.
 public struct SequenceDiagram: Hashable, Codable, Sendable {
-  /// The number of rows, including earlier ones that `rows` leaves out.
+  /// The number of rows, including earlier rows that were dropped from `rows`.
   public private(set) var total: Int
   public private(set) var rows: [Row]
 
@@ -37,13 +37,13 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
     total = rows.count
   }
 
-  /// Returns the last rows leading up to the first violation, or to the end if there is none.
+  /// Returns the last `count` rows, ending at the first violation, if any.
   public func tail(_ count: Int) -> SequenceDiagram {
     var tail = self
     let violation = rows.firstIndex { if case .violation = $0.content { true } else { false } }
-    let leadUp = rows.prefix((violation ?? rows.count - 1) + 1)
-    tail.total = leadUp.count
-    tail.rows = Array(leadUp.suffix(count))
+    let relevantRows = rows.prefix((violation ?? rows.count - 1) + 1)
+    tail.total = relevantRows.count
+    tail.rows = Array(relevantRows.suffix(count))
     return tail
   }
 }
@@ -58,14 +58,14 @@ private struct RowBuilder {
   /// The heartbeats and lost snapshots already shown, by sender, receiver, term and kind.
   private var shownRepeats: Set<[Int]> = []
   private var omittedCount = 0
-  private var pendingPartitions: [String] = []
+  private var pendingCuts: [String] = []
   private var partitionTime: Int64 = 0
 
   init(_ trace: Trace) {
     lanes = Array(repeating: .follower, count: trace.header.servers)
     let effects = trace.events.lazy.filter { event in
       let didChange = event.kind == .called && (event.after != nil || event.log != nil)
-      return didChange || event.kind == .broken || event.kind == .failed
+      return didChange || event.kind == .invariantViolated || event.kind == .failed
     }
     effectiveMessages = Set(effects.compactMap(\.number))
   }
@@ -79,15 +79,15 @@ private struct RowBuilder {
       requestForReply[number] = event.inReplyTo
     case .delivered, .lost: addArrival(event)
     case .cut:
-      if let from = event.server, let to = event.peer {
-        pendingPartitions.append("\(from) → \(to)")
-      }
+      if let from = event.server, let to = event.peer { pendingCuts.append("\(from) → \(to)") }
       partitionTime = event.time
     case .healed: addRow(event.time, .network("the network heals"))
-    case .conditions: addRow(event.time, .network(event.sentence ?? ""))
-    case .misuse, .broken:
+    case .networkChanged: addRow(event.time, .network(event.text ?? ""))
+    case .misuse, .invariantViolated:
       guard let id = event.server else { return }
-      addRow(event.time, .violation(id, event.kind == .broken ? event.detail ?? "" : "misuse"))
+      addRow(
+        event.time, .violation(id, event.kind == .invariantViolated ? event.detail ?? "" : "misuse")
+      )
     default:
       guard let id = event.server, (1...lanes.count).contains(id.number) else { return }
       if let lane = event.laneState { lanes[id.number - 1] = lane }
@@ -97,9 +97,9 @@ private struct RowBuilder {
 
   /// Combines the links that were cut together into one row.
   private mutating func flushPartitions() {
-    guard !pendingPartitions.isEmpty else { return }
-    addRow(partitionTime, .network("partition: " + pendingPartitions.joined(separator: ", ")))
-    pendingPartitions = []
+    guard !pendingCuts.isEmpty else { return }
+    addRow(partitionTime, .network("partition: " + pendingCuts.joined(separator: ", ")))
+    pendingCuts = []
   }
 
   private mutating func addRow(_ time: Int64, _ content: SequenceDiagram.Content) {
@@ -124,7 +124,7 @@ private struct RowBuilder {
     addRow(event.time, .message(from: from, to: to, labels: labels, isLost: isLost))
   }
 
-  /// Returns whether a message is a routine heartbeat, a reply to one, or another lost snapshot.
+  /// Returns whether a message is a routine heartbeat, its reply, or a repeatedly lost snapshot.
   private mutating func isRedundant(
     _ message: Trace.Message, _ number: Int, _ from: ServerID, _ to: ServerID, isLost: Bool
   ) -> Bool {
@@ -140,7 +140,7 @@ private struct RowBuilder {
 }
 
 extension Trace.Event {
-  /// The server's state after this event, or nil if the event doesn't say.
+  /// The server's state after this event, or nil if the event doesn't include it.
   var laneState: SequenceDiagram.LaneState? {
     switch kind {
     case .crashed: .down

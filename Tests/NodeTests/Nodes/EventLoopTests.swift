@@ -6,12 +6,12 @@ import Testing
 
 /// Tests the event loop and its sockets.
 @Suite(.concurrent) struct EventLoopTests {
-  /// Runs `body` on a new loop and waits until it calls its completion handler.
+  /// Runs `body` on a new loop and waits until `body` calls its completion handler.
   private func run(
     _ body: @escaping @Sendable (EventLoop, @escaping @Sendable () -> Void) -> Void
   ) async throws {
     let loop = try EventLoop()
-    loop.start("test loop")
+    loop.start(threadName: "test loop")
     await withCheckedContinuation { continuation in
       loop.execute { body(loop) { continuation.resume() } }
     }
@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test(.exclusive)
-  func `timers fire in deadline order, with ties in the order they were set`() async throws {
+  func `timers fire in deadline order, and ties fire in scheduling order`() async throws {
     let order = Mutex<[Int]>([])
     try await run { loop, done in
       for (number, delay) in [40, 10, 30, 10, 20, 0, 40].enumerated() {
@@ -32,7 +32,7 @@ import Testing
 
   @Test func `work from another thread wakes the loop and runs in order`() async throws {
     let loop = try EventLoop()
-    loop.start("test loop")
+    loop.start(threadName: "test loop")
     let order = Mutex<[Int]>([])
     for number in 0..<1_000 {
       loop.execute { order.withLock { $0.append(number) } }
@@ -47,10 +47,10 @@ import Testing
     let loop = try EventLoop()
     loop.stop()
     loop.run()
-    var held: Held? = Held()
-    weak let reference = held
-    loop.execute { [held] in _ = held }
-    held = nil
+    var object: Held? = Held()
+    weak let reference = object
+    loop.execute { [object] in _ = object }
+    object = nil
     #expect(reference == nil)
   }
 
@@ -74,7 +74,7 @@ import Testing
 
   @Test func `tasks and actors that prefer the loop run on its thread`() async throws {
     let loop = try EventLoop()
-    loop.start("test loop")
+    loop.start(threadName: "test loop")
     let counter = Counter()
     let ranOnLoop = await withTaskGroup { group in
       for _ in 0..<100 {
@@ -108,8 +108,10 @@ import Testing
 
   @Test func `binding a port that's in use reports a clear error`() throws {
     let loop = try EventLoop()
-    let first = try Listener(at: SocketAddress("127.0.0.1:0")!, on: loop)
-    let error = #expect(throws: SystemError.self) { try Listener(at: first.address, on: loop) }
+    let first = try Listener(address: SocketAddress("127.0.0.1:0")!, loop: loop)
+    let error = #expect(throws: SystemError.self) {
+      try Listener(address: first.address, loop: loop)
+    }
     #expect(error?.isAddressInUse == true)
     #expect(error?.description == "The port is already in use (listening on \(first.address)).")
   }

@@ -47,8 +47,8 @@ final class TestCluster {
   let ids: [ServerID]
   private(set) var settings: [ServerID: NodeSettings] = [:]
   /// The messages that the servers have logged.
-  let notices = Locked<[String]>([])
-  private var running: [ServerID: (node: RaftNode, loop: EventLoop)] = [:]
+  let logMessages = Locked<[String]>([])
+  private var runningNodes: [ServerID: (node: RaftNode, loop: EventLoop)] = [:]
   private let chapter: Int
 
   /// Creates a cluster of chapter 4 servers.
@@ -56,8 +56,8 @@ final class TestCluster {
     try TestCluster(servers, limits, chapter: 4)
   }
 
-  /// Starts a chapter 4 cluster and elects S1. The election timeout outlasts any test, so
-  /// leadership changes only when the test asks.
+  /// Starts a chapter 4 cluster and elects S1. The election timeout outlasts any test, so the
+  /// leader changes only when the test triggers an election.
   static func withStableLeader(
     _ servers: Int, _ limits: NodeLimits = .relaxed, heartbeatInterval: Int = 30
   ) async throws -> TestCluster {
@@ -67,7 +67,7 @@ final class TestCluster {
       cluster.settings[id]?.heartbeatInterval = heartbeatInterval
     }
     try cluster.start()
-    try await eventually("connections") {
+    try await eventually("the servers to connect") {
       let peers = try await cluster.status(1)["peers"] as? [String: String]
       return peers?.values.allSatisfy { $0 == "connected" } == true ? true : nil
     }
@@ -105,21 +105,21 @@ final class TestCluster {
 
   deinit { for id in ids { stop(id) } }
 
-  /// The next port to try, which is shared so that no two clusters get the same one.
+  /// The next port to try. It's shared so that no two clusters get the same port.
   private static let nextPort = Locked(Int.random(in: 10_000..<18_000))
 
-  /// Returns free ports below both the ephemeral range and the range that the `cluster` command
-  /// uses, so a restarted server finds its port still free.
+  /// Returns free ports. They're below both the ephemeral ports and the `cluster` command's ports,
+  /// so a server's port is still free when the server restarts.
   private static func freePorts(_ count: Int) throws -> [SocketAddress] {
     let loop = try EventLoop()
     return nextPort.withLock { next in
-      var found: [SocketAddress] = []
-      while found.count < count {
+      var freeAddresses: [SocketAddress] = []
+      while freeAddresses.count < count {
         let address = SocketAddress("127.0.0.1:\(next)")!
-        if (try? Listener(at: address, on: loop)) != nil { found.append(address) }
+        if (try? Listener(address: address, loop: loop)) != nil { freeAddresses.append(address) }
         next = next < 19_999 ? next + 1 : 10_000
       }
-      return found
+      return freeAddresses
     }
   }
 
@@ -127,24 +127,27 @@ final class TestCluster {
   func enableRoleLogging() { for id in ids { settings[id]?.logsRoleChanges = true } }
 
   func start(_ ids: [ServerID]? = nil) throws {
-    for id in ids ?? self.ids where running[id] == nil {
+    for id in ids ?? self.ids where runningNodes[id] == nil {
       let loop = try EventLoop()
-      let log = { @Sendable [notices] (line: String) in notices.withLock { $0.append(line) } }
-      let environment = try HostEnvironment(
-        settings[id]!, limits, on: loop, chapter: chapter,
-        rng: SeededGenerator(seed: UInt64(id.number)),
-        log: log, fail: { log("\($0)") })
-      let commands: Commands<ModelNode>? = chapter > 3 ? Commands() : nil
-      let node = try RaftNode(ModelNode.self, of: chapter, commands, nil, in: environment) { _, _ in
+      let log = { @Sendable [logMessages] (line: String) in logMessages.withLock { $0.append(line) }
       }
-      running[id] = (node, loop)
-      loop.start("\(id)")
+      let environment = try HostEnvironment(
+        settings[id]!, limits, loop: loop, chapter: chapter,
+        rng: SeededGenerator(seed: UInt64(id.number)),
+        log: log, onFailure: { log("\($0)") })
+      let commands: Commands<ModelNode>? = chapter > 3 ? Commands() : nil
+      let node = try RaftNode(
+        ModelNode.self, chapter: chapter, commands, nil, environment: environment
+      ) { _, _ in
+      }
+      runningNodes[id] = (node, loop)
+      loop.start(threadName: "\(id)")
     }
   }
 
-  /// Stops a server's event loop, which is as close to a crash as one process can get.
+  /// Stops a server's event loop, which is the closest in-process equivalent of a crash.
   func stop(_ id: ServerID) {
-    guard let (node, loop) = running.removeValue(forKey: id) else { return }
+    guard let (node, loop) = runningNodes.removeValue(forKey: id) else { return }
     node.stop()
     loop.stop()
   }
@@ -155,7 +158,7 @@ final class TestCluster {
     try await eventually("\(id) to restart") { try? start([id]) }
   }
 
-  func address(_ id: ServerID) -> SocketAddress { settings[id]!.client }
+  func address(_ id: ServerID) -> SocketAddress { settings[id]!.clientListenAddress }
 
   func request(_ id: ServerID, _ head: String, _ body: String = "") async throws -> ReceivedResponse
   {
@@ -173,10 +176,10 @@ final class TestCluster {
   }
 
   func status(_ id: ServerID) async throws -> [String: Any] {
-    try await request(id, "GET /status").object
+    try await request(id, "GET /status").jsonObject
   }
 
-  /// Waits until these servers agree on a leader, and returns it.
+  /// Waits until these servers agree on a leader, and returns the leader's ID.
   func leader(among ids: [ServerID]? = nil) async throws -> ServerID {
     try await eventually("a leader") {
       var roles: [(ServerID, role: String?, leader: Int?, term: Int?)] = []
@@ -206,7 +209,7 @@ final class TestCluster {
     let response = try await eventually("a read of \(key)") {
       for id in ids ?? self.ids {
         let response = try? await execute(id, "GET", key)
-        if let response, response.code == nil { return response }
+        if let response, response.errorCode == nil { return response }
       }
       return nil as RedisValue?
     }
@@ -218,7 +221,7 @@ final class TestCluster {
     try await request(id, "POST /faults/elect\r\nX-Workbook: cut")
   }
 
-  /// Partitions `id` from `peers` in both directions, or heals it if `peers` is empty.
+  /// Partitions `id` from `peers` in both directions, or heals the partition if `peers` is empty.
   func partition(_ id: ServerID, from peers: [ServerID]) async throws {
     let body = peers.isEmpty ? "" : #"{"peers":\#(peers.map(\.number))}"#
     let path = peers.isEmpty ? "heal" : "cut"
@@ -234,7 +237,7 @@ extension RedisValue {
   }
 
   /// The error code if this is an error, or nil otherwise.
-  var code: String? {
+  var errorCode: String? {
     if case .error(let text) = self { String(text.prefix { $0 != " " }) } else { nil }
   }
 }
@@ -242,9 +245,9 @@ extension RedisValue {
 extension ReceivedResponse {
   var text: String { String(decoding: body, as: UTF8.self) }
 
-  var object: [String: Any] {
+  var jsonObject: [String: Any] {
     (try? JSONSerialization.jsonObject(with: Data(body))) as? [String: Any] ?? [:]
   }
 
-  var error: String? { object["error"] as? String }
+  var error: String? { jsonObject["error"] as? String }
 }

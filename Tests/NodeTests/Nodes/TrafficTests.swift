@@ -8,36 +8,39 @@ import Tracing
 
 /// Tests the message and timer information that a server reports to the dashboard.
 @Suite(.concurrent) struct TrafficTests {
-  private static let vote = AnyMessage(RequestVote(term: 3, candidateID: 1))
+  private static let voteRequest = AnyMessage(RequestVote(term: 3, candidateID: 1))
 
   @Test(arguments: [0, 123_456_789, 86_400_000_000_000])
   func `the most recent messages are kept in order`(_ start: Int64) {
-    let traffic = TrafficRecorder(of: 1, since: start)
-    let first = traffic.lastSequence
-    for _ in 1...150 { traffic.recordSent(Self.vote, traffic.nextRequestID(), to: 2, nil) }
-    #expect(traffic.lastSequence == first + 150)
-    let all = traffic.messages(after: 0)
-    #expect(all.map(\.sequence) == Array(first + 87...first + 150))
-    #expect(Set(all.map(\.number)).count == TrafficRecorder.capacity)
-    #expect(traffic.messages(after: first + 148).map(\.sequence) == [first + 149, first + 150])
-    #expect(traffic.messages(after: first + 150).isEmpty)
+    let traffic = TrafficRecorder(server: 1, startTime: start)
+    let base = traffic.lastSequence
+    for _ in 1...150 { traffic.recordSent(Self.voteRequest, traffic.nextRequestID(), to: 2, nil) }
+    #expect(traffic.lastSequence == base + 150)
+    let retainedMessages = traffic.messages(after: 0)
+    #expect(retainedMessages.map(\.sequence) == Array(base + 87...base + 150))
+    #expect(Set(retainedMessages.map(\.messageID)).count == TrafficRecorder.capacity)
+    #expect(traffic.messages(after: base + 148).map(\.sequence) == [base + 149, base + 150])
+    #expect(traffic.messages(after: base + 150).isEmpty)
   }
 
   @Test func `both ends compute the same message ID, and a reply has a distinct ID`() {
     let (requester, responder) = (
-      TrafficRecorder(of: 1, since: 0), TrafficRecorder(of: 2, since: 0)
+      TrafficRecorder(server: 1, startTime: 0), TrafficRecorder(server: 2, startTime: 0)
     )
-    requester.recordSent(Self.vote, 7, to: 2, .cut)
+    requester.recordSent(Self.voteRequest, 7, to: 2, .cut)
     let reply = AnyMessage(RequestVote.Reply(term: 3, voteGranted: true))
     responder.recordSent(reply, 7, to: 1, nil)
     let sentRequest = requester.messages(after: 0)[0]
-    #expect(sentRequest.number == TrafficRecorder.messageID(7, from: 1, isReply: false))
+    #expect(
+      sentRequest.messageID == TrafficRecorder.messageID(requestID: 7, requester: 1, isReply: false)
+    )
     #expect(sentRequest.loss == .cut && !sentRequest.kind.isReply)
     let sentReply = responder.messages(after: 0)[0]
-    #expect(sentReply.number == TrafficRecorder.messageID(7, from: 1, isReply: true))
+    #expect(
+      sentReply.messageID == TrafficRecorder.messageID(requestID: 7, requester: 1, isReply: true))
     #expect(sentReply.loss == nil && sentReply.kind.isReply && sentReply.term == 3)
-    let later = TrafficRecorder(of: 1, since: 1_000_000_000)
-    #expect(later.nextRequestID() > 7)
+    let restartedRecorder = TrafficRecorder(server: 1, startTime: 1_000_000_000)
+    #expect(restartedRecorder.nextRequestID() > 7)
   }
 
   @Test func `the status lists sent and lost messages`() async throws {
@@ -45,14 +48,14 @@ import Tracing
     let leader = try await cluster.leader()
     let others = cluster.ids.filter { $0 != leader }
     func messages(_ query: String) async throws -> [[String: Any]] {
-      try await cluster.request(leader, "GET /status\(query)").object["messages"]
+      try await cluster.request(leader, "GET /status\(query)").jsonObject["messages"]
         as? [[String: Any]]
         ?? []
     }
     #expect(try await messages("").isEmpty)
-    let sent = try #require(try await cluster.status(leader)["sent"] as? Int)
-    try await eventually("heartbeats to both") {
-      let messages = try await messages("?since=\(sent)")
+    let lastSequence = try #require(try await cluster.status(leader)["sent"] as? Int)
+    try await eventually("heartbeats to both followers") {
+      let messages = try await messages("?since=\(lastSequence)")
       let heartbeats = messages.filter { $0["kind"] as? String == "AppendEntries" }
       #expect(messages.allSatisfy { $0["from"] as? Int == leader.number })
       let peers = Set(heartbeats.compactMap { $0["to"] as? Int })
@@ -60,8 +63,8 @@ import Tracing
     }
     #expect(try await messages("?since=0").count <= 64)
     try await cluster.partition(leader, from: [others[0]])
-    try await eventually("a message that is lost") {
-      try await messages("?since=\(sent)").contains { message in
+    try await eventually("a lost message") {
+      try await messages("?since=\(lastSequence)").contains { message in
         message["to"] as? Int == others[0].number && message["lost"] as? Bool == true
       } ? true : nil
     }
@@ -69,11 +72,12 @@ import Tracing
     #expect(response.error == "since must be a number from 0 to \(1 << 60).")
   }
 
-  @Test func `the status includes the election timer only while it's running`() async throws {
+  @Test func `the status includes the election timer only while the timer is running`() async throws
+  {
     let cluster = try TestCluster.replication(3)
     try cluster.start()
-    try await eventually("followers with a timer, and a leader without") {
-      var kinds: [String] = []
+    try await eventually("only the followers to have election timers") {
+      var timerStates: [String] = []
       for id in cluster.ids {
         let status = try await cluster.status(id)
         let timer = status["timer"] as? [String: Int]
@@ -83,9 +87,9 @@ import Tracing
           #expect((300_000_000...600_000_000).contains(period))
           #expect(due <= MonotonicClock.nanoseconds + Int64(period))
         }
-        kinds.append("\(status["role"] ?? "") \(timer == nil ? "stopped" : "running")")
+        timerStates.append("\(status["role"] ?? "") \(timer == nil ? "stopped" : "running")")
       }
-      return kinds.sorted() == ["follower running", "follower running", "leader stopped"]
+      return timerStates.sorted() == ["follower running", "follower running", "leader stopped"]
         ? true : nil
     }
   }

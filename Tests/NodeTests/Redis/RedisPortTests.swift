@@ -49,12 +49,12 @@ import Testing
     for (line, response) in Self.storeCommands {
       #expect(try await client.nextValue() == response, "\(line.prefix(40))")
     }
-    let unknown = try await client.execute("INCR", "x")
-    guard case .error(let text) = unknown else { return #expect(unknown.code != nil) }
+    let rejection = try await client.execute("INCR", "x")
+    guard case .error(let text) = rejection else { return #expect(rejection.errorCode != nil) }
     #expect(text.hasPrefix("ERR unknown command 'INCR': this server supports GET, SET, DEL, "))
   }
 
-  private static let expired = RedisValue.error(
+  private static let expiredError = RedisValue.error(
     "EXPIRED The session or command number has expired. This request had no effect.")
 
   /// Commands to run in order against a chapter 7 server.
@@ -63,8 +63,8 @@ import Testing
     ("SET x 2", .ok), ("once 1 1 1 set x 1", .ok), ("GET x", .text("2")),
     ("ONCE 1 2 1 SET x 3 IFEQ 2", .ok), ("ONCE 1 2 1 SET x 3 IFEQ 2", .ok),
     ("SET x 3 IFEQ 2", .null), ("ONCE 1 3 3 EXISTS x", .integer(1)),
-    ("ONCE 1 4 4 GET x", .text("3")), ("ONCE 1 2 2 SET x 4", expired),
-    ("ONCE 9 1 1 DEL x", expired), ("ONCE 1 5 5 DEL x", .integer(1)),
+    ("ONCE 1 4 4 GET x", .text("3")), ("ONCE 1 2 2 SET x 4", expiredError),
+    ("ONCE 9 1 1 DEL x", expiredError), ("ONCE 1 5 5 DEL x", .integer(1)),
     ("ONCE 1 5 5 DEL x", .integer(1)), ("DEL x", .integer(0)), ("REGISTER", .integer(3)),
     (
       "ONCE 1 x 1 SET x 1",
@@ -91,7 +91,7 @@ import Testing
     try await node.kill()
   }
 
-  @Test func `a server without sessions points to chapter 7`() async throws {
+  @Test func `a server without sessions refers the client to chapter 7`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     let response = RedisValue.error(
@@ -117,13 +117,13 @@ import Testing
     let cluster = try await singleServerCluster(limits)
     let address = cluster.address(1)
     try await withThrowingTaskGroup(of: Void.self) { group in
-      for name in 1...20 {
+      for key in 1...20 {
         group.addTask {
           let client = try await RawClient(address)
           client.send(
-            (1...300).flatMap { Self.bytes("SET \(name) \($0)") + Self.bytes("GET \(name)") })
+            (1...300).flatMap { Self.bytes("SET \(key) \($0)") + Self.bytes("GET \(key)") })
           // A client that disconnects must release its capacity.
-          if name % 4 == 0 { return client.close() }
+          if key % 4 == 0 { return client.close() }
           for number in 1...300 {
             #expect(try await client.nextValue() == .ok)
             #expect(try await client.nextValue() == .text("\(number)"))
@@ -168,7 +168,7 @@ import Testing
         // A busy machine may trigger an election in the meantime.
         let response = try await eventually("a response from \(id)") {
           let response = try await cluster.execute(id, "GET", "n")
-          return response.code == nil ? response : nil
+          return response.errorCode == nil ? response : nil
         }
         #expect(response == .text("\(number)"))
       }
@@ -180,7 +180,7 @@ import Testing
     var limits = NodeLimits.relaxed
     limits.maxUnsentBytes = 10_000
     let loop = try EventLoop()
-    let listener = try Listener(at: #require(SocketAddress("127.0.0.1:0")), on: loop)
+    let listener = try Listener(address: #require(SocketAddress("127.0.0.1:0")), loop: loop)
     let (clients, isReading) = (Locked<[RedisClient]>([]), Locked<Bool?>(nil))
     listener.onConnection = { [limits] connection in
       let client = RedisClient(connection, limits, AdmissionLimiter(maxCount: 1_000)) {
@@ -198,7 +198,7 @@ import Testing
       client.start()
     }
     listener.start()
-    loop.start("Redis port")
+    loop.start(threadName: "Redis port")
     defer { loop.stop() }
     let client = try await RawClient(listener.address)
     let command = Self.bytes("ECHO " + String(repeating: "x", count: 1_000))
@@ -217,13 +217,13 @@ import Testing
       client.send(RedisValue.command([Array("SET".utf8), key, key + [37, 0]]).bytes)
       #expect(try await client.nextValue() == .ok)
     }
-    // Their encoding in the log must survive a restart.
+    // The encoded keys and values must survive a server restart.
     try await cluster.restart(1)
     #expect(try await cluster.get("x") == "1")
-    let again = try await RawClient(cluster.address(1))
+    let newClient = try await RawClient(cluster.address(1))
     for key in keys {
-      again.send(RedisValue.command([Array("GET".utf8), key]).bytes)
-      #expect(try await again.nextValue() == .bytes(key + [37, 0]))
+      newClient.send(RedisValue.command([Array("GET".utf8), key]).bytes)
+      #expect(try await newClient.nextValue() == .bytes(key + [37, 0]))
     }
   }
 
@@ -243,7 +243,7 @@ import Testing
     }
   }
 
-  @Test func `a protocol error follows the earlier responses and closes the connection`()
+  @Test func `a protocol error is sent after earlier responses, and the connection closes`()
     async throws
   {
     let cluster = try await singleServerCluster()
@@ -253,7 +253,7 @@ import Testing
     #expect(output == "$1\r\n1\r\n-ERR Protocol error: expected '$', got ':'\r\n")
   }
 
-  @Test func `QUIT closes the connection after the earlier responses`() async throws {
+  @Test func `QUIT closes the connection after earlier responses are sent`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
     client.send(Self.bytes("GET x") + Self.bytes("QUIT") + Self.bytes("GET x"))
@@ -272,7 +272,7 @@ import Testing
     for id in cluster.ids {
       guard case .array(let ranges) = try await cluster.execute(id, "CLUSTER", "SLOTS"),
         case .array(let range) = try #require(ranges.first), case .array(let master) = range[2]
-      else { throw TestFailure(description: "no slots") }
+      else { throw TestFailure(description: "no slot range") }
       #expect(ranges.count == 1 && range.count == 5)
       #expect(Array(range[..<2]) == [.integer(0), .integer(16_383)])
       #expect(Array(master[..<2]) == [.text("127.0.0.1"), .integer(leader.port)])

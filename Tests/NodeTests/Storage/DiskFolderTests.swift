@@ -16,7 +16,7 @@ import Testing
 
   private func open(_ owner: String = "S1", losesPower: Bool = false) throws -> DiskFolder {
     let onDataLoss = { [losses] (message: String) in losses.withLock { $0.append(message) } }
-    return try DiskFolder(scratch.folder, of: owner, onDataLoss: losesPower ? onDataLoss : nil) {
+    return try DiskFolder(scratch.folder, owner: owner, onDataLoss: losesPower ? onDataLoss : nil) {
       [failures] error in failures.withLock { $0.append("\(error)") }
     }
   }
@@ -65,18 +65,18 @@ import Testing
     try await folder.append([7], to: "log")
     #expect(try await folder.read("log") == [6, 7])
     #expect(try await folder.read("new") == nil)
-    #expect(folder.statistics.fsyncs == 1)
+    #expect(folder.statistics.fsyncCount == 1)
   }
 
-  /// Issues appends without waiting for earlier ones, as a server may.
+  /// Issues appends without waiting for earlier appends to finish, as a server might.
   private actor Caller {
-    var calls: UInt8 = 0
+    var callCount: UInt8 = 0
 
     func append(_ count: Int, to folder: DiskFolder) async throws {
       let tasks = (0..<count).map { _ in
         Task {
-          calls += 1
-          try await folder.append([calls], to: "log")
+          callCount += 1
+          try await folder.append([callCount], to: "log")
         }
       }
       for task in tasks { try await task.value }
@@ -134,33 +134,35 @@ import Testing
     await #expect(
       throws: StorageError.wrongOwner(path: scratch.folder.path, owner: "S1", opener: "S2")
     ) { try await reopen("S2") }
-    let other = try ScratchFolder()
-    _ = try WriteAheadLog(other.folder, of: 1)
-    let bytes = try other.bytes()
-    #expect(throws: StorageError.foreignFile(file: other.log.path, opener: "S1")) {
-      try DiskFolder(other.folder, of: "S1") { _ in }
+    let otherScratch = try ScratchFolder()
+    _ = try WriteAheadLog(otherScratch.folder, server: 1)
+    let bytes = try otherScratch.bytes()
+    #expect(throws: StorageError.foreignFile(file: otherScratch.log.path, opener: "S1")) {
+      try DiskFolder(otherScratch.folder, owner: "S1") { _ in }
     }
-    #expect(try other.bytes() == bytes)
+    #expect(try otherScratch.bytes() == bytes)
   }
 
   @Test(arguments: [
     (Damage(at: 7, "a reason") as any Error, "is corrupt at byte 7: a reason."),
     (Gap(after: 3, before: 5), "the log ends at index 3 but resumes at index 5."),
   ])
-  func `an error from the server's code is reported with the file's path`(
+  func `an error from the learner's code is reported with the file's path`(
     _ error: any Error, _ message: String
   ) async throws {
     let folder = try open()
     try await folder.append([1], to: "log")
     _ = try await folder.read("log")
     folder.fail(error)
-    let logged = try #require(failures.withLock { $0.first })
-    #expect(logged.contains(scratch.log.path) && logged.contains(message), "\(logged)")
+    let loggedMessage = try #require(failures.withLock { $0.first })
+    #expect(
+      loggedMessage.contains(scratch.log.path) && loggedMessage.contains(message),
+      "\(loggedMessage)")
   }
 
   // MARK: - Power failures
 
-  @Test func `a power failure keeps synced data and tears the rest`() async throws {
+  @Test func `a power failure keeps synced data and tears unsynced writes`() async throws {
     let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("synced".utf8), to: "log")
       try await folder.sync("log")

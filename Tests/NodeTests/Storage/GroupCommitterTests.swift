@@ -12,12 +12,12 @@ import Testing
   init() throws { scratch = try ScratchFolder() }
 
   private func makeCommitter() throws -> GroupCommitter {
-    GroupCommitter(try WriteAheadLog(scratch.folder, of: 1))
+    GroupCommitter(try WriteAheadLog(scratch.folder, server: 1))
   }
 
   /// Returns the state that's currently in the file.
   private func read() throws -> PersistentState {
-    try ParsedLog(scratch.bytes(), of: 1, path: "log").state
+    try ParsedLog(scratch.bytes(), server: 1, path: "log").state
   }
 
   @Test func `a save completes only after it's written to the file`() async throws {
@@ -32,33 +32,34 @@ import Testing
     let committer = try makeCommitter()
     let state = StateHistory.small.states[3]
     try await committer.save(state)
-    #expect(committer.statistics.fsyncs == 1)
+    #expect(committer.statistics.fsyncCount == 1)
     try await committer.save(state)
-    #expect(committer.statistics.fsyncs == 1)
+    #expect(committer.statistics.fsyncCount == 1)
     let isDone = Locked(false)
     committer.save(state) { _ in isDone.withLock { $0 = true } }
     #expect(isDone.withLock { $0 })
   }
 
-  @Test func `concurrent saves share fsyncs, and each is durable when it completes`() async throws {
+  @Test func `concurrent saves share fsyncs and are durable when they complete`() async throws {
     let committer = try makeCommitter()
     let count = 2_000
-    let states = Locked(PersistentState(currentTerm: 1))
+    let sharedState = Locked(PersistentState(currentTerm: 1))
     let path = scratch.log.path
     await withTaskGroup(of: Void.self) { group in
       for number in 1...count {
         group.addTask {
           await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
             // The lock stands in for the server's actor isolation, which keeps saves in order.
-            states.withLock { state in
+            sharedState.withLock { state in
               state.log.append(LogEntry(term: 1, command: Command("\(number)")))
-              let last = state.log.lastIndex
+              let lastIndex = state.log.lastIndex
               committer.save(state) { error in
                 #expect(error == nil)
                 if number % 200 == 0 {
                   let bytes = FileManager.default.contents(atPath: path).map(Array.init) ?? []
-                  let saved = try? ParsedLog(bytes, of: 1, path: path).state.log.lastIndex
-                  #expect(saved ?? 0 >= last)
+                  let persistedIndex = try? ParsedLog(bytes, server: 1, path: path).state.log
+                    .lastIndex
+                  #expect(persistedIndex ?? 0 >= lastIndex)
                 }
                 continuation.resume()
               }
@@ -68,15 +69,15 @@ import Testing
       }
     }
     #expect(try read().log.lastIndex == LogIndex(count))
-    #expect(committer.statistics.fsyncs < count)
-    #expect(committer.statistics.saves == count)
+    #expect(committer.statistics.fsyncCount < count)
+    #expect(committer.statistics.saveCount == count)
   }
 
   #if os(Linux)
     private func logOnFullDisk() throws -> sending WriteAheadLog {
       let lock = try #require(try FileLock(scratch.folder.appendingPathComponent("lock")))
       let disk = try DurableFile(URL(fileURLWithPath: "/dev/full"))
-      return WriteAheadLog(disk, size: 20, holding: PersistentState(), lock: lock)
+      return WriteAheadLog(disk, size: 20, state: PersistentState(), lock: lock)
     }
 
     @Test func `a full disk fails every save with a clear message`() async throws {
@@ -85,14 +86,14 @@ import Testing
         let error = await #expect(throws: SystemError.self) { try await committer.save(state) }
         #expect("\(error!)" == "The disk is full (writing /dev/full).")
       }
-      #expect(committer.statistics.fsyncs == 0)
+      #expect(committer.statistics.fsyncCount == 0)
     }
 
     @Test func `a log can't be created on a full disk`() throws {
       try FileManager.default.createSymbolicLink(
         atPath: scratch.folder.appendingPathComponent("log.new").path,
         withDestinationPath: "/dev/full")
-      let error = #expect(throws: SystemError.self) { try WriteAheadLog(scratch.folder, of: 1) }
+      let error = #expect(throws: SystemError.self) { try WriteAheadLog(scratch.folder, server: 1) }
       #expect(error?.code == ENOSPC)
     }
   #endif

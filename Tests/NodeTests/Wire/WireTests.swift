@@ -11,30 +11,30 @@ import Testing
   static let messages: [PeerMessage] = [
     .hello(Hello(from: 1, to: 2, serverCount: 3)), .welcome, .rejection("S2 is not S3."),
     .raft(
-      number: 7,
+      requestID: 7,
       AnyMessage(RequestVote(term: 3, candidateID: 2, lastLogIndex: 900, lastLogTerm: 2))),
-    .raft(number: 7, AnyMessage(RequestVote.Reply(term: 3, voteGranted: true))),
-    .raft(number: 8, AnyMessage(AppendEntries(term: 3, leaderID: 2))),
+    .raft(requestID: 7, AnyMessage(RequestVote.Reply(term: 3, voteGranted: true))),
+    .raft(requestID: 8, AnyMessage(AppendEntries(term: 3, leaderID: 2))),
     .raft(
-      number: 123_456_789,
+      requestID: 123_456_789,
       AnyMessage(
         AppendEntries(
           term: 3, leaderID: 2, prevLogIndex: -1, prevLogTerm: 2,
           entries: entries(2, "put x 1", "", "zwölf 日本語") + entries(3, "delete x"),
           leaderCommit: 1_000_000_000_000))),
-    .raft(number: 9, AnyMessage(AppendEntries.Reply(term: 4, success: true))),
+    .raft(requestID: 9, AnyMessage(AppendEntries.Reply(term: 4, success: true))),
     .raft(
-      number: 9,
+      requestID: 9,
       AnyMessage(
         AppendEntries.Reply(
           term: 4, success: false, conflict: AppendEntries.Conflict(term: nil, firstIndex: 5)))),
     .raft(
-      number: 9,
+      requestID: 9,
       AnyMessage(
         AppendEntries.Reply(
           term: 4, success: false, conflict: AppendEntries.Conflict(term: 2, firstIndex: 5)))),
-    .raft(number: 10, snapshot(Array(0...255))), .raft(number: 10, snapshot([])),
-    .raft(number: 10, AnyMessage(InstallSnapshot.Reply(term: 4))),
+    .raft(requestID: 10, snapshot(Array(0...255))), .raft(requestID: 10, snapshot([])),
+    .raft(requestID: 10, AnyMessage(InstallSnapshot.Reply(term: 4))),
   ]
 
   private static func snapshot(_ contents: [UInt8]) -> AnyMessage {
@@ -51,13 +51,13 @@ import Testing
   @Test(arguments: 1...64)
   func `messages are parsed regardless of chunk size`(_ size: Int) throws {
     var reader = FrameReader()
-    var arrived: [PeerMessage] = []
+    var parsedMessages: [PeerMessage] = []
     for start in stride(from: 0, to: Self.stream.count, by: size) {
       reader.add(Self.stream[start..<min(start + size, Self.stream.count)])
-      while let message = try reader.next() { arrived.append(message) }
+      while let message = try reader.next() { parsedMessages.append(message) }
     }
-    #expect(arrived == Self.messages)
-    #expect(reader.count == 0)
+    #expect(parsedMessages == Self.messages)
+    #expect(reader.bufferedByteCount == 0)
   }
 
   /// A message with the kinds of fields that future messages might use.
@@ -90,9 +90,9 @@ import Testing
   @Test func `heartbeats and their replies are compact`() {
     let heartbeat = AppendEntries(
       term: 3, leaderID: 2, prevLogIndex: 40, prevLogTerm: 3, leaderCommit: 40)
-    #expect(PeerMessage.raft(number: 60, AnyMessage(heartbeat)).frame?.count == 12)
+    #expect(PeerMessage.raft(requestID: 60, AnyMessage(heartbeat)).frame?.count == 12)
     let reply = AppendEntries.Reply(term: 3, success: true)
-    #expect(PeerMessage.raft(number: 60, AnyMessage(reply)).frame?.count == 9)
+    #expect(PeerMessage.raft(requestID: 60, AnyMessage(reply)).frame?.count == 9)
   }
 
   @Test func `a truncated or padded message is rejected`() {
@@ -108,22 +108,22 @@ import Testing
   @Test func `an oversized length is rejected before the body arrives`() throws {
     var reader = FrameReader(limit: PeerMessage.maxHelloSize)
     reader.add([1, 1, 0])
-    let unfinished = try reader.next()
-    #expect(unfinished == nil)
+    let incompleteMessage = try reader.next()
+    #expect(incompleteMessage == nil)
     reader.add([0])
     #expect(throws: MalformedDataError("a message of 257 bytes exceeds the limit of 256")) {
       try reader.next()
     }
   }
 
-  @Test func `an oversized message has no frame`() {
-    let long = Self.snapshot([UInt8](repeating: 7, count: PeerMessage.maxSize))
-    #expect(PeerMessage.raft(number: 1, long).frame == nil)
+  @Test func `an oversized message can't be encoded`() {
+    let oversizedMessage = Self.snapshot([UInt8](repeating: 7, count: PeerMessage.maxSize))
+    #expect(PeerMessage.raft(requestID: 1, oversizedMessage).frame == nil)
   }
 
   @Test func `a snapshot adds only a few bytes of overhead`() throws {
     let message = PeerMessage.raft(
-      number: 1, Self.snapshot([UInt8](repeating: 200, count: 10_000_000)))
+      requestID: 1, Self.snapshot([UInt8](repeating: 200, count: 10_000_000)))
     let frame = try #require(message.frame)
     #expect(frame.count < 10_000_100)
     var reader = FrameReader()
@@ -133,7 +133,7 @@ import Testing
     #expect(try reader.next() == message)
   }
 
-  @Test func `only the version is decoded from another version's hello`() throws {
+  @Test func `if a hello has a different version, only the version is decoded`() throws {
     var frame = PeerMessage.hello(Hello(version: 9, from: 1, to: 2, serverCount: 3)).frame!
     frame += [1, 2, 3]
     #expect(
@@ -144,11 +144,11 @@ import Testing
     }
   }
 
-  @Test func `an impossible entry count is rejected before allocating`() {
+  @Test func `an impossible entry count is rejected before memory is allocated`() {
     // The kind, five small integers, and a count of 2^60.
-    let claim: [UInt8] = [6, 0, 0, 0, 0, 0] + [UInt8](repeating: 0x80, count: 8) + [0x10]
+    let messageBytes: [UInt8] = [6, 0, 0, 0, 0, 0] + [UInt8](repeating: 0x80, count: 8) + [0x10]
     #expect(throws: MalformedDataError("length exceeds the remaining data")) {
-      try PeerMessage(claim[...])
+      try PeerMessage(messageBytes[...])
     }
   }
 
@@ -158,11 +158,11 @@ import Testing
     var rng = SeededGenerator(seed: seed)
     for _ in 0..<Fuzz.inputs / 8 {
       var reader = FrameReader()
-      for _ in 0...rng.pick(from: 3) {
+      for _ in 0...rng.nextIndex(below: 3) {
         reader.add(Fuzz.frame(Self.messages, &rng))
         while let message = try? reader.next() { #expect(message.frame != nil) }
       }
-      #expect(reader.count <= 2_000)
+      #expect(reader.bufferedByteCount <= 2_000)
     }
   }
 }
@@ -174,15 +174,15 @@ enum Fuzz {
     ProcessInfo.processInfo.environment["FUZZ"].flatMap(Int.init) ?? 50_000
 
   static func frame(_ messages: [PeerMessage], _ rng: inout SeededGenerator) -> [UInt8] {
-    var bytes = messages[rng.pick(from: messages.count)].frame ?? []
-    switch rng.pick(from: 5) {
-    case 0: bytes = (0..<rng.pick(from: 64)).map { _ in UInt8(rng.pick(from: 256)) }
-    case 1: bytes.removeLast(rng.pick(from: bytes.count))
-    case 2: bytes[rng.pick(from: 4)] = UInt8(rng.pick(from: 256))
-    case 3: bytes.insert(UInt8(rng.pick(from: 256)), at: rng.pick(from: bytes.count))
+    var bytes = messages[rng.nextIndex(below: messages.count)].frame ?? []
+    switch rng.nextIndex(below: 5) {
+    case 0: bytes = (0..<rng.nextIndex(below: 64)).map { _ in UInt8(rng.nextIndex(below: 256)) }
+    case 1: bytes.removeLast(rng.nextIndex(below: bytes.count))
+    case 2: bytes[rng.nextIndex(below: 4)] = UInt8(rng.nextIndex(below: 256))
+    case 3: bytes.insert(UInt8(rng.nextIndex(below: 256)), at: rng.nextIndex(below: bytes.count))
     default:
-      for _ in 0...rng.pick(from: 4) {
-        bytes[rng.pick(from: bytes.count)] ^= 1 << rng.pick(from: 8)
+      for _ in 0...rng.nextIndex(below: 4) {
+        bytes[rng.nextIndex(below: bytes.count)] ^= 1 << rng.nextIndex(below: 8)
       }
     }
     return bytes

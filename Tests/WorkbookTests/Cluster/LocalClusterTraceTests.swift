@@ -17,13 +17,13 @@ import Tracing
   private let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "test")
 
   private func write(_ events: [Trace.Event], for server: Int, to trace: LocalClusterTrace) throws {
-    try Trace(header: header, events: events).jsonLines.write(to: trace.file(for: server))
+    try Trace(header: header, events: events).jsonLines.write(to: trace.makeFile(for: server))
   }
 
   private let vote = Trace.Message(RequestVote(term: 1, candidateID: 1))
 
   private func sent(_ number: Int, at time: Int64, from: ServerID, to: ServerID) -> Trace.Event {
-    var event = Trace.Event(at: time, .sent, from, peer: to, number: number)
+    var event = Trace.Event(time: time, .sent, from, peer: to, number: number)
     event.message = vote
     return event
   }
@@ -31,7 +31,7 @@ import Tracing
   private func delivered(
     _ number: Int, at time: Int64, from: ServerID, to: ServerID
   ) -> Trace.Event {
-    var event = Trace.Event(at: time, .delivered, to, peer: from, number: number)
+    var event = Trace.Event(time: time, .delivered, to, peer: from, number: number)
     event.message = vote
     return event
   }
@@ -53,17 +53,17 @@ import Tracing
     try write([delivered(1, at: 12, from: 1, to: 2)], for: 2, to: trace)
     let merged = try trace.merged(header)
     #expect(summaries(merged) == ["sent S1 S2 1", "sent S1 S3 2", "delivered S2 S1 1"])
-    // Only the send event keeps the message.
+    // Only the send event keeps the message's contents.
     #expect(merged.events[0].message == vote && merged.events[2].message == nil)
   }
 
-  @Test func `a send that a killed server didn't record is recovered from its receiver`() throws {
+  @Test func `a missing send event is reconstructed from the receiver's trace`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
     try write([], for: 1, to: trace)
     try write([delivered(1, at: 12, from: 1, to: 2)], for: 2, to: trace)
     // This message arrived too late, so its contents are unknown.
-    try write([Trace.Event(at: 13, .lost, 3, peer: 1, number: 2)], for: 3, to: trace)
+    try write([Trace.Event(time: 13, .lost, 3, peer: 1, number: 2)], for: 3, to: trace)
     let merged = try trace.merged(header)
     #expect(summaries(merged) == ["sent S1 S2 1", "delivered S2 S1 1"])
     #expect(merged.events[0].message == vote && merged.events[0].time == 12)
@@ -78,9 +78,10 @@ import Tracing
     trace.record(.crashed, 2)
     trace.finish()
     trace.record(.crashed, 1)
-    let last: Int64 = 3_600_000_000_000
+    let endTime: Int64 = 3_600_000_000_000
     try write(
-      [sent(3, at: last, from: 3, to: 2), sent(4, at: last, from: 3, to: 1)], for: 3, to: trace)
+      [sent(3, at: endTime, from: 3, to: 2), sent(4, at: endTime, from: 3, to: 1)], for: 3,
+      to: trace)
     #expect(
       summaries(try trace.merged(header)) == [
         "sent S1 S2 1", "sent S1 S3 2", "cut S1 S3", "lost S3 S1 2 cut", "healed", "crashed S2",
@@ -88,13 +89,13 @@ import Tracing
       ])
   }
 
-  @Test func `missing and incomplete files are skipped, but a malformed one is reported`() throws {
+  @Test func `missing and incomplete files are skipped, but a malformed file is reported`() throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let trace = try LocalClusterTrace(folder)
-    _ = trace.file(for: 1)
-    try Data("{\"chapter\":4".utf8).write(to: trace.file(for: 2))
+    _ = trace.makeFile(for: 1)
+    try Data("{\"chapter\":4".utf8).write(to: trace.makeFile(for: 2))
     #expect(try trace.merged(header).events.isEmpty)
-    let file = trace.file(for: 3)
+    let file = trace.makeFile(for: 3)
     try Data("nonsense\n".utf8).write(to: file)
     let message = "Invalid trace: line 1 isn't a trace header."
     #expect(throws: WorkbookError("\(file.path): \(message)")) { try trace.merged(header) }
@@ -104,8 +105,9 @@ import Tracing
 extension LocalClusterTests {
   /// The kinds of events that every run with these faults contains.
   private static let kinds: Set<Trace.Kind> = [
-    .started, .crashed, .paused, .resumed, .cut, .healed, .conditions, .sent, .delivered, .lost,
-    .timerSet, .timerStopped, .timerFired, .timerElapsed, .called, .changed, .role, .saved,
+    .started, .crashed, .paused, .resumed, .cut, .healed, .networkChanged, .sent, .delivered, .lost,
+    .timerSet, .timerStopped, .timerFiredManually, .timerExpired, .called, .changed, .roleChanged,
+    .saved,
     .submitted, .answered, .applied,
   ]
 
@@ -116,16 +118,16 @@ extension LocalClusterTests {
     let cluster = try LocalCluster(plan)
     try await cluster.run {
       let client = StoreClient(ports: cluster.clientPorts)
-      put("1", at: "a", client)
+      put("1", forKey: "a", client)
       let oldLeader = try await leader(of: cluster)
       try await cluster.kill(oldLeader.server)
-      put("2", at: "a", client)
+      put("2", forKey: "a", client)
       try await cluster.restart(oldLeader.server)
       let currentLeader = try await leader(of: cluster).server
       let follower = try #require(cluster.servers.first { $0 != currentLeader })
-      try cluster.slow(follower, by: 20)
+      try cluster.slow(follower, milliseconds: 20)
       try cluster.partition([[follower]])
-      put("3", at: "a", client)
+      put("3", forKey: "a", client)
       try cluster.heal()
       try cluster.pause(follower)
       try cluster.resume(follower)
@@ -137,7 +139,7 @@ extension LocalClusterTests {
     let times = trace.events.map(\.time)
     #expect(times == times.sorted())
     expectOrder(trace)
-    let page = TracePage(of: trace.tail(1_000)).html
+    let page = TracePage(trace: trace.tail(1_000)).html
     #expect(String(decoding: page, as: UTF8.self).contains("\"scenario\":\"test\""))
   }
 
@@ -147,7 +149,7 @@ extension LocalClusterTests {
     defer { workbook.remove() }
     let file = workbook.url.appendingPathComponent("trace.jsonl")
     let recorder = try LocalClusterRecorder(
-      Arguments(["--trace", file.path], for: .cluster), in: workbook.context)
+      Arguments(["--trace", file.path], command: .cluster), context: workbook.context)
     var plan = try plan(3)
     plan.isTraced = true
     let cluster = try LocalCluster(plan)
@@ -160,7 +162,7 @@ extension LocalClusterTests {
       }
     }
     await #expect(throws: CancellationError.self) { try await run.value }
-    #expect(cluster.running.isEmpty && Interrupts.takeInterceptor() == nil)
+    #expect(cluster.runningServers.isEmpty && Interrupts.takeInterceptor() == nil)
     let trace = try Trace(jsonLines: Data(contentsOf: file))
     #expect(trace.events.contains { $0.detail == "leader" })
     // The final shutdown must not appear as a crash.
@@ -168,17 +170,17 @@ extension LocalClusterTests {
     #expect(workbook.output.text.contains("Wrote \(trace.events.count) events to trace.jsonl."))
   }
 
-  /// Checks that each message is sent once before it arrives or gets a reply, and that terms never
-  /// decrease.
+  /// Checks that terms never decrease, and that each message is sent exactly once, before its
+  /// delivery and its reply.
   private func expectOrder(_ trace: Trace) {
-    var sent: Set<Int> = []
+    var sentNumbers: Set<Int> = []
     var terms: [ServerID: Term] = [:]
     for event in trace.events {
       switch event.kind {
       case .sent:
-        #expect(sent.insert(event.number ?? 0).inserted, "\(event)")
-        if let request = event.inReplyTo { #expect(sent.contains(request), "\(event)") }
-      case .delivered, .lost: #expect(sent.contains(event.number ?? 0), "\(event)")
+        #expect(sentNumbers.insert(event.number ?? 0).inserted, "\(event)")
+        if let request = event.inReplyTo { #expect(sentNumbers.contains(request), "\(event)") }
+      case .delivered, .lost: #expect(sentNumbers.contains(event.number ?? 0), "\(event)")
       default: break
       }
       guard let id = event.server, let term = event.after?.term, event.kind != .saved else {
@@ -187,9 +189,9 @@ extension LocalClusterTests {
       #expect(term >= terms[id] ?? 0, "\(event)")
       terms[id] = term
     }
-    let arrived = trace.events.count { $0.kind == .delivered }
-    let called = trace.events.count { $0.kind == .called }
-    #expect(arrived > called && called > 10)
+    let deliveryCount = trace.events.count { $0.kind == .delivered }
+    let callCount = trace.events.count { $0.kind == .called }
+    #expect(deliveryCount > callCount && callCount > 10)
   }
 }
 

@@ -5,26 +5,26 @@ internal import Simulator
 /// Step 1.4: running a blocking call off the cooperative thread pool.
 extension TasksChecks {
   @Checks static var blockingCallChecks: [Check] {
-    Checks.defaults(calling: #"load("a")"#, section: "chapter 1, Wrapping blocking calls")
+    Checks.defaults(call: #"load("a")"#, section: "chapter 1, Wrapping blocking calls")
 
     Check("1.4.pool", "A load never blocks the cooperative pool, so other tasks keep running.") {
       check in
       try runWithSeeds(5) { simulation in
         let env = TasksEnvironment(simulation)
-        let beats = TimedValues<Int>(env)
+        let heartbeats = TimedValues<Int>(env)
         let period = Duration.milliseconds(100)
         let heartbeat = Task {
           for beat in 1... {
-            beats.add(beat)
+            heartbeats.add(beat)
             env.record("heartbeat", "beats")
             try await env.clock.sleep(for: period)
           }
         }
         try await env.clock.sleep(for: .milliseconds(50))
         _ = await env.outcome { try await env.makeState(State.self).load("a") }
-        await env.settle()
+        await env.waitUntilIdle()
         heartbeat.cancel()
-        for (previous, next) in zip(beats.times, beats.times.dropFirst())
+        for (previous, next) in zip(heartbeats.times, heartbeats.times.dropFirst())
         where next - previous > period {
           throw check.violation(
             "The disk read blocked a thread in the cooperative pool. A 100 ms heartbeat was late.",
@@ -63,15 +63,16 @@ extension TasksChecks {
       try runScenario(seeds: 3, missing: ["a"]) { state, env in
         let outcome = await env.outcome { try await state.load("a") }
         try check.expect(
-          outcome, throws: .noSuchFile("a"), "File a is missing, but load didn't throw that error.")
+          outcome, throws: .noSuchFile("a"),
+          "File a is missing, but load didn't propagate the error.")
       }
     }
 
     Check(
-      "1.4.side-by-side", "Loads don't wait for each other. Each one runs on its own thread.",
-      calling: "load(name), called many times concurrently,"
+      "1.4.side-by-side", "Loads don't wait for each other. Each load runs on its own thread.",
+      call: "load(name), called many times concurrently,"
     ) { check in
-      // Three loads give a readable trace, and forty expose any concurrency limit.
+      // Three loads keep a failure's trace short. Forty catch code that limits concurrency.
       for names in [["a", "b", "c"], (1...40).map { "\($0)" }] {
         try runScenario(seeds: 5) { state, env in
           try await withThrowingTaskGroup(of: Void.self) { group in

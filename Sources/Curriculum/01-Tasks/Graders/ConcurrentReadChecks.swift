@@ -4,21 +4,21 @@ internal import Grading
 /// Step 1.2: reading three files concurrently.
 extension TasksChecks {
   @Checks static var concurrentReadChecks: [Check] {
-    Checks.defaults(calling: #"readAtOnce("a", "b", "c")"#, section: "chapter 1, Concurrent reads")
+    Checks.defaults(call: #"readAtOnce("a", "b", "c")"#, section: "chapter 1, Concurrent reads")
 
     Check(
       "1.2.contents", "Each of the three files is read once, and its contents are returned.",
-      calling: #"readAtOnce("a", "b", "c") or readAtOnce("a", "b", "a")"#
+      call: #"readAtOnce("a", "b", "c") or readAtOnce("a", "b", "a")"#
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let result = try await state.readAtOnce("a", "b", "c")
-        let read = env.reads.map(\.name).sorted()
+        let namesRead = env.reads.map(\.name).sorted()
         try check.expect(
-          read == ["a", "b", "c"], "readAtOnce didn't read each file exactly once.",
-          expected: "reads \(files(["a", "b", "c"]))", actual: "reads \(files(read))")
+          namesRead == ["a", "b", "c"], "readAtOnce didn't read each file exactly once.",
+          expected: "reads \(files(["a", "b", "c"]))", actual: "reads \(files(namesRead))")
         try check.expect(
-          result.sorted() == contents(of: read), "readAtOnce returned the wrong contents.",
-          expected: "returns \(contents(of: read))", actual: "returns \(result)")
+          result.sorted() == contents(of: namesRead), "readAtOnce returned the wrong contents.",
+          expected: "returns \(contents(of: namesRead))", actual: "returns \(result)")
       }
       try runScenario(seeds: 1) { state, _ in
         try check.expectReturned(
@@ -27,12 +27,12 @@ extension TasksChecks {
       }
     }
 
-    Check("1.2.at-once", "The reads run concurrently, so the call takes as long as the slowest.") {
+    Check("1.2.at-once", "The reads overlap, so the call takes as long as the slowest read.") {
       check in
       try runScenario(seeds: 5, durations: ["a": .seconds(1), "b": .seconds(3), "c": .seconds(2)]) {
         state, env in
         _ = try await state.readAtOnce("a", "b", "c")
-        try expectConcurrentReads(in: env, taking: .seconds(3), check)
+        try expectConcurrentReads(env: env, duration: .seconds(3), check)
       }
     }
 
@@ -53,7 +53,7 @@ extension TasksChecks {
           let outcome = await env.outcome { try await state.readAtOnce("a", "b", "c") }
           try check.expect(
             outcome, throws: .noSuchFile(missing),
-            "File \(missing) is missing, but the caller didn't get that error.")
+            "File \(missing) is missing, but the caller didn't get the read's error.")
         }
       }
     }
@@ -63,7 +63,7 @@ extension TasksChecks {
       try runScenario(seeds: 5, durations: ["c": .seconds(5)], missing: ["b"]) { state, env in
         let outcome = await env.outcome { try await state.readAtOnce("a", "b", "c") }
         env.record("caller", "catches the error")
-        await env.settle()
+        await env.waitUntilIdle()
         try check.expect(
           env.readsInFlight.isEmpty,
           "The call failed at \(format(outcome.time)), but it left another read running.",
@@ -79,14 +79,14 @@ extension TasksChecks {
     }
   }
 
-  /// Checks that every read started at 0 s, and that the call ended with the slowest one.
+  /// Checks that every read started at 0 s, and that the call ended when the slowest read did.
   static func expectConcurrentReads(
-    in env: TasksEnvironment, taking slowest: Duration, _ check: CheckContext
+    env: TasksEnvironment, duration slowest: Duration, _ check: CheckContext
   ) throws {
-    if let late = env.reads.first(where: { $0.start > .zero }) {
+    if let lateRead = env.reads.first(where: { $0.start > .zero }) {
       throw check.violation(
-        "The read of file \(late.name) didn't start until \(format(late.start)).",
-        expected: "starts at 0 s", actual: "starts at \(format(late.start))")
+        "The read of file \(lateRead.name) didn't start until \(format(lateRead.start)).",
+        expected: "starts at 0 s", actual: "starts at \(format(lateRead.start))")
     }
     try check.expect(
       env.now == slowest, "The call didn't end when its slowest read finished.",
@@ -107,7 +107,7 @@ extension TasksChecks {
       await env.sleepIgnoringCancellation(.seconds(1))
       try check.expect(
         inFlight.isEmpty,
-        "The call didn't wait for its canceled reads, which take 500 ms to close.",
+        "The call didn't wait for its canceled reads, which take 500 ms to clean up.",
         [outcome.fact], expected: "no reads in flight", actual: "still reading \(files(inFlight))")
     }
   }
@@ -117,21 +117,20 @@ extension TasksChecks {
     _ check: CheckContext, _ read: @escaping @Sendable (State) async throws -> [String]
   ) throws {
     try runScenario(seeds: 5) { state, env in
-      let outcome = try await env.cancel(after: .milliseconds(500)) {
+      let outcome = try await env.runAndCancel(after: .milliseconds(500)) {
         await env.outcome { try await read(state) }
       }
-      await env.settle()
-      if let survivor = env.reads.first(where: { !$0.wasCanceled }) {
+      await env.waitUntilIdle()
+      if let running = env.reads.first(where: { !$0.wasCanceled }) {
         throw check.violation(
-          "The caller was canceled at 500 ms, but the read of file \(survivor.name) kept running.",
+          "The caller was canceled at 500 ms, but the read of file \(running.name) kept running.",
           expected: "read is canceled", actual: "read keeps running")
       }
       try check.expectCancellationError(
-        outcome, "The reads were canceled at 500 ms, but the call didn't report that.")
+        outcome, "The reads were canceled at 500 ms, but the call didn't throw CancellationError.")
     }
   }
 
-  /// Returns read durations that make the files finish in the given order, one second apart.
   static func durations(finishingInOrder order: [String]) -> [String: Duration] {
     Dictionary(uniqueKeysWithValues: order.enumerated().map { ($1, .seconds($0 + 1)) })
   }

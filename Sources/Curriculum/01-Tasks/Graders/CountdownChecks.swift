@@ -9,13 +9,13 @@ extension TasksChecks {
 
     Check(
       "1.7.values", "The stream yields start, start - 1, and so on down to 0.",
-      calling: "countdown(from: 3, every: .seconds(1))"
+      call: "countdown(from: 3, every: .seconds(1))"
     ) { check in
       for start in [3, 0] {
         try runScenario(seeds: 3) { state, env in
           let numbers = TimedValues<Int>(env)
           let stream = await state.countdown(from: start, every: .seconds(1))
-          let consumer = consume(stream, in: env, numbers)
+          let consumer = consume(stream, env: env, into: numbers)
           try await env.clock.sleep(for: .seconds(20))
           consumer.cancel()
           let expected = Array((0...start).reversed())
@@ -27,13 +27,13 @@ extension TasksChecks {
     }
 
     Check(
-      "1.7.times", "The first number arrives immediately, followed by one per interval.",
-      calling: "countdown(from: 3, every: .milliseconds(250))"
+      "1.7.times", "The first number arrives at once. The rest arrive one interval apart.",
+      call: "countdown(from: 3, every: .milliseconds(250))"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let numbers = TimedValues<Int>(env)
         let consumer = consume(
-          await state.countdown(from: 3, every: .milliseconds(250)), in: env, numbers)
+          await state.countdown(from: 3, every: .milliseconds(250)), env: env, into: numbers)
         try await env.clock.sleep(for: .seconds(20))
         consumer.cancel()
         let expected = (0...3).map { Duration.milliseconds($0 * 250) }
@@ -45,8 +45,8 @@ extension TasksChecks {
     }
 
     Check(
-      "1.7.finishes", "The stream finishes after 0, which ends any loop over it.",
-      calling: "countdown(from: 2, every: .seconds(1))"
+      "1.7.finishes", "The stream finishes after yielding 0, so loops over the stream end.",
+      call: "countdown(from: 2, every: .seconds(1))"
     ) { check in
       for start in [2, 0] {
         try runScenario(seeds: 3) { state, env in
@@ -54,7 +54,7 @@ extension TasksChecks {
           let hasFinished = SharedVariable(false)
           let stream = await state.countdown(from: start, every: .seconds(1))
           let consumer = Task {
-            await consume(stream, in: env, numbers).value
+            await consume(stream, env: env, into: numbers).value
             hasFinished.value = true
           }
           try await env.clock.sleep(for: .seconds(20))
@@ -70,9 +70,9 @@ extension TasksChecks {
 
     Check(
       "1.7.slow-consumer", "A consumer that's slower than the countdown still gets every number.",
-      calling: "countdown(from: 5, every: .milliseconds(100))"
+      call: "countdown(from: 5, every: .milliseconds(100))"
     ) { check in
-      // Six numbers give a readable trace, and a thousand overflow any bounded buffer.
+      // Six numbers keep a failure's trace short. A thousand catch code that uses a bounded buffer.
       for start in [5, 1000] {
         try runScenario(seeds: start < 10 ? 3 : 1) { state, env in
           let numbers = TimedValues<Int>(env)
@@ -82,19 +82,19 @@ extension TasksChecks {
             try await env.clock.sleep(for: .seconds(1))
           }
           let expected = Array((0...start).reversed())
-          let isListed = expected.count < 10 || numbers.values.count == expected.count
+          let showsValues = expected.count < 10 || numbers.values.count == expected.count
           try check.expect(
             "A consumer that took 1 s per number missed part of the countdown from \(start).",
             equal: ComparedValue("receives", expected: expected, actual: numbers.values) {
-              isListed ? "\($0)" : "\($0.count) numbers"
+              showsValues ? "\($0)" : "\($0.count) numbers"
             })
         }
       }
     }
 
     Check(
-      "1.7.stops", "When the consumer stops, the countdown stops no later than its next number.",
-      calling: "countdown(from: 100, every: .seconds(1))"
+      "1.7.stops", "When the consumer stops, the countdown stops within one interval.",
+      call: "countdown(from: 100, every: .seconds(1))"
     ) { check in
       for isCancelled in [true, false] {
         try runWithSeeds(3) { simulation in
@@ -102,23 +102,23 @@ extension TasksChecks {
           let clock = CountingClock(clock: simulation.clock)
           let state = env.makeState(State.self, clock: clock)
           if isCancelled {
-            let consumer = consume(await state.countdown(from: 100, every: .seconds(1)), in: env)
+            let consumer = consume(await state.countdown(from: 100, every: .seconds(1)), env: env)
             try await env.clock.sleep(for: .milliseconds(2500))
             env.record("consumer", "is canceled")
             consumer.cancel()
           } else {
             await consumeFirstThree(state, env)
           }
-          let before = clock.sleepCount.value
-          // Stop between two numbers, when a countdown that's still running must be asleep.
+          let initialSleepCount = clock.sleepCount.value
+          // Check between two numbers, when a countdown that hasn't stopped would be sleeping.
           try await env.clock.sleep(for: .milliseconds(2300))
           let context = "The consumer \(isCancelled ? "was canceled" : "left its loop")"
           try check.expect(
-            "\(context) after receiving 98, but the countdown kept running.",
+            "\(context) after receiving the number 98, but the countdown kept running.",
             equal: ComparedValue(
-              "sleeping tasks", expected: 0, actual: env.simulation.sleepingTaskCount))
-          // In a canceled task, a sleep throws immediately. A loop that ignores the error spins.
-          let extraSleeps = clock.sleepCount.value - before
+              "tasks asleep:", expected: 0, actual: env.simulation.sleepingTaskCount))
+          // Once a task is canceled, `sleep` throws at once, so a loop that ignores errors spins.
+          let extraSleeps = clock.sleepCount.value - initialSleepCount
           try check.expect(
             extraSleeps <= 1,
             "\(context), but the countdown ignored the error from sleep and kept counting.",
@@ -129,19 +129,21 @@ extension TasksChecks {
 
     Check(
       "1.7.independent", "Each call returns an independent countdown.",
-      calling: "countdown(from: 3, every: .seconds(1)), called twice,"
+      call: "countdown(from: 3, every: .seconds(1)), called twice,"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let first = TimedValues<Int>(env)
         let second = TimedValues<Int>(env)
         let tasks = [
-          consume(await state.countdown(from: 3, every: .seconds(1)), in: env, first, as: "first"),
           consume(
-            await state.countdown(from: 3, every: .seconds(2)), in: env, second, as: "second"),
+            await state.countdown(from: 3, every: .seconds(1)), env: env, into: first, lane: "first"
+          ),
+          consume(
+            await state.countdown(from: 3, every: .seconds(2)), env: env, into: second,
+            lane: "second"),
         ]
-        // A third countdown loses its consumer while the other two are running.
         let third = consume(
-          await state.countdown(from: 9, every: .seconds(1)), in: env, as: "third")
+          await state.countdown(from: 9, every: .seconds(1)), env: env, lane: "third")
         try await env.clock.sleep(for: .milliseconds(1_500))
         third.cancel()
         try await env.clock.sleep(for: .seconds(20))
@@ -160,7 +162,7 @@ extension TasksChecks {
 
     Check(
       "1.7.negative", "A countdown from a negative number finishes without yielding anything.",
-      calling: "countdown(from: -1, every: .seconds(1))"
+      call: "countdown(from: -1, every: .seconds(1))"
     ) { check in
       for start in [-1, -5] {
         try runScenario(seeds: 1) { state, _ in
@@ -176,8 +178,8 @@ extension TasksChecks {
 
   /// Starts a task that reads each number from the stream as soon as it arrives.
   private static func consume(
-    _ stream: AsyncStream<Int>, in env: TasksEnvironment, _ numbers: TimedValues<Int>? = nil,
-    as name: String = "consumer"
+    _ stream: AsyncStream<Int>, env: TasksEnvironment, into numbers: TimedValues<Int>? = nil,
+    lane name: String = "consumer"
   ) -> Task<Void, Never> {
     Task {
       for await number in stream {
@@ -198,7 +200,6 @@ extension TasksChecks {
   }
 }
 
-/// A wrapper around the virtual clock that counts calls to `sleep`.
 private struct CountingClock: Clock {
   let clock: VirtualClock
   let sleepCount = SharedVariable(0)

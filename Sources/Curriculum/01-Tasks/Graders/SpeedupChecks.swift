@@ -7,11 +7,11 @@ internal import Simulator
 extension TasksChecks {
   @Checks static var speedupChecks: [Check] {
     Checks.defaults(
-      calling: "measuredSpeedup(of: job, workers: 3)", section: "chapter 1, Amdahl's law")
+      call: "measuredSpeedup(of: job, workers: 3)", section: "chapter 1, Amdahl's law")
 
     Check(
       "1.10.formula", "The speedup is 1 / ((1 - P) + P / N) for parallel fraction P and N workers.",
-      calling: "speedup(parallel: 0.5, workers: 2)"
+      call: "speedup(parallel: 0.5, workers: 2)"
     ) { check in
       try runScenario(seeds: 1) { state, _ in
         for fraction in [0.5, 0, 1, 0.25, 0.95] {
@@ -28,22 +28,22 @@ extension TasksChecks {
     }
 
     Check(
-      "1.10.each-once", "The job runs twice: once with one worker, and once with all of them.",
-      calling: "measuredSpeedup(of: job, workers: 3), with 7, 2, or 0 pieces,"
+      "1.10.each-once", "The job runs twice: once with one worker, and once with all the workers.",
+      call: "measuredSpeedup(of: job, workers: 3), with 7, 2, or 0 pieces,"
     ) { check in
       for pieces in [7, 2, 0] {
         try measureJob(pieces: pieces) { job, _ in
-          if let invalid = job.work.compactMap(\.piece).first(where: { $0 >= pieces }) {
+          if let invalidPiece = job.parts.compactMap(\.piece).first(where: { $0 >= pieces }) {
             throw check.violation(
-              "The job has \(pieces) pieces, but measuredSpeedup ran one that doesn't exist.",
-              expected: "a piece in 0..<\(pieces)", actual: "piece \(invalid)")
+              "The job has \(pieces) pieces, but measuredSpeedup ran a nonexistent piece.",
+              expected: "a piece in 0..<\(pieces)", actual: "piece \(invalidPiece)")
           }
           for part in [nil] + (0..<pieces).map(Int?.some) {
-            let count = job.work.count { $0.piece == part }
+            let count = job.parts.count { $0.piece == part }
             let name = part.map { "Piece \($0) of \(pieces)" } ?? "The serial part"
             try check.expect(
               count == 2, "\(name) didn't run once per measurement.", expected: "runs twice",
-              actual: count == 1 ? "runs once" : "runs \(count) times")
+              actual: count == 0 ? "never runs" : count == 1 ? "runs once" : "runs \(count) times")
           }
         }
       }
@@ -52,19 +52,19 @@ extension TasksChecks {
     Check("1.10.serial-first", "The serial part runs first, and nothing runs alongside it.") {
       check in
       try measureJob(pieces: 7) { job, _ in
-        let serial = job.work.filter { $0.piece == nil }
-        for work in job.work {
+        let serial = job.parts.filter { $0.piece == nil }
+        for work in job.parts {
           guard let piece = work.piece else { continue }
-          guard let before = serial.last(where: { $0.start <= work.start }) else {
+          guard let serialPart = serial.last(where: { $0.start <= work.start }) else {
             throw check.violation(
               "Piece \(piece) started at \(format(work.start)), before the serial part.",
               expected: "serial part first", actual: "piece \(piece) first")
           }
           try check.expect(
-            before.end <= work.start,
+            serialPart.end <= work.start,
             "Piece \(piece) started while the serial part was still running.",
-            [Fact("serial part", "\(format(before.start)) to \(format(before.end))")],
-            expected: "starts at \(format(before.end)) or later",
+            [Fact("serial part", "\(format(serialPart.start)) to \(format(serialPart.end))")],
+            expected: "starts at \(format(serialPart.end)) or later",
             actual: "starts at \(format(work.start))")
         }
       }
@@ -75,11 +75,12 @@ extension TasksChecks {
         try measureJob(pieces: 7, workers: workers) { job, _ in
           let peaks = job.peakConcurrency.sorted()
           guard peaks.count == 2, peaks[0] <= 1, peaks[1] <= workers else {
-            let run = (peaks.first ?? 0) > 1 ? "one worker" : "\(workers) workers"
+            let isSingleWorker = (peaks.first ?? 0) > 1
+            let run = isSingleWorker ? "one worker" : "\(workers) workers"
             throw check.violation(
               "The run with \(run) had too many pieces running at once.",
-              expected: "at most 1 and \(workers) pieces at a time",
-              actual: "\(list(peaks.map { "\($0)" })) pieces at a time")
+              expected: "at most \(isSingleWorker ? "1 piece" : "\(workers) pieces") at a time",
+              actual: "\((isSingleWorker ? peaks.first : peaks.last) ?? 0) pieces at a time")
           }
         }
       }
@@ -87,13 +88,14 @@ extension TasksChecks {
 
     Check("1.10.busy", "No worker is idle while there are pieces left to run.") { check in
       // All pieces take the same time, so running them in batches is as fast as using a queue.
-      for (pieces, workers, alone, together) in [
+      for (pieces, workers, serialTime, parallelTime) in [
         (7, 3, 2250, 1250), (2, 3, 1000, 750), (7, 5, 2250, 1000), (4, 1, 1500, 1500),
       ] {
         try measureJob(pieces: pieces, workers: workers) { job, _ in
-          let expected = [Duration.milliseconds(alone), .milliseconds(together)]
+          let expected = [Duration.milliseconds(serialTime), .milliseconds(parallelTime)]
           func describe(_ durations: [Duration]) -> String {
-            list(zip(durations, ["1 worker", "\(workers)"]).map { "\(format($0)) with \($1)" })
+            let labels = ["1 worker", workers == 1 ? "1 worker" : "\(workers) workers"]
+            return list(zip(durations, labels).map { "\(format($0)) with \($1)" })
           }
           try check.expect(
             job.runDurations == expected, "The run times show that the workers weren't kept busy.",
@@ -103,9 +105,9 @@ extension TasksChecks {
       }
     }
 
-    Check("1.10.ratio", "The speedup is the time with one worker divided by the time with all.") {
+    Check("1.10.ratio", "The speedup is the single-worker time divided by the parallel time.") {
       check in
-      // One `State` starts measuring a second job while the first is still running.
+      // Measure two overlapping jobs on one `State`, to catch measurements that share state.
       try runScenario(seeds: 3) { state, env in
         for number in 1...2 {
           let jobs = [7, 4].map { SimulatedJob(env: env, pieces: $0) }
@@ -114,7 +116,7 @@ extension TasksChecks {
           let result = try await [state.measuredSpeedup(of: jobs[1], workers: 2), first]
           try check.expect(
             abs(result[0] - 1.5) <= 1e-9 && abs(result[1] - 1.8) <= 1e-9,
-            "In round \(number) of measuring two jobs concurrently, the speedups were wrong.",
+            "Measuring two jobs concurrently gave the wrong speedups (attempt \(number) of 2).",
             expected: "returns 1.5 and 1.8", actual: "returns \(list(result.map { "\($0)" }))")
         }
       }
@@ -122,29 +124,29 @@ extension TasksChecks {
         try measureJob(pieces: pieces) { job, result in
           try check.expect(
             abs(result - expected) <= 1e-9,
-            "The result isn't the ratio of the run times, \(list(job.runDurations.map(format))).",
+            "The result isn't the ratio of the run times (\(list(job.runDurations.map(format)))).",
             expected: "returns \(expected)", actual: "returns \(result)")
         }
       }
     }
 
     Check("1.10.failure", "If any part of the job fails, its error propagates.") { check in
-      // Include the last piece, because no other piece waits for it. Include both runs, because a
-      // part that succeeded the first time can fail the second time.
+      // Fail the last piece too, since its error is easy to miss when no piece starts after it.
+      // Fail in each of the two runs, since a part that succeeds once can still fail later.
       for (part, run) in [(4, 1), (6, 1), (nil, 1), (4, 2), (6, 2), (nil, 2)] as [(Int?, Int)] {
         try runScenario(seeds: 3) { state, env in
           let job = SimulatedJob(env: env, pieces: 7, failing: (part, run))
           let outcome = await env.outcome { try await state.measuredSpeedup(of: job, workers: 3) }
           let name = part.map { "Piece \($0)" } ?? "The serial part"
           try check.expect(
-            outcome, throws: SimulatedJob.failure(of: part),
+            outcome, throws: SimulatedJob.error(forPiece: part),
             "\(name) failed in run \(run) of 2, but the caller didn't get the error.")
         }
       }
     }
   }
 
-  /// Has the learner's code measure a job, then passes the job and the result to `verify`.
+  /// Calls the learner's `measuredSpeedup`, then passes the job and the result to `verify`.
   private static func measureJob(
     pieces: Int, workers: Int = 3,
     _ verify: @escaping @Sendable (SimulatedJob, Double) throws -> Void
@@ -156,9 +158,9 @@ extension TasksChecks {
   }
 }
 
-/// A job with a 500 ms serial part and 250 ms pieces, which records when each part runs.
+/// A job that records when its parts run. It has a 500 ms serial part and 250 ms pieces.
 private struct SimulatedJob: Job {
-  struct Work: Sendable {
+  struct Part: Sendable {
     /// The piece number, or nil for the serial part.
     let piece: Int?
     let start: Duration
@@ -167,12 +169,12 @@ private struct SimulatedJob: Job {
 
   let env: TasksEnvironment
   let pieces: Int
-  /// The part that fails, and whether it fails in the first or second run.
+  /// The piece that fails (nil for the serial part), and the run in which it fails (1 or 2).
   var failing: (piece: Int?, run: Int)?
-  let log = SharedVariable<[Work]>([])
+  let log = SharedVariable<[Part]>([])
 
   /// Every part that has run, in order of start time.
-  var work: [Work] { log.value }
+  var parts: [Part] { log.value }
 
   /// The duration of each run, longest first.
   var runDurations: [Duration] {
@@ -183,20 +185,20 @@ private struct SimulatedJob: Job {
   var peakConcurrency: [Int] {
     runs.map { run in
       let pieces = run.filter { $0.piece != nil }
-      return pieces.map { one in pieces.count { $0.start <= one.start && one.start < $0.end } }
+      return pieces.map { part in pieces.count { $0.start <= part.start && part.start < $0.end } }
         .max() ?? 0
     }
   }
 
-  /// The work grouped into runs, each starting with a serial part.
-  private var runs: [[Work]] {
-    work.reduce(into: []) { runs, work in
+  /// The parts, grouped by run. Each run starts with a serial part.
+  private var runs: [[Part]] {
+    parts.reduce(into: []) { runs, work in
       if work.piece == nil || runs.isEmpty { runs.append([]) }
       runs[runs.count - 1].append(work)
     }
   }
 
-  static func failure(of piece: Int?) -> WorkbookError {
+  static func error(forPiece piece: Int?) -> WorkbookError {
     WorkbookError(piece.map { "PieceFailed(\($0))" } ?? "SerialPartFailed()")
   }
 
@@ -205,12 +207,12 @@ private struct SimulatedJob: Job {
   func piece(_ number: Int) async throws { try await perform(number, for: .milliseconds(250)) }
 
   private func perform(_ piece: Int?, for duration: Duration) async throws {
-    let index = work.count
-    log.value.append(Work(piece: piece, start: env.now, end: env.now + duration))
+    let index = parts.count
+    log.value.append(Part(piece: piece, start: env.now, end: env.now + duration))
     env.record("job", piece.map { "piece \($0)" } ?? "serial part")
     try await env.clock.sleep(for: duration)
     log.value[index].end = env.now
-    let run = work[...index].count { $0.piece == piece }
-    if let failing, failing == (piece, run) { throw Self.failure(of: piece) }
+    let run = parts[...index].count { $0.piece == piece }
+    if let failing, failing == (piece, run) { throw Self.error(forPiece: piece) }
   }
 }

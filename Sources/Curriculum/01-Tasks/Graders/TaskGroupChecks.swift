@@ -5,24 +5,24 @@ internal import Platform
 /// Step 1.3: reading any number of files concurrently.
 extension TasksChecks {
   @Checks static var taskGroupChecks: [Check] {
-    Checks.defaults(calling: #"readAll(["a", "b", "c"])"#, section: "chapter 1, Task groups")
+    Checks.defaults(call: #"readAll(["a", "b", "c"])"#, section: "chapter 1, Task groups")
 
     Check(
-      "1.3.at-once", "All the reads run concurrently, so the call takes as long as the slowest.",
-      calling: #"readAll(["a", "b", "c", "d", "e"])"#
+      "1.3.at-once", "All the reads overlap, so the call takes as long as the slowest read.",
+      call: #"readAll(["a", "b", "c", "d", "e"])"#
     ) { check in
-      // Five files give a readable trace, and forty expose any concurrency limit.
+      // Five files keep a failure's trace short. Forty catch code that limits concurrency.
       for names in [["a", "b", "c", "d", "e"], (1...40).map { "\($0)" }] {
         try runScenario(seeds: 3, durations: ["b": .seconds(2), "2": .seconds(2)]) { state, env in
           _ = try await state.readAll(names)
-          try expectConcurrentReads(in: env, taking: .seconds(2), check)
+          try expectConcurrentReads(env: env, duration: .seconds(2), check)
         }
       }
     }
 
     Check(
-      "1.3.order", "The contents are in the order of the names, whichever read finishes first.",
-      calling: #"readAll(["c", "a", "b"])"#
+      "1.3.order", "The contents are in array order, no matter which read finishes first.",
+      call: #"readAll(["c", "a", "b"])"#
     ) { check in
       let names = ["c", "a", "b"]
       for order in [
@@ -40,7 +40,7 @@ extension TasksChecks {
 
     Check(
       "1.3.every-place", "The result has one element for each name, even if a name appears twice.",
-      calling: #"readAll(["a", "b", "a"])"#
+      call: #"readAll(["a", "b", "a"])"#
     ) { check in
       try runScenario(seeds: 5) { state, _ in
         try check.expectReturned(
@@ -59,12 +59,12 @@ extension TasksChecks {
             throwsCustomError: throwsCustomError
           ) { state, env in
             let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
-            guard let first = order.first(where: { $0 != "c" }) else { return }
+            guard let name = order.first(where: { $0 != "c" }) else { return }
             try check.expect(
-              outcome, throws: .noSuchFile(first),
+              outcome, throws: .noSuchFile(name),
               outcome.error == nil
                 ? "Files a and b are missing, but the call returned normally."
-                : "The read of file \(first) failed first, but the caller got a different error.")
+                : "The read of file \(name) failed first, but the caller got a different error.")
           }
         }
       }
@@ -75,11 +75,11 @@ extension TasksChecks {
       try runScenario(seeds: 5, durations: ["a": .seconds(5), "c": .seconds(9)], missing: ["b"]) {
         state, env in
         let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
-        await env.settle()
+        await env.waitUntilIdle()
         for read in env.reads where read.name != "b" {
           try check.expect(
             read.wasCanceled && read.end.map({ $0 <= .seconds(1) + .nanoseconds(1) }) ?? false,
-            "File b failed at 1 s, but the read of file \(read.name) wasn't canceled then.",
+            "Reading file b failed at 1 s, but the read of file \(read.name) wasn't canceled then.",
             [outcome.fact], expected: "canceled at 1 s",
             actual: read.wasCanceled
               ? "canceled at \(read.end.map(format) ?? "a later time")" : "not canceled")
@@ -93,14 +93,15 @@ extension TasksChecks {
         try await $0.readAll(["a", "b", "c"])
       }
       try runScenario(seeds: 5, cleanupTime: .milliseconds(500)) { state, env in
-        let (outcome, names) = try await env.cancel(after: .milliseconds(500)) {
+        let (outcome, pending) = try await env.runAndCancel(after: .milliseconds(500)) {
           let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
           return (outcome, env.readsInFlight)
         }
         await env.sleepIgnoringCancellation(.seconds(1))
         try check.expect(
-          names.isEmpty, "The canceled call didn't wait for its reads, which take 500 ms to close.",
-          [outcome.fact], expected: "no reads in flight", actual: "still reading \(files(names))")
+          pending.isEmpty,
+          "The canceled call didn't wait for its reads, which take 500 ms to clean up.",
+          [outcome.fact], expected: "no reads in flight", actual: "still reading \(files(pending))")
       }
     }
 
@@ -108,10 +109,10 @@ extension TasksChecks {
       try checkCancellationPropagates(check) { try await $0.readAll(["a", "b", "c"]) }
     }
 
-    Check("1.3.none", "With no names, it reads nothing and returns [].", calling: "readAll([])") {
+    Check("1.3.none", "An empty array causes no reads and returns [].", call: "readAll([])") {
       check in
       try runScenario(seeds: 1) { state, _ in
-        try check.expectReturned(await state.readAll([]), [], "readAll([]) returned something.")
+        try check.expectReturned(await state.readAll([]), [], "readAll([]) didn't return [].")
       }
     }
   }

@@ -10,8 +10,8 @@ extension TasksChapter {
 enum TasksChecks<State: TasksChapter>: SimulationProvider {
   /// Returns the checks for a step, in the order they run.
   ///
-  /// The order matters: the result shows the first violated rule, which should point to the bug
-  /// itself rather than one of its symptoms.
+  /// The order matters because only the first violated rule is shown. That rule should point to the
+  /// bug itself rather than to one of its symptoms.
   static func checks(for step: StepID, extraRuns: Int = 0) -> [Check] {
     switch step {
     case "1.1": sequentialReadChecks
@@ -50,7 +50,6 @@ enum TasksChecks<State: TasksChapter>: SimulationProvider {
     return names.dropLast().joined(separator: ", ") + (names.count > 2 ? ", and " : " and ") + last
   }
 
-  /// Describes a list of files, as in `files "a" and "b"`.
   static func files(_ names: [String]) -> String {
     names.isEmpty
       ? "no files" : "file\(names.count > 1 ? "s" : "") \(list(names.map { "\"\($0)\"" }))"

@@ -7,11 +7,11 @@ internal import Simulator
 final class TasksEnvironment: Sendable {
   let simulation: Simulation
   private let durations: [String: Duration]
-  private let missing: SharedVariable<Set<String>>
+  private let missingFiles: SharedVariable<Set<String>>
   private let cleanupTime: Duration
   private let throwsCustomError: Bool
   private let log = SharedVariable<[FileRead]>([])
-  /// How long the current `Threads.run` body has blocked so far, or nil if none is running.
+  /// How long the current `Threads.run` body has blocked so far, or nil if no body is running.
   private let blockedTime = SharedVariable<Duration?>(nil)
 
   /// - Parameters:
@@ -25,7 +25,7 @@ final class TasksEnvironment: Sendable {
   ) {
     self.simulation = simulation
     self.durations = durations
-    self.missing = SharedVariable(missing)
+    self.missingFiles = SharedVariable(missing)
     self.cleanupTime = cleanupTime
     self.throwsCustomError = throwsCustomError
   }
@@ -67,7 +67,7 @@ extension TasksEnvironment: Files {
       }
       throw throwsCustomError ? WorkbookError.interrupted : error
     }
-    let isMissing = missing.value.contains(name)
+    let isMissing = missingFiles.value.contains(name)
     log.value[index].wasMissing = isMissing
     record(name, isMissing ? "not found" : "read finishes")
     if isMissing { throw WorkbookError.noSuchFile(name) }
@@ -82,20 +82,20 @@ extension TasksEnvironment: Disk {
     record("disk", "reads \(name)")
     let isOnThread = block(for: durations[name] ?? .seconds(1))
     if !isOnThread { record("disk", "returns \(name)") }
-    if missing.value.contains(name) { throw WorkbookError.noSuchFile(name) }
+    if missingFiles.value.contains(name) { throw WorkbookError.noSuchFile(name) }
     return Self.diskContents(name)
   }
 
-  func createFile(_ name: String) { missing.value.remove(name) }
+  func createFile(_ name: String) { missingFiles.value.remove(name) }
 
-  /// Returns contents that differ from `fileContents`, to catch code that reads from `Files`.
+  /// Differs from `fileContents`, to catch code that reads from `Files` instead of `Disk`.
   static func diskContents(_ name: String) -> String { "\(name) from the disk" }
 }
 
 extension TasksEnvironment: Threads {
-  /// Runs `body` immediately, then sleeps for as long as it blocked, so other tasks can run.
+  /// Runs `body` immediately, then sleeps for the time that `body` would have blocked.
   ///
-  /// Like a real thread, this can't be canceled.
+  /// Other tasks run during the sleep. Like work on a real thread, the sleep can't be canceled.
   func run<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
     blockedTime.value = .zero
     let result = Result { try body() }
@@ -109,22 +109,22 @@ extension TasksEnvironment: Threads {
   ///
   /// Outside `run`, the call blocks the cooperative pool, so no other task runs in the meantime.
   func block(for duration: Duration) -> Bool {
-    guard let before = blockedTime.value else {
+    guard let elapsed = blockedTime.value else {
       simulation.block(for: duration)
       return false
     }
-    blockedTime.value = before + duration
+    blockedTime.value = elapsed + duration
     return true
   }
 }
 
-/// The simulated errors, spelled the way they appear in failure messages.
+/// The simulated errors, worded the way they appear in failure messages.
 extension WorkbookError {
   static func noSuchFile(_ name: String) -> WorkbookError {
     WorkbookError("NoSuchFile(\"\(name)\")")
   }
 
-  /// The error from a canceled operation that doesn't throw `CancellationError`.
+  /// The error that some canceled operations throw instead of `CancellationError`.
   static var interrupted: WorkbookError { WorkbookError("Interrupted()") }
 }
 
@@ -136,8 +136,8 @@ extension TasksEnvironment {
 
   func record(_ lane: String, _ text: String) { simulation.record(lane, text) }
 
-  /// Waits for every task that's ready right now, and any tasks those wake, to run.
-  func settle() async { try? await clock.sleep(for: .nanoseconds(1)) }
+  /// Waits until all ready tasks have run, including any tasks that they wake.
+  func waitUntilIdle() async { try? await clock.sleep(for: .nanoseconds(1)) }
 
   /// Sleeps even if the task is canceled, like an operation that can't be interrupted.
   func sleepIgnoringCancellation(_ duration: Duration) async {
@@ -154,7 +154,7 @@ extension TasksEnvironment {
   }
 
   /// Runs `body` in a new task, cancels that task after `delay`, and waits for it to finish.
-  func cancel<Value: Sendable>(
+  func runAndCancel<Value: Sendable>(
     after delay: Duration, _ body: @escaping @Sendable () async -> Value
   ) async throws -> Value {
     let caller = Task(operation: body)
@@ -182,7 +182,6 @@ struct CallOutcome<Value: Sendable>: Sendable {
 
   var timedSummary: String { "\(summary) at \(ResultFormatter.describe(time))" }
 
-  /// The outcome as a line of context for a failure message.
   var fact: Fact { Fact("call", timedSummary) }
 }
 

@@ -6,7 +6,7 @@ internal import Simulator
 extension TasksChecks {
   @Checks static var timerChecks: [Check] {
     Checks.defaults(
-      calling: "startTimer(.seconds(3)) { … }", section: "chapter 1, A restartable timer")
+      call: "startTimer(.seconds(3)) { … }", section: "chapter 1, A restartable timer")
 
     Check("1.9.fires-once", "The action runs once, one period after the timer starts.") { check in
       try runScenario(seeds: 3) { state, env in
@@ -17,7 +17,7 @@ extension TasksChecks {
         try recorder.expectFirings(
           at: [.seconds(3)], check, "A 3 s timer was started at 0 s and left running.")
       }
-      // An irregular period, so that code that polls the clock can't hit it by luck.
+      // Use an irregular period, so that code that polls the clock can't pass by luck.
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
         let period = Duration.microseconds(1_234_567)
@@ -31,7 +31,7 @@ extension TasksChecks {
     Check(
       "1.9.reset",
       "A reset restarts the timer, so the action runs one period after the last reset.",
-      calling: "resetTimer()"
+      call: "resetTimer()"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
@@ -48,7 +48,7 @@ extension TasksChecks {
       }
     }
 
-    Check("1.9.stop", "The action never runs after stopTimer() returns.", calling: "stopTimer()") {
+    Check("1.9.stop", "The action never runs after stopTimer() returns.", call: "stopTimer()") {
       check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
@@ -67,8 +67,8 @@ extension TasksChecks {
 
     Check(
       "1.9.start-anew",
-      "Starting the timer replaces the previous one, whether it's running, stopped, or has fired.",
-      calling: "startTimer(.seconds(3)) { … }, called again,"
+      "A new timer replaces the previous timer, even if that timer has stopped or fired.",
+      call: "startTimer(.seconds(3)) { … }, called again,"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let old = ActionRecorder(env, lane: "old action")
@@ -119,16 +119,16 @@ extension TasksChecks {
     Check(
       "1.9.stop-wins",
       "The action never runs after stopTimer() returns, even if the period has just ended.",
-      calling: "stopTimer(), called just as the timer fires,"
+      call: "stopTimer(), called just as the timer fires,"
     ) { check in
       try check.runEverySchedule { simulation in
         let env = TasksEnvironment(simulation)
         let recorder = ActionRecorder(env)
-        let before = try await firingCount(of: recorder, before: "stopTimer()", in: env) {
-          $0.stopTimer()
-        }
+        let initialCount = try await raceWithTimer(
+          recorder: recorder, callName: "stopTimer()", env: env
+        ) { $0.stopTimer() }
         try check.expect(
-          recorder.times.count == before,
+          recorder.times.count == initialCount,
           "A 3 s timer was stopped at 3 s, after its sleep ended but before it fired. "
             + "The action ran after stopTimer() had returned.",
           expected: "action doesn't run", actual: "action runs")
@@ -138,19 +138,22 @@ extension TasksChecks {
     Check(
       "1.9.reset-wins",
       "After resetTimer() returns, the action doesn't run until a full period has passed.",
-      calling: "resetTimer(), called just as the timer fires,"
+      call: "resetTimer(), called just as the timer fires,"
     ) { check in
       @Sendable func verify(_ env: TasksEnvironment, resets: Int) async throws {
         let recorder = ActionRecorder(env)
-        let before = try await firingCount(of: recorder, before: "resetTimer()", in: env) {
+        let initialCount = try await raceWithTimer(
+          recorder: recorder, callName: "resetTimer()", env: env
+        ) {
           for _ in 1...resets { $0.resetTimer() }
         }
-        let after = recorder.times.dropFirst(before)
+        let later = recorder.times.dropFirst(initialCount)
         try check.expect(
-          after.allSatisfy({ $0 == .seconds(6) }) && after.count <= 1 && before + after.count > 0,
-          "A 3 s timer was reset just before it fired, but it didn't fire once, 3 s later.",
+          later.allSatisfy({ $0 == .seconds(6) }) && later.count <= 1
+            && initialCount + later.count > 0,
+          "A 3 s timer was reset just before it fired, so it should fire exactly once, 3 s later.",
           expected: "fires at 6 s",
-          actual: after.isEmpty ? "never fires" : "fires at " + list(after.map(format)))
+          actual: later.isEmpty ? "never fires" : "fires at " + list(later.map(format)))
       }
       try check.runEverySchedule { try await verify(TasksEnvironment($0), resets: 1) }
       try runWithSeeds(50) { try await verify(TasksEnvironment($0), resets: 2) }
@@ -159,18 +162,20 @@ extension TasksChecks {
     Check(
       "1.9.start-wins",
       "After startTimer() returns, only the new action runs, and only after the new period.",
-      calling: "startTimer(.seconds(2)) { … }, called just as another timer fires,"
+      call: "startTimer(.seconds(2)) { … }, called just as another timer fires,"
     ) { check in
       try check.runEverySchedule { simulation in
         let env = TasksEnvironment(simulation)
         let old = ActionRecorder(env, lane: "old action")
         let new = ActionRecorder(env)
-        let before = try await firingCount(of: old, before: "startTimer(2 s)", in: env) {
+        let initialCount = try await raceWithTimer(
+          recorder: old, callName: "startTimer(2 s)", env: env
+        ) {
           $0.startTimer(.seconds(2), new.action)
         }
         let context = "A 2 s timer was started just as a 3 s timer was about to fire."
         try check.expect(
-          old.times.count == before,
+          old.times.count == initialCount,
           "\(context) The old action ran after startTimer() had returned.",
           expected: "old action doesn't run", actual: "old action runs")
         try new.expectFirings(at: [.seconds(5)], check, context)
@@ -180,9 +185,9 @@ extension TasksChecks {
     Check(
       "1.9.from-the-action",
       "The action can start the timer again, and the new timer behaves like any other.",
-      calling: "startTimer(.seconds(3)) { startTimer(.seconds(2)) { … } }"
+      call: "startTimer(.seconds(3)) { startTimer(.seconds(2)) { … } }"
     ) { check in
-      for stopped in [false, true] {
+      for isStopped in [false, true] {
         try runScenario(seeds: 3) { state, env in
           let recorder = ActionRecorder(env)
           await state.startTimer(.seconds(3)) {
@@ -191,15 +196,15 @@ extension TasksChecks {
             state.assumeIsolated { $0.startTimer(.seconds(2), recorder.action) }
           }
           try await env.clock.sleep(for: .seconds(4))
-          if stopped {
+          if isStopped {
             env.record("you", "stopTimer()")
             await state.stopTimer()
           }
           try await env.clock.sleep(for: .seconds(10))
           let context = "A timer fired at 3 s, and its action started a 2 s timer"
           try recorder.expectFirings(
-            at: stopped ? [] : [.seconds(5)], check,
-            context + (stopped ? ", which was stopped at 4 s." : "."))
+            at: isStopped ? [] : [.seconds(5)], check,
+            context + (isStopped ? ", which was stopped at 4 s." : "."))
         }
       }
     }
@@ -208,8 +213,8 @@ extension TasksChecks {
   /// Starts a 3 s timer, runs `call` just as the timer is about to fire, and waits another 10 s.
   ///
   /// - Returns: The number of times the action had run when `call` returned.
-  private static func firingCount(
-    of recorder: ActionRecorder, before name: String, in env: TasksEnvironment,
+  private static func raceWithTimer(
+    recorder: ActionRecorder, callName name: String, env: TasksEnvironment,
     _ call: @Sendable (isolated State) -> Void
   ) async throws -> Int {
     let state = env.makeState(State.self)
@@ -246,15 +251,16 @@ private struct ActionRecorder: Sendable {
     }
   }
 
-  /// Throws a violation that starts with `context` unless the action ran at exactly these times.
+  /// Checks that the action ran at exactly these times. A failure message starts with `context`.
   func expectFirings(at expected: [Duration], _ check: CheckContext, _ context: String) throws {
     func describe(_ times: [Duration]) -> String {
       let list = times.map(ResultFormatter.describe).joined(separator: ", ")
       return times.isEmpty ? "never fires" : "fires at \(list)"
     }
     guard times != expected else { return }
-    var problem = expected.isEmpty ? "Its action ran anyway." : "The action didn't run on schedule."
-    if times.isEmpty { problem = "The action never ran." }
+    var problem = times.isEmpty ? "The action never ran." : "The action didn't run on schedule."
+    if times.count > expected.count { problem = "The action ran too many times." }
+    if expected.isEmpty { problem = "Its action ran anyway." }
     throw check.violation(
       "\(context) \(problem)", expected: describe(expected), actual: describe(times))
   }

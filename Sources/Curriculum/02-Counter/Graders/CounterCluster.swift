@@ -22,15 +22,14 @@ final class CounterCluster<State: CounterChapter>: Sendable {
   private let simulation: Simulation
   private let servers = SharedVariable<[ServerID: State]>([:])
   private let hasFaults = SharedVariable(true)
-  /// Each server's counters when it was last inspected.
-  private let known = SharedVariable<[ServerID: [ServerID: Int]]>([:])
-  private let lastSent = SharedVariable<[ServerID: Int]>([:])
+  private let lastSeenCounters = SharedVariable<[ServerID: [ServerID: Int]]>([:])
+  private let lastSentCounts = SharedVariable<[ServerID: Int]>([:])
   /// Each server's counters at the end of the run, in order of server ID.
   let counters = SharedVariable<[[ServerID: Int]]>([])
   let firstViolation = SharedVariable<Violation?>(nil)
 
-  /// Runs `count` servers for several rounds with network faults, and then one round without.
-  init(servers count: Int, in simulation: Simulation) async {
+  /// Runs `count` servers for several rounds with network faults, and then one fault-free round.
+  init(servers count: Int, simulation: Simulation) async {
     self.simulation = simulation
     let ids = (1...count).map { ServerID($0) }
     let states = ids.map { id in
@@ -66,15 +65,15 @@ final class CounterCluster<State: CounterChapter>: Sendable {
     zip(ids, counters.value).reduce(into: [:]) { counts, row in counts[row.0] = row.1[row.0] }
   }
 
-  /// Whether every server knows every other server's count, as it must after a fault-free round.
+  /// Whether every server knows every other server's count. A fault-free round must achieve this.
   var hasConverged: Bool {
     counters.value.allSatisfy { known in ids.allSatisfy { known[$0] == trueCounts[$0] } }
   }
 
   /// A table with one row per server, showing the count it knows for each server.
   var table: [String] {
-    func row(_ head: String, _ cells: [String]) -> String {
-      ([head.padded(to: 6)] + cells.map { $0.rightAligned(to: 4) }).joined()
+    func row(_ label: String, _ cells: [String]) -> String {
+      ([label.padded(to: 6)] + cells.map { $0.rightAligned(to: 4) }).joined()
     }
     return [row("knows", ids.map(\.description))]
       + zip(ids, counters.value).map { id, known in
@@ -86,7 +85,6 @@ final class CounterCluster<State: CounterChapter>: Sendable {
 // MARK: - Network
 
 extension CounterCluster {
-  /// One server's connection to the network.
   private struct Endpoint: Network {
     let from: ServerID
     let cluster: CounterCluster
@@ -107,9 +105,9 @@ extension CounterCluster {
     record(sender, "sends \(request.value) to \(peer)")
     guard let server = servers.value[peer], peer != sender else { throw Unreachable(peer) }
     let (requestDelay, replyDelay) = (randomDelay(), randomDelay())
-    let isLost = shouldInjectFault(20)
-    let isReplyLost = shouldInjectFault(20)
-    let isDuplicated = shouldInjectFault(20)
+    let isLost = shouldInjectFault(percent: 20)
+    let isReplyLost = shouldInjectFault(percent: 20)
+    let isDuplicated = shouldInjectFault(percent: 20)
     if isDuplicated { deliver(request, to: server, peer, after: randomDelay(), isDuplicate: true) }
     let delivery = isLost ? nil : deliver(request, to: server, peer, after: requestDelay)
     guard let delivery, !isReplyLost, requestDelay + replyDelay <= Self.replyTimeout else {
@@ -140,14 +138,13 @@ extension CounterCluster {
     }
   }
 
-  /// Returns a network delay. Some exceed the timeout, so later messages can overtake earlier ones.
+  /// Returns a random delay. Some exceed `replyTimeout`, so messages can arrive out of order.
   private func randomDelay() -> Duration {
-    let milliseconds = shouldInjectFault(25) ? 100...600 : 1...50
+    let milliseconds = shouldInjectFault(percent: 25) ? 100...600 : 1...50
     return .milliseconds(Int.random(in: milliseconds, using: &simulation.rng))
   }
 
-  /// Returns true with the given probability while faults are enabled.
-  private func shouldInjectFault(_ percent: Int) -> Bool {
+  private func shouldInjectFault(percent: Int) -> Bool {
     Int.random(in: 0..<100, using: &simulation.rng) < percent && hasFaults.value
   }
 
@@ -162,20 +159,20 @@ extension CounterCluster {
   }
 
   private func validate(_ id: ServerID, counters: [ServerID: Int]) {
-    for (other, before) in known.value[id] ?? [:] {
-      let now = counters[other] ?? 0
-      guard now < before else { continue }
+    for (other, oldCount) in lastSeenCounters.value[id] ?? [:] {
+      let newCount = counters[other] ?? 0
+      guard newCount < oldCount else { continue }
       report(
-        "\(id)'s count for \(other) decreased from \(before) to \(now).",
-        expected: "\(other): at least \(before)", actual: "\(other): \(now)")
+        "\(id)'s count for \(other) decreased from \(oldCount) to \(newCount).",
+        expected: "count at least \(oldCount)", actual: "count \(newCount)")
     }
-    known.value[id] = counters
+    lastSeenCounters.value[id] = counters
     for (other, count) in counters where other != id {
-      let own = known.value[other]?[other] ?? 0
-      guard count > own else { continue }
+      let trueCount = lastSeenCounters.value[other]?[other] ?? 0
+      guard count > trueCount else { continue }
       report(
-        "\(id)'s count for \(other) is \(count), but \(other) has only reached \(own).",
-        expected: "\(other): at most \(own)", actual: "\(other): \(count)")
+        "\(id)'s count for \(other) is \(count), but \(other) has only reached \(trueCount).",
+        expected: "count at most \(trueCount)", actual: "count \(count)")
     }
   }
 
@@ -185,13 +182,13 @@ extension CounterCluster {
         "\(sender) sent a count that names \(request.sender) as its sender.",
         expected: "sender \(sender)", actual: "sender \(request.sender)")
     }
-    let before = lastSent.value[sender] ?? 0
-    if request.value < before {
+    let previousCount = lastSentCounts.value[sender] ?? 0
+    if request.value < previousCount {
       report(
-        "\(sender) sent \(request.value) after it had already sent \(before).",
-        expected: "sends at least \(before)", actual: "sends \(request.value)")
+        "\(sender) sent \(request.value) after it had already sent \(previousCount).",
+        expected: "sends at least \(previousCount)", actual: "sends \(request.value)")
     }
-    lastSent.value[sender] = request.value
+    lastSentCounts.value[sender] = request.value
   }
 
   private func report(_ summary: String, expected: String, actual: String) {

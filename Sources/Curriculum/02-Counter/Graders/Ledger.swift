@@ -3,7 +3,7 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// A set of accounts with async locks, which traces every access and detects deadlocks and misuse.
+/// A set of accounts with async locks. It traces every access and detects deadlocks and misuse.
 final class Ledger: Sendable {
   fileprivate struct Waiter {
     let task: Int
@@ -18,7 +18,7 @@ final class Ledger: Sendable {
   let holders = SharedVariable<[Int: Int]>([:])
   /// The waiting tasks, oldest first.
   private let waiters = SharedVariable<[Waiter]>([])
-  /// The first time a task used an account without holding its lock.
+  /// The first access that a task made to an account without holding the account's lock.
   private let firstMisuse = SharedVariable<(summary: String, task: Int, holder: Int?)?>(nil)
   private let cycle = SharedVariable<[Fact]>([])
 
@@ -34,8 +34,8 @@ final class Ledger: Sendable {
   /// What each task in a deadlock holds and is waiting for. It's empty if there's no deadlock.
   var deadlock: [Fact] { cycle.value }
 
-  /// Returns a handle to an account that attributes every access to `task`.
-  func account(_ number: Int, for task: Int) -> any Account {
+  /// Returns a handle to an account. Every access through the handle is attributed to `task`.
+  func account(_ number: Int, task: Int) -> any Account {
     LedgerAccount(id: number, task: task, ledger: self)
   }
 
@@ -48,9 +48,9 @@ final class Ledger: Sendable {
   func recordCancellation() { record(1, "is canceled") }
 
   /// Returns a task that holds an account's lock for the first ten seconds.
-  func hold(_ number: Int, by task: Int) -> ScheduledTask {
-    ScheduledTask(0) { [self] in
-      let account = account(number, for: task)
+  func holdLock(account number: Int, task: Int) -> ScheduledTask {
+    ScheduledTask(atSecond: 0) { [self] in
+      let account = account(number, task: task)
       try? await account.acquire()
       await simulation.sleep(untilSecond: 10)
       account.release()
@@ -68,7 +68,7 @@ final class Ledger: Sendable {
     let held = holders.value.sorted { $0.key < $1.key }
     try check.expect(
       held.isEmpty, summary, expected: "no locks held",
-      actual: held.map { "task \($0.value) holds account \($0.key)" }.joined(separator: ", "))
+      actual: held.map { "account \($0.key) locked by task \($0.value)" }.joined(separator: ", "))
   }
 
   func expectNoDeadlock(_ check: CheckContext, _ summary: String) throws {
@@ -77,7 +77,6 @@ final class Ledger: Sendable {
   }
 }
 
-/// One task's handle to an account.
 private struct LedgerAccount: Account {
   let id: Int
   let task: Int
@@ -93,7 +92,7 @@ private struct LedgerAccount: Account {
 
 extension Ledger {
   fileprivate func acquire(_ number: Int, _ task: Int) async throws {
-    // Suspend even if the lock is free, so that another task can get there first.
+    // Suspend even if the lock is free, so that another task has a chance to acquire it first.
     try await simulation.clock.sleep(for: .zero)
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation {
@@ -118,12 +117,12 @@ extension Ledger {
     if deadlock.isEmpty { cycle.value = waitCycle(from: waiter) }
     if deadlock.isEmpty { return }
     // Nothing can break the deadlock, so fail all the waiters to let the run finish.
-    let stuck = waiters.value.sorted { $0.account < $1.account }
+    let deadlocked = waiters.value.sorted { $0.account < $1.account }
     waiters.value = []
-    for waiter in stuck { waiter.continuation.resume(throwing: WorkbookError("Deadlock")) }
+    for waiter in deadlocked { waiter.continuation.resume(throwing: WorkbookError("Deadlock")) }
   }
 
-  /// Returns one fact per task in the wait cycle that includes `first`, if there is one.
+  /// Returns one fact per task in the wait cycle that includes `first`, or [] if there's no cycle.
   private func waitCycle(from first: Waiter) -> [Fact] {
     var facts: [Fact] = []
     var waiter = first
@@ -163,7 +162,7 @@ extension Ledger {
 
   fileprivate func write(_ balance: Int, to number: Int, _ task: Int) async {
     if accessTime > .zero { try? await simulation.clock.sleep(for: accessTime) }
-    requireLock(number, task, "wrote")
+    requireLock(number, task, "wrote to")
     storedBalances.value[number] = balance
     record(task, "writes account \(number): \(balance)")
   }

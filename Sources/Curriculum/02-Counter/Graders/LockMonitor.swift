@@ -3,7 +3,6 @@ internal import Simulator
 
 /// Records the order in which tasks acquire a `State`'s lock, and detects overlapping holders.
 final class LockMonitor<State: CounterChapter>: Sendable {
-  /// The error that a call to `acquire()` threw, and when.
   struct FailedAcquire: Sendable {
     let error: String
     let time: Duration
@@ -16,12 +15,12 @@ final class LockMonitor<State: CounterChapter>: Sendable {
     let wasWoken: Bool
   }
 
-  /// The state under test. Tasks capture it up front, because any work after their last call would
-  /// add a job to the schedule.
+  /// The state under test. Tasks capture it directly, because reading it through the monitor could
+  /// leave cleanup to do after a task's last `await`, which would add a job to the schedule.
   let state: State
   let simulation: Simulation
   /// The tasks that have acquired the lock, in order.
-  let order = SharedVariable<[Int]>([])
+  let acquisitionOrder = SharedVariable<[Int]>([])
   let overlap = SharedVariable<Overlap?>(nil)
   /// The failed calls to `acquire()`, keyed by task.
   let failures = SharedVariable<[Int: FailedAcquire]>([:])
@@ -29,24 +28,26 @@ final class LockMonitor<State: CounterChapter>: Sendable {
   /// The task that just called `acquire()`, if nothing else has happened since.
   private let lastRequester = SharedVariable<Int?>(nil)
 
-  init(_ state: State, in simulation: Simulation) {
+  init(_ state: State, simulation: Simulation) {
     self.state = state
     self.simulation = simulation
   }
 
   /// Returns a task that starts at `second`, acquires the lock, holds it, and releases it.
-  func task(_ number: Int, at second: Int, holding seconds: Int = 0) -> ScheduledTask {
-    ScheduledTask(second) { [state] in
+  func task(_ number: Int, startingAt second: Int, holdingFor seconds: Int = 0) -> ScheduledTask {
+    ScheduledTask(atSecond: second) { [state] in
       await state.holdLock(task: number, for: seconds, monitor: self)
     }
   }
 
-  /// Returns a task that gets canceled. It calls `acquire()` when it starts, or at `acquiringAt`.
-  func task(_ number: Int, at second: Int, acquiringAt: Int? = nil, canceledAt: Int)
+  /// Returns a task that gets canceled. If `acquiringAt` is nil, it calls `acquire()` immediately.
+  func task(_ number: Int, startingAt second: Int, acquiringAt: Int? = nil, canceledAt: Int)
     -> ScheduledTask
   {
-    ScheduledTask(second) { [self, state] in
-      await simulation.cancel(atSecond: canceledAt, onCancel: { record(number, "is canceled") }) {
+    ScheduledTask(atSecond: second) { [self, state] in
+      await simulation.runAndCancel(
+        atSecond: canceledAt, onCancel: { record(number, "is canceled") }
+      ) {
         if let acquiringAt { await self.simulation.sleep(untilSecond: acquiringAt) }
         await state.holdLock(task: number, monitor: self)
       }
@@ -65,7 +66,7 @@ final class LockMonitor<State: CounterChapter>: Sendable {
     }
     lastRequester.value = nil
     holder.value = number
-    order.value.append(number)
+    acquisitionOrder.value.append(number)
   }
 
   func willRelease(_ number: Int) {
@@ -95,14 +96,12 @@ extension CounterChapter {
     release()
   }
 
-  /// Acquires the lock and never releases it.
-  func takeLock(task number: Int, monitor: LockMonitor<Self>) async {
+  func holdLockForever(task number: Int, monitor: LockMonitor<Self>) async {
     monitor.willAcquire(number)
     do { try await acquire() } catch { return monitor.didFail(number, error) }
     monitor.didAcquire(number)
   }
 
-  /// Holds the lock, releases it, and immediately acquires it again.
   func holdLockTwice(task number: Int, for seconds: Int, monitor: LockMonitor<Self>) async {
     await holdLock(task: number, for: seconds, monitor: monitor)
     await holdLock(task: number, monitor: monitor)
@@ -114,12 +113,11 @@ extension CounterChapter {
   }
 }
 
-/// A task that starts at a given second of virtual time.
 struct ScheduledTask: Sendable {
   let second: Int
   let body: @Sendable () async -> Void
 
-  init(_ second: Int, _ body: @escaping @Sendable () async -> Void) {
+  init(atSecond second: Int, _ body: @escaping @Sendable () async -> Void) {
     self.second = second
     self.body = body
   }
@@ -142,7 +140,7 @@ extension Simulation {
   }
 
   /// Runs `task`, cancels it at the given second, and waits for it to finish.
-  func cancel(
+  func runAndCancel(
     atSecond second: Int, onCancel: () -> Void, _ task: @escaping @Sendable () async -> Void
   ) async {
     await withDiscardingTaskGroup { group in

@@ -9,20 +9,20 @@ internal import Simulator
 /// interleavings of its reads and writes, so they're the same for every `State`.
 extension CounterChecks {
   @Checks static var racePredictionChecks: [Check] {
-    boundCheck("2.1.least", "lower bound", \.lowerBound, after: "worst") {
+    boundCheck("2.1.least", "lower bound", \.lowerBound, adjective: "worst") {
       $0.min { $0.value < $1.value }
     }
-    boundCheck("2.1.greatest", "upper bound", \.upperBound, after: "best") {
+    boundCheck("2.1.greatest", "upper bound", \.upperBound, adjective: "best") {
       $0.max { $0.value < $1.value }
     }
 
     Check(
-      "2.1.no-task", "A counter that no task increments stays at 0.",
-      section: "chapter 2, Predicting a race", calling: "finalValues(tasks: 0)"
+      "2.1.no-task", "With no tasks, the counter stays at 0.",
+      section: "chapter 2, Predicting a race", call: "finalValues(tasks: 0)"
     ) { check in
       let range = try predictedRange(tasks: 0)
       try check.expect(
-        "With no tasks, the counter can only end at 0.",
+        "finalValues(tasks: 0) predicts a value other than 0.",
         equal: ComparedValue("returns", expected: 0...0, actual: range))
     }
 
@@ -34,7 +34,7 @@ extension CounterChecks {
     return try simulation.run { _ in await makeState().finalValues(tasks: tasks) }
   }
 
-  /// Returns every interleaving for up to three tasks, or just the two extremes for more.
+  /// Returns every interleaving, or only the best and worst cases for more than three tasks.
   private static func interleavings(tasks: Int) -> [[CounterEvent]] {
     guard tasks > 3 else { return ReadWaitWriteCounter.interleavings(tasks: tasks) }
     let numbers = 1...tasks
@@ -46,14 +46,14 @@ extension CounterChecks {
 
   private typealias ReplayedRun = (value: Int, trace: [TaskEvent])
 
-  /// Returns a check that a predicted bound equals the final value of the most extreme run.
+  /// Returns a check that a predicted bound equals the final value of the best or worst run.
   private static func boundCheck(
     _ id: String, _ name: String, _ bound: @escaping @Sendable (ClosedRange<Int>) -> Int,
-    after adjective: String, _ mostExtreme: @escaping @Sendable ([ReplayedRun]) -> ReplayedRun?
+    adjective: String, _ mostExtreme: @escaping @Sendable ([ReplayedRun]) -> ReplayedRun?
   ) -> Check {
     Check(
       id, "The \(name) is the final value after the \(adjective) interleaving.",
-      section: "chapter 2, Predicting a race", calling: "finalValues(tasks: n)"
+      section: "chapter 2, Predicting a race", call: "finalValues(tasks: n)"
     ) { check in
       for tasks in [1, 2, 3, 10] {
         let range = try predictedRange(tasks: tasks)
@@ -64,12 +64,12 @@ extension CounterChecks {
         let returned = Fact("returned", "\(range)")
         if range.contains(extreme.value) {
           throw check.violation(
-            "No interleaving of \(taskCount) leaves the counter at \(bound(range)).",
+            "With \(taskCount), no interleaving leaves the counter at \(bound(range)).",
             [Fact("tried", describeSearch(tasks: tasks, runs.count)), returned], expected: expected,
             actual: actual)
         }
         var violation = check.violation(
-          "With \(taskCount), the interleaving below leaves the counter at \(extreme.value).",
+          "With \(taskCount), the interleaving below ends at \(extreme.value), outside your range.",
           [returned], expected: expected, actual: actual)
         violation.trace = extreme.trace
         throw violation
@@ -92,7 +92,7 @@ extension CounterChecks {
   }
 
   @Checks private static var losingScheduleChecks: [Check] {
-    Checks.defaults(calling: "losingSchedule()", section: "chapter 2, Predicting a race")
+    Checks.defaults(call: "losingSchedule()", section: "chapter 2, Predicting a race")
 
     Check("2.1.legal", "Each task reads once and then writes once.") { check in
       let order = try losingSchedule()
@@ -121,7 +121,6 @@ extension CounterChecks {
     order.isEmpty ? "an empty schedule" : order.map(\.description).joined(separator: ", ")
   }
 
-  /// Returns why a schedule is invalid, or nil if it can be run.
   private static func validationError(in order: [CounterEvent]) -> String? {
     var hasWritten: [Int: Bool] = [:]
     for event in order {

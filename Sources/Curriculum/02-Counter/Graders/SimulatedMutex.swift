@@ -13,41 +13,41 @@ final class SimulatedMutex: Guarded {
   /// Called each time thread 1 unlocks the mutex.
   let onUnlock = SharedVariable<@Sendable () -> Void>({})
   private let number = SharedVariable(0)
-  private let thread = SharedVariable(1)
+  private let currentThread = SharedVariable(1)
   private let isHeld = SharedVariable(false)
   private let trace = SharedVariable<[TaskEvent]>([])
 
   func withLock<Result: Sendable>(_ body: (inout Int) -> Result) -> Result {
-    let before = number.value
-    var after = before
+    let oldValue = number.value
+    var newValue = oldValue
     if isHeld.value {
       wasReentered.value = true
       record("tries to lock again")
-      return body(&after)
+      return body(&newValue)
     }
     isHeld.value = true
     lockCount.value += 1
     record("locks")
-    let result = body(&after)
-    record(after == before ? "reads \(before)" : "changes \(before) to \(after)")
-    number.value = after
+    let result = body(&newValue)
+    record(newValue == oldValue ? "reads \(oldValue)" : "changes \(oldValue) to \(newValue)")
+    number.value = newValue
     isHeld.value = false
     record("unlocks")
-    if thread.value == 1 { onUnlock.value() }
+    if currentThread.value == 1 { onUnlock.value() }
     return result
   }
 
   func run(asThread other: Int, _ call: () -> Int) -> Int {
-    let before = thread.value
-    thread.value = other
-    defer { thread.value = before }
+    let previousThread = currentThread.value
+    currentThread.value = other
+    defer { currentThread.value = previousThread }
     record("calls nextTicket()")
     let ticket = call()
     record("gets ticket \(ticket)")
     return ticket
   }
 
-  /// Throws a violation, with the threads' events as its trace, unless the condition is true.
+  /// Throws a violation if `condition` is false. The violation's trace shows the threads' events.
   func expect(
     _ condition: Bool, _ check: CheckContext, _ summary: String, expected: String, actual: String
   ) throws {
@@ -58,6 +58,6 @@ final class SimulatedMutex: Guarded {
   }
 
   private func record(_ text: String) {
-    trace.value.append(TaskEvent(time: .zero, lane: "thread \(thread.value)", text: text))
+    trace.value.append(TaskEvent(time: .zero, lane: "thread \(currentThread.value)", text: text))
   }
 }

@@ -3,10 +3,10 @@ internal import Grading
 internal import Raft
 internal import Simulator
 
-/// Step 2.5: a counter for real threads, which an actor can't protect.
+/// Step 2.5: a counter that OS threads call synchronously, so it needs a mutex instead of an actor.
 extension CounterChecks {
   @Checks static var ticketChecks: [Check] {
-    Checks.defaults(calling: "nextTicket()", section: "chapter 2, A thread-safe counter")
+    Checks.defaults(call: "nextTicket()", section: "chapter 2, A thread-safe counter")
 
     Check("2.5.nested", "A thread never locks a mutex that it already holds.") { check in
       try check.runOnce { _ in
@@ -33,24 +33,29 @@ extension CounterChecks {
       try check.runOnce { _ in
         let uncontended = SimulatedMutex()
         _ = takeTickets(1, [makeState(tickets: uncontended)], uncontended)
-        for (gap, times) in (0..<uncontended.lockCount.value).flatMap({ [($0, 1), ($0, 9)] }) {
+        for (locksToSkip, maxCalls) in (0..<uncontended.lockCount.value).flatMap({
+          [($0, 1), ($0, 9)]
+        }) {
           let mutex = SimulatedMutex()
           let state = makeState(id: 1, peers: [2], tickets: mutex)
-          // Thread 2 uses another server, because on the same one it could block on a private lock
-          // that thread 1 still holds.
-          let other = makeState(id: 2, peers: [1], tickets: mutex)
-          // Thread 2 runs once the mutex has been locked more than `gap` times, and again after
-          // each later unlock, up to `times` times.
-          let second = SharedVariable<[Int]>([])
+          // Thread 2 uses a second `State`. If both threads used the same one, thread 2 could block
+          // on a private lock that thread 1 still holds.
+          let otherServer = makeState(id: 2, peers: [1], tickets: mutex)
+          // Thread 2 waits through thread 1's first `locksToSkip` critical sections. After that, it
+          // takes a ticket each time thread 1 unlocks, up to `maxCalls` times.
+          let thread2Tickets = SharedVariable<[Int]>([])
           mutex.onUnlock.value = {
-            guard mutex.lockCount.value > gap, second.value.count < times else { return }
-            second.value.append(mutex.run(asThread: 2) { other.nextTicket() })
+            guard mutex.lockCount.value > locksToSkip, thread2Tickets.value.count < maxCalls else {
+              return
+            }
+            thread2Tickets.value.append(mutex.run(asThread: 2) { otherServer.nextTicket() })
           }
-          let first = mutex.run(asThread: 1) { state.nextTicket() }
-          let tickets = [first] + second.value
+          let ticket = mutex.run(asThread: 1) { state.nextTicket() }
+          let tickets = [ticket] + thread2Tickets.value
           let expected = Array(1...tickets.count)
           let problem =
-            first == second.value.first ? "both got ticket \(first)" : "they got the wrong tickets"
+            ticket == thread2Tickets.value.first
+            ? "both got ticket \(ticket)" : "they got the wrong tickets"
           try mutex.expect(
             tickets.sorted() == expected, check,
             "Thread 2 ran in the middle of thread 1's call, and \(problem).",

@@ -1,22 +1,24 @@
 internal import Grading
 internal import Simulator
 
-/// A demonstration of a lost update that uses a chosen schedule, so it's reproducible.
+/// A demonstration of a lost update. It runs under a fixed schedule, so it's reproducible.
 public enum RacyCounter {
-  /// Returns a table of one run of `tasks` concurrent increments.
+  /// Runs `tasks` concurrent increments, and returns a table of their reads and writes.
   ///
   /// Without a seed, this searches for a schedule that loses an update. With a seed, it shows that
-  /// seed's schedule, whether or not it loses one.
+  /// seed's schedule, even if no update is lost.
   public static func lines(seed: UInt64?, tasks: Int, width: Int) throws -> [String] {
     let style = TextStyle(width: width, usesColor: false)
-    let found = try seed.map { try run(under: $0, tasks: tasks) } ?? search(tasks: tasks)
+    let found = try seed.map { try run(seed: $0, tasks: tasks) } ?? search(tasks: tasks)
     var lines = style.wrapped(
-      "A counter starts at 0, with \(count(tasks, "task")) incrementing it. Each task reads the "
-        + "counter, waits, and writes the value it read plus one. \(found.origin)", indent: 0)
+      "A counter starts at 0, with \(pluralize(tasks, "task")) incrementing it. Each task reads "
+        + "the counter, waits, and writes the value it read plus one. \(found.caption)", indent: 0)
     lines +=
       [""] + TraceTable(found.trace, width: width - 2, maxRows: .max).lines.map { "  " + $0 } + [""]
     lines += style.wrapped(summary(of: found, tasks: tasks), indent: 0)
-    if let odds = try describeOdds(tasks: tasks) { lines += style.wrapped(odds, indent: 0) }
+    if let note = try describeInterleavings(tasks: tasks) {
+      lines += style.wrapped(note, indent: 0)
+    }
     let tasksFlag = tasks == 2 ? "" : " --tasks \(tasks)"
     let command = "swift run workbook explore 2 --seed \((seed ?? 6) &+ 1)\(tasksFlag)"
     return lines + ["", "Another run: \(command)"]
@@ -25,10 +27,10 @@ public enum RacyCounter {
   private struct Run {
     let value: Int
     let trace: [TaskEvent]
-    let origin: String
+    let caption: String
   }
 
-  @Sendable private static func body(_ simulation: Simulation, _ tasks: Int) async -> Int {
+  @Sendable private static func runIncrements(_ simulation: Simulation, tasks: Int) async -> Int {
     let counter = ReadWaitWriteCounter(simulation)
     await runConcurrently(tasks) { number in
       { await counter.increment(task: number) { _ = simulation.now } }
@@ -36,36 +38,36 @@ public enum RacyCounter {
     return await counter.value
   }
 
-  private static func run(under seed: UInt64, tasks: Int) throws -> Run {
+  private static func run(seed: UInt64, tasks: Int) throws -> Run {
     let simulation = Simulation(schedule: .seeded(seed), seed: seed)
-    let value = try simulation.run { await body($0, tasks) }
-    return Run(value: value, trace: simulation.trace, origin: "Seed \(seed) chose this schedule:")
+    let value = try simulation.run { await runIncrements($0, tasks: tasks) }
+    return Run(value: value, trace: simulation.trace, caption: "Seed \(seed) chose this schedule:")
   }
 
-  /// Returns the first schedule in an exhaustive search that loses an update.
+  /// Searches the schedules in order, and returns the first run that loses an update.
   private static func search(tasks: Int) throws -> Run {
-    var last: Run?
-    var tried = 0
+    var lastRun: Run?
+    var scheduleCount = 0
     _ = try Simulation.explore(maxSchedules: 10_000) {
-      await body($0, tasks)
+      await runIncrements($0, tasks: tasks)
     } shouldContinue: { simulation, result in
       let value = try result.get()
-      tried += 1
+      scheduleCount += 1
       let origin =
         value < tasks
-        ? "This is schedule \(tried) in an exhaustive search:"
-        : "After trying \(count(tried, "schedule")), no update was lost. This was the last one:"
-      last = Run(value: value, trace: simulation.trace, origin: origin)
+        ? "This is schedule \(scheduleCount) in an exhaustive search:"
+        : "No update was lost in \(pluralize(scheduleCount, "schedule")). Here is the last one:"
+      lastRun = Run(value: value, trace: simulation.trace, caption: origin)
       return value == tasks
     }
-    return last ?? Run(value: 0, trace: [], origin: "")
+    return lastRun ?? Run(value: 0, trace: [], caption: "")
   }
 
   private static func summary(of run: Run, tasks: Int) -> String {
-    let total = "After \(count(tasks, "increment")), the counter ends at \(run.value)"
+    let total = "After \(pluralize(tasks, "increment")), the counter ends at \(run.value)"
     let lost = tasks - run.value
     guard lost > 0 else { return "\(total). No updates were lost in this run." }
-    return "\(total): \(count(lost, "update")) lost.\(describeLostUpdate(in: run.trace))"
+    return "\(total): \(pluralize(lost, "update")) lost.\(describeLostUpdate(in: run.trace))"
   }
 
   /// Describes the first write that fails to raise the counter, and the write that it clobbers.
@@ -84,16 +86,16 @@ public enum RacyCounter {
     return ""
   }
 
-  /// Describes how many interleavings lose an update, or returns nil if there are too many to try.
-  private static func describeOdds(tasks: Int) throws -> String? {
+  /// Describes how many interleavings lose an update, or returns nil if the search is too large.
+  private static func describeInterleavings(tasks: Int) throws -> String? {
     guard (1...3).contains(tasks) else { return nil }
     let orders = ReadWaitWriteCounter.interleavings(tasks: tasks)
-    let losing = try orders.count { try ReadWaitWriteCounter.replay($0).value < tasks }
-    return "These reads and writes have \(count(orders.count, "possible interleaving")), and "
-      + "\(losing) \(losing == 1 ? "loses" : "lose") an update."
+    let losingCount = try orders.count { try ReadWaitWriteCounter.replay($0).value < tasks }
+    return "These reads and writes have \(pluralize(orders.count, "possible interleaving")), and "
+      + "\(losingCount) \(losingCount == 1 ? "loses" : "lose") an update."
   }
 
-  private static func count(_ number: Int, _ noun: String) -> String {
+  private static func pluralize(_ number: Int, _ noun: String) -> String {
     "\(number) \(noun)\(number == 1 ? "" : "s")"
   }
 }

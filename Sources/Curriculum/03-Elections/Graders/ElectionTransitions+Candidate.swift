@@ -50,9 +50,9 @@ extension ElectionTransitions {
       TransitionRule(
         "3.4.no-heartbeat-yet", "§5.2", "A candidate doesn't start heartbeats until it wins."
       )
-      .leavesHeartbeatTimerAlone()
+      .leavesHeartbeatTimerUnchanged()
     }
-    // The special case comes last, as it does in the chapter.
+    // Check the single-server case last, to match the order of the chapter's text.
     TransitionRule(
       "3.4.single-server", "§5.2",
       "A server with no peers is a quorum by itself, so it wins at once and stays the leader."
@@ -74,7 +74,7 @@ extension ElectionTransitions {
       "3.5.later-term", "§5.1", "A candidate steps down when a reply has a higher term."
     )
     .when(\.hasHigherTerm)
-    .becomesFollower(in: \.call.reply.term)
+    .becomesFollower(inTerm: \.call.reply.term)
 
     given({ !$0.hasHigherTerm }) {
       TransitionRule(
@@ -91,7 +91,7 @@ extension ElectionTransitions {
       .keepsElectionTimerRunning()
       TransitionRule(
         "3.5.candidates-only", "§5.2",
-        "Only a candidate counts votes. Once it has won or lost, they change nothing."
+        "Only a candidate counts votes. Votes that arrive after it wins or loses change nothing."
       )
       .when { $0.before.role != .candidate }
       .keepsState()
@@ -112,7 +112,7 @@ extension ElectionTransitions {
       .keepsState()
       TransitionRule(
         "3.5.counts", "§5.2",
-        "A vote in the current election adds the peer that granted it to `votes`."
+        "When a peer grants a vote in the current election, that peer is added to `votes`."
       )
       .when { $0.isValidVote && $0.after.role == .candidate }
       .then(.votes, is: \.expectedVotes)
@@ -145,8 +145,8 @@ extension ElectionTransitions {
       TransitionRule(
         "3.5.keeps-timer", "§5.2", "Counting a vote leaves the candidate's election timer alone."
       )
-      .leavesElectionTimerAlone()
-      .then(where: { !$0.winsElection }) { $0.leavesHeartbeatTimerAlone() }
+      .leavesElectionTimerUnchanged()
+      .then(where: { !$0.winsElection }) { $0.leavesHeartbeatTimerUnchanged() }
     }
   }
 
@@ -158,10 +158,10 @@ extension ElectionTransitions {
       }
     TransitionRule(
       "3.5.heartbeat-reply", "§5.1",
-      "A heartbeat reply makes a leader step down if it has a higher term, and only then."
+      "A heartbeat reply makes a leader step down if and only if the reply has a higher term."
     )
     .then(where: { $0.call.reply.term > $0.before.currentTerm }) {
-      $0.becomesFollower(in: \.call.reply.term)
+      $0.becomesFollower(inTerm: \.call.reply.term)
     }
     .then(where: { $0.call.reply.term <= $0.before.currentTerm }) { $0.changesNothing() }
   }
@@ -175,16 +175,20 @@ extension Transition<VoteReplyCall> {
     before.role == .candidate && call.request.term == before.currentTerm && call.reply.voteGranted
   }
 
-  /// The candidate's votes, including this one.
+  /// The candidate's votes, including the vote in this reply.
   var expectedVotes: Set<ServerID> { before.votes.union([call.peer]) }
-  package var winsElection: Bool { isValidVote && Quorum(of: servers).isReached(by: expectedVotes) }
+  package var winsElection: Bool {
+    isValidVote && Quorum(of: clusterSize).isReached(by: expectedVotes)
+  }
 
   /// Whether the candidate stepped down because it has too many rejections to win.
   var concedesElection: Bool {
     let replies = history.elections[call.request.term]?.replies ?? [:]
     let rejections = replies.values.count { !$0.voteGranted }
-    return !call.reply.voteGranted && !Quorum(of: servers).isReached(by: servers - rejections)
+    return !call.reply.voteGranted
+      && !Quorum(of: clusterSize).isReached(by: clusterSize - rejections)
       && after.role == .follower && after.currentTerm == before.currentTerm
-      && after.votedFor == before.votedFor && keepsElectionTimerRunning && leavesHeartbeatTimerAlone
+      && after.votedFor == before.votedFor && keepsElectionTimerRunning
+      && leavesHeartbeatTimerUnchanged
   }
 }

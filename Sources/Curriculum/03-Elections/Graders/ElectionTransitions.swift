@@ -34,7 +34,7 @@ package enum ElectionTransitions {
       "3.1.waits-again", "§5.2", "Every server except the leader keeps its election timer running."
     )
     .keepsElectionTimerRunning()
-    .leavesHeartbeatTimerAlone()
+    .leavesHeartbeatTimerUnchanged()
   }
 
   // MARK: - 3.2 Granting votes
@@ -63,13 +63,13 @@ package enum ElectionTransitions {
       .then(.voteGranted, is: false)
       .summary { transition in
         let (id, request) = (transition.serverID, transition.call)
-        let first = transition.before.votedFor.map { $0 == id ? "itself" : "\($0)" } ?? ""
-        return "\(id) voted twice in term \(request.term): first for \(first), then for "
+        let firstCandidate = transition.before.votedFor.map { $0 == id ? "itself" : "\($0)" } ?? ""
+        return "\(id) voted twice in term \(request.term): first for \(firstCandidate), then for "
           + "\(request.candidateID)."
       }
     TransitionRule(
       "3.2.same-candidate", "Figure 2, RequestVote RPC 2",
-      "A candidate that already has this term's vote gets it again if it retries."
+      "If a candidate retries a request that was granted, the server grants it again."
     )
     .when { $0.call.term == $0.before.currentTerm && $0.before.votedFor == $0.call.candidateID }
     .then(.voteGranted, is: true)
@@ -91,7 +91,7 @@ package enum ElectionTransitions {
     .then(.role, is: .follower)
     TransitionRule(
       "3.2.later-term", "§5.1",
-      "A server adopts a request's higher term, and is then free to vote in it."
+      "A server adopts a request's higher term, and is then free to vote in that term."
     )
     .when { $0.call.term > $0.before.currentTerm }
     .then(.currentTerm, is: \.call.term)
@@ -127,9 +127,9 @@ package enum ElectionTransitions {
     TransitionRule(
       "3.2.refusal-keeps-timer", "§5.2", "Rejecting a request leaves the election timer alone."
     )
-    .then(where: { !$0.output.voteGranted }) { $0.leavesElectionTimerAlone() }
+    .then(where: { !$0.output.voteGranted }) { $0.leavesElectionTimerUnchanged() }
     .keepsElectionTimerRunning()
-    .leavesHeartbeatTimerAlone()
+    .leavesHeartbeatTimerUnchanged()
   }
 
   // MARK: - 3.3 Receiving heartbeats
@@ -141,7 +141,7 @@ package enum ElectionTransitions {
   }
 
   static let acceptingLeader: [TransitionRule<AppendEntries>] = transitionRules {
-    staleTerm("3.3").then(.success, is: false)
+    staleTermRule("3.3").then(.success, is: false)
     TransitionRule(
       "3.3.accepts", "§5.2", "A follower accepts a heartbeat from the leader of its current term."
     )
@@ -164,16 +164,16 @@ package enum ElectionTransitions {
     .when { $0.call.term > $0.before.currentTerm && $0.before.role != .follower }
     .then(.role, is: .follower)
     .then(.success, is: true)
-    higherTerm("3.3").then(.role, is: .follower).then(.success, is: true)
+    higherTermRule("3.3").then(.role, is: .follower).then(.success, is: true)
   }
 }
 
-/// The rules for every `AppendEntries` request, whatever entries it carries (§5.1, §5.2).
+/// The rules for every `AppendEntries` request, with or without entries (§5.1, §5.2).
 ///
 /// Each chapter puts its own rules between `leadingHeartbeatRules` and `trailingHeartbeatRules`.
 extension ElectionTransitions {
-  /// Returns the rule for a request from a stale leader. The caller adds the requirements.
-  package static func staleTerm(_ step: String) -> TransitionRule<AppendEntries> {
+  /// Returns the rule for a request from a stale leader. The caller adds assertions with `then`.
+  package static func staleTermRule(_ step: String) -> TransitionRule<AppendEntries> {
     TransitionRule(
       "\(step).stale-term", "§5.1",
       "A server rejects a request from a stale leader, and changes nothing."
@@ -181,8 +181,8 @@ extension ElectionTransitions {
     .when { $0.call.term < $0.before.currentTerm }
   }
 
-  /// Returns the rule for a request with a higher term. The caller adds the requirements.
-  private static func higherTerm(_ step: String) -> TransitionRule<AppendEntries> {
+  /// Returns the rule for a request with a higher term. The caller adds assertions with `then`.
+  private static func higherTermRule(_ step: String) -> TransitionRule<AppendEntries> {
     TransitionRule(
       "\(step).later-term", "§5.1", "A server adopts the term of a leader that's ahead of it."
     )
@@ -192,21 +192,21 @@ extension ElectionTransitions {
   /// - Parameter step: The prefix of the rule IDs, such as "4.4".
   @ListBuilder<TransitionRule<AppendEntries>>
   package static func leadingHeartbeatRules(_ step: String) -> [TransitionRule<AppendEntries>] {
-    staleTerm(step).keepsState().keepsLeader()
+    staleTermRule(step).keepsState().keepsLeader()
     TransitionRule(
       "\(step).stale-keeps-timer", "§5.2",
       "A request from a stale leader doesn't restart the election timer."
     )
     .when { $0.call.term < $0.before.currentTerm }
-    .leavesElectionTimerAlone()
-    .leavesHeartbeatTimerAlone()
-    higherTerm(step).then(.currentTerm) { $0.call.term }
+    .leavesElectionTimerUnchanged()
+    .leavesHeartbeatTimerUnchanged()
+    higherTermRule(step).then(.currentTerm) { $0.call.term }
   }
 
   @ListBuilder<TransitionRule<AppendEntries>>
   package static func trailingHeartbeatRules(_ step: String) -> [TransitionRule<AppendEntries>] {
-    // A follower may record the leader as its vote.
-    higherTerm(step).then(.votedFor, isOneOf: { [nil, $0.call.leaderID] })
+    // A follower is allowed to set `votedFor` to the leader's ID.
+    higherTermRule(step).then(.votedFor, isOneOf: { [nil, $0.call.leaderID] })
     TransitionRule(
       "\(step).keeps-vote", "Figure 2",
       "A request from the leader doesn't change a vote cast in this term."
@@ -224,12 +224,12 @@ extension ElectionTransitions {
     )
     .when { $0.call.term >= $0.before.currentTerm }
     .then(.electionTimer, is: .restarted)
-    .leavesHeartbeatTimerAlone()
+    .leavesHeartbeatTimerUnchanged()
   }
 }
 
 extension Transition<RequestVote> {
-  /// Whether a follower that knows its leader rejected the request without adopting its term.
+  /// Whether a follower with a known leader rejected the request and stayed in its own term.
   package var staysWithLeader: Bool {
     before.role == .follower && history.leaders[before.currentTerm] != nil
       && call.term >= before.currentTerm

@@ -8,9 +8,9 @@ internal import Simulator
 extension ElectionsChecks {
   @Checks static var heartbeatRoundChecks: [Check] {
     let shared = HeartbeatChecks<State>(step: "3.7", reply: .heartbeat(success: true))
-    Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§5.2")
+    Checks.defaults(call: "heartbeatIntervalElapsed()", section: "§5.2")
 
-    shared.leaderOnly
+    shared.sendsOnlyAsLeader
     shared.sendsToPeersOnly
     shared.sendsToEveryPeer
     shared.sendsConcurrently
@@ -18,8 +18,8 @@ extension ElectionsChecks {
     shared.slowPeer
     shared.unreachablePeer
     shared.silentPeer
-    shared.slowReplies
-    shared.everyReply
+    shared.waitsForSlowReplies
+    shared.handlesEveryReply
 
     Check("3.7.now-and-then", "An occasional lost message doesn't make a leader step down.") {
       check in
@@ -33,7 +33,7 @@ extension ElectionsChecks {
         let report = await harness.server.report
         try check.expect(
           report.role == .leader,
-          "S1 stepped down, although only one heartbeat in ten was lost, to one peer at a time.",
+          "S1 stepped down, although each peer missed only one heartbeat in ten.",
           expected: "leader", actual: report.role.rawValue)
       }
     }
@@ -61,9 +61,9 @@ extension ElectionsChecks {
       }
     }
 
-    shared.ownTerm
+    shared.sendsOwnTerm
 
-    // Catches a round from an earlier term that ends the current leadership.
+    // Catches a leader that steps down because of a heartbeat round from an earlier term.
     Check("3.7.leads-on", "A healthy leader keeps leading until it sees a higher term.") { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
@@ -88,7 +88,7 @@ extension ElectionsChecks {
           expected: "last heartbeat at 120 s or later",
           actual: "last heartbeat at \(ResultFormatter.describe(lastSendTime))")
         try check.expect(
-          report, is: .follower, in: 7,
+          report, role: .follower, term: 7,
           "S1's peers replied with term 7 after 120 s, but it didn't step down and adopt that term."
         )
       }

@@ -7,11 +7,11 @@ internal import Simulator
 /// Step 3.6: lost, late, and stale replies, and terms that change while RPCs are in flight.
 extension ElectionsChecks {
   @Checks static var voteReplyChecks: [Check] {
-    Checks.defaults(calling: "electionTimeoutElapsed()", section: "§5.2")
+    Checks.defaults(call: "electionTimeoutElapsed()", section: "§5.2")
 
     Check("3.6.unreachable", "An unreachable peer doesn't keep other votes from counting.") {
       check in
-      // `send` must not fail instantly, because a server may retry when it does (§5.1).
+      // Delay each failure. A server that retries (§5.1) would spin if `send` failed instantly.
       for timeout in [Duration.milliseconds(1), .milliseconds(250)] {
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
@@ -45,7 +45,7 @@ extension ElectionsChecks {
           }
           await harness.wait(until: .milliseconds(30))
           try check.expect(
-            await harness.server.report, is: .follower, in: max(7, observedTerm),
+            await harness.server.report, role: .follower, term: max(7, observedTerm),
             observedTerm > 7
               ? "S1 was a follower in term 9, but S2's late rejection (term 7) changed its state."
               : "S2 rejected S1's request with term 7, but S1 didn't step down and adopt that term."
@@ -60,7 +60,7 @@ extension ElectionsChecks {
     ) { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
-          // The first election's votes arrive during the second, which gets no replies.
+          // Votes from the first election arrive during the second election, which gets no replies.
           message.base is RequestVote && message.term == 1
             ? .vote(granted: true, after: .milliseconds(300))
             : .unreachable(after: .milliseconds(900))
@@ -76,7 +76,7 @@ extension ElectionsChecks {
     }
 
     Check(
-      "3.6.next-election", "The outcome of an earlier election's RPCs doesn't affect the next one.",
+      "3.6.next-election", "RPCs from an earlier election don't affect the current election.",
       section: "chapter 3, Requesting votes"
     ) { check in
       try check.runSeeds(60) { simulation in
@@ -90,7 +90,7 @@ extension ElectionsChecks {
         }
         for time in [200, 340] { await harness.runElection(until: .milliseconds(time)) }
         try check.expect(
-          await harness.server.report, is: .leader, in: 2,
+          await harness.server.report, role: .leader, term: 2,
           "S1 had three votes out of five in term 2, but didn't end up as the leader. Its RPCs "
             + "from term 1 finished during that election.")
       }
@@ -100,7 +100,8 @@ extension ElectionsChecks {
       "3.6.one-election", "Each timeout requests votes only for the election that it started.",
       section: "chapter 3, Requesting votes"
     ) { check in
-      try check.everySchedule(of: 3, andSeedsOf: 5) { simulation, servers in
+      try check.exploreSchedules(exhaustiveClusterSize: 3, sampledClusterSize: 5) {
+        simulation, servers in
         let harness = ServerHarness<State>(simulation, servers: servers) { _, _ in
           .vote(granted: true, after: .milliseconds(1))
         }
@@ -117,10 +118,10 @@ extension ElectionsChecks {
         let report = await harness.server.report
         let ranInTerm6 = sent == [validRequests[1]]
         try check.expect(
-          report, is: ranInTerm6 ? .leader : .follower, in: ranInTerm6 ? 6 : 5,
+          report, role: ranInTerm6 ? .leader : .follower, term: ranInTerm6 ? 6 : 5,
           ranInTerm6
             ? "S1 saw term 5 and then received every vote in term 6, but isn't that term's leader."
-            : "S1 saw term 5 while it was requesting votes, but didn't become a follower in it.")
+            : "S1 saw term 5 while requesting votes, but didn't become a follower in term 5.")
       }
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
@@ -137,7 +138,7 @@ extension ElectionsChecks {
             expected: "requests for term 1 only", actual: request.shortDescription)
         }
         try check.expect(
-          await harness.server.report, is: .follower, in: 5,
+          await harness.server.report, role: .follower, term: 5,
           "S1 won term 1 and then saw term 5, but didn't end up as a follower in that term.")
       }
     }
@@ -181,7 +182,7 @@ extension ElectionsChecks {
         simulation.spawn { await harness.deliverVote(granted: true, from: 2, to: request) }
         await harness.wait(until: .seconds(1))
         let report = await harness.server.report
-        // S1 must stay the leader if the vote arrives first. Otherwise, the vote is stale.
+        // If the vote arrived before the timeout, S1 won term 1 and must still be the leader.
         try check.expect(
           report.role == .leader || harness.timers.heartbeat.takeEffect() != .fired,
           "S1 won term 1 just as its election timer fired, and then gave up its leadership.",
@@ -189,8 +190,8 @@ extension ElectionsChecks {
       }
     }
 
-    // A leader may leave its election timer running. But the timer fires only once, so the server
-    // still has to restart it when it steps down.
+    // A leader may leave its election timer running. If that timer expires during its leadership,
+    // it doesn't repeat, so the server still has to restart the timer when it steps down.
     Check("3.6.waits-again", "Every server except the leader keeps its election timer running.") {
       check in
       try check.withServer(State.self, reply: .vote(granted: true)) { harness in
@@ -211,7 +212,7 @@ extension ElectionsChecks {
             harness.timers.election.isRunning,
             time < .seconds(2)
               ? "S1 is waiting for votes without an election timer, so it can't try again."
-              : "All of S1's vote requests timed out, and it has no election timer to try again.",
+              : "S1's vote requests all timed out, and it can't retry without an election timer.",
             expected: "election timer running", actual: "election timer not running")
         }
       }
@@ -221,10 +222,10 @@ extension ElectionsChecks {
   static var voteCreditedToSender: Check {
     Check(
       "3.6.its-peer", "Each reply reaches the handler with the peer that sent it.",
-      section: "chapter 3, Requesting votes", calling: "electionTimeoutElapsed()"
+      section: "chapter 3, Requesting votes", call: "electionTimeoutElapsed()"
     ) { check in
-      try forEachServer(inClustersOf: 5...5) { servers, id in
-        for voter in RaftTesting.peers(of: id, in: servers) {
+      try forEachServer(clusterSizes: 5...5) { servers, id in
+        for voter in RaftTesting.peers(of: id, clusterSize: servers) {
           try check.runOnce { simulation in
             let harness = ServerHarness<State>(simulation, servers: servers, id: id) { _, peer in
               peer == voter
@@ -233,8 +234,8 @@ extension ElectionsChecks {
             }
             await harness.runElection(until: .seconds(1))
             let votes = await harness.server.report.votes
-            // A subset is enough: other checks catch dropped replies, and a server that concedes
-            // may clear its votes.
+            // Allow missing votes. Other checks catch dropped replies, and a candidate that gives
+            // up may clear `votes`.
             try check.expect(
               votes.isSubset(of: [id, voter]),
               "Only \(voter) voted for \(id), but \(id) counted a vote from another peer.",

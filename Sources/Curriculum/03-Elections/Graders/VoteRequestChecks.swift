@@ -7,12 +7,11 @@ internal import Simulator
 /// Step 3.6: sending vote requests and passing each reply to its handler.
 extension ElectionsChecks {
   @Checks static var voteRequestChecks: [Check] {
-    Checks.defaults(calling: "electionTimeoutElapsed()", section: "§5.2")
+    Checks.defaults(call: "electionTimeoutElapsed()", section: "§5.2")
 
     Check("3.6.stands", "A follower or candidate starts one election each time its timer fires.") {
       check in
-      try forEachServer(inClustersOf: 3...3) { servers, id in
-        // S1 also starts with a persisted vote.
+      try forEachServer(clusterSizes: 3...3) { servers, id in
         let saved = id == 1 ? PersistentState(currentTerm: 3, votedFor: 2) : PersistentState()
         try check.withServer(
           State.self, servers: servers, id: id, saved: saved,
@@ -20,7 +19,7 @@ extension ElectionsChecks {
         ) { harness in
           var term = saved.currentTerm
           for round in 1...30 {
-            // A timeout starts an election even if the server has just followed, voted, or led.
+            // A timeout starts an election even right after a heartbeat, a vote, or a step-down.
             if round == 3 {
               await harness.deliver(AppendEntries(term: term, leaderID: harness.peers[0]))
             } else if round == 5 {
@@ -32,7 +31,7 @@ extension ElectionsChecks {
             await harness.runElection(until: .seconds(round))
             let report = await harness.server.report
             term = term.next
-            // Every request has failed by now, so a server that conceded may be a follower again.
+            // Every request has failed by now, so the candidate may have given up and stepped down.
             try check.expect(
               report.currentTerm == term && report.role != .leader,
               "\(id)'s election timer fired, but it didn't start exactly one new election.",
@@ -46,7 +45,7 @@ extension ElectionsChecks {
       "3.6.peers-only", "A server sends requests only to its peers, and never to itself.",
       section: "chapter 3, Requesting votes"
     ) { check in
-      try forEachServer(inClustersOf: 1...5) { servers, id in
+      try forEachServer(clusterSizes: 1...5) { servers, id in
         try check.withServer(State.self, servers: servers, id: id, reply: .vote(granted: false)) {
           harness in
           // S9 has sent this server a message, but isn't one of its peers.
@@ -65,12 +64,12 @@ extension ElectionsChecks {
     }
 
     Check("3.6.every-peer", "A candidate asks every peer for its vote exactly once.") { check in
-      try forEachServer(inClustersOf: 2...5) { servers, id in
+      try forEachServer(clusterSizes: 2...5) { servers, id in
         try check.withServer(
           State.self, servers: servers, id: id, saved: PersistentState(currentTerm: 3),
           reply: .vote(granted: false, after: .milliseconds(10))
         ) { harness in
-          // The previous leader and candidate must be asked too.
+          // The candidate must also ask the previous term's leader and the server it voted for.
           if id.number.isMultiple(of: 2) {
             await harness.deliver(RequestVote(term: 3, candidateID: harness.peers[servers - 2]))
             await harness.deliver(AppendEntries(term: 3, leaderID: harness.peers[0]))
@@ -109,7 +108,7 @@ extension ElectionsChecks {
     }
 
     Check(
-      "3.6.every-election", "Each election asks every peer, even one with a reply still pending."
+      "3.6.every-election", "A new election asks every peer, even if earlier requests are pending."
     ) { check in
       try check.withServer(State.self, reply: .unreachable(after: .milliseconds(300))) { harness in
         for term in 1...4 {
@@ -136,7 +135,7 @@ extension ElectionsChecks {
         await harness.runElection(until: .seconds(1))
         let report = await harness.server.report
         try check.expect(
-          "S1 has no peers, so it should have won term 1 without sending any requests.",
+          "S1 has no peers, but it didn't win term 1 without sending any requests.",
           equal: ComparedValue("role", expected: .leader, actual: report.role) { $0.rawValue },
           ComparedValue("currentTerm", expected: 1, actual: report.currentTerm),
           ComparedValue("requests to", expected: [], actual: harness.recipients) { $0.listed })
@@ -162,7 +161,7 @@ extension ElectionsChecks {
           let isCounted = time == 40 ? report.role == .leader : report.votes.count == votes.count
           try check.expect(
             isCounted,
-            "S1 had votes from \(votes.listed) after \(time) ms, but hadn't counted them all.",
+            "After \(time) ms, \(votes.listed) had voted for S1, but it hadn't counted every vote.",
             expected: time == 40 ? "leader" : "votes from \(votes.listed)",
             actual: time == 40 ? report.role.rawValue : "votes from \(report.votes.listed)")
         }
@@ -182,7 +181,7 @@ extension ElectionsChecks {
             (report.role == .leader) == shouldWin,
             shouldWin
               ? "S2 granted the deciding vote in election \(round), but S1 didn't win."
-              : "S2 denied the deciding vote in election \(round), but S1 won.",
+              : "S1 needed S2's vote in election \(round), but won without it.",
             [Fact("S1 after", report.shortDescription)],
             expected: shouldWin ? "leader" : "candidate", actual: report.role.rawValue)
           await harness.deliver(RequestVote(term: report.currentTerm.next, candidateID: 3))
@@ -191,18 +190,18 @@ extension ElectionsChecks {
       // Deliver all the replies at the same instant, with exactly enough votes to win.
       for servers in 3...7 {
         try check.runSeeds(50) { simulation in
-          let votes = Quorum(of: servers).size - 1
-          let first = simulation.randomInt(below: servers - votes)
+          let votesNeeded = Quorum(of: servers).size - 1
+          let firstVoterOffset = simulation.randomInt(below: servers - votesNeeded)
           let harness = ServerHarness<State>(simulation, servers: servers) { _, peer in
-            let index = peer.number - 2 - first
-            return .vote(granted: (0..<votes).contains(index), after: .milliseconds(10))
+            let index = peer.number - 2 - firstVoterOffset
+            return .vote(granted: (0..<votesNeeded).contains(index), after: .milliseconds(10))
           }
           await harness.runElection(until: .milliseconds(20))
           let report = await harness.server.report
           try check.expect(
             report.role == .leader,
             "S1's peers all replied at once and gave it a quorum, but it didn't win.",
-            [Fact("votes", "\(votes + 1) of \(servers), including its own")],
+            [Fact("votes", "\(votesNeeded + 1) of \(servers), including its own")],
             expected: "leader", actual: report.shortDescription)
         }
       }
@@ -228,8 +227,8 @@ extension ElectionsChecks {
           guard let effect = harness.timers.election.takeEffect() else { return }
           throw check.violation(
             wins
-              ? "After S1 stepped down, an old vote request failed and changed its election timer."
-              : "S1 changed its election timer after S2 denied its vote and S3 timed out.",
+              ? "S1 stepped down, then changed its election timer when an old vote request failed."
+              : "S1 changed its election timer after S2 rejected it and S3 timed out.",
             expected: "election timer unchanged", actual: "election timer \(effect)")
         }
       }

@@ -8,9 +8,9 @@ internal import Simulator
 /// Step 4.5: rejections, peers that are far behind, and interleaved replies.
 extension ReplicationChecks {
   @Checks static var catchUpChecks: [Check] {
-    Checks.defaults(calling: "heartbeatIntervalElapsed()", section: "§5.3")
+    Checks.defaults(call: "heartbeatIntervalElapsed()", section: "§5.3")
 
-    Check("4.5.earlier-term", "An acknowledgment counts only in the term of its request.") {
+    Check("4.5.earlier-term", "A leader ignores acknowledgments from an earlier term.") {
       check in
       for succeeds in [true, false] {
         try check.withServer(
@@ -25,15 +25,15 @@ extension ReplicationChecks {
           await harness.makeLeader()
           let log = await harness.log
           await harness.run(until: .milliseconds(310))
-          let history = "S1 led term 2 and then won term 6. Its replies from term 2 arrived late."
+          let history = "S1 led term 2 and then won term 6. The replies from term 2 arrived late."
           try await expectValidMatchIndexes(harness, check, history)
-          let next = await harness.server.report.nextIndex
-          for peer in harness.peers where (next[peer] ?? 1) > log.lastIndex.next {
+          let nextIndexes = await harness.server.report.nextIndex
+          for peer in harness.peers where (nextIndexes[peer] ?? 1) > log.lastIndex.next {
             throw check.violation(
               "A reply from an earlier term moved nextIndex past the end of S1's log.",
               [Fact("history", history)],
               expected: "nextIndex[\(peer)] at most \(log.lastIndex.next)",
-              actual: "nextIndex[\(peer)] \(next[peer] ?? 0)")
+              actual: "nextIndex[\(peer)] \(nextIndexes[peer] ?? 0)")
           }
         }
       }
@@ -57,11 +57,11 @@ extension ReplicationChecks {
           let repeatedIndex = harness.repeatedProbe(to: 2)
           if repeatedIndex == nil, followers.peers(differingFrom: log).isEmpty { return }
           let facts = [
-            Fact("history", "S2 had \(matchCount) matching entries. Replies took \(delay) ms."),
+            Fact("history", "The logs matched to index \(matchCount). Replies took \(delay) ms."),
             Fact("prevLogIndex sent", harness.prevLogIndexes(sentTo: 2)),
           ]
           guard let repeatedIndex else {
-            throw check.notCaughtUp(
+            throw check.catchUpViolation(
               2, followers, log, "S2 rejected S1's request, and S1 never repaired its log.", facts)
           }
           throw check.violation(
@@ -104,7 +104,7 @@ extension ReplicationChecks {
         await harness.run(until: .seconds(5))
         let log = await harness.log
         guard let peer = followers.peers(differingFrom: log).first else { return }
-        throw check.notCaughtUp(
+        throw check.catchUpViolation(
           peer, followers, log,
           "The network had been reliable for 3 s, but \(peer) still hadn't caught up.")
       }
@@ -137,8 +137,8 @@ extension ReplicationChecks {
   /// replies that take longer than a heartbeat interval.
   static var noRedundantEntries: Check {
     Check(
-      "4.5.nothing-twice", "A leader sends only missing entries, so an up-to-date peer gets none.",
-      section: "§5.3", calling: "heartbeatIntervalElapsed()"
+      "4.5.nothing-twice", "A leader sends only the entries that a peer is missing.",
+      section: "§5.3", call: "heartbeatIntervalElapsed()"
     ) { check in
       for (count, delay) in [(300, 2), (10, 120)] {
         try check.runOnce { simulation in
@@ -184,8 +184,8 @@ extension ReplicationChecks {
     }
   }
 
-  /// Checks that S1 sent only slices of its log from term 1, and then either stepped down or
-  /// resumed replication from what each peer acknowledged.
+  /// Checks that every request from S1 was a slice of its log, sent in term 1. If `isDeposed`, S1
+  /// must be a follower. Otherwise, it must resume after each peer's last acknowledged entry.
   private static func expectConsistentProgress(
     _ harness: ServerHarness<State>, isDeposed: Bool, _ check: CheckContext
   ) async throws {
@@ -199,30 +199,31 @@ extension ReplicationChecks {
     }
     if isDeposed {
       return try check.expect(
-        report, is: .follower, in: 5, "S1 saw term 5, but didn't step down and adopt that term.")
+        report, role: .follower, term: 5, "S1 saw term 5, but didn't step down and adopt that term."
+      )
     }
     try await expectValidMatchIndexes(harness, check, "Every peer acknowledged every request.")
     let start = harness.simulation.now
     harness.fireHeartbeatTimer()
     await harness.wait(until: start + .microseconds(500))
     for peer in harness.peers {
-      let acknowledged = harness.lastIndexAcknowledged(by: peer)
+      let ackedIndex = harness.lastIndexAcknowledged(by: peer)
       let sent = harness.appendEntries(to: peer, since: start).map(\.message)
-      let doesContinue = sent.contains {
-        $0.prevLogIndex == acknowledged && (acknowledged == log.lastIndex || !$0.entries.isEmpty)
+      let resumesCorrectly = sent.contains {
+        $0.prevLogIndex == ackedIndex && (ackedIndex == log.lastIndex || !$0.entries.isEmpty)
       }
       try check.expect(
-        doesContinue,
-        "S1's next request to \(peer) didn't continue from the entries it had acknowledged.",
-        expected: "prevLogIndex \(acknowledged)"
-          + (acknowledged < log.lastIndex ? " and the entries after it" : ""),
+        resumesCorrectly,
+        "S1's next request to \(peer) didn't continue from that peer's last acknowledged entry.",
+        expected: "prevLogIndex \(ackedIndex)"
+          + (ackedIndex < log.lastIndex ? " and the entries after it" : ""),
         actual: sent.first?.fullDescription ?? "no request")
     }
   }
 }
 
 extension ServerHarness {
-  /// Returns a `prevLogIndex` that S1 retried after `peer` had rejected it, before any success.
+  /// Returns a `prevLogIndex` that S1 resent after a rejection, while `peer` had accepted nothing.
   ///
   /// Repeating a request is fine until its first reply arrives.
   func repeatedProbe(to peer: ServerID) -> LogIndex? {

@@ -6,12 +6,12 @@ internal import RaftTesting
 internal import Simulator
 internal import Synchronization
 
-/// Step 4.7: consumers of `commits` that are slow, late, or gone.
+/// Step 4.7: consumers of `commits` that are slow, start late, or are canceled.
 extension ReplicationChecks {
   @Checks static var commitConsumerChecks: [Check] {
-    Checks.defaults(calling: "commits", section: "§5.3, Figure 2")
+    Checks.defaults(call: "commits", section: "§5.3, Figure 2")
 
-    Check("4.7.slow-consumer", "A slow or late consumer misses nothing and delays no handler.") {
+    Check("4.7.slow-consumer", "A slow or late consumer doesn't miss commits or block handlers.") {
       check in
       for (count, pause, start) in [
         (20, Duration.seconds(1), Duration.zero), (12_000, .zero, .seconds(5)),
@@ -37,7 +37,7 @@ extension ReplicationChecks {
             isInOrder && reader.commits.count == report.lastApplied.number,
             "A consumer that \(pause > .zero ? "took 1 s per commit" : "started 5 s late") "
               + "didn't receive every commit once, in order.",
-            expected: "indexes 1 to \(report.lastApplied), in order",
+            expected: "indexes 1 through \(report.lastApplied), in order",
             actual: reader.commits.abbreviated)
           reader.stop()
         }
@@ -71,38 +71,38 @@ extension ReplicationChecks {
       }
     }
 
-    // The hang detector stops a server that copies or scans the log for each applied entry.
+    // A server that copies or scans the log per applied entry is slow enough to be flagged as hung.
     Check(
       "4.7.thousands", "The cost of applying an entry doesn't depend on the log's length.",
-      calling: "receive(request)"
+      call: "receive(request)"
     ) { check in
       try check.withServer(State.self) { harness in
         let count = 40_000
         let entry = LogEntry(term: 1, command: "x")
         for start in stride(from: 0, through: count, by: 1_000) {
           let entries = Array(repeating: entry, count: min(1_000, count - start))
-          // The last request has no entries, and commits all the previous ones.
+          // The last request has no entries, and commits all the earlier entries.
           _ = await harness.server.receive(
             AppendEntries(
               term: 1, leaderID: 2, prevLogIndex: LogIndex(start), prevLogTerm: start == 0 ? 0 : 1,
               entries: entries, leaderCommit: start == count ? LogIndex(count) : 0))
         }
         await harness.wait(until: .milliseconds(1))
-        let applied = await harness.server.report.lastApplied
+        let lastApplied = await harness.server.report.lastApplied
         try check.expect(
-          applied.number == count,
+          lastApplied.number == count,
           "The leader committed \(count) entries at once, but S1 didn't apply them all.",
-          expected: "lastApplied \(count)", actual: "lastApplied \(applied)")
+          expected: "lastApplied \(count)", actual: "lastApplied \(lastApplied)")
       }
     }
   }
 
-  /// Catches a `lastApplied` that outlives the store, and a stream that doesn't start at index 1.
+  /// Catches a server that restarts with a nonzero `lastApplied`, or whose `commits` skips index 1.
   static var reappliesAfterRestart: Check {
     Check(
       "4.7.after-restart",
       "A restarted server has an empty store, so it reapplies its log from the first entry.",
-      section: "Figure 2", calling: "commits"
+      section: "Figure 2", call: "commits"
     ) { check in
       let log = Log((1...5).map { LogEntry(term: Term($0), command: Command("a\($0)")) })
       for isLeader in [true, false] {
@@ -131,7 +131,7 @@ extension ReplicationChecks {
           try check.expect(
             commits.count >= 5 && isInOrder,
             "S1 restarted, but didn't reapply its five entries once they were committed.",
-            expected: "indexes 1 to 5, in order", actual: commits.abbreviated)
+            expected: "indexes 1 through 5, in order", actual: commits.abbreviated)
           reader.stop()
         }
       }
@@ -141,7 +141,7 @@ extension ReplicationChecks {
 
 /// Collects a server's commits in a separate task.
 final class CommitReader: Sendable {
-  private let received = Mutex<[Commit]>([])
+  private let receivedCommits = Mutex<[Commit]>([])
   private let task = Mutex<Task<Void, Never>?>(nil)
 
   /// - Parameters:
@@ -157,7 +157,7 @@ final class CommitReader: Sendable {
       $0 = Task {
         if start > .zero { try? await simulation.clock.sleep(for: start) }
         for await commit in stream {
-          received.withLock { $0.append(commit) }
+          receivedCommits.withLock { $0.append(commit) }
           if pause > .zero {
             simulation.record("consumer", "processes \(commit.shortDescription)")
             try? await simulation.clock.sleep(for: pause)
@@ -167,7 +167,7 @@ final class CommitReader: Sendable {
     }
   }
 
-  var commits: [Commit] { received.withLock { $0 } }
+  var commits: [Commit] { receivedCommits.withLock { $0 } }
 
   func stop() { task.withLock { $0?.cancel() } }
 }

@@ -9,12 +9,12 @@ internal import Synchronization
 /// Step 4.7: `commits` promptly yields each committed entry once, in order.
 extension ReplicationChecks {
   @Checks static var commitStreamChecks: [Check] {
-    Checks.defaults(calling: "commits", section: "§5.3, Figure 2")
+    Checks.defaults(call: "commits", section: "§5.3, Figure 2")
 
     Check("4.7.leader", "A leader yields every committed entry once, in order.") { check in
       for servers in 1...5 {
         try check.runSeeds(servers == 1 ? 1 : 4) { simulation in
-          let followers = ModelFollowers(RaftTesting.peers(of: 1, in: servers))
+          let followers = ModelFollowers(RaftTesting.peers(of: 1, clusterSize: servers))
           let harness = ServerHarness<State>(simulation, servers: servers) { message, peer in
             // A minority is unreachable.
             peer.number > 1 + servers / 2 + servers % 2
@@ -72,25 +72,25 @@ extension ReplicationChecks {
       try check.withServer(State.self) { harness in
         let reader = CommitReader(harness)
         let entries = (1...6).map { LogEntry(term: Term(($0 + 2) / 3), command: Command("a\($0)")) }
-        // Each pair is a request's last index and `leaderCommit`. The final request is duplicated,
-        // and then followed by an old one.
+        // Each pair holds a request's last index and its `leaderCommit`. The sequence ends with a
+        // duplicate request and then a stale request.
         for (count, committed) in [(0, 0), (2, 0), (2, 1), (5, 1), (6, 4), (6, 6), (6, 6), (2, 1)] {
           let lastIndex = await harness.log.lastIndex.number
-          let previous = min(lastIndex, count)
+          let prevLogIndex = min(lastIndex, count)
           await harness.deliver(
             AppendEntries(
-              term: 2, leaderID: 2, prevLogIndex: LogIndex(previous),
-              prevLogTerm: previous == 0 ? 0 : entries[previous - 1].term,
-              entries: Array(entries[previous..<count]), leaderCommit: LogIndex(committed)))
+              term: 2, leaderID: 2, prevLogIndex: LogIndex(prevLogIndex),
+              prevLogTerm: prevLogIndex == 0 ? 0 : entries[prevLogIndex - 1].term,
+              entries: Array(entries[prevLogIndex..<count]), leaderCommit: LogIndex(committed)))
           await harness.wait(until: harness.simulation.now + .milliseconds(1))
           try await expectCommits(
             reader, harness, wholeLog: false, "S1 received a series of requests from S2.", check)
         }
         reader.stop()
       }
-      // A single request replaces some entries and commits the new ones.
+      // A single request replaces some entries and commits the new entries.
       try check.runOnce { simulation in
-        let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntries)
+        let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntryState)
         let reader = CommitReader(harness)
         await harness.deliver(
           AppendEntries(
@@ -106,11 +106,11 @@ extension ReplicationChecks {
     Check("4.7.every-order", "Under any interleaving, each commit is yielded once, in order.") {
       check in
       try check.runEverySchedule { simulation in
-        let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntries)
-        for committed: LogIndex in [1, 3] {
+        let harness = ServerHarness<State>(simulation, servers: 3, saved: threeEntryState)
+        for leaderCommit: LogIndex in [1, 3] {
           await harness.deliver(
             AppendEntries(
-              term: 1, leaderID: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: committed))
+              term: 1, leaderID: 2, prevLogIndex: 3, prevLogTerm: 1, leaderCommit: leaderCommit))
         }
         await harness.wait(until: .milliseconds(1))
         let reader = CommitReader(harness)
@@ -145,7 +145,7 @@ extension ReplicationChecks {
     commitConsumerChecks
   }
 
-  private static var threeEntries: PersistentState {
+  private static var threeEntryState: PersistentState {
     PersistentState(
       currentTerm: 1, log: Log(["a", "b", "c"].map { LogEntry(term: 1, command: $0) }))
   }

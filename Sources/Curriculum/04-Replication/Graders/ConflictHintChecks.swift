@@ -6,12 +6,12 @@ internal import Simulator
 /// Step 4.11: the conflict hints that let a leader backtrack a whole term at a time.
 extension ReplicationChecks {
   @Checks static var conflictHintChecks: [Check] {
-    Checks.defaults(calling: "receive(reply, from: peer, to: request)", section: "end of §5.3")
+    Checks.defaults(call: "receive(reply, from: peer, to: request)", section: "end of §5.3")
 
     Check(
       "4.11.hint",
       "A rejection's hint gives the conflicting term and that term's first index in the log.",
-      calling: "receive(request)"
+      call: "receive(request)"
     ) { check in
       try check.runOnce { simulation in
         for terms in allLogs(maxLength: 4, maxTerm: 3) {
@@ -23,7 +23,7 @@ extension ReplicationChecks {
               let request = AppendEntries(
                 term: 4, leaderID: 2, prevLogIndex: LogIndex(index), prevLogTerm: Term(term))
               let hint = await harness.deliver(request)?.conflict
-              let expected = expectedHint(for: terms, at: index)
+              let expected = expectedHint(logTerms: terms, prevLogIndex: index)
               try check.expect(
                 hint == expected,
                 "S1 failed the consistency check at index \(index), but didn't reply with the "
@@ -41,47 +41,49 @@ extension ReplicationChecks {
     Check(
       "4.11.terms-at-a-time", "With hints, repairing a peer takes at most one round trip per term."
     ) { check in
-      // Each pair lists the terms in the leader's log and in the peer's.
+      // Each pair lists the terms in the leader's log, then the terms in the peer's log.
       for (leaderTerms, peerTerms) in [
         ([1, 3, 5], [1]), ([1, 3, 5], []), ([1, 1, 5, 5], [1, 2, 3, 4]),
         ([1, 2, 3, 4], [1, 1, 1]), ([4, 4, 4], [1, 2, 3, 3, 3]),
         ([1, 2, 2, 6], [1, 2, 2, 2, 2, 3]),
       ] {
-        try checkRepair(of: peerTerms, from: leaderTerms, entriesPerTerm: 40, check)
+        try checkRepair(peerTerms: peerTerms, leaderTerms: leaderTerms, entriesPerTerm: 40, check)
       }
     }
 
-    // The hang detector stops a server that copies the log for each entry that it skips.
+    // A server that copies the log for each skipped entry is slow enough to be reported as hung.
     Check("4.11.any-hint", "A leader follows a hint quickly, no matter how far back it points.") {
       check in
-      try checkRepair(of: [1, 2], from: [1, 3], entriesPerTerm: 100_000, check)
+      try checkRepair(peerTerms: [1, 2], leaderTerms: [1, 3], entriesPerTerm: 100_000, check)
     }
   }
 
-  /// Returns every log of up to `count` entries, as a nondecreasing list of terms.
-  private static func allLogs(maxLength count: Int, maxTerm: Int) -> [[Int]] {
-    var all: [[Int]] = [[]]
-    var longest = all
-    for _ in 1...count {
-      longest = longest.flatMap { log in ((log.last ?? 1)...maxTerm).map { log + [$0] } }
-      all += longest
+  /// Returns every log of up to `maxLength` entries, as a nondecreasing list of terms.
+  private static func allLogs(maxLength: Int, maxTerm: Int) -> [[Int]] {
+    var logs: [[Int]] = [[]]
+    var longestLogs = logs
+    for _ in 1...maxLength {
+      longestLogs = longestLogs.flatMap { log in ((log.last ?? 1)...maxTerm).map { log + [$0] } }
+      logs += longestLogs
     }
-    return all
+    return logs
   }
 
-  /// Returns the hint that `AppendEntries.Conflict` documents for a log with the given terms.
-  private static func expectedHint(for terms: [Int], at index: Int) -> AppendEntries.Conflict {
+  /// Returns the correct hint for a log with the given terms. See `AppendEntries.Conflict`.
+  private static func expectedHint(logTerms terms: [Int], prevLogIndex index: Int)
+    -> AppendEntries.Conflict
+  {
     guard index <= terms.count else {
       return AppendEntries.Conflict(term: nil, firstIndex: LogIndex(terms.count + 1))
     }
     let term = terms[index - 1]
-    let first = (terms.firstIndex(of: term) ?? 0) + 1
-    return AppendEntries.Conflict(term: Term(term), firstIndex: LogIndex(first))
+    let firstIndex = (terms.firstIndex(of: term) ?? 0) + 1
+    return AppendEntries.Conflict(term: Term(term), firstIndex: LogIndex(firstIndex))
   }
 
   /// Checks that S1 uses S2's hints to find where their logs match.
   private static func checkRepair(
-    of peerTerms: [Int], from leaderTerms: [Int], entriesPerTerm count: Int, _ check: CheckContext
+    peerTerms: [Int], leaderTerms: [Int], entriesPerTerm count: Int, _ check: CheckContext
   ) throws {
     try check.runOnce { simulation in
       func saved(_ terms: [Int]) -> PersistentState {
@@ -95,7 +97,7 @@ extension ReplicationChecks {
         followers.reply($0, $1, after: .milliseconds(1), withHints: true)
       }
       await harness.makeLeader()
-      // Allow one request per distinct term, plus the first one, which precedes any hint.
+      // Allow one request per distinct term, plus the first request, which precedes any hint.
       let maxRejections = Set(leaderTerms + peerTerms).count + 1
       for _ in 0...maxRejections {
         let start = simulation.now
@@ -104,7 +106,7 @@ extension ReplicationChecks {
       }
       let log = await harness.log
       let peerLog = followers.log(of: 2)
-      // Finding the match is enough. A server that sends one entry at a time has more to send.
+      // Require only a matching `prevLogIndex`, because S1 may still be sending entries one by one.
       if let last = harness.appendEntries(to: 2).last?.message,
         peerLog.term(at: last.prevLogIndex) == last.prevLogTerm
       {
@@ -115,7 +117,7 @@ extension ReplicationChecks {
           + "\(maxRejections - 1) terms.",
         [Fact("S1's log", log.fullDescription), Fact("S2's log", peerLog.fullDescription)],
         expected: "a matching prevLogIndex within \(maxRejections + 1) rounds",
-        actual: "no match at indexes \(harness.prevLogIndexes(sentTo: 2))")
+        actual: "no match after trying \(harness.prevLogIndexes(sentTo: 2))")
     }
   }
 }

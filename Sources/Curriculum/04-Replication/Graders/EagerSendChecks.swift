@@ -11,8 +11,8 @@ extension ReplicationChecks {
     conflictHintChecks
 
     Check(
-      "4.11.at-once", "A leader sends a command immediately if no other is in flight.",
-      calling: "propose(command)"
+      "4.11.at-once", "A leader sends a command immediately if no other command is in flight.",
+      call: "propose(command)"
     ) { check in
       for servers in 2...5 {
         for olderEntries in [0, 2] {
@@ -23,7 +23,7 @@ extension ReplicationChecks {
               .heartbeat(success: true, after: .milliseconds(5))
             }
             await harness.makeLeader()
-            // An entry from an earlier term no longer counts as in flight.
+            // S1 must not treat this entry as in flight once it's reelected in a new term.
             await harness.propose("earlier")
             await harness.deliverTerm5VoteRequest()
             await harness.makeLeader()
@@ -33,7 +33,7 @@ extension ReplicationChecks {
               let start = simulation.now
               let index = await harness.proposeAndGetIndex(command) ?? 0
               await harness.run(until: start + .milliseconds(4))
-              try await expectEntrySent(harness, index, since: start, "no others", check)
+              try await expectEntrySent(harness, index, since: start, "nothing else", check)
               await harness.run(until: start + .milliseconds(15))
             }
           }
@@ -42,8 +42,8 @@ extension ReplicationChecks {
     }
 
     Check(
-      "4.11.meanwhile", "Commands that arrive during a round trip go out as soon as it completes.",
-      calling: "receive(reply, from: peer, to: request)"
+      "4.11.meanwhile", "Commands that arrive during a round trip are sent as soon as it ends.",
+      call: "receive(reply, from: peer, to: request)"
     ) { check in
       for servers in 2...5 {
         try check.withServer(
@@ -59,18 +59,18 @@ extension ReplicationChecks {
           let index = await harness.proposeAndGetIndex("y") ?? 0
           await harness.propose("z")
           await harness.run(until: start + .milliseconds(18))
-          try await expectEntrySent(harness, index, since: start, "another", check)
+          try await expectEntrySent(harness, index, since: start, "an entry", check)
         }
       }
     }
 
     Check(
-      "4.11.no-storm", "Sending eagerly takes at most two requests per command for each peer.",
-      calling: "heartbeatIntervalElapsed()"
+      "4.11.no-storm", "An eager leader sends each peer at most two requests per command.",
+      call: "heartbeatIntervalElapsed()"
     ) { check in
       for servers in 3...5 {
         try check.runSeeds(2) { simulation in
-          let followers = ModelFollowers(RaftTesting.peers(of: 1, in: servers))
+          let followers = ModelFollowers(RaftTesting.peers(of: 1, clusterSize: servers))
           let harness = ServerHarness<State>(simulation, servers: servers) {
             followers.reply(
               $0, $1, after: .microseconds(5_000 + simulation.randomInt(below: 10_000)))
@@ -102,7 +102,6 @@ extension ReplicationChecks {
     }
   }
 
-  /// Checks that the entry at `index` has been sent to every peer.
   private static func expectEntrySent(
     _ harness: ServerHarness<State>, _ index: LogIndex, since start: Duration, _ inFlight: String,
     _ check: CheckContext
@@ -111,7 +110,7 @@ extension ReplicationChecks {
       let sent = harness.appendEntries(to: peer, since: start)
       if sent.contains(where: { $0.message.lastIndex >= index }) { continue }
       throw check.violation(
-        "S1 didn't send \(peer) a command before the next heartbeat, with \(inFlight) in flight.",
+        "With \(inFlight) in flight, S1 didn't send \(peer) a command before the next heartbeat.",
         [Fact("S1's log", await harness.log.fullDescription)],
         expected: "a request with the entry at index \(index)",
         actual: sent.isEmpty ? "no request" : sent.abbreviated(as: \.message.fullDescription))
@@ -119,14 +118,14 @@ extension ReplicationChecks {
   }
 
   private static func expectMessageCount(
-    _ harness: ServerHarness<State>, since start: Duration, atMost: Int, _ history: String,
+    _ harness: ServerHarness<State>, since start: Duration, atMost limit: Int, _ situation: String,
     _ check: CheckContext
   ) async throws {
     for peer in harness.peers {
       let count = harness.appendEntries(to: peer, since: start).count
       try check.expect(
-        count <= atMost, "S1 sent \(peer) too many requests.", [Fact("history", history)],
-        expected: "at most \(atMost) requests, including heartbeats", actual: "\(count) requests")
+        count <= limit, "S1 sent \(peer) too many requests.", [Fact("history", situation)],
+        expected: "at most \(limit) requests, including heartbeats", actual: "\(count) requests")
     }
   }
 }

@@ -4,7 +4,7 @@ internal import RaftTesting
 internal import Simulator
 internal import Synchronization
 
-/// Simulated clients of S1. Each is a task that submits one command and records the outcome.
+/// Simulated clients of S1. Each client is a task that submits one command and records the outcome.
 final class HarnessClients<State: ReplicationChapter>: Sendable {
   private struct Records {
     var outcomes: [Command: [Contracts.Outcome]] = [:]
@@ -16,7 +16,7 @@ final class HarnessClients<State: ReplicationChapter>: Sendable {
 
   init(_ harness: ServerHarness<State>) { self.harness = harness }
 
-  /// Submits a command from a new client, even if another client has submitted the same one.
+  /// Submits a command from a new client, even if another client has submitted the same command.
   func submit(_ command: Command) {
     harness.simulation.record("client", "submits \(command.text.abbreviated)")
     let task = Task {
@@ -41,7 +41,7 @@ final class HarnessClients<State: ReplicationChapter>: Sendable {
     records.withLock { $0.outcomes[command, default: []] }
   }
 
-  /// The first response to `command`, or `nil` if there's none yet.
+  /// The first response to `command`, or `nil` if no response has arrived.
   subscript(command: Command) -> Contracts.Outcome? { outcomes(of: command).first }
 
   subscript(operation: KeyValue.Operation) -> Contracts.Outcome? { self[operation.command] }
@@ -70,7 +70,7 @@ extension ServerHarness where State: ReplicationChapter {
   }
 
   /// Replaces S1's log from `index` onward with another leader's entries, and commits them.
-  func overwriteLog(from index: LogIndex, by leader: ServerID = 3, term: Term = 5) async {
+  func overwriteLog(from index: LogIndex, leader: ServerID = 3, term: Term = 5) async {
     let log = await log
     let count = max(1, log.lastIndex.number - index.number + 1)
     let entries = (1...count).map { LogEntry(term: term, command: Command("z\($0)")) }

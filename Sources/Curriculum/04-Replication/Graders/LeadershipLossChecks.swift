@@ -6,15 +6,15 @@ internal import Simulator
 
 /// Step 4.9: leaders that are deposed before a commit, and clients that are canceled.
 ///
-/// A server may respond "unknown" when it steps down, or wait until another entry is applied at the
-/// client's index. It may also respond "applied" if the command is committed after all. It must
-/// never leave a client waiting forever.
+/// A deposed leader can respond "unknown" right away, or wait until another entry is applied at
+/// the command's log index. It can also respond "applied" if the command is committed after all.
+/// It must never leave a client waiting forever.
 extension ReplicationChecks {
-  private static var x: Command { KeyValue.Operation.put(key: "a", value: "x").command }
-  private static var y: Command { KeyValue.Operation.put(key: "a", value: "y").command }
+  private static var putX: Command { KeyValue.Operation.put(key: "a", value: "x").command }
+  private static var putY: Command { KeyValue.Operation.put(key: "a", value: "y").command }
 
   @Checks static var leadershipLossChecks: [Check] {
-    Checks.defaults(calling: "submit(command)", section: "§8")
+    Checks.defaults(call: "submit(command)", section: "§8")
 
     Check(
       "4.9.unknown", "If a leader is deposed before it sees the commit, the outcome is \"unknown\"."
@@ -23,7 +23,7 @@ extension ReplicationChecks {
         for sendsEntriesFirst in [true, false] {
           try check.runOnce { simulation in
             let harness = ServerHarness<State>(simulation, servers: 5) { _, peer in
-              // Only S2 gets the entries, which isn't a quorum.
+              // Only S2 gets the entries, so they don't reach a quorum.
               peer == 2
                 ? .heartbeat(success: true, after: .milliseconds(1))
                 : .heartbeat(
@@ -31,7 +31,7 @@ extension ReplicationChecks {
             }
             await harness.makeLeader()
             let clients = HarnessClients(harness)
-            for command in [x, y] { clients.submit(command) }
+            for command in [putX, putY] { clients.submit(command) }
             await harness.settle()
             if sendsEntriesFirst || cause == "a reply" { harness.fireHeartbeatTimer() }
             if cause == "a candidate's request" { await harness.deliverTerm5VoteRequest() }
@@ -39,7 +39,7 @@ extension ReplicationChecks {
             await harness.overwriteLog(from: 1)
             await harness.settle()
             try await expectUnknownOrApplied(
-              clients, [x, y], check,
+              clients, [putX, putY], check,
               "S1 was deposed by \(cause). Then other entries replaced its commands.")
           }
         }
@@ -54,18 +54,18 @@ extension ReplicationChecks {
         try check.withServer(State.self) { harness in
           await harness.makeLeader()
           let clients = HarnessClients(harness)
-          for command in [x, y] { clients.submit(command) }
+          for command in [putX, putY] { clients.submit(command) }
           await harness.settle()
           let log = await harness.log
-          // S3 has S1's log, possibly without the last entry, and commits it by adding its own.
-          let last = LogIndex(max(0, log.lastIndex.number - missingEntries))
+          // S3 has S1's log, possibly minus the last entry, and commits that log with a new entry.
+          let index = LogIndex(max(0, log.lastIndex.number - missingEntries))
           await harness.deliver(
             AppendEntries(
-              term: 5, leaderID: 3, prevLogIndex: last, prevLogTerm: log.term(at: last) ?? 0,
-              entries: [LogEntry(term: 5, command: "z")], leaderCommit: last.next))
+              term: 5, leaderID: 3, prevLogIndex: index, prevLogTerm: log.term(at: index) ?? 0,
+              entries: [LogEntry(term: 5, command: "z")], leaderCommit: index.next))
           await harness.settle()
           try await expectUnknownOrApplied(
-            clients, [x, y], check,
+            clients, [putX, putY], check,
             "S3 took over and committed \(missingEntries == 0 ? "both" : "one") of S1's commands.")
         }
       }
@@ -75,8 +75,8 @@ extension ReplicationChecks {
       "4.9.leads-again", "A client gets the result of its own entry, matched by index and term."
     ) { check in
       try check.runOnce { simulation in
-        // Acknowledge nothing in S1's first term, so that the entries S3 overwrites aren't
-        // committed even if S1 sends them immediately.
+        // Acknowledge nothing in S1's first term. Otherwise, a server that sends entries
+        // immediately could commit them before S3 overwrites them.
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
           guard message.base is AppendEntries, message.term > 1 else {
             return .unreachable(after: .milliseconds(1))
@@ -85,7 +85,7 @@ extension ReplicationChecks {
         }
         let clients = HarnessClients(harness)
         await harness.makeLeader()
-        for command in [x, y] { clients.submit(command) }
+        for command in [putX, putY] { clients.submit(command) }
         await harness.settle()
         let index = await harness.log.lastIndex
         // S3 overwrites the first command with an entry that isn't committed yet.
@@ -95,18 +95,18 @@ extension ReplicationChecks {
             prevLogTerm: await harness.log.term(at: index.previous.previous) ?? 0,
             entries: [LogEntry(term: 5, command: "z")]))
         await harness.makeLeader()
-        let later = [KeyValue.Operation.get(key: "a").command, "later"]
-        for command in later { clients.submit(command) }
+        let commands = [KeyValue.Operation.get(key: "a").command, "later"]
+        for command in commands { clients.submit(command) }
         await harness.run(until: .seconds(1))
-        try await expectApplied(clients, later, check, "S1 was deposed by S3 and then reelected.")
+        try await expectApplied(clients, commands, check, "S1 was deposed by S3, then reelected.")
         try await expectUnknownOrApplied(
-          clients, [x, y], check,
+          clients, [putX, putY], check,
           "S1 accepted two commands, which S3 overwrote. Then S1 was reelected.")
       }
     }
   }
 
-  /// Checks that each client got either "unknown" or its command's actual result.
+  /// Checks that each client got either `unknown` or its command's actual result.
   private static func expectUnknownOrApplied(
     _ clients: HarnessClients<State>, _ commands: [Command], _ check: CheckContext,
     _ history: String
@@ -127,7 +127,7 @@ extension ReplicationChecks {
   }
 
   @Checks static var clientRaceChecks: [Check] {
-    Checks.defaults(calling: "submit(command)", section: "§8")
+    Checks.defaults(call: "submit(command)", section: "§8")
 
     Check(
       "4.9.client-gone",
@@ -154,12 +154,12 @@ extension ReplicationChecks {
           clients, Array(commands.dropFirst()), check,
           "The first of three clients was canceled before its command was committed.")
         var store = await harness.server.store
-        let stored = store.apply(.get(key: "a"))
+        let storeAnswer = store.apply(.get(key: "a"))
         let isRejected = if case .refused = clients[commands[0]] { true } else { false }
         try check.expect(
-          stored == .value("2"),
+          storeAnswer == .value("2"),
           "After the first of three clients was canceled, the store didn't reflect every command.",
-          expected: "value \"2\"", actual: stored.shortDescription)
+          expected: "value \"2\"", actual: storeAnswer.shortDescription)
         try check.expect(
           !isRejected, "S1 told a canceled client that its command was rejected, but applied it.",
           expected: "applied or unknown", actual: clients.describeOutcome(of: commands[0]))
@@ -167,13 +167,13 @@ extension ReplicationChecks {
     }
 
     Check(
-      "4.9.own-term", "A server appends a command only in a term in which it's the leader.",
+      "4.9.own-term", "A server appends a command only while it's the leader of the current term.",
       section: "§5.3"
     ) { check in
       try check.runEverySchedule { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3)
         await harness.makeLeader()
-        HarnessClients(harness).submit(x)
+        HarnessClients(harness).submit(putX)
         simulation.spawn { await harness.deliverTerm5VoteRequest() }
         await harness.settle()
         let log = await harness.log
@@ -188,7 +188,7 @@ extension ReplicationChecks {
       "4.9.every-order",
       "Each client gets one response, no matter how submissions and term changes interleave."
     ) { check in
-      for (servers, sendsHeartbeat, commands) in [(3, false, [x, y]), (2, true, [x])] {
+      for (servers, sendsHeartbeat, commands) in [(3, false, [putX, putY]), (2, true, [putX])] {
         try check.runEverySchedule { simulation in
           let harness = ServerHarness<State>(simulation, servers: servers) { _, _ in
             .heartbeat(success: true)
@@ -200,8 +200,8 @@ extension ReplicationChecks {
           simulation.spawn { await harness.deliverTerm5VoteRequest() }
           await harness.settle()
           let report = await harness.server.report
-          let first = report.commitIndex.next
-          if first <= report.persistent.log.lastIndex { await harness.overwriteLog(from: first) }
+          let index = report.commitIndex.next
+          if index <= report.persistent.log.lastIndex { await harness.overwriteLog(from: index) }
           await harness.settle()
           try await expectResponsesAfterStepDown(clients, commands, check)
         }
@@ -209,7 +209,7 @@ extension ReplicationChecks {
     }
   }
 
-  /// Checks that each command was either rejected and not appended, or got a valid response.
+  /// Checks that each command got a valid response, and that no rejected command was appended.
   private static func expectResponsesAfterStepDown(
     _ clients: HarnessClients<State>, _ commands: [Command], _ check: CheckContext
   ) async throws {

@@ -4,12 +4,12 @@ internal import RaftTesting
 
 extension CheckContext {
   /// Returns a violation that shows where a peer's log stops matching the leader's.
-  func notCaughtUp(
+  func catchUpViolation(
     _ peer: ServerID, _ followers: ModelFollowers, _ log: Log, _ summary: String,
     _ facts: [Fact] = []
   ) -> RuleViolation {
     let peerLog = followers.log(of: peer)
-    let match = (0...min(log.lastIndex, peerLog.lastIndex).number).last {
+    let matchIndex = (0...min(log.lastIndex, peerLog.lastIndex).number).last {
       log.term(at: LogIndex($0)) == peerLog.term(at: LogIndex($0))
     }
     return violation(
@@ -19,7 +19,7 @@ extension CheckContext {
       ],
       expected: "\(peer)'s log ends at index \(log.lastIndex) and matches S1's",
       actual: "\(peer)'s log ends at index \(peerLog.lastIndex) and matches through index "
-        + "\(match ?? 0)")
+        + "\(matchIndex ?? 0)")
   }
 }
 

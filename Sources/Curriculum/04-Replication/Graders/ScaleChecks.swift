@@ -8,11 +8,11 @@ internal import Synchronization
 
 /// Checks for bugs that appear only at scale: long logs, many clients, and long outages.
 extension ReplicationChecks {
-  /// Catches packing the term and index into one integer, where a long log overflows into the term.
-  static var longLogs: Check {
+  /// Catches a server that packs term and index into one integer, with too few bits for the index.
+  static var longLogCheck: Check {
     Check(
       "4.1.long-logs", "A higher last term wins, even against a log of ten million entries.",
-      section: "§5.4.1", calling: "receive(request)"
+      section: "§5.4.1", call: "receive(request)"
     ) { check in
       try check.runOnce { simulation in
         let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
@@ -28,10 +28,10 @@ extension ReplicationChecks {
   }
 
   /// Catches a follower that acknowledges a whole request after appending only part of it.
-  static var fullMessage: Check {
+  static var largeRequestCheck: Check {
     Check(
-      "4.4.full-message", "A success means that every entry in the request is in the log.",
-      section: "§5.3", calling: "receive(request)"
+      "4.4.full-message", "A follower reports success only if it has every entry in the request.",
+      section: "§5.3", call: "receive(request)"
     ) { check in
       try check.withServer(State.self) { harness in
         let entries = Array(repeating: LogEntry(term: 1, command: "a"), count: 1_000)
@@ -46,24 +46,24 @@ extension ReplicationChecks {
   }
 
   /// Catches a limit on the number of pending commands or waiting clients.
-  static var manyClients: Check {
+  static var manyClientsCheck: Check {
     Check(
       "4.9.many", "A leader accepts and answers a thousand concurrent clients.",
-      section: "§8", calling: "submit(command)"
+      section: "§8", call: "submit(command)"
     ) { check in
       try check.withServer(State.self, reply: .heartbeat(success: true, after: .milliseconds(30))) {
         harness in
         await harness.makeLeader()
         let clients = HarnessClients(harness)
         let commands = (1...1_100).map { KeyValue.Operation.put(key: "\($0)", value: "1").command }
-        // Submit everything before the first reply, but in bursts that a server can keep up with.
+        // Submit every command before the first reply, but pause between bursts so S1 can keep up.
         for (offset, command) in commands.enumerated() {
           clients.submit(command)
           if offset % 50 == 49 {
             await harness.wait(until: harness.simulation.now + .milliseconds(1))
           }
         }
-        // A server that sends one entry at a time needs a round for each.
+        // A server that doesn't batch entries needs one round per entry.
         for _ in 1...commands.count where clients[commands[commands.count - 1]] == nil {
           await harness.run(for: .milliseconds(60), pollInterval: .milliseconds(10))
         }
@@ -72,12 +72,12 @@ extension ReplicationChecks {
     }
   }
 
-  /// Catches counters that leak on lost messages, a leader that gives up on a peer, and a limit on
-  /// backtracking.
-  static var longAbsentPeer: Check {
+  /// Catches an in-flight count that isn't decremented when a message is lost, a leader that gives
+  /// up on a peer, and a limit on backtracking.
+  static var longOutageCheck: Check {
     Check(
       "4.5.comes-back", "A peer gets everything it missed, no matter how long it was unreachable.",
-      section: "§5.3", calling: "heartbeatIntervalElapsed()"
+      section: "§5.3", call: "heartbeatIntervalElapsed()"
     ) { check in
       try check.runOnce { simulation in
         let followers = ModelFollowers([2, 3])
@@ -102,18 +102,18 @@ extension ReplicationChecks {
         let log = await harness.log
         guard let peer = followers.peers(differingFrom: log).first else { return }
         let lastRequest = harness.appendEntries(to: peer).last?.message.fullDescription
-        throw check.notCaughtUp(
+        throw check.catchUpViolation(
           peer, followers, log,
           "S2 was unreachable while S1 won 30 elections, and 10 s after it came back, \(peer) "
             + "still hadn't caught up.", [Fact("last request", lastRequest ?? "none")])
       }
-      // Backtrack once over more entries than fit in a request, then many times over a few.
+      // First backtrack over more entries than fit in a request, then repeatedly over a short log.
       try checkBacktracking(entries: 1_100, elections: 1, check)
       try checkBacktracking(entries: 50, elections: 70, check)
     }
   }
 
-  /// Checks that after each election, S1 backtracks to the first entry for a peer with no log.
+  /// Checks that after each election, S1 backtracks to index 1 for a peer whose log is empty.
   private static func checkBacktracking(
     entries count: Int, elections: Int, _ check: CheckContext
   ) throws {
@@ -123,7 +123,7 @@ extension ReplicationChecks {
       let harness = ServerHarness<State>(simulation, servers: 3, saved: saved)
       for _ in 1...elections {
         await harness.makeLeader()
-        let last = await harness.server.visit { server in
+        let lastRequest = await harness.server.visit { server in
           var request = server.entries(for: 2)
           for _ in 0...server.report.log.lastIndex.number where request.prevLogIndex > 0 {
             server.receive(.init(term: request.term, success: false), from: 2, to: request)
@@ -132,11 +132,11 @@ extension ReplicationChecks {
           return request
         }
         try check.expect(
-          last.prevLogIndex == 0 && !last.entries.isEmpty,
-          "S2 rejected a request for each of S1's entries (at least \(count)), but S1 never "
-            + "backtracked to the first one.",
-          expected: "prevLogIndex 0 and the entries after it", actual: last.fullDescription)
-        await harness.deliver(RequestVote(term: last.term.next, candidateID: 3))
+          lastRequest.prevLogIndex == 0 && !lastRequest.entries.isEmpty,
+          "S2 rejected one request for every entry in S1's log (\(count) or more), but S1 never "
+            + "backtracked to the first entry.",
+          expected: "prevLogIndex 0 and the entries after it", actual: lastRequest.fullDescription)
+        await harness.deliver(RequestVote(term: lastRequest.term.next, candidateID: 3))
       }
     }
   }

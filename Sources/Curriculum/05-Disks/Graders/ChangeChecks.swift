@@ -26,7 +26,7 @@ extension DisksChecks {
         let changes = server.changes(from: earlier, to: later)
         let replayed = changes.reduce(into: earlier) { $0.apply($1) }
         try check.expect(
-          replayed == later, "The changes from changes(from:to:) lead to the wrong state.",
+          replayed == later, "changes(from:to:) returned changes that produce the wrong state.",
           [Fact("from", earlier.shortDescription), Fact("changes", describeSequence(changes))],
           expected: later.shortDescription, actual: replayed.shortDescription)
       }
@@ -39,17 +39,17 @@ extension DisksChecks {
     ) { server, check in
       try forEachStatePair { earlier, later in
         var state = earlier
-        let common = later.log.lastCommonIndex(with: earlier.log)
+        let commonIndex = later.log.lastCommonIndex(with: earlier.log)
         for change in server.changes(from: earlier, to: later) {
           state.apply(change)
-          var failure: String { "A power failure right after “\(change.shortDescription)”" }
+          var failure: String { "Losing power after the change “\(change.shortDescription)”" }
           var facts: [Fact] {
             [Fact("from", earlier.shortDescription), Fact("to", later.shortDescription)]
           }
           try check.expect(
-            state.log.lastCommonIndex(with: earlier.log) >= common,
+            state.log.lastCommonIndex(with: earlier.log) >= commonIndex,
             "\(failure) would lose entries.",
-            facts, expected: "entries intact through index \(common)",
+            facts, expected: "entries intact through index \(commonIndex)",
             actual: "log \(state.log.fullDescription)")
           try check.expect(
             !state.revokesVote(of: earlier), "\(failure) would lose a vote.", facts,
@@ -67,17 +67,16 @@ extension DisksChecks {
     ) { server, check in
       // The server's current state must not affect the result.
       _ = server.deliver(AnyMessage(DiskFixtures.requests[1]))
-      // End with a truncation that's identical to an earlier one.
-      let all = DiskFixtures.changes + [.entries([], after: 2)]
-      let twice = all.flatMap { [$0, $0] }
-      for count in 0...twice.count {
-        for changes in [Array(all.prefix(count)), Array(twice.prefix(count))] {
+      // End with a truncation that's identical to an earlier change.
+      let allChanges = DiskFixtures.changes + [.entries([], after: 2)]
+      let doubledChanges = allChanges.flatMap { [$0, $0] }
+      for count in 0...doubledChanges.count {
+        for changes in [Array(allChanges.prefix(count)), Array(doubledChanges.prefix(count))] {
           let expected = DiskFixtures.state(after: changes)
           let state = Result { try server.replay(changes) }
           try check.expect(
-            (try? state.get()) == expected,
-            "Replaying \(changes.count) changes gave the wrong state.",
-            [Fact("last changes", describeSequence(changes.suffix(3)))],
+            (try? state.get()) == expected, "replay(_:) didn't reproduce the saved state.",
+            [Fact("input", (changes.count > 3 ? "…, " : "") + describeSequence(changes.suffix(3)))],
             expected: expected.shortDescription, actual: describeReplay(state))
         }
       }
@@ -97,7 +96,7 @@ extension DisksChecks {
         let expected = Gap(after: last, before: index.next)
         if case .failure(let error) = state, error as? Gap ?? expected == expected { continue }
         throw check.violation(
-          "replay(_:) didn't correctly report a gap in the log.",
+          "replay(_:) \(state.isFailure ? "reported the wrong" : "missed a") gap in the log.",
           [Fact("history", "the log ends at index \(last); a change appends after index \(index)")],
           expected: describeReplay(.failure(expected)), actual: describeReplay(state))
       }
@@ -106,7 +105,7 @@ extension DisksChecks {
 
   private static var changesCall: String { "changes(from: earlier, to: later)" }
 
-  /// Calls `body` with every pair of states that a server could go through in that order.
+  /// Calls `body` with every pair of states in which the second could follow the first.
   private static func forEachStatePair(
     _ body: (_ earlier: PersistentState, _ later: PersistentState) throws -> Void
   ) rethrows {

@@ -8,7 +8,7 @@ extension Change: Describable {
     switch self {
     case .promise(let term, let votedFor):
       "term \(term), votedFor \(votedFor.map { "\($0)" } ?? "none")"
-    case .entries(let entries, let index): "\(Log(entries).fullDescription) after index \(index)"
+    case .entries(let new, let index): "entries \(Log(new).fullDescription) after index \(index)"
     }
   }
 
@@ -21,7 +21,6 @@ extension PersistentState: Describable {
       + ", log \(log.fullDescription)"
   }
 
-  /// Applies a change according to its specification.
   mutating func apply(_ change: Change) {
     switch change {
     case .promise(let term, let votedFor): (currentTerm, self.votedFor) = (term, votedFor)
@@ -36,13 +35,13 @@ extension PersistentState: Describable {
     currentTerm == earlier.currentTerm && ![nil, votedFor].contains(earlier.votedFor)
   }
 
-  /// Returns whether a restart from this state keeps every promise made in `states[offset]`.
+  /// Returns whether this state preserves the term, vote, and entries of `states[offset]`.
   ///
   /// - Parameter states: The server's states, oldest first.
-  func covers(_ offset: Int, of states: [PersistentState]) -> Bool {
+  func covers(stateAt offset: Int, in states: [PersistentState]) -> Bool {
     let required = states[offset]
     guard currentTerm >= required.currentTerm, !revokesVote(of: required) else { return false }
-    // Entries that the server later removed conflicted with a newer leader's, so weren't committed.
+    // Ignore entries that a newer leader later overwrote, because they weren't committed.
     let kept = states[offset...].map { $0.log.lastCommonIndex(with: required.log) }.min() ?? 0
     return log.lastCommonIndex(with: required.log) >= kept
   }
@@ -59,7 +58,7 @@ extension DisksChecks {
     _ id: String, _ statement: String, section: String = "chapter 5", calling call: String,
     _ body: @escaping @Sendable (isolated State, CheckContext) throws -> Void
   ) -> Check {
-    Check(id, statement, section: section, calling: call) { check in
+    Check(id, statement, section: section, call: call) { check in
       try check.withServer(State.self, servers: 3) { harness in
         try await harness.server.visit { try body($0, check) }
       }
@@ -67,13 +66,12 @@ extension DisksChecks {
   }
 }
 
-/// Sample states, changes, and requests.
 enum DiskFixtures {
   static func entry(_ term: Term, _ text: String) -> LogEntry {
     LogEntry(term: term, command: Command(text))
   }
 
-  /// A sequence of changes, each of which applies on top of the previous one.
+  /// Sample changes that must be applied in order.
   static let changes: [Change] = [
     .promise(term: 1, votedFor: 2), .entries([entry(1, "put banner blue")], after: 0),
     .entries([entry(1, "put a b"), entry(1, "get a")], after: 1), .promise(term: 3, votedFor: nil),
@@ -81,7 +79,7 @@ enum DiskFixtures {
     .entries([], after: 2), .entries([entry(3, "")], after: 2),
   ]
 
-  /// A further change, whose length doesn't fit in two bytes.
+  /// A change that follows `changes` and is too long for a two-byte length field.
   static let longChange = Change.entries(
     [entry(3, String(repeating: "long ", count: 14_000))], after: 3)
   static let allChanges = changes + [longChange]
@@ -119,7 +117,7 @@ enum DiskFixtures {
       append(11, from: 2, after: 9, 10, entries: [(11, "g")]),
       // Changes an entry, but not the term or the length of the log.
       append(11, from: 2, after: 3, 2, entries: [(11, "h")]),
-      // Shortens the log, and then restores the longer one.
+      // The first request shortens the log, and the second restores the longer log.
       append(12, from: 3, after: 1, 1, entries: [(12, "i")]),
       append(13, from: 2, after: 1, 1, entries: [(2, "b"), (2, "c"), (11, "h"), (13, "j")]),
     ]

@@ -7,13 +7,13 @@ internal import Synchronization
 
 /// Runs the learner's server as S1, with a simulated disk and scripted peers.
 ///
-/// The harness records each state that the server goes through, to compare with what's on disk.
+/// The harness records each of the server's states so that checks can compare them with the disk.
 final class DiskHarness<State: DisksChapter>: Sendable {
   let folder: SimulatedFolder
   let base: ServerHarness<State>
   private let recordedStates = Mutex<[PersistentState]>([])
   private let lastTracedState = Mutex(PersistentState())
-  /// A second server that's used only to decode files, so the one under test isn't disturbed.
+  /// A second server, used to decode files without disturbing the server under test.
   private let reader: State
 
   /// The server's recorded states, oldest first.
@@ -23,11 +23,11 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   var server: State { base.server }
 
   init(
-    _ simulation: Simulation, on contents: DiskContents = DiskContents(), servers: Int = 3,
+    _ simulation: Simulation, contents: DiskContents = DiskContents(), servers: Int = 3,
     _ script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() }
   ) {
     folder = SimulatedFolder(
-      contents, in: simulation, seed: UInt64(simulation.randomInt(below: 1 << 30)))
+      contents, simulation: simulation, seed: UInt64(simulation.randomInt(below: 1 << 30)))
     base = ServerHarness(simulation, servers: servers, folder: folder, script)
     let timer = RecordedTimer()
     reader = State(
@@ -44,7 +44,7 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   }
 
   /// Calls `save()` and records its start and end in the trace.
-  func save(_ number: Int = 1) async throws {
+  func save(number: Int = 1) async throws {
     simulation.record("S1", "starts save \(number)")
     do { try await server.save() } catch {
       simulation.record("S1", "save \(number) throws")
@@ -57,16 +57,16 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   private func traceDurableState() {
     let contents = folder.contents
     simulation.spawn { [self] in
-      guard let disk = await recoverState(from: contents) else { return }
-      let before = lastTracedState.withLock { lastTraced in
-        defer { lastTraced = disk }
+      guard let diskState = await recoverState(from: contents) else { return }
+      let previousState = lastTracedState.withLock { lastTraced in
+        defer { lastTraced = diskState }
         return lastTraced
       }
-      if disk != before { base.recordSave(disk, before: before) }
+      if diskState != previousState { base.recordSave(diskState, before: previousState) }
     }
   }
 
-  /// Passes a request directly to its handler, without saving or sending the reply.
+  /// Passes a request directly to its handler. Nothing is saved, and no reply is sent.
   ///
   /// - Returns: The index of the resulting state in `states`.
   @discardableResult
@@ -93,29 +93,31 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   /// Returns the state that would survive a power failure, or nil if the learner's `records` and
   /// `replay` can't read it.
   ///
-  /// Directory entries count as durable here, because syncing them is the job of `open`.
+  /// Directory entries count as durable here, because `open` is responsible for syncing them.
   func durableState(
-    leaving survivingWrites: DiskContents.SurvivingWrites = .nothing
+    survivingWrites: DiskContents.SurvivingWrites = .nothing
   ) async -> PersistentState? {
-    await recoverState(from: folder.contents, leaving: survivingWrites)
+    await recoverState(from: folder.contents, survivingWrites: survivingWrites)
   }
 
   private func recoverState(
-    from contents: DiskContents, leaving survivingWrites: DiskContents.SurvivingWrites = .nothing
+    from contents: DiskContents, survivingWrites: DiskContents.SurvivingWrites = .nothing
   ) async -> PersistentState? {
-    let files = contents.withSyncedDirectory.afterPowerFailure(leaving: survivingWrites).files
+    let files = contents.withSyncedDirectory.afterPowerFailure(survivingWrites: survivingWrites)
+      .files
     return await reader.visit { reader in
       try? reader.replay(files.flatMap { try reader.records(in: $0.bytes).changes })
     }
   }
 
-  /// Throws a violation unless the disk covers `states[index]`.
+  /// Throws a violation unless `states[index]`, or a state that supersedes it, is durable.
   func expectDurable(
     _ index: Int, _ check: CheckContext, _ summary: String, history: String? = nil
   ) async throws {
     let disk = await durableState()
     try check.expect(
-      disk?.covers(index, of: states) == true, summary, history.map { [Fact("history", $0)] } ?? [],
+      disk?.covers(stateAt: index, in: states) == true, summary,
+      history.map { [Fact("history", $0)] } ?? [],
       expected: Optional(states[index]).diskDescription, actual: disk.diskDescription)
   }
 
@@ -129,10 +131,10 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   }
 
   /// Returns a harness whose server has recovered from `contents`.
-  static func opened(
-    on contents: DiskContents, in simulation: Simulation
+  static func recovered(
+    from contents: DiskContents, in simulation: Simulation
   ) async throws -> DiskHarness {
-    let harness = DiskHarness(simulation, on: contents)
+    let harness = DiskHarness(simulation, contents: contents)
     try await harness.server.open()
     _ = await harness.recordState()
     return harness

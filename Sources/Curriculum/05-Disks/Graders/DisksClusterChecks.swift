@@ -44,11 +44,11 @@ extension DisksScenario: ClusterScenario {
     guard self == .random else { return .none }
     var plan = FaultPlan.seeded(
       seed, servers: count, until: .milliseconds(1_500), kinds: [.crashes, .partitions])
-    // Turn every other crash into a power failure.
+    // Turn every second crash into a power failure.
     for (index, entry) in plan.faults.enumerated() where index.isMultiple(of: 2) {
       guard case .crash(let id) = entry.fault else { continue }
       plan.faults[index] = .init(
-        entry.time, .powerFailure(id, leaving: .partial(seed &+ UInt64(index))))
+        entry.time, .powerFailure(id, survivingWrites: .partial(seed &+ UInt64(index))))
     }
     return plan
   }
@@ -64,7 +64,7 @@ extension DisksScenario: ClusterScenario {
       harness.cluster.schedule(plan)
       if self == .none { await harness.cluster.run(for: .milliseconds(800)) }
       if let fault = DiskFault(rawValue: rawValue) { try await harness.injectDiskFault(fault) }
-      await harness.cluster.run(for: plan.end)
+      await harness.cluster.run(for: plan.endTime)
     } then: {
       try await harness.recover()
     }
@@ -72,11 +72,11 @@ extension DisksScenario: ClusterScenario {
 }
 
 extension ClusterHarness {
-  /// Writes to two of three servers, then crashes one and cuts the other's power, so that the only
-  /// remaining copy is on that server's disk.
+  /// Writes to two of three servers, then crashes the leader and cuts power to the follower. The
+  /// only remaining copy of the write is on the follower's disk.
   fileprivate func verifyWriteSurvivesPowerFailure() async throws {
     let leader = try await waitForLeader("after the cluster started")
-    let others = others(than: leader)
+    let others = otherServers(excluding: leader)
     cluster.apply(.isolate(others[0]))
     try await write("1")
     cluster.apply(.crash(leader))
@@ -84,10 +84,10 @@ extension ClusterHarness {
     cluster.apply(.heal)
     await cluster.run(for: .milliseconds(100))
     cluster.apply(.restart(others[1]))
-    let next = try await waitForLeader("after \(others[1]) restarted", excluding: leader)
+    let newLeader = try await waitForLeader("after \(others[1]) restarted", excluding: leader)
     // Committing a command in the new term also commits the entries from earlier terms.
     let read = await cluster.submit(
-      KeyValue.Operation.get(key: "x").command, at: next, timeout: .seconds(1))
+      KeyValue.Operation.get(key: "x").command, to: newLeader, timeout: .seconds(1))
     if read == .answered(.applied(.value("1"))) { return }
     let actual =
       if case .answered(let outcome) = read { outcome.shortDescription } else { "no response" }

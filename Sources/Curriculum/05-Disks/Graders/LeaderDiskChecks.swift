@@ -7,7 +7,7 @@ internal import Simulator
 /// Steps 5.8 and 5.11: counting the leader's own disk, and group commit.
 extension DisksChecks {
   @Checks static var leaderDiskChecks: [Check] {
-    Checks.defaults(calling: "submit(command)")
+    Checks.defaults(call: "submit(command)")
 
     Check(
       "5.8.own-disk",
@@ -17,31 +17,31 @@ extension DisksChecks {
       // Try clusters of one to four servers, with every possible number of responsive peers.
       let clusters = (1...4).flatMap { count in (0..<count).map { (count, $0) } }
       for (servers, responsivePeers) in clusters {
-        for ledBefore in [false, true] where !ledBefore || servers > 1 {
+        for wasLeaderBefore in [false, true] where !wasLeaderBefore || servers > 1 {
           try check.runSeeds(1) { simulation in
             let harness = await makeLeader(
               servers: servers, responsivePeers: responsivePeers, in: simulation)
-            if ledBefore { try await harness.leadAgainWithFewerEntries() }
-            let history = "S1's disk is slow" + (ledBefore ? "; its log was once longer" : "")
+            if wasLeaderBefore { try await harness.reelectWithShorterLog() }
+            let history = "S1's disk is slow" + (wasLeaderBefore ? "; its log was once longer" : "")
             harness.folder.syncLatency = 20_000...60_000
             for text in ["a", "b"] { simulation.spawn { _ = await harness.submit(text) } }
             for _ in 1...150 {
               await harness.base.run(for: .milliseconds(1))
               let report = await harness.server.report
               let index = report.commitIndex
-              let disk = await harness.durableState()
-              let isSaved = disk?.log.term(at: index) == report.log.term(at: index)
-              let copies =
+              let diskState = await harness.durableState()
+              let isSaved = diskState?.log.term(at: index) == report.log.term(at: index)
+              let replicaCount =
                 (isSaved ? 1 : 0) + harness.base.peers.count { report.matchIndex[$0] ?? 0 >= index }
               try check.expect(
-                index == 0 || Quorum(of: servers).isReached(by: copies),
+                index == 0 || Quorum(of: servers).isReached(by: replicaCount),
                 "S1 committed entry \(index) before it was durable on a quorum.",
                 [
-                  Fact("peers", "\(responsivePeers) of \(servers - 1) respond"),
+                  Fact("reachable", "\(responsivePeers + 1) of \(servers), including S1"),
                   Fact("history", history), Fact("S1", report.shortDescription),
-                  Fact("on disk", disk.diskDescription),
-                ], expected: "on \(Quorum(of: servers).size) of \(servers) disks",
-                actual: "on \(copies) of \(servers) disks")
+                  Fact("S1 has", diskState.diskDescription),
+                ], expected: "durable copies: at least \(Quorum(of: servers).size)",
+                actual: "durable copies: \(replicaCount)")
             }
           }
         }
@@ -62,16 +62,16 @@ extension DisksChecks {
             await harness.base.run(for: .milliseconds(simulation.randomInt(below: 3)))
           }
           await harness.base.run(for: .milliseconds(400))
-          let done = outcomes.inOrder.filter { if case .applied = $0 { true } else { false } }
-          if done.count == 4 { return }
+          let applied = outcomes.inOrder.filter { if case .applied = $0 { true } else { false } }
+          if applied.count == 4 { return }
           let report = await harness.server.report
-          let committed = report.log.entries.prefix(report.commitIndex.number)
+          let committedCount = report.log.entries.prefix(report.commitIndex.number)
             .count { $0.command.text.contains("c") }
           throw check.violation(
             "S1 didn't complete four client commands within 400 ms, although it had a quorum.",
             [Fact("cluster size", "\(servers)"), Fact("S1", report.shortDescription)],
-            expected: "committed 4, answered 4",
-            actual: "committed \(committed), answered \(done.count)")
+            expected: "4 committed, 4 answered",
+            actual: "\(committedCount) committed, \(applied.count) answered")
         }
       }
     }
@@ -79,7 +79,7 @@ extension DisksChecks {
     Check(
       "5.8.by-copies",
       "As in chapter 4, a leader commits by counting replicas only for entries from its own term.",
-      section: "§5.4.2", calling: "advanceCommitIndex()"
+      section: "§5.4.2", call: "advanceCommitIndex()"
     ) { check in
       try check.runOnce { simulation in
         let harness = DiskHarness<State>(simulation) { message, _ in
@@ -110,7 +110,7 @@ extension DisksChecks {
         let followerOutcome = await harness.submit("x")
         guard case .refused = followerOutcome else {
           throw check.violation(
-            "S1 didn't reject a command although it's a follower.", expected: "refused",
+            "S1 is a follower, but it didn't reject a client's command.", expected: "refused",
             actual: followerOutcome.shortDescription)
         }
         await harness.base.makeLeader()
@@ -137,7 +137,7 @@ extension DisksChecks {
     }
   }
 
-  /// Returns a harness in which S1 is leader and the first `responsivePeers` accept every request.
+  /// Returns a harness in which S1 is leader and `responsivePeers` peers accept every request.
   private static func makeLeader(
     servers: Int, responsivePeers: Int, in simulation: Simulation
   ) async -> DiskHarness<State> {
@@ -154,7 +154,7 @@ extension DisksChecks {
   @Checks static var groupCommitChecks: [Check] {
     Check(
       "5.11.one-sync", "Saves that queue up while the disk is busy share the next fsync.",
-      section: "chapter 5, step 5.11", calling: "save()"
+      section: "chapter 5, step 5.11", call: "save()"
     ) { check in
       try check.runOnce { simulation in
         let harness = DiskHarness<State>(simulation)
@@ -162,15 +162,15 @@ extension DisksChecks {
         for term in 1...50 {
           let index = await harness.deliver(RequestVote(term: Term(term), candidateID: 2))
           let save = Task {
-            try await harness.save(index + 1)
+            try await harness.save(number: index + 1)
             try await harness.expectDurable(
-              index, check, "Save \(index + 1) returned too early.",
+              index, check, "Save \(index + 1) returned before its state was durable.",
               history: "50 saves were in flight")
           }
           saves.append(save)
         }
         for save in saves { try await save.value }
-        // One fsync per save is correct, so the step is reported as unimplemented, not failed.
+        // One fsync per save is slow but correct, so report the step as unimplemented.
         if harness.folder.syncCount > 10 {
           todo("5.11 Group commit", path: "Chapters/05-Disks/State.swift", line: 0)
         }
@@ -182,8 +182,8 @@ extension DisksChecks {
 }
 
 extension DiskHarness {
-  /// Has S1 save several entries, lose them to a single entry from S2, and become leader again.
-  fileprivate func leadAgainWithFewerEntries() async throws {
+  /// Makes S1 save several entries, replaces them with one entry from S2, and reelects S1.
+  fileprivate func reelectWithShorterLog() async throws {
     for number in 1...5 { _ = await server.propose(Command("old \(number)")) }
     try await server.save()
     try await persist(

@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 5.7: a server persists its state before it sends anything that depends on it.
 extension DisksChecks {
   @Checks static var persistBeforeSendChecks: [Check] {
-    Checks.defaults(calling: "answer(request)")
+    Checks.defaults(call: "answer(request)")
 
     Check(
       "5.7.reply",
@@ -24,7 +24,7 @@ extension DisksChecks {
           }
           let tasks = ([request, request] + (heartbeat.map { [$0] } ?? [])).map { message in
             Task {
-              guard let index = try await harness.answer(message) else { return }
+              guard let index = try await harness.handle(message) else { return }
               try await harness.expectDurable(
                 index, check, "S1 replied before its state was durable.",
                 history: "\(request.sender) sent \(AnyMessage(request).shortDescription) twice"
@@ -42,12 +42,12 @@ extension DisksChecks {
     ) { check in
       try check.runSeeds(10) { simulation in
         let harness = DiskHarness<State>(simulation)
-        let first = harness.startAnswering(RequestVote(term: 2, candidateID: 2))
+        let firstReply = harness.startHandling(RequestVote(term: 2, candidateID: 2))
         await harness.base.wait(for: .microseconds(simulation.randomInt(below: 400)))
-        let later = harness.startAnswering(RequestVote(term: 3, candidateID: 3))
-        let reply = try await first.value?.base as? RequestVote.Reply
-        _ = try await later.value
-        // If the server handles S3's request first, it rejects S2's with the higher term.
+        let secondReply = harness.startHandling(RequestVote(term: 3, candidateID: 3))
+        let reply = try await firstReply.value?.base as? RequestVote.Reply
+        _ = try await secondReply.value
+        // If the server handles S3's request first, it rejects S2's request with the higher term.
         let grant = RequestVote.Reply(term: 2, voteGranted: true)
         try check.expect(
           reply == grant || reply == .init(term: 3, voteGranted: false),
@@ -55,29 +55,29 @@ extension DisksChecks {
           [Fact("history", "S2 asked for a vote in term 2; during the save, S3 asked in term 3")],
           expected: grant.shortDescription, actual: reply?.shortDescription ?? "no reply")
       }
-      // S1 must reject entry 4, because entries 1 to 3 arrive only during the save.
+      // S1 must reject entry 4, because entries 1 through 3 arrive only during the save.
       try check.runSeeds(10) { simulation in
         let harness = DiskHarness<State>(simulation)
-        let early = AppendEntries(
+        let earlyRequest = AppendEntries(
           term: 2, leaderID: 2, prevLogIndex: 3, prevLogTerm: 2,
           entries: [DiskFixtures.entry(2, "d")])
-        let first = harness.startAnswering(early)
+        let firstReply = harness.startHandling(earlyRequest)
         await harness.base.wait(for: .microseconds(simulation.randomInt(below: 400)))
-        let later = harness.startAnswering(DiskFixtures.requests[1])
-        let reply = try await first.value?.base as? AppendEntries.Reply
-        let disk = await harness.durableState()
-        _ = try await later.value
+        let secondReply = harness.startHandling(DiskFixtures.requests[1])
+        let reply = try await firstReply.value?.base as? AppendEntries.Reply
+        let diskState = await harness.durableState()
+        _ = try await secondReply.value
         try check.expect(
-          reply?.success != true || disk?.log.lastIndex == 4,
-          "S1 acknowledged entry 4, which its handler had rejected and which isn't on its disk.",
-          [Fact("history", "S2 sent entry 4 too early; entries 1 to 3 arrived during the save")],
-          expected: "success false", actual: "success true, with \(disk.diskDescription)")
+          reply?.success != true || diskState?.log.lastIndex == 4,
+          "S1 acknowledged entry 4, but its handler rejected the entry and it isn't on disk.",
+          [Fact("history", "S2 sent entry 4 too early; entries 1, 2, and 3 arrived mid-save")],
+          expected: "success false", actual: "success true, with \(diskState.diskDescription)")
       }
     }
 
     Check(
       "5.7.request", "A server becomes leader only after its term and its own vote are durable.",
-      section: "§5.2, Figure 2", calling: "electionTimeoutElapsed()"
+      section: "§5.2, Figure 2", call: "electionTimeoutElapsed()"
     ) { check in
       try check.runSeeds(10) { simulation in
         let harness = DiskHarness<State>(simulation) { message, _ in
@@ -94,16 +94,16 @@ extension DisksChecks {
           await harness.base.run(for: .milliseconds(1))
           let report = await harness.server.report
           guard report.role == .leader else { continue }
-          let disk = await harness.durableState()
+          let diskState = await harness.durableState()
           try check.expect(
-            disk?.currentTerm == report.currentTerm && disk?.votedFor == 1,
+            diskState?.currentTerm == report.currentTerm && diskState?.votedFor == 1,
             "S1 won an election before its own vote was durable.",
             expected: "term \(report.currentTerm), votedFor S1 on disk",
-            actual: disk.diskDescription)
+            actual: diskState.diskDescription)
         }
         try check.expect(
           !harness.base.sentAppendEntries.isEmpty,
-          "S1 didn't win an election within 300 ms, although S2 and S3 grant every vote.",
+          "S1 didn't win an election within 300 ms, although S2 and S3 always grant their votes.",
           [Fact("sent requests to", harness.base.recipientsDescription)],
           expected: "RequestVote to S2 and S3, then heartbeats", actual: "no heartbeats")
       }
@@ -139,15 +139,15 @@ extension DisksChecks {
 }
 
 extension DiskHarness {
-  fileprivate func startAnswering(_ request: any RaftRequest) -> Task<AnyMessage?, any Error> {
+  fileprivate func startHandling(_ request: any RaftRequest) -> Task<AnyMessage?, any Error> {
     Task { try await server.answer(AnyMessage(request)) }
   }
 
   /// Passes a request to the server the way its host would.
   ///
   /// - Returns: The index in `states` of the server's state when it replied, or nil if it didn't
-  ///   reply. Also nil if it rejected a heartbeat, since its log may have changed afterward.
-  fileprivate func answer(_ request: any RaftRequest) async throws -> Int? {
+  ///   reply. Also nil for a rejected heartbeat, because the log may have changed since then.
+  fileprivate func handle(_ request: any RaftRequest) async throws -> Int? {
     guard let reply = try await server.answer(AnyMessage(request)) else { return nil }
     let isHeartbeat = (request as? AppendEntries)?.entries.isEmpty == true
     let isRejection = (reply.base as? AppendEntries.Reply)?.success == false

@@ -13,14 +13,11 @@ extension DisksChecks {
       let records = DiskFixtures.allChanges.map { server.record(of: $0) }
       for (index, record) in records.enumerated() {
         let change = DiskFixtures.allChanges[index]
-        if let other = records[..<index].firstIndex(of: record) {
+        if let otherIndex = records[..<index].firstIndex(of: record) {
           throw check.violation(
             "Two different changes were encoded as the same record.",
-            [
-              Fact(
-                "changes",
-                "\(DiskFixtures.changes[other].shortDescription); \(change.shortDescription)")
-            ], expected: "different records", actual: "identical records")
+            [DiskFixtures.changes[otherIndex], change].map { Fact("change", $0.shortDescription) },
+            expected: "different records", actual: "identical records")
         }
         try check.expect(
           record.count >= change.bytes.count, "The record is too short to contain its change.",
@@ -39,7 +36,7 @@ extension DisksChecks {
       let differences = zip(first, second).count { $0 != $1 } + abs(first.count - second.count)
       try check.expect(
         differences > 1,
-        "Two changes differ in one byte, but no checksum in their records differs.",
+        "Two changes differ in one byte, but their records don't have different checksums.",
         [Fact("changes", "a vote for S2 and a vote for S3")],
         expected: "records that differ in the vote and in the checksum",
         actual: differences == 0 ? "identical records" : "records that differ in only one byte")
@@ -51,14 +48,15 @@ extension DisksChecks {
       "5.2.reads-back", "Reading a file returns every change that was written, in order.",
       calling: recordsCall
     ) { server, check in
-      // A single message can exceed a megabyte. Test that only with the chapter's format, because a
-      // correct reader for another format might be too slow for the time limit.
+      // A single message can exceed a megabyte. Test such a record only if the learner uses the
+      // chapter's format, because a correct reader for another format might exceed the time limit.
       let record = server.record(of: DiskFixtures.longChange)
       let payload = DiskFixtures.longChange.bytes
       let isStandardFormat =
         record.count == payload.count + 12 && UInt32(record[8..<12]) == checksum(payload)
-      let large = DiskFixtures.entry(3, String(repeating: "x", count: 1_100_000))
-      let all = DiskFixtures.allChanges + (isStandardFormat ? [.entries([large], after: 4)] : [])
+      let largeEntry = DiskFixtures.entry(3, String(repeating: "x", count: 1_100_000))
+      let all =
+        DiskFixtures.allChanges + (isStandardFormat ? [.entries([largeEntry], after: 4)] : [])
       for count in 0...all.count {
         let changes = Array(all.prefix(count))
         let bytes = changes.flatMap { server.record(of: $0) }
@@ -73,10 +71,10 @@ extension DisksChecks {
 
     serverCheck(
       "5.2.torn-end",
-      "A power failure can cut off the last record at any byte. A reader ignores that torn write.",
+      "A power failure can truncate the last record at any byte. A reader ignores that torn write.",
       calling: recordsCall
     ) { server, check in
-      let (bytes, starts) = sampleFile(by: server)
+      let (bytes, starts) = sampleFile(encodedBy: server)
       for count in starts.indices {
         let end = count + 1 < starts.count ? starts[count + 1] : bytes.count
         for length in starts[count]..<end {
@@ -84,7 +82,7 @@ extension DisksChecks {
           let (written, size) = (length - starts[count], end - starts[count])
           try check.expect(
             matches(read, Array(DiskFixtures.changes.prefix(count)), length: starts[count]),
-            "records(in:) mishandled a file that ends in a torn write.",
+            "records(in:) didn't return just the complete records that precede a torn write.",
             [Fact("last record", "\(written) of \(size) bytes written")],
             expected: describeRead(count: count, length: starts[count]),
             actual: describeRead(read, written: DiskFixtures.changes))
@@ -96,46 +94,51 @@ extension DisksChecks {
       "5.2.damage", "Reading a complete but corrupt record throws Damage with its offset.",
       calling: recordsCall
     ) { server, check in
-      let (bytes, starts) = sampleFile(by: server)
+      let (bytes, starts) = sampleFile(encodedBy: server)
       for (start, end) in zip(starts, starts.dropFirst()) {
         for offset in start..<end {
           for bit in [0, 3, 7] as [UInt8] {
             var corrupted = bytes
             corrupted[offset] ^= 1 << bit
-            try expectCorruption(corrupted, "a flipped bit", offset, in: start, by: server, check)
+            try expectCorruption(
+              corrupted, "a flipped bit", offset, recordStart: start, server: server, check)
           }
           guard offset + 1 < end, bytes[offset] != bytes[offset + 1] else { continue }
           var corrupted = bytes
           corrupted.swapAt(offset, offset + 1)
-          try expectCorruption(corrupted, "two swapped bytes", offset, in: start, by: server, check)
+          try expectCorruption(
+            corrupted, "two swapped bytes", offset, recordStart: start, server: server, check)
         }
         var corrupted = bytes
         corrupted.replaceSubrange(start..<end, with: repeatElement(0, count: end - start))
         if !Result(catching: { try server.records(in: corrupted) }).isFailure {
           try expectCorruption(
-            corrupted, "all zeros, starting", start, in: start, by: server, check)
+            corrupted, "all zeros, starting", start, recordStart: start, server: server, check)
         }
       }
       // In the last record, a corrupt length can look like a torn write, so flip only bits that
       // belong to the payload in any format.
-      let long = server.record(of: DiskFixtures.longChange)
-      for offset in [long.count / 5, long.count / 2, long.count - 9] {
-        var corrupted = bytes + long
+      let longRecord = server.record(of: DiskFixtures.longChange)
+      for offset in [longRecord.count / 5, longRecord.count / 2, longRecord.count - 9] {
+        var corrupted = bytes + longRecord
         corrupted[bytes.count + offset] ^= 1
         try expectCorruption(
-          corrupted, of: DiskFixtures.allChanges, "a flipped bit", bytes.count + offset,
-          in: bytes.count, by: server, check)
+          corrupted, changes: DiskFixtures.allChanges, "a flipped bit", bytes.count + offset,
+          recordStart: bytes.count, server: server, check)
       }
       var corrupted = bytes
-      for _ in 1...30 { corrupted += long }
+      for _ in 1...30 { corrupted += longRecord }
       let middle = (starts[1] + starts[2]) / 2
       corrupted[middle] ^= 1
-      try expectCorruption(corrupted, "a flipped bit", middle, in: starts[1], by: server, check)
+      try expectCorruption(
+        corrupted, "a flipped bit", middle, recordStart: starts[1], server: server, check)
     }
   }
 
   /// Returns a file of the sample changes, and the offset of each record in it.
-  private static func sampleFile(by server: isolated State) -> (bytes: [UInt8], starts: [Int]) {
+  private static func sampleFile(encodedBy server: isolated State) -> (
+    bytes: [UInt8], starts: [Int]
+  ) {
     DiskFixtures.changes.reduce(into: ([], [])) { file, change in
       file.1.append(file.0.count)
       file.0 += server.record(of: change)
@@ -151,15 +154,15 @@ extension DisksChecks {
   }
 
   private static func expectCorruption(
-    _ corrupted: [UInt8], of changes: [Change] = DiskFixtures.changes, _ fault: String,
-    _ offset: Int, in start: Int, by server: isolated State, _ check: CheckContext
+    _ corrupted: [UInt8], changes: [Change] = DiskFixtures.changes, _ fault: String,
+    _ offset: Int, recordStart start: Int, server: isolated State, _ check: CheckContext
   ) throws {
     let read = Result { try server.records(in: corrupted) }
     if case .failure(let error as Damage) = read, error.offset == start { return }
     // Some formats have padding, where corruption is harmless.
     if matches(read, changes, length: corrupted.count) { return }
     throw check.violation(
-      "records(in:) didn't correctly report a corrupt record.",
+      "records(in:) \(read.isFailure ? "threw the wrong error for" : "missed") a corrupt record.",
       [
         Fact("file", "\(corrupted.count) bytes"),
         Fact("corruption", "\(fault) at byte \(offset - start) of the record at offset \(start)"),
@@ -175,9 +178,9 @@ extension DisksChecks {
   private static func describeRead(_ read: ReadResult, written: [Change]) -> String {
     switch read {
     case .success(let read):
-      let wrong = zip(read.changes, written).first { $0 != $1 }
+      let mismatch = zip(read.changes, written).first { $0 != $1 }
       return describeRead(count: read.changes.count, length: read.length)
-        + (wrong.map { ", with “\($0.shortDescription)”, not “\($1.shortDescription)”" } ?? "")
+        + (mismatch.map { ", with “\($0.shortDescription)”, not “\($1.shortDescription)”" } ?? "")
     case .failure(let error as Damage): return "throws Damage(at: \(error.offset), …)"
     case .failure(let error): return "throws \(error)"
     }

@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 5.6: recovering state at startup.
 extension DisksChecks {
   @Checks static var recoveryChecks: [Check] {
-    Checks.defaults(calling: "open()", section: "§5.2")
+    Checks.defaults(call: "open()", section: "§5.2")
 
     Check("5.6.new", "A server with no files starts with an empty state.") { check in
       try check.runOnce { simulation in
@@ -23,7 +23,7 @@ extension DisksChecks {
     ) { check in
       for count in 1...DiskFixtures.requests.count {
         try check.runOnce { simulation in
-          let harness = try await makeHarness(saving: count, in: simulation)
+          let harness = try await makeHarness(savedRequests: count, in: simulation)
           let restarted = try await recover(
             from: harness.folder.contents.withSyncedDirectory.afterPowerFailure(),
             expecting: [harness.states[count]],
@@ -48,7 +48,7 @@ extension DisksChecks {
     { check in
       for count in [0, 2] {
         try check.runOnce { simulation in
-          let harness = try await makeHarness(saving: count, in: simulation)
+          let harness = try await makeHarness(savedRequests: count, in: simulation)
           let before = harness.folder.contents.files
           try await harness.persist(DiskFixtures.requests[count])
           let after = harness.folder.contents.files
@@ -59,14 +59,14 @@ extension DisksChecks {
             var files = Dictionary(uniqueKeysWithValues: after.map { ($0.name, $0.bytes) })
             files[new.name] = Array(new.bytes[..<length])
             let history =
-              "the power failed with \(length - old.bytes.count) of a save's "
+              "the power failed mid-save, with \(length - old.bytes.count) of "
               + "\(new.bytes.count - old.bytes.count) bytes written"
-            let next = try await recover(
+            let restarted = try await recover(
               from: DiskContents(files), expecting: Array(harness.states[count...]), history, check,
               in: simulation)
-            try await next.persist(DiskFixtures.requests[3])
-            try await next.expectRecovery(
-              of: next.states[1], history + "; S1 restarted and saved a vote", check)
+            try await restarted.persist(DiskFixtures.requests[3])
+            try await restarted.expectRecovery(
+              of: restarted.states[1], history + "; S1 restarted and saved a vote", check)
             if length % 8 > 0 { continue }
             for operation in 1...4 {
               try await recover(
@@ -82,20 +82,20 @@ extension DisksChecks {
       "A server won't start from a corrupt file, and leaves it intact for an operator to repair."
     ) { check in
       try check.runOnce { simulation in
-        let harness = try await makeHarness(saving: 4, in: simulation)
+        let harness = try await makeHarness(savedRequests: 4, in: simulation)
         let files = harness.folder.contents.files
         guard let file = files.max(by: { $0.bytes.count < $1.bytes.count }) else { return }
         let intact = Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) })
         func expectOpenToFail(
           _ files: [String: [UInt8]], isReadable: Bool = true, _ history: String
         ) async throws {
-          let next = DiskHarness<State>(simulation, on: DiskContents(files))
+          let next = DiskHarness<State>(simulation, contents: DiskContents(files))
           next.folder.isReadable = { _ in isReadable }
           let didThrow = await Result.awaiting { try await next.server.open() }.isFailure
           let isUntouched = next.folder.contents.files.allSatisfy { files[$0.name] == $0.bytes }
           try check.expect(
             didThrow && isUntouched,
-            "S1 \(didThrow ? "modified" : "started from") an unusable file.",
+            "S1 \(didThrow ? "modified" : "started from") a corrupt or unreadable log file.",
             [Fact("history", history)], expected: "open() throws and leaves the file unchanged",
             actual: didThrow ? "open() throws and modifies the file" : "open() returns")
         }
@@ -114,7 +114,7 @@ extension DisksChecks {
 
     Check("5.6.name", "The directory entry of a new log file must be durable.") { check in
       try check.runOnce { simulation in
-        let new = try await makeHarness(saving: 1, in: simulation)
+        let new = try await makeHarness(savedRequests: 1, in: simulation)
         try await new.expectRecovery(of: new.states[1], "S1 created its file and saved", check)
       }
     }
@@ -123,14 +123,14 @@ extension DisksChecks {
       check in
       for operation in 1...6 {
         try check.runSeeds(6) { simulation in
-          let harness = try await makeHarness(saving: 3, in: simulation)
-          let next = DiskHarness<State>(simulation, on: harness.folder.contents)
-          next.folder.faults[operation] = .powerFailure
-          simulation.spawn { try? await next.server.open() }
+          let harness = try await makeHarness(savedRequests: 3, in: simulation)
+          let restarted = DiskHarness<State>(simulation, contents: harness.folder.contents)
+          restarted.folder.faults[operation] = .powerFailure
+          simulation.spawn { try? await restarted.server.open() }
           await harness.base.wait(for: .milliseconds(50))
           let seed = UInt64(simulation.randomInt(below: 1_000))
           try await recover(
-            from: next.folder.contents.afterPowerFailure(leaving: .partial(seed)),
+            from: restarted.folder.contents.afterPowerFailure(survivingWrites: .partial(seed)),
             expecting: [harness.states[3]],
             "the power failed before disk operation \(operation) of open()", check, in: simulation)
         }
@@ -144,42 +144,44 @@ extension DisksChecks {
     ) { check in
       for operation in 1...8 {
         try check.runOnce { simulation in
-          let first = DiskHarness<State>(simulation)
-          first.folder.faults[operation] = .powerFailure
+          let original = DiskHarness<State>(simulation)
+          original.folder.faults[operation] = .powerFailure
           simulation.spawn {
-            try? await first.server.open()
-            await first.deliver(DiskFixtures.requests[0])
-            try? await first.server.save()
+            try? await original.server.open()
+            await original.deliver(DiskFixtures.requests[0])
+            try? await original.server.save()
           }
-          await first.base.wait(for: .milliseconds(60))
+          await original.base.wait(for: .milliseconds(60))
           let crash = "S1's process crashed before disk operation \(operation)"
           for failure in 1...4 {
             try await recover(
-              from: first.folder.contents, failingAt: failure, crash, check, in: simulation)
+              from: original.folder.contents, failingAt: failure, crash, check, in: simulation)
           }
-          let next = try await recover(
-            from: first.folder.contents, expecting: [PersistentState()] + first.states, crash,
+          let restarted = try await recover(
+            from: original.folder.contents, expecting: [PersistentState()] + original.states, crash,
             check, in: simulation)
           for index in 0...1 {
-            if index == 1 { await next.deliver(DiskFixtures.requests[3]) }
-            try await next.server.save()
-            try await next.expectRecovery(
-              of: next.states[index], crash + "; S1 restarted and saved", check)
+            if index == 1 { await restarted.deliver(DiskFixtures.requests[3]) }
+            try await restarted.server.save()
+            try await restarted.expectRecovery(
+              of: restarted.states[index], crash + "; S1 restarted and saved", check)
           }
         }
       }
       try check.runOnce { simulation in
-        let harness = try await makeHarness(saving: 2, in: simulation)
+        let harness = try await makeHarness(savedRequests: 2, in: simulation)
         let files = harness.folder.contents.files
         guard files.count == 1, let file = files.first else { return }
-        let disk = SimulatedFolder(DiskContents([file.name: []]), in: simulation)
+        let disk = SimulatedFolder(DiskContents([file.name: []]), simulation: simulation)
         try await disk.append(file.bytes.dropLast(), to: file.name)
         // A server that replaces its file on every save never has to handle a torn write.
-        guard let next = try? await DiskHarness<State>.opened(on: disk.contents, in: simulation)
+        guard
+          let reopened = try? await DiskHarness<State>.recovered(
+            from: disk.contents, in: simulation)
         else { return }
-        try await next.server.save()
+        try await reopened.server.save()
         try await recover(
-          from: next.folder.contents.afterPowerFailure(), expecting: next.states,
+          from: reopened.folder.contents.afterPowerFailure(), expecting: reopened.states,
           "S1's process crashed during a write; S1 restarted and saved; the power failed", check,
           in: simulation)
       }
@@ -188,19 +190,19 @@ extension DisksChecks {
 
   /// Returns a harness whose server has handled and saved the first `count` sample requests.
   static func makeHarness(
-    saving count: Int, in simulation: Simulation
+    savedRequests count: Int, in simulation: Simulation
   ) async throws -> DiskHarness<State> {
-    let harness = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
+    let harness = try await DiskHarness<State>.recovered(from: DiskContents(), in: simulation)
     for request in DiskFixtures.requests.prefix(count) { try await harness.persist(request) }
     return harness
   }
 
-  /// Returns a harness and its server's state after saving three large entries, more small ones
-  /// than fit in one message, and a vote for itself.
+  /// Returns a harness and its server's state. The server has saved three large entries, more small
+  /// entries than fit in one message, and a vote for itself.
   static func makeHarnessWithLongLog(
     in simulation: Simulation
   ) async throws -> (DiskHarness<State>, PersistentState) {
-    let harness = try await makeHarness(saving: 0, in: simulation)
+    let harness = try await makeHarness(savedRequests: 0, in: simulation)
     for term in [1, 2, 3] as [Term] {
       let commands = [String(repeating: "\(term)", count: 30_000)] + (1...400).map { "\($0)" }
       let log = await harness.base.log
@@ -216,24 +218,24 @@ extension DisksChecks {
 
   /// Starts a server on `contents` and verifies the state that it recovers.
   ///
-  /// The first of `states` is durable; the server may also recover any part of the later ones.
+  /// The server must recover at least `states[0]`. Changes from later states are allowed too.
   @discardableResult
   static func recover(
     from contents: DiskContents, expecting states: [PersistentState], _ history: String,
     _ check: CheckContext, in simulation: Simulation
   ) async throws -> DiskHarness<State> {
     do {
-      let harness = try await DiskHarness<State>.opened(on: contents, in: simulation)
+      let harness = try await DiskHarness<State>.recovered(from: contents, in: simulation)
       let state = harness.states[0]
       try check.expect(
-        states.contains(state) || (states.count > 1 && state.covers(0, of: states)),
+        states.contains(state) || (states.count > 1 && state.covers(stateAt: 0, in: states)),
         "S1 recovered the wrong state.", [Fact("history", history)],
         expected: states.shortDescription, actual: state.shortDescription)
       return harness
     } catch let violation as RuleViolation { throw violation } catch {
       throw check.violation(
-        "S1 failed to recover.", [Fact("history", history)], expected: states.shortDescription,
-        actual: "open() throws: \(error)")
+        "S1 couldn't start because open() threw an error.", [Fact("history", history)],
+        expected: states.shortDescription, actual: "open() throws: \(error)")
     }
   }
 
@@ -243,7 +245,7 @@ extension DisksChecks {
     from contents: DiskContents, failingAt operation: Int, _ history: String, _ check: CheckContext,
     in simulation: Simulation
   ) async throws {
-    let harness = DiskHarness<State>(simulation, on: contents)
+    let harness = DiskHarness<State>(simulation, contents: contents)
     harness.folder.faults[operation] = .ioError
     do {
       try await harness.server.open()

@@ -7,17 +7,17 @@ internal import Simulator
 /// Step 5.9: atomically replacing the log file.
 extension DisksChecks {
   @Checks static var rewriteChecks: [Check] {
-    Checks.defaults(calling: "rewrite()", section: "§5.2")
+    Checks.defaults(call: "rewrite()", section: "§5.2")
 
     Check(
       "5.9.same-state", "The new file contains the current state, and later saves append to it."
     ) { check in
       for count in 0...DiskFixtures.requests.count {
         try check.runOnce { simulation in
-          let harness = try await makeHarness(saving: count, in: simulation)
+          let harness = try await makeHarness(savedRequests: count, in: simulation)
           try await harness.server.rewrite()
           try await harness.expectRecovery(
-            of: harness.states[count], "S1 rewrote its file (earlier saves: \(count))", check)
+            of: harness.states[count], "S1 rewrote its file (saves so far: \(count))", check)
           try await harness.persist(
             RequestVote(term: 99, candidateID: 3, lastLogIndex: 99, lastLogTerm: 98))
           try await harness.expectRecovery(
@@ -27,13 +27,13 @@ extension DisksChecks {
       try check.runOnce { simulation in
         let (harness, state) = try await makeHarnessWithLongLog(in: simulation)
         try await harness.server.rewrite()
-        try await harness.expectRecovery(of: state, "S1 rewrote a long log and its own vote", check)
+        try await harness.expectRecovery(of: state, "S1 rewrote a file with a long log", check)
       }
     }
 
     Check("5.9.shorter", "The new file contains only the current state.") { check in
       try check.runOnce { simulation in
-        let harness = try await DiskHarness<State>.opened(on: DiskContents(), in: simulation)
+        let harness = try await DiskHarness<State>.recovered(from: DiskContents(), in: simulation)
         var singleVoteSize = 0
         for term in 1...40 {
           try await harness.persist(RequestVote(term: Term(term), candidateID: 2))
@@ -43,16 +43,16 @@ extension DisksChecks {
         // Allow some slack, because a higher term may take more bytes to encode.
         try check.expect(
           harness.byteCount <= 2 * singleVoteSize + 16,
-          "The files are too large after a rewrite: only the last of S1's 40 votes matters.",
+          "S1 uses too much disk space after rewrite(). Only the last of its 40 votes matters.",
           expected: "about \(singleVoteSize) bytes", actual: "\(harness.byteCount) bytes")
       }
     }
 
-    Check("5.9.power", "A power failure at any moment leaves either the old file or the new one.") {
+    Check("5.9.power", "A power failure at any moment leaves either the old or the new file.") {
       check in
       for operation in 1...8 {
         try check.runOnce { simulation in
-          let harness = try await makeHarness(saving: 4, in: simulation)
+          let harness = try await makeHarness(savedRequests: 4, in: simulation)
           harness.folder.faults[harness.folder.operationCount + operation] = .ioError
           var saved = 4
           do {
@@ -63,24 +63,24 @@ extension DisksChecks {
           try await recover(
             from: harness.folder.contents.afterPowerFailure(),
             expecting: Array(harness.states[saved...]),
-            "disk operation \(operation) failed, counting from the start of rewrite(); "
-              + (saved > 4 ? "S1 continued and saved" : "S1 threw") + "; the power failed", check,
-            in: simulation)
+            "S1 called rewrite(), and disk operation \(operation) after that call failed; "
+              + (saved > 4 ? "S1 continued and saved" : "S1 threw an error") + "; the power failed",
+            check, in: simulation)
         }
         for survivingWrites in [.nothing, .everything] + DiskFixtures.partialWrites {
           try check.runOnce { simulation in
-            let harness = try await makeHarness(saving: 4, in: simulation)
+            let harness = try await makeHarness(savedRequests: 4, in: simulation)
             harness.folder.faults[harness.folder.operationCount + operation] = .powerFailure
             simulation.spawn { try? await harness.server.rewrite() }
             await harness.base.wait(for: .milliseconds(60))
             let history = "the power failed before disk operation \(operation) of rewrite()"
-            let next = try await recover(
-              from: harness.folder.contents.afterPowerFailure(leaving: survivingWrites),
+            let restarted = try await recover(
+              from: harness.folder.contents.afterPowerFailure(survivingWrites: survivingWrites),
               expecting: [harness.states[4]], history, check, in: simulation)
-            try await next.persist(DiskFixtures.requests[4])
-            try await next.server.rewrite()
-            try await next.expectRecovery(
-              of: next.states[1],
+            try await restarted.persist(DiskFixtures.requests[4])
+            try await restarted.server.rewrite()
+            try await restarted.expectRecovery(
+              of: restarted.states[1],
               history + "; S1 restarted, saved an entry, and rewrote its file again", check)
           }
         }
@@ -90,6 +90,5 @@ extension DisksChecks {
 }
 
 extension DiskHarness {
-  /// The total size of all files.
   fileprivate var byteCount: Int { folder.contents.files.reduce(0) { $0 + $1.bytes.count } }
 }

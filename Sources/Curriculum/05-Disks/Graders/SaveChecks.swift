@@ -7,23 +7,23 @@ internal import Simulator
 /// Step 5.5: what's durable when `save` returns, despite concurrency and failures.
 extension DisksChecks {
   @Checks static var saveChecks: [Check] {
-    Checks.defaults(calling: "save()", section: "§5.2")
+    Checks.defaults(call: "save()", section: "§5.2")
 
     Check(
-      "5.5.on-disk", "When save() returns, everything the server knew at the call is durable.",
+      "5.5.on-disk", "When save() returns, the state at the time of the call is durable.",
       section: "Figure 2"
     ) { check in
       try check.runOnce { simulation in
         let harness = DiskHarness<State>(simulation)
         for request in DiskFixtures.requests {
-          let index = await harness.deliver(request)
-          try await harness.save(index + 1)
+          let stateIndex = await harness.deliver(request)
+          try await harness.save(number: stateIndex + 1)
           try await harness.expectDurable(
-            index, check, "save() returned, but a power failure would lose state.")
+            stateIndex, check, "save() returned, but a power failure would lose state.")
         }
         // The guarantee must still hold after many saves.
         for number in 1...300 {
-          let index = await harness.deliver(
+          let stateIndex = await harness.deliver(
             AppendEntries(
               term: 14, leaderID: 2, prevLogIndex: LogIndex(number - 1),
               prevLogTerm: number == 1 ? 0 : 14,
@@ -31,21 +31,21 @@ extension DisksChecks {
           try await harness.server.save()
           if number < 290 { continue }
           try await harness.expectDurable(
-            index, check, "After \(number) saves in a row, a power failure would lose state.")
+            stateIndex, check, "After \(number) saves in a row, a power failure would lose state.")
         }
         // A canceled save may throw, but if it returns, the state must be durable.
-        let index = await harness.deliver(AppendEntries(term: 15, leaderID: 2))
-        let canceled = Task { try await harness.server.save() }
-        canceled.cancel()
-        guard case .success = await canceled.result else { return }
+        let stateIndex = await harness.deliver(AppendEntries(term: 15, leaderID: 2))
+        let canceledSave = Task { try await harness.server.save() }
+        canceledSave.cancel()
+        guard case .success = await canceledSave.result else { return }
         try await harness.expectDurable(
-          index, check, "save() returned early when its task was canceled.")
+          stateIndex, check, "save() returned early when its task was canceled.")
       }
     }
 
     Check(
       "5.5.at-once",
-      "Saves can overlap. Each one returns only when its state is durable, even if it has nothing "
+      "Saves can overlap. A save returns only when its state is durable, even if it has nothing "
         + "new to write.", section: "chapter 2, reentrancy"
     ) { check in
       try check.runSeeds(40) { simulation in
@@ -54,12 +54,12 @@ extension DisksChecks {
         var tasks: [Task<Void, any Error>] = []
         for request in DiskFixtures.requests {
           let index = await harness.deliver(request)
-          // The second task has nothing new to write, and neither does each task's second save.
+          // Only the first task's first save has anything new to write.
           for number in [2 * index + 1, 2 * index + 2] {
             tasks.append(
               Task {
                 for _ in 1...2 {
-                  try await harness.save(number)
+                  try await harness.save(number: number)
                   do {
                     try await harness.expectDurable(
                       index, check, "Save \(number) returned before its state was durable.",
@@ -88,10 +88,10 @@ extension DisksChecks {
             await harness.deliver(DiskFixtures.requests[2])
             simulation.spawn { try? await harness.server.save() }
             await harness.base.wait(for: .milliseconds(60))
-            let state = await harness.durableState(leaving: survivingWrites)
-            if let state, state.covers(0, of: harness.states) { return }
+            let state = await harness.durableState(survivingWrites: survivingWrites)
+            if let state, state.covers(stateAt: 0, in: harness.states) { return }
             throw check.violation(
-              "A power failure before disk operation \(operation) of a save lost earlier state.",
+              "Losing power mid-save, before disk operation \(operation), destroyed earlier state.",
               expected: "at least \(harness.states[0].shortDescription) on disk",
               actual: state.diskDescription)
           }
@@ -109,12 +109,12 @@ extension DisksChecks {
           let harness = DiskHarness<State>(simulation)
           harness.folder.faults[operation] = .ioError
           // Each task saves twice and returns the number of saves that succeeded.
-          var callers: [(isLate: Bool, task: Task<Int, Never>)] = []
+          var callers: [(startedAfterFailure: Bool, task: Task<Int, Never>)] = []
           for request in DiskFixtures.requests.prefix(4) {
             let index = await harness.deliver(request)
             let task = Task {
               for count in 0..<2 {
-                do { try await harness.save(index + 1) } catch { return count }
+                do { try await harness.save(number: index + 1) } catch { return count }
               }
               return 2
             }
@@ -129,10 +129,10 @@ extension DisksChecks {
             try await harness.expectDurable(
               index, check, "Save \(index + 1) returned instead of throwing after a disk error.",
               history: "disk operation \(operation) failed "
-                + (caller.isLate ? "before this save started" : "while this save was in flight"))
+                + (caller.startedAfterFailure ? "before this save started" : "during this save"))
           }
           await harness.deliver(DiskFixtures.requests[4])
-          guard hasThrown, await !Result.awaiting({ try await harness.save(5) }).isFailure
+          guard hasThrown, await !Result.awaiting({ try await harness.save(number: 5) }).isFailure
           else { return }
           throw check.violation(
             "Disk operation \(operation) failed and a save threw, but a later save succeeded.",

@@ -14,7 +14,7 @@ package enum ConsistencyOracle {
   /// Returns whether the history is linearizable.
   ///
   /// `LinearizabilityChecker` ignores the result of a delete, so a key with a successful delete
-  /// gets a second search.
+  /// is checked again with `order(of:where:)`.
   package static func isLinearizable(_ history: [ClientOperation]) -> Bool {
     LinearizabilityChecker.result(for: ClientHistory(history)) == .linearizable
       && Set(history.filter { $0.answer == .deleted(true) }.map(\.key)).allSatisfy { key in
@@ -22,25 +22,25 @@ package enum ConsistencyOracle {
       }
   }
 
-  /// Returns the first response after which no valid order exists, regardless of later responses.
+  /// Returns the operation whose response first makes the history nonlinearizable.
   package static func firstImpossibleOperation(in history: [ClientOperation]) -> ClientOperation? {
     var answered = history.filter { $0.answer != nil }.sorted { $0.returned < $1.returned }[...]
     // Binary search works because a nonlinearizable prefix can't become linearizable later.
-    var first: ClientOperation?
+    var firstViolation: ClientOperation?
     while !answered.isEmpty {
       let middle = (answered.startIndex + answered.endIndex) / 2
-      if isLinearizable(prefix(of: history, at: answered[middle].returned)) {
+      if isLinearizable(prefix(of: history, asOf: answered[middle].returned)) {
         answered = answered[(middle + 1)...]
       } else {
-        first = answered[middle]
+        firstViolation = answered[middle]
         answered = answered[..<middle]
       }
     }
-    return first
+    return firstViolation
   }
 
-  /// Returns the history as of `time`, in which later responses are still pending.
-  static func prefix(of history: [ClientOperation], at time: Int64) -> [ClientOperation] {
+  /// Returns the history as of `time`. Operations that return later are marked as pending.
+  static func prefix(of history: [ClientOperation], asOf time: Int64) -> [ClientOperation] {
     history.filter { $0.called <= time }.map { $0.returned <= time ? $0 : $0.unanswered }
   }
 
@@ -62,16 +62,16 @@ package enum ConsistencyOracle {
     ) -> [ClientOperation]? {
       let next = remaining.compactMap(\.first)
       if next.allSatisfy({ $0.answer == nil }) { return [] }
-      let state = SearchState(remaining: remaining.map(\.count), store: store)
+      let state = SearchState(remainingCounts: remaining.map(\.count), store: store)
       guard visited.insert(state).inserted else { return nil }
       for (client, operations) in remaining.enumerated() {
         guard let first = operations.first, !next.contains(where: { mustPrecede($0, first) }) else {
           continue
         }
-        var (after, store) = (remaining, store)
-        after[client].removeFirst()
+        var (stillRemaining, store) = (remaining, store)
+        stillRemaining[client].removeFirst()
         let answer = store.apply(first.operation)
-        if first.answer == nil || first.answer == answer, let rest = search(after, store) {
+        if first.answer == nil || first.answer == answer, let rest = search(stillRemaining, store) {
           return [first] + rest
         }
       }
@@ -82,15 +82,15 @@ package enum ConsistencyOracle {
 
   /// The number of operations that each client has left, and the contents of the store.
   private struct SearchState: Hashable {
-    let remaining: [Int]
+    let remainingCounts: [Int]
     let store: KeyValue.Store
   }
 
   /// Returns whether every get reads at least the version that `guarantee` requires. Pass nil to
   /// check causal consistency.
   ///
-  /// Each operation can raise the minimum versions that its client must see, and each put carries
-  /// minimum versions for the clients that read it.
+  /// Tracks the minimum version of each key that each client must see. A put also carries minimum
+  /// versions, and any client that reads the put inherits them.
   package static func satisfies(
     _ guarantee: SessionGuarantee?, _ history: [ClientOperation]
   ) -> Bool {
@@ -118,7 +118,7 @@ package enum ConsistencyOracle {
     return true
   }
 
-  /// Returns the strongest model of a history that ends with every client reading every key.
+  /// Returns the strongest model that a history satisfies. The history must end with final reads.
   package static func strongestModel(of history: [ClientOperation]) -> ConsistencyModel {
     let (clients, keys) = (Set(history.map(\.client)), Set(history.map(\.key)))
     let hasConverged = history.suffix(clients.count * keys.count).allSatisfy { get in

@@ -8,15 +8,17 @@ extension ConsistencyChecks {
       oracleCheck(
         id, statement, calling: "isBefore(first, second)",
         summary: {
-          "Your checker is wrong about whether \($0[0].summary) precedes \($0[1].summary)."
+          "isBefore \($1 ? "claims" : "denies") that \($0[0].summary) precedes \($0[1].summary)."
         }, actual: { $0.isBefore($1[0], $1[1]) },
-        expected: { ConsistencyOracle.isBefore($0[0], $0[1]) }
-      ) {
-        (HistoryEnumerator.overlapping(upTo: 2)
-          + HistoryEnumerator.serial(upTo: 2, isSingleWriter: false)
-          + HistoryEnumerator.sampled(upTo: 2, clients: 2, pendingPercent: 50))
-          .filter { $0.count == 2 && $0.isComplete == isComplete }.flatMap { [$0, $0.reversed()] }
-      }
+        expected: { ConsistencyOracle.isBefore($0[0], $0[1]) },
+        histories: {
+          (HistoryEnumerator.overlapping(upTo: 2)
+            + HistoryEnumerator.serial(upTo: 2, isSingleWriter: false)
+            + HistoryEnumerator.sampled(upTo: 2, clients: 2, pendingPercent: 50))
+            .filter { $0.count == 2 && $0.isComplete == isComplete }.flatMap {
+              [$0, $0.reversed()]
+            }
+        })
     }
     return [
       check(
@@ -31,19 +33,21 @@ extension ConsistencyChecks {
 
   static var validOrderChecks: [Check] {
     func check(_ id: String, _ statement: String, isComplete: Bool) -> Check {
-      let flaw: @Sendable (History) -> String? = { Self.flaw(in: $0, of: $0) { _, _ in false } }
+      let flaw: @Sendable (History) -> String? = {
+        Self.flaw(in: $0, history: $0) { _, _ in false }
+      }
       return oracleCheck(
         id, statement, calling: "explains(order)",
-        summary: { order in
+        summary: { order, _ in
           let name = order.isSerial ? "this order" : "the order \(order.summary)"
           return flaw(order).map { "Your checker accepted \(name), but \($0)." }
             ?? "Your checker rejected \(name), although it explains every response."
-        }, actual: { $0.explains($1) }, expected: { flaw($0) == nil }
-      ) {
-        ([[]] + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false) + mixedHistories)
-          .flatMap { [$0, $0.map { $0.isGet ? $0 : $0.unanswered }] }
-          .filter { $0.isComplete == isComplete }
-      }
+        }, actual: { $0.explains($1) }, expected: { flaw($0) == nil },
+        histories: {
+          ([[]] + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false) + mixedHistories)
+            .flatMap { [$0, $0.map { $0.isGet ? $0 : $0.unanswered }] }
+            .filter { $0.isComplete == isComplete }
+        })
     }
     return [
       check(
@@ -57,7 +61,8 @@ extension ConsistencyChecks {
     ]
   }
 
-  /// Valid histories with deletes and swaps, plus their reversals with new and original times.
+  /// Valid histories with deletes and swaps, plus two reversed copies of each: one with new
+  /// timestamps and one with the original timestamps.
   private static var mixedHistories: [History] {
     HistoryEnumerator.sampled(upTo: 3, clients: 1).flatMap { history in
       [history, [].then(history.reversed()), history.reversed()]

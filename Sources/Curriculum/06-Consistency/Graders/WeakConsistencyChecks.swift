@@ -1,21 +1,23 @@
 internal import Contracts
 internal import Grading
 
-/// Steps 6.6 to 6.8: session guarantees, causal consistency, and classifying stores.
+/// Steps 6.6 through 6.8: session guarantees, causal consistency, and classifying stores.
 extension ConsistencyChecks {
   static var sessionGuaranteeChecks: [Check] {
     func check(_ id: String, _ statement: String, _ guarantee: SessionGuarantee) -> Check {
       oracleCheck(
         id, statement, calling: "keeps(.\(guarantee), history)",
-        summary: { _ in "Your checker is wrong about whether .\(guarantee) holds here." },
+        summary: { "Your checker wrongly says .\(guarantee) \($1 ? "holds" : "is violated")." },
         actual: { $0.keeps(guarantee, $1) },
         expected: { ConsistencyOracle.satisfies(guarantee, $0) },
-        shrinking: History.removingAndRenumbering
-      ) {
-        HistoryEnumerator.singleWriter.filter { $0.count < 5 || guarantee == .writesFollowReads }
-          + HistoryEnumerator.distantDependencies + HistoryEnumerator.tenVersions
-          + HistoryEnumerator.longCausal
-      }
+        shrinking: History.removingAndRenumbering,
+        histories: {
+          HistoryEnumerator.singleWriterHistories.filter {
+            $0.count < 5 || guarantee == .writesFollowReads
+          }
+            + HistoryEnumerator.distantDependencies + HistoryEnumerator.tenVersionHistories
+            + HistoryEnumerator.longCausalHistories
+        })
     }
     return [
       check("6.6.read-your-writes", "A client sees its own writes.", .readYourWrites),
@@ -36,8 +38,8 @@ extension ConsistencyChecks {
       "6.7.causes",
       "Once a client has seen a write, it must also see every write that causally precedes it."
     ) {
-      HistoryEnumerator.singleWriter + HistoryEnumerator.distantDependencies
-        + HistoryEnumerator.tenVersions + HistoryEnumerator.longCausal
+      HistoryEnumerator.singleWriterHistories + HistoryEnumerator.distantDependencies
+        + HistoryEnumerator.tenVersionHistories + HistoryEnumerator.longCausalHistories
     }
     causalCheck("6.7.chains", "Causality is transitive: the cause of a cause is also a cause.") {
       causalChains
@@ -49,13 +51,13 @@ extension ConsistencyChecks {
   ) -> Check {
     oracleCheck(
       id, statement, calling: "isCausal(history)",
-      summary: { _ in "Your checker is wrong about whether this history is causally consistent." },
+      summary: { "Your checker wrongly says this history \($1 ? "is" : "isn't") causal." },
       actual: { $0.isCausal($1) }, expected: { ConsistencyOracle.satisfies(nil, $0) },
-      shrinking: History.removingAndRenumbering, on: histories)
+      shrinking: History.removingAndRenumbering, histories: histories)
   }
 
-  /// Chains in which each client reads its predecessor's write and then writes. The last client
-  /// finally reads the first client's key.
+  /// Chains in which each client reads its predecessor's write and then writes. At the end, the
+  /// last client reads the first client's key.
   private static var causalChains: [History] {
     (4...7).flatMap { last in
       let chain = (2...last).flatMap { client -> History in
@@ -87,7 +89,7 @@ extension ConsistencyChecks {
     ) {
       (HistoryEnumerator.serial(upTo: 3, isSingleWriter: true).map { $0.withFinalReads[0] }
         + distinguishingHistories
-        + HistoryEnumerator.tenVersions.map { $0.withFinalReads[0] }).map { storeCase($0) }
+        + HistoryEnumerator.tenVersionHistories.map { $0.withFinalReads[0] }).map { storeCase($0) }
     }
     classificationCheck(
       "6.8.gives-up", "If a search gives up, the store's model is undecided.",
@@ -101,7 +103,7 @@ extension ConsistencyChecks {
     }
 
     classificationCheck(
-      "6.8.stores", "Each of the five stores satisfies its own model and no stronger one."
+      "6.8.stores", "Each of the five stores satisfies its own model and no stronger model."
     ) {
       ConsistencyModel.allCases.map { model in
         (model, (1...20).map { SimulatedStore(model, seed: $0).history(operations: 11) })
@@ -116,12 +118,12 @@ extension ConsistencyChecks {
   ) -> Check {
     makeCheck(
       id, statement, calling: "strongestModel(of: histories)", steps: steps, mayGiveUp: mayGiveUp,
-      on: stores, showing: \.histories[0]
+      cases: stores, history: \.histories[0]
     ) { check, checker, store in
       let actual = try checker.strongestModel(of: store.histories)
       if matches(actual, store.model) { return }
       throw check.violation(
-        "Your checker misclassified a store whose weakest history is shown below.",
+        "Your checker chose the wrong model for a store. Here is the store's weakest history.",
         store.histories.first { ConsistencyOracle.strongestModel(of: $0) == store.model } ?? [],
         actual: ".\(actual)", expected: ".\(store.model)")
     }
@@ -146,7 +148,7 @@ extension ConsistencyChecks {
 extension [ClientOperation] {
   /// Copies of the history that end with every client reading every key.
   ///
-  /// In the first copy, all final reads are up to date. In each of the others, one is stale.
+  /// In the first copy, all final reads are up to date. In each remaining copy, one read is stale.
   var withFinalReads: [Self] {
     let keys = Set(map(\.key)).sorted()
     let gets = Set(map(\.client)).sorted().flatMap { client in

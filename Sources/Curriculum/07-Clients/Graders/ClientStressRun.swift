@@ -85,7 +85,7 @@ extension ClientStressRun {
     numberingProblem ?? responseProblem ?? harness.servers.firstAwaitedProblem ?? completionProblem
   }
 
-  /// Two operations that share a sequence number, or a retry that uses a new one.
+  /// Two operations that share a sequence number, or a retry that uses a new sequence number.
   private var numberingProblem: Problem? {
     let commands = harness.servers.commands
     for number in 1...Self.callCount {
@@ -95,13 +95,13 @@ extension ClientStressRun {
       guard ids.count > 1 || operations.count > 1 else { continue }
       return Problem(
         summary: ids.count > 1
-          ? "The client sent one operation under \(ids.count) sequence numbers."
+          ? "The client sent one operation with \(ids.count) different client/number pairs."
           : "The client used one sequence number for \(operations.count) different operations.",
         facts: [
           Fact("operations", operations.sorted().commaSeparated),
           Fact("client/number", ids.sorted().commaSeparated),
-        ], expected: ids.count > 1 ? "1 number" : "1 operation",
-        actual: ids.count > 1 ? "\(ids.count) numbers" : "\(operations.count) operations",
+        ], expected: ids.count > 1 ? "1 pair" : "1 operation",
+        actual: ids.count > 1 ? "\(ids.count) pairs" : "\(operations.count) operations",
         commands: commands.filter { ids.contains($0.id) })
     }
     return nil
@@ -112,7 +112,7 @@ extension ClientStressRun {
     for number in 1...Self.callCount where !Self.isCanceled(number) {
       guard let answer = results[number], answer != responses[number] else { continue }
       return Problem(
-        summary: "A call's result doesn't match the servers' response.",
+        summary: "A call returned a result that doesn't match what the servers sent.",
         facts: [Fact("call", Self.operation(number).command.text)],
         expected: responses[number]?.shortDescription ?? "nil",
         actual: answer?.shortDescription ?? "nil",
@@ -121,7 +121,7 @@ extension ClientStressRun {
     return nil
   }
 
-  /// A call that never returned or failed after recovery, or a number that's awaited forever.
+  /// A call that hangs or fails after the cluster recovers, or a `firstAwaited` that lags behind.
   private var completionProblem: Problem? {
     if let number = stuckCall {
       return Problem(
@@ -130,15 +130,15 @@ extension ClientStressRun {
         actual: "still waiting after a minute",
         commands: harness.servers.commands.filter { $0.operation == Self.operation(number) })
     }
-    let last = Self.callCount + 2
-    guard results[last] ?? nil != nil, let command = harness.servers.commands.last else {
+    let lastCall = Self.callCount + 2
+    guard results[lastCall] ?? nil != nil, let command = harness.servers.commands.last else {
       return Problem(
-        summary: "The client's second call after the cluster recovered still failed.",
-        expected: "a response", actual: results[last].resultDescription)
+        summary: "The cluster had recovered, but even the client's second call after that failed.",
+        expected: "a response", actual: results[lastCall].resultDescription)
     }
     guard command.firstAwaited < command.number else { return nil }
     return Problem(
-      summary: "The client still awaits an earlier call, although all of them have finished.",
+      summary: "firstAwaited still points to an earlier call, but all of those have finished.",
       facts: [Fact("sequence number", "\(command.number)")],
       expected: "firstAwaited \(command.number)", actual: "firstAwaited \(command.firstAwaited)",
       commands: [command])
@@ -161,9 +161,9 @@ extension ScriptedServers {
     }
   }
 
-  /// The first `firstAwaited` that exceeds a sequence number the client sends afterward, if any.
+  /// The first case in which a client's `firstAwaited` skips a command that it goes on to send.
   var firstAwaitedProblem: Problem? {
-    // Scan backward, tracking the lowest number that each client has yet to send.
+    // Scan backward, tracking the lowest sequence number that each client sends from here on.
     var lowestResent: [Int: Int] = [:]
     var offender: (command: NumberedCommand, number: Int)?
     for command in commands.reversed() {

@@ -13,19 +13,19 @@ struct CounterWorkload: Sendable {
   /// A separate client that reads the final value.
   private let reader: any ClientsChapter
 
-  init(_ clientType: any ClientsChapter.Type, on cluster: Cluster, lossPercent: Int, seed: UInt64) {
+  init(_ clientType: any ClientsChapter.Type, cluster: Cluster, lossPercent: Int, seed: UInt64) {
     self.cluster = cluster
-    func start(_ number: UInt64) -> any ClientsChapter {
+    func makeClient(_ number: UInt64) -> any ClientsChapter {
       clientType.init(
         servers: cluster.servers,
         network: SimulatedClientNetwork(
-          to: cluster, lossPercent: lossPercent, seed: seed &* 7 &+ number), attempts: 60)
+          cluster: cluster, lossPercent: lossPercent, seed: seed &* 7 &+ number), attempts: 60)
     }
-    clients = (1...3).map(start)
-    reader = start(4)
+    clients = (1...3).map(makeClient)
+    reader = makeClient(4)
   }
 
-  /// Increments the counter until `end`, and returns all clients' operations.
+  /// Increments the counter until the time `end`, and returns all clients' operations.
   func run(until end: Duration) async -> [ClientOperation] {
     await withTaskGroup { group in
       for (index, client) in clients.enumerated() {
@@ -51,38 +51,38 @@ struct CounterWorkload: Sendable {
     while cluster.now < end, !cluster.hasFailures {
       await cluster.run(for: .milliseconds(5))
       guard case .value(let value) = await call(.get(key: "counter")) else { continue }
-      let next = "\((value.flatMap(Int.init) ?? 0) + 1)"
-      _ = await call(.compareAndSet(key: "counter", expected: value, value: next))
+      let newValue = "\((value.flatMap(Int.init) ?? 0) + 1)"
+      _ = await call(.compareAndSet(key: "counter", expected: value, value: newValue))
     }
     return operations
   }
 
   /// Verifies the counter's final value, and then that the history is linearizable.
   ///
-  /// - Parameter isFaultFree: Whether the run had no faults, so every call must have succeeded.
+  /// - Parameter isFaultFree: Whether the run had no faults. If so, every call must succeed.
   /// - Returns: Notes about the run.
   func verify(_ operations: [ClientOperation], isFaultFree: Bool) async throws -> [String] {
     let operations = operations.sorted { $0.called < $1.called }
     let increments = operations.filter { $0.operation != .get(key: "counter") }
     let confirmed = increments.count { $0.answer == .swapped(true) }
     let unknown = increments.count { $0.answer == nil }
-    if isFaultFree, let first = operations.first(where: { $0.answer == nil }) {
+    if isFaultFree, let unanswered = operations.first(where: { $0.answer == nil }) {
       throw Rule.availability.violation(
         "A call returned no result in a run without faults.",
-        [Fact("call", first.operation.command.text)], expected: "a response", actual: "nil",
-        isAboutClients: true)
+        [Fact("call", unanswered.operation.command.text)], expected: "a response", actual: "nil",
+        showsClientOperations: true)
     }
     let finalRead = await reader.call(.get(key: "counter"))
     guard case .value(let value) = finalRead else {
       throw Rule.availability.violation(
         "A client couldn't read the counter after all faults had ended.", expected: "a value",
-        actual: finalRead?.shortDescription ?? "nil", isAboutClients: true)
+        actual: finalRead?.shortDescription ?? "nil", showsClientOperations: true)
     }
     let counter = value.flatMap(Int.init) ?? 0
     guard confirmed + unknown > 0 else {
       throw Rule.availability.violation(
         "None of the three clients managed to increment the counter.",
-        expected: "at least 1 increment", actual: "0 increments", isAboutClients: true)
+        expected: "at least 1 increment", actual: "0 increments", showsClientOperations: true)
     }
     var violation: LinearizabilityChecker.Violation?
     if case .violated(let first) = LinearizabilityChecker.result(for: ClientHistory(operations)) {
@@ -96,12 +96,12 @@ struct CounterWorkload: Sendable {
           + (violation.map { " The first sign of trouble: \($0.summary)" } ?? ""),
         (violation?.facts ?? []) + [incrementsFact],
         expected: "counter \(possibleValues.shortDescription)", actual: "counter \(counter)",
-        at: violation?.time, isAboutClients: true)
+        at: violation?.time, showsClientOperations: true)
     }
     if let violation {
       throw Rule.linearizability.violation(
         violation.summary, violation.facts, expected: violation.expected, actual: violation.actual,
-        at: violation.time, isAboutClients: true)
+        at: violation.time, showsClientOperations: true)
     }
     return [
       "3 clients made \(confirmed) confirmed increments and \(unknown) with an unknown outcome."

@@ -62,14 +62,14 @@ extension ClientsChecks {
       hasLateDuplicates: true)
     machineCheck(
       "7.2.long", "An awaited response is kept, no matter how many requests arrive.", calling: call
-    ) { try verifyLog(SessionWorkload.longAwaited, $0, asRequests: true) }
+    ) { try verifyLog(SessionWorkload.lateRetryLog, $0, asRequests: true) }
 
     memoryCheck(
       "7.2.memory", "Responses that the client has acknowledged are discarded.", calling: call
     ) { machine, count in
       guard case .registered(let client) = machine.apply(.register) else { return }
-      // Commands come in groups of three. At first all of them arrive; later, the first of each
-      // group is lost and the client gives up on it.
+      // Commands come in groups of three. At first, they all arrive. Later, the first command in
+      // each group is lost, and the client gives up on it.
       for number in 1...count where number % 3 != 1 || number < 10 {
         let command = NumberedCommand(
           client: client, number: number, firstAwaited: number - (number - 1) % 3,
@@ -79,7 +79,7 @@ extension ClientsChecks {
     }
   }
 
-  /// Creates a check that a machine's size doesn't grow with the number of requests.
+  /// Creates a check that a state machine's size doesn't grow with the number of requests.
   ///
   /// It allows several hundred extra values, because a solution may clean up only periodically.
   static func memoryCheck(
@@ -110,8 +110,8 @@ extension ClientsChecks {
 
   /// Creates a check that applies each of the workload's logs and verifies the responses.
   ///
-  /// - Parameter hasLateDuplicates: Selects logs with or without duplicates whose responses were
-  ///   discarded. Pass nil if the clients never acknowledge responses.
+  /// - Parameter hasLateDuplicates: Whether to use logs in which a duplicate arrives after its
+  ///   response was discarded. Pass nil if the clients never acknowledge responses.
   private static func logCheck(
     _ id: String, _ statement: String, calling call: String, workload: SessionWorkload,
     hasLateDuplicates: Bool? = nil
@@ -119,7 +119,7 @@ extension ClientsChecks {
     machineCheck(id, statement, calling: call) { check in
       for log in workload.logs where hasLateDuplicates.map({ $0 == log.hasLateDuplicate }) ?? true {
         try verifyLog(log, check, asRequests: hasLateDuplicates != nil)
-        // Run each log as its own job, because together they could exceed the per-job time limit.
+        // The time limit applies per executor job, so start a new job for each log.
         await Task.yield()
       }
     }
@@ -129,10 +129,10 @@ extension ClientsChecks {
   private static func verifyLog(
     _ log: [NumberedCommand], _ check: CheckContext, asRequests: Bool
   ) throws {
-    let clients = max(2, log.map(\.client).max() ?? 0)
-    var machine = Machine(most: max(20, clients))
+    let clientCount = max(2, log.map(\.client).max() ?? 0)
+    var machine = Machine(most: max(20, clientCount))
     var ids: [Int: Int] = [:]
-    for client in 1...clients {
+    for client in 1...clientCount {
       if case .registered(let id) = machine.apply(.register) { ids[client] = id }
     }
     // A command from an unknown client must be harmless.
@@ -144,11 +144,11 @@ extension ClientsChecks {
     var store = KeyValue.Store()
     var responses: [String: KeyValue.Answer] = [:]
     var firstAwaited: [Int: Int] = [:]
-    let last = NumberedCommand(
+    let finalRead = NumberedCommand(
       client: 1, number: (log.map(\.number).max() ?? 0) + 1, firstAwaited: 1, .get(key: "x"))
     var facts: [Fact] = []
     var sawLateDuplicate = false
-    for command in log + [last] {
+    for command in log + [finalRead] {
       firstAwaited[command.client] = max(firstAwaited[command.client] ?? 1, command.firstAwaited)
       let isDiscarded = command.number < firstAwaited[command.client] ?? 1
       let cached = responses[command.id]
@@ -166,7 +166,7 @@ extension ClientsChecks {
         sawLateDuplicate = true
         continue
       }
-      // A get changes nothing, so it's fine to apply a duplicate again.
+      // A get changes nothing, so it's fine to execute a duplicate get.
       let isFresh = command.isGet && result == store.apply(command.operation)
       if result == expected || isFresh {
         facts.append(Fact(label, result.shortDescription + (cached == nil ? "" : " (duplicate)")))
@@ -176,7 +176,7 @@ extension ClientsChecks {
         cached != nil
           ? "The last command below is a duplicate, but it didn't get its original response."
           : sawLateDuplicate
-            ? "The last response below is wrong, which suggests that a late duplicate was applied."
+            ? "The last response below is wrong, possibly because of the earlier late duplicate."
             : "The last command below got the wrong response.",
         facts.suffix(12) + [Fact(label, result.shortDescription)],
         expected: expected.shortDescription, actual: result.shortDescription)
@@ -188,7 +188,7 @@ extension ClientsChecks {
     _ id: String, _ statement: String, calling call: String,
     _ body: @escaping @Sendable (CheckContext) async throws -> Void
   ) -> Check {
-    Check(id, statement, section: section(of: id), calling: call) { check in
+    Check(id, statement, section: section(of: id), call: call) { check in
       try check.runOnce { _ in try await body(check) }
     }
   }

@@ -3,7 +3,7 @@ internal import Raft
 internal import RaftTesting
 
 extension ClientsChapter {
-  /// A server type for real connections that uses the learner's state machine as its store.
+  /// The server type that handles real connections. Its store is the learner's state machine.
   package static var server: any ReplicationChapter.Type {
     VariantNode<HostedSessionVariant<Self>>.self
   }
@@ -21,9 +21,9 @@ struct HostedSessionVariant<State: ClientsChapter>: ModelVariant {
   }
 }
 
-/// A session state machine that also accepts sessionless operations, such as `redis-cli` sends.
+/// A session state machine that also accepts operations from sessionless clients like `redis-cli`.
 ///
-/// They all run in one internal session, each under a new sequence number, so they aren't
+/// These operations share one internal session. Each gets a new sequence number, so they aren't
 /// deduplicated.
 struct OptionalSessionStore<Machine: SessionMachine>: StateMachine {
   private var machine = Machine()
@@ -37,15 +37,16 @@ struct OptionalSessionStore<Machine: SessionMachine>: StateMachine {
   }
 
   mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer {
-    if let client, let answer = execute(operation, as: client) { return answer }
+    if let client, let answer = execute(operation, clientID: client) { return answer }
     // The internal session doesn't exist yet, or it has been evicted.
     guard case .registered(let id) = machine.apply(.register) else { return .notUnderstood }
     client = id
-    return execute(operation, as: id) ?? .expired
+    return execute(operation, clientID: id) ?? .expired
   }
 
   /// Applies an operation in the given session, or returns nil if that session has expired.
-  private mutating func execute(_ operation: KeyValue.Operation, as client: Int) -> KeyValue.Answer?
+  private mutating func execute(_ operation: KeyValue.Operation, clientID client: Int) -> KeyValue
+    .Answer?
   {
     sequenceNumber += 1
     let command = NumberedCommand(

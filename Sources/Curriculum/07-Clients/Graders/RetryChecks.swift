@@ -11,16 +11,16 @@ extension ClientsChecks {
   }
 
   @Checks static var retryChecks: [Check] {
-    Checks.defaults(calling: "ask(request)", section: section(of: "7.4"))
+    Checks.defaults(call: "ask(request)", section: section(of: "7.4"))
 
-    leaderSearchCheck("7.4.next", "If a server doesn't respond, the client tries another one.") {
+    leaderSearchCheck("7.4.next", "If a server doesn't respond, the client tries another server.") {
       _ in nil
     }
     leaderSearchCheck(
       "7.4.hint", "If a rejection names the leader, the client tries it next.", maxRequests: 2
     ) { .refused(leader: $0) }
     leaderSearchCheck(
-      "7.4.refused", "If a server doesn't know the leader, the client tries another one."
+      "7.4.refused", "If a server doesn't know the leader, the client tries another server."
     ) { _ in .refused(leader: nil) }
     leaderSearchCheck(
       "7.4.unknown", "After an unknown outcome, the client retries, since the command may be lost."
@@ -29,9 +29,9 @@ extension ClientsChecks {
     Check(
       "7.4.wrong-hint", "A leader hint can be stale, so the client eventually tries every server."
     ) { check in
-      try forEachServer(inClustersOf: 4...5) { count, leader in
-        let others = peers(of: leader, in: count)
-        let pairs = others.flatMap { one in others.filter { $0 != one }.map { (one, $0) } }
+      try forEachServer(clusterSizes: 4...5) { count, leader in
+        let others = peers(of: leader, clusterSize: count)
+        let pairs = others.flatMap { peer in others.filter { $0 != peer }.map { (peer, $0) } }
         for ((stale, crashed), hasRestarted) in pairs.flatMap({ [($0, false), ($0, true)] }) {
           try check.runOnce { simulation in
             let status = hasRestarted ? "restarted and doesn't know who the leader is" : "crashed"
@@ -57,7 +57,7 @@ extension ClientsChecks {
 
     Check(
       "7.4.asked-before",
-      "The client follows a hint even to a server it has tried, which may have become leader."
+      "The client follows a hint to a server it already tried, which may now be the leader."
     ) { check in
       try check.runOnce { simulation in
         let first = SharedVariable<ServerID?>(nil)
@@ -68,7 +68,7 @@ extension ClientsChecks {
         let result = await harness.outcome { await $0.ask(request) }
         try check.expect(
           result == .some(.done) && harness.servers.received.count <= 3,
-          "The first server rejected the request and then won, but the client ignored hints to it.",
+          "The client ignored hints to a server that rejected the request but then became leader.",
           [Fact("sent to", harness.servers.contactOrder)],
           expected: "done after at most 3 requests",
           actual: result.description(afterRequests: harness.servers.received.count))
@@ -79,24 +79,24 @@ extension ClientsChecks {
       "7.4.back-again",
       "The client follows a hint to a server that timed out earlier, which may now be the leader."
     ) { check in
-      try forEachServer(inClustersOf: 2...5) { count, leader in
+      try forEachServer(clusterSizes: 2...5) { count, leader in
         try check.runOnce { simulation in
           let hasNewLeader = SharedVariable(false)
-          let first = peers(of: leader, in: count)[0]
+          let oldLeader = peers(of: leader, clusterSize: count)[0]
           let harness = ClientHarness<State>(simulation, servers: count) { received, _ in
-            if !hasNewLeader.value { return received.server == first ? .applied(.done) : nil }
+            if !hasNewLeader.value { return received.server == oldLeader ? .applied(.done) : nil }
             return received.server == leader ? .applied(.done) : .refused(leader: leader)
           }
           for _ in 1...2 { _ = await harness.outcome { await $0.ask(request) } }
           hasNewLeader.value = true
           let earlierCount = harness.servers.received.count
           let result = await harness.outcome { await $0.ask(request) }
-          let next = harness.servers.received.dropFirst(earlierCount).map(\.server.description)
+          let contacted = harness.servers.received.dropFirst(earlierCount).map(\.server.description)
           try check.expect(
-            result == .some(.done) && next.count <= 2,
+            result == .some(.done) && contacted.count <= 2,
             "The client ignored a hint to the new leader, \(leader), which had been unreachable.",
-            [Fact("sent to", next.commaSeparated)], expected: "done after at most 2 requests",
-            actual: result.description(afterRequests: next.count))
+            [Fact("sent to", contacted.commaSeparated)], expected: "done after at most 2 requests",
+            actual: result.description(afterRequests: contacted.count))
         }
       }
     }
@@ -117,7 +117,7 @@ extension ClientsChecks {
             let result = await harness.outcome { await $0.ask(request) }
             try check.expect(
               result == .some(.done) && simulation.now < .seconds(10),
-              "A server would respond to the last allowed attempt, but no result came in time.",
+              "The client gave up early or was too slow. Its last attempt would have succeeded.",
               [Fact("cluster size", "\(servers)"), Fact("attempts", "\(attempts)")],
               expected: "done on request \(attempts), within 10 s",
               actual: result.description(afterRequests: harness.servers.received.count)
@@ -158,32 +158,32 @@ extension ClientsChecks {
         guard times.count > 3, let last = times.last, last < .milliseconds(60) else { return }
         throw check.violation(
           "The client retried too quickly while no server knew the leader, as during an election.",
-          expected: "about 200 ms, with network.pause() between requests",
+          expected: "10 requests in about 200 ms, with network.pause() between them",
           actual: "\(times.count) requests in \(ResultFormatter.describe(last))")
       }
     }
 
-    Check("7.4.remembers", "A request goes first to the server that handled the previous one.") {
+    Check("7.4.remembers", "A request goes first to the server that handled the last request.") {
       check in
-      try forEachServer(inClustersOf: 3...5) { count, leader in
+      try forEachServer(clusterSizes: 3...5) { count, leader in
         try check.runOnce { simulation in
           let harness = makeHarness(simulation, servers: count, onlyResponder: leader)
           for _ in 1...2 { _ = await harness.outcome { await $0.ask(request) } }
           let earlierCount = harness.servers.received.count
           _ = await harness.outcome { await $0.ask(request) }
-          let next = harness.servers.received.dropFirst(earlierCount).map(\.server)
+          let contacted = harness.servers.received.dropFirst(earlierCount).map(\.server)
           try check.expect(
-            next == [leader],
+            contacted == [leader],
             "\(leader) handled two requests, but the client didn't send the third straight to it.",
             expected: "sent to \(leader)",
-            actual: "sent to \(next.map(\.description).commaSeparated)")
+            actual: "sent to \(contacted.map(\.description).commaSeparated)")
         }
       }
     }
 
-    Check("7.4.together", "Requests can be concurrent, and each of them finds the leader.") {
+    Check("7.4.together", "Requests can be concurrent, and each request reaches the leader.") {
       check in
-      try forEachServer(inClustersOf: 2...5) { count, leader in
+      try forEachServer(clusterSizes: 2...5) { count, leader in
         try check.runOnce { simulation in
           let harness = makeHarness(simulation, servers: count, onlyResponder: leader)
           let results = TaskResults<KeyValue.Answer?>()
@@ -192,7 +192,7 @@ extension ClientsChecks {
           }
           try check.expect(
             results.inOrder.allSatisfy({ $0 == .done }),
-            "Not all of \(count) concurrent requests reached the leader, \(leader).",
+            "Of \(count) concurrent requests, at least one didn't reach the leader, \(leader).",
             [Fact("cluster size", "\(count)"), Fact("sent to", harness.servers.contactOrder)],
             expected: Array(repeating: "done", count: count).commaSeparated,
             actual: results.inOrder.map { $0?.shortDescription ?? "nil" }.commaSeparated)
@@ -217,7 +217,7 @@ extension ClientsChecks {
           let extraCount = harness.servers.received.count - earlierCount
           try check.expect(
             "The client didn't stop when its task was canceled.",
-            equal: ComparedValue("further requests", expected: 0, actual: extraCount),
+            equal: ComparedValue("additional requests:", expected: 0, actual: extraCount),
             ComparedValue("returned within 250 ms:", expected: true, actual: hasReturned.value))
         }
       }
@@ -232,26 +232,26 @@ extension ClientsChecks {
     }
   }
 
-  /// Creates a check that makes each server the leader in turn, while the rest use `otherResponse`.
+  /// Creates a check in which each server leads in turn. The others reply with `otherResponse`.
   private static func leaderSearchCheck(
     _ id: String, _ statement: String, maxRequests limit: Int? = nil,
     _ otherResponse: @escaping @Sendable (_ leader: ServerID) -> Contracts.Outcome?
   ) -> Check {
     Check(id, statement) { check in
-      // Also try S4 to S8, so that the client has to take the server IDs from its list.
-      for first in [1, 4] {
-        try forEachServer(inClustersOf: first == 1 ? 1...5 : 5...5) { count, position in
-          let leader = ServerID(position.number + first - 1)
+      // Also try S4 through S8, to catch a client that assumes server IDs start at 1.
+      for firstID in [1, 4] {
+        try forEachServer(clusterSizes: firstID == 1 ? 1...5 : 5...5) { count, position in
+          let leader = ServerID(position.number + firstID - 1)
           try check.runOnce { simulation in
-            let harness = ClientHarness<State>(simulation, servers: count, from: first) {
+            let harness = ClientHarness<State>(simulation, servers: count, firstID: firstID) {
               received, _ in
               received.server == leader ? .applied(.swapped(false)) : otherResponse(leader)
             }
             let result = await harness.outcome { await $0.ask(request) }
-            let servers = (0..<count).map { ServerID(first + $0) }
+            let servers = (0..<count).map { ServerID(firstID + $0) }
             try check.expect(
               result == .some(.swapped(false)) && harness.servers.received.count <= limit ?? .max,
-              "The client didn't \(limit == nil ? "find" : "go straight to") leader \(leader).",
+              "The client didn't \(limit == nil ? "find" : "go right to") \(leader), the leader.",
               [Fact("cluster", servers.listed), Fact("sent to", harness.servers.contactOrder)],
               expected: KeyValue.Answer.swapped(false).shortDescription
                 + (limit.map { " after at most \($0) requests" } ?? ""),

@@ -15,11 +15,11 @@ extension ClientsChecks {
       "7.3.least-recent",
       "The least recently used session is evicted. Both registrations and commands count as use.",
       calling: call
-    ) { !$0.hasEvictedAccess }
+    ) { !$0.usesEvictedSession }
 
     evictionCheck(
       "7.3.expired", "An evicted client's commands get the response `expired`.", calling: call
-    ) { $0.hasEvictedAccess }
+    ) { $0.usesEvictedSession }
 
     machineCheck("7.3.same", "Servers that apply the same log reach the same state.", calling: call)
     { check in
@@ -27,13 +27,16 @@ extension ClientsChecks {
         var machine = Machine(most: 3)
         for _ in 1...5 {
           guard case .registered(let client) = machine.apply(.register) else { continue }
-          _ = machine.apply(.command(.next(of: client, 1, isReordered: false)))
+          _ = machine.apply(.command(.next(client: client, 1, isReordered: false)))
         }
         return contents(of: machine)
       }
+      let values = states.map { $0.split(separator: ",") }
+      let commonCount = zip(values[0], values[1]).prefix { $0 == $1 }.count
+      let shown = values.map { "stored value \($0.dropFirst(commonCount).first ?? "missing")" }
       try check.expect(
-        states[0] == states[1], "Two state machines applied the same log, and the second diverged.",
-        expected: states[0], actual: states[1])
+        states[0] == states[1], "Two state machines applied the same log but ended up different.",
+        expected: shown[0] + " in both", actual: shown[1] + " in the second")
     }
 
     memoryCheck("7.3.memory", "An evicted session uses no memory.", calling: call) {
@@ -63,10 +66,10 @@ extension ClientsChecks {
     }
   }
 
-  /// Plays an access pattern and verifies that the right sessions are evicted.
+  /// Replays an access pattern and verifies that the right sessions are evicted.
   ///
   /// - Parameters:
-  ///   - isReordered: Whether each client starts with a get and swaps each pair of commands.
+  ///   - isReordered: Whether each client starts with a get and reorders each pair of commands.
   ///   - repeats: Whether each client keeps retrying its first command.
   private static func verifyEviction(
     _ pattern: AccessPattern, isReordered: Bool, repeats: Bool = false, _ check: CheckContext
@@ -80,7 +83,7 @@ extension ClientsChecks {
         let result = machine.apply(.register)
         guard case .registered(let id) = result, !ids.contains(id) else {
           throw check.violation(
-            "A new client didn't get a fresh ID.", facts, expected: "an ID other than \(ids)",
+            "A new client didn't get a fresh ID.", facts, expected: "an ID that hasn't been used",
             actual: result.shortDescription)
         }
         ids.append(id)
@@ -89,17 +92,17 @@ extension ClientsChecks {
       }
       numbers[access] = repeats ? 1 : numbers[access, default: 0] + 1
       let command = NumberedCommand.next(
-        of: ids[access], numbers[access] ?? 0, isReordered: isReordered)
+        client: ids[access], numbers[access] ?? 0, isReordered: isReordered)
       let result = machine.apply(.command(command))
       let expected =
         !hasSession ? KeyValue.Answer.expired : command.isGet ? .value(nil) : .swapped(true)
-      let fact = Fact("client \(ids[access])", result.shortDescription)
+      let fact = Fact(command.summary, result.shortDescription)
       try check.expect(
         result == expected,
         hasSession
           ? "Client \(ids[access]) should still have its session, but its command failed."
             + (repeats ? " A retry counts as use, too." : "")
-          : "Client \(ids[access]) should have been evicted by now.",
+          : "Client \(ids[access]) should have been evicted, but the response wasn't `expired`.",
         facts.prefix(1) + facts.dropFirst().suffix(12) + [fact],
         expected: expected.shortDescription, actual: result.shortDescription)
       facts.append(fact)
@@ -107,16 +110,16 @@ extension ClientsChecks {
   }
 }
 
-/// A sequence of registrations and commands, for a machine with a given session limit.
+/// A sequence of registrations and commands, for a state machine with a given session limit.
 private struct AccessPattern {
   var capacity: Int
   /// Nil for a registration, or else the zero-based index of the client that sends a command.
   var accesses: [Int?]
   /// Whether an evicted client sends a command.
-  var hasEvictedAccess = false
+  var usesEvictedSession = false
 
   static let all =
-    short + [
+    shortPatterns + [
       AccessPattern(
         capacity: 20, accesses: Array(repeating: nil, count: 21) + (1...20).map(\.self)),
       AccessPattern(
@@ -124,7 +127,7 @@ private struct AccessPattern {
     ]
 
   /// Every pattern of up to six accesses.
-  private static let short: [AccessPattern] = (1...3).flatMap { capacity in
+  private static let shortPatterns: [AccessPattern] = (1...3).flatMap { capacity in
     var patterns = [AccessPattern(capacity: capacity, accesses: [nil])]
     var offset = 0
     while offset < patterns.count, patterns[offset].accesses.count < 6 {
@@ -136,7 +139,7 @@ private struct AccessPattern {
     }
     return patterns.map { pattern in
       var pattern = pattern
-      pattern.hasEvictedAccess = pattern.liveSessionFlags().contains(false)
+      pattern.usesEvictedSession = pattern.liveSessionFlags().contains(false)
       return pattern
     }
   }
@@ -144,12 +147,12 @@ private struct AccessPattern {
   /// Returns, for each access, whether its client has a session at that point.
   func liveSessionFlags() -> [Bool] {
     var sessions: [Int] = []
-    var clients = 0
+    var clientCount = 0
     return accesses.map { access in
       if let access, !sessions.contains(access) { return false }
-      let client = access ?? clients
+      let client = access ?? clientCount
       if access == nil {
-        clients += 1
+        clientCount += 1
         if sessions.count == capacity { sessions.removeFirst() }
       }
       sessions.removeAll { $0 == client }
@@ -164,7 +167,7 @@ extension NumberedCommand {
   ///
   /// - Parameter isReordered: Whether the first command is a get, and each pair of commands arrives
   ///   with the higher sequence number first.
-  fileprivate static func next(of client: Int, _ count: Int, isReordered: Bool) -> NumberedCommand {
+  fileprivate static func next(client: Int, _ count: Int, isReordered: Bool) -> NumberedCommand {
     let key = "\(client).\(count)"
     let first = isReordered ? count - (count + 1) % 2 : count
     return NumberedCommand(

@@ -7,26 +7,26 @@ internal import Simulator
 /// Step 8.6: a follower gets a read index from the leader and then reads from its own store.
 extension ReadsChecks {
   @Checks static var followerReadChecks: [Check] {
-    Checks.defaults(calling: "readAsFollower(key)", section: "dissertation, §6.4")
+    Checks.defaults(call: "readAsFollower(key)", section: "dissertation, §6.4")
 
     let call = "receive(ReadIndex(…))"
-    Check("8.6.no-index", "Only a leader returns a read index.", calling: call) { check in
+    Check("8.6.no-index", "Only a leader returns a read index.", call: call) { check in
       try forEachNonLeaderRole(check) { harness, role in
         let reply = harness.readIndexProbe
         await harness.run(for: .milliseconds(5))
         try check.expect(
-          reply, returned: false, "S1 is \(role), but it didn't promptly reject a ReadIndex.")
+          reply, returned: false, "S1, \(role), didn't promptly reject a ReadIndex request.")
       }
     }
 
-    freshQuorumCheck("8.6.since-the-call", call, by: 3) { $0.readIndexProbe }
+    freshQuorumCheck("8.6.since-the-call", call, requester: 3) { $0.readIndexProbe }
     lostLeadershipCheck("8.6.no-longer", call) { $0.staleReadIndexProbe }
 
     Check(
       "8.6.index", "The leader returns the same read index that it would use for its own read.",
-      calling: call
+      call: call
     ) { check in
-      // S1 has either just won and knows of no commits, or has been leader for a while.
+      // Test both an established leader and a new leader that doesn't know what's committed.
       for (rejections, time) in [(5, 10), (0, 150)] {
         try check.runOnce { simulation in
           let harness = await makeNewLeader(
@@ -38,12 +38,12 @@ extension ReadsChecks {
             await $0.receive(ReadIndex(term: 2, readerID: 3)).index
           }
           await harness.run(until: .seconds(1))
-          let last = await harness.log.lastIndex
-          if let index = reply.result ?? nil, (minimum...last).contains(index) { return }
+          let lastIndex = await harness.log.lastIndex
+          if let index = reply.result ?? nil, (minimum...lastIndex).contains(index) { return }
           throw check.violation(
             "S1, whose term began at index 41, didn't give S3 a valid read index.",
             [Fact("S1", await harness.server.report.shortDescription)],
-            expected: "index \((minimum...last).shortDescription)",
+            expected: "index \((minimum...lastIndex).shortDescription)",
             actual: reply.result.map { "index \($0.shortDescription)" } ?? reply.resultDescription)
         }
       }
@@ -54,25 +54,28 @@ extension ReadsChecks {
       "Once a follower has the entries, its read sees everything committed before the read started."
     ) { check in
       try check.runSeeds(15) { simulation in
-        // S2's commit index once the writes stop. Some ReadIndex requests may be sent after that.
+        // S2's final commit index, for ReadIndex requests that arrive after the writes stop.
         let finalCommitIndex = TaskResults<Int>()
         let servers = 3 + simulation.randomInt(below: 3)
         let harness = ServerHarness<State>(simulation, servers: servers) { message, _ in
           // A real server rejects a request that carries another server's ID.
           guard message.sender == 1 else { return .unreachable() }
           let index = LogIndex(finalCommitIndex[1] ?? leaderCommitIndex(at: simulation.now))
-          return .init(to: ReadIndex.self, after: .milliseconds(simulation.randomInt(below: 20))) {
+          return .init(
+            requestType: ReadIndex.self, after: .milliseconds(simulation.randomInt(below: 20))
+          ) {
             ReadIndex.Reply(term: $0.term, index: index)
           }
         }
-        var sent = 0
+        var lastSentIndex = 0
         var reads: [TimedRead] = []
         for step in 1...30 {
           // S1 lags behind the leader until the last step.
           let lag = step == 30 ? 0 : simulation.randomInt(below: 6)
           let last = leaderCommitIndex(at: simulation.now) - lag
           if step == 30 { finalCommitIndex[1] = last }
-          sent = await harness.follow(from: sent, to: max(last, sent))
+          lastSentIndex = await harness.deliverEntries(
+            after: lastSentIndex, through: max(last, lastSentIndex))
           if step < 30 {
             reads.append((leaderCommitIndex(at: simulation.now), harness.readAsFollower()))
             await harness.run(for: .milliseconds(1 + simulation.randomInt(below: 20)))
@@ -80,16 +83,18 @@ extension ReadsChecks {
             await harness.run(for: .milliseconds(100))
           }
         }
-        try expectCurrent(reads, on: "a lagging follower", check)
+        try expectNoStaleReads(reads, role: "a lagging follower", check)
       }
     }
 
     Check(
       "8.6.applied",
-      "A follower reads only after applying the leader's entry, because its own may conflict."
+      "A follower reads only after applying the leader's entry, because its own entry may conflict."
     ) { check in
       try check.withServer(State.self) { _, _ in
-        .init(to: ReadIndex.self, after: .milliseconds(5)) { .init(term: $0.term, index: 2) }
+        .init(requestType: ReadIndex.self, after: .milliseconds(5)) {
+          .init(term: $0.term, index: 2)
+        }
       } _: { harness in
         let entries = ["put a 1", "put a 9"].map { LogEntry(term: 1, command: $0) }
         await harness.deliver(
@@ -106,7 +111,7 @@ extension ReadsChecks {
         await harness.run(until: .milliseconds(60))
         try check.expect(
           read, returned: .applied(.value("2")),
-          "S1 didn't wait for the leader's entry at index 2 and then return its value.",
+          "S1's read didn't return the value from the leader's entry at index 2.",
           history: "S1 had “put a 9” at index 2; S2's “put a 2” arrived 25 ms after the read index")
       }
     }
@@ -115,15 +120,16 @@ extension ReadsChecks {
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
           let index = LogIndex(5 + Int(simulation.now / .milliseconds(5)))
-          return .init(to: ReadIndex.self, after: .milliseconds(4)) {
+          return .init(requestType: ReadIndex.self, after: .milliseconds(4)) {
             .init(term: $0.term, index: index)
           }
         }
-        var sent = await harness.follow(from: 0, to: 1)
+        var lastSentIndex = await harness.deliverEntries(after: 0, through: 1)
         var read: PendingCall<Contracts.Outcome>?
         for _ in 1...80 {
-          sent = await harness.follow(from: sent, to: sent + 1)
-          if sent == 5 { read = harness.readAsFollower() }
+          lastSentIndex = await harness.deliverEntries(
+            after: lastSentIndex, through: lastSentIndex + 1)
+          if lastSentIndex == 5 { read = harness.readAsFollower() }
           await harness.run(for: .milliseconds(5))
         }
         if case .applied = read?.result { return }
@@ -140,15 +146,15 @@ extension ReadsChecks {
     ) { check in
       for disruption in FollowerReadDisruption.allCases {
         let hasNewLeader = disruption != .noReply && disruption != .steppedDown
-        let isLate = disruption == .replacedBeforeReply
+        let isReplySlow = disruption == .replacedBeforeReply
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
             if disruption == .noReply || peer == 3 { return .unreachable() }
-            return .init(to: ReadIndex.self, after: .milliseconds(isLate ? 30 : 5)) {
+            return .init(requestType: ReadIndex.self, after: .milliseconds(isReplySlow ? 30 : 5)) {
               .init(term: $0.term, index: !hasNewLeader ? nil : $0.term == 1 ? 9 : 4)
             }
           }
-          _ = await harness.follow(from: 0, to: 3)
+          _ = await harness.deliverEntries(after: 0, through: 3)
           let read = harness.readAsFollower()
           await harness.run(until: .milliseconds(20))
           if hasNewLeader {
@@ -175,11 +181,13 @@ extension ReadsChecks {
 
     Check(
       "8.6.terms", "A server adopts a higher term from a ReadIndex request or reply.",
-      section: "§5.1", calling: "receive(ReadIndex(…)), readAsFollower(key)"
+      section: "§5.1", call: "receive(ReadIndex(…)), readAsFollower(key)"
     ) { check in
       for isLeader in [true, false] {
         try check.withServer(State.self) { _, _ in
-          .init(to: ReadIndex.self, after: .milliseconds(5)) { _ in .init(term: 9, index: nil) }
+          .init(requestType: ReadIndex.self, after: .milliseconds(5)) { _ in
+            .init(term: 9, index: nil)
+          }
         } _: { harness in
           if isLeader {
             await harness.makeLeader()
@@ -187,14 +195,14 @@ extension ReadsChecks {
               _ = await harness.server.receive(ReadIndex(term: 9, readerID: 3))
             }
           } else {
-            _ = await harness.follow(from: 0, to: 3)
+            _ = await harness.deliverEntries(after: 0, through: 3)
             _ = harness.readAsFollower()
           }
           await harness.wait(until: .milliseconds(20))
           let report = await harness.server.report
           try check.expect(
             report.currentTerm == 9 && report.role != .leader,
-            "S1 didn't step down to term 9 after receiving a ReadIndex "
+            "S1 wasn't a follower in term 9 after receiving a ReadIndex "
               + (isLeader ? "request" : "reply") + " from that term.", expected: "follower, term 9",
             actual: "\(report.role.rawValue), term \(report.currentTerm)")
         }
@@ -205,7 +213,7 @@ extension ReadsChecks {
     electionDuringReadChecks
   }
 
-  /// Returns the commit index of a leader that commits an entry every 7 ms. Entry n sets a to n.
+  /// Returns the commit index of a leader that commits an entry every 7 ms. Entry n is `put a n`.
   private static func leaderCommitIndex(at time: Duration) -> Int {
     1 + Int(time / .milliseconds(7))
   }

@@ -8,11 +8,11 @@ extension Contracts.Outcome: Describable {}
 
 /// Step 8.4: a read appends nothing to the log, and sees everything committed before it started.
 extension ReadsChecks {
-  /// A read, and the highest value whose write had finished when it started.
+  /// A read, and the highest value that had been written when the read started.
   typealias TimedRead = (minimum: Int, read: PendingCall<Contracts.Outcome>)
 
   @Checks static var leaderReadChecks: [Check] {
-    Checks.defaults(calling: "read(key)", section: "§8")
+    Checks.defaults(call: "read(key)", section: "§8")
 
     Check("8.4.refused", "A server that isn't the leader rejects a read, and may name the leader.")
     { check in
@@ -22,7 +22,7 @@ extension ReadsChecks {
         await harness.run(for: .milliseconds(5))
         try check.expect(
           [expected, .refused(leader: nil), .unknown].contains(read.result),
-          "S1 is \(role), but it didn't reject a read correctly.",
+          "S1, \(role), didn't promptly reject a read, or named the wrong leader.",
           expected: expected.shortDescription, actual: read.resultDescription)
       }
     }
@@ -42,7 +42,7 @@ extension ReadsChecks {
     freshQuorumCheck("8.4.since-the-call", "read(key)") { $0.readProbe }
 
     Check("8.4.applied", "A read waits until its read index has been applied.") { check in
-      // With the later start, a quorum has already replied, but S1 still knows of no commits.
+      // If the read starts at 30 ms, a quorum has replied, but S1's commit index is still 0.
       for (servers, start) in (1...5).flatMap({ [($0, 0), ($0, 30)] }) {
         try check.runOnce { simulation in
           let harness = await makeNewLeader(simulation, servers: servers, rejections: 3)
@@ -51,30 +51,32 @@ extension ReadsChecks {
           await harness.run(until: .milliseconds(800))
           try check.expect(
             read, returned: .applied(.value("40")),
-            "S1 has just won, and its read didn't return the previous leader's last write.",
+            "A read on S1, a new leader, didn't return the previous leader's last write.",
             history: "the previous leader set a to 40; S1's peers reject its entries at first")
         }
       }
-      for (last, value) in [
+      for (lastOperation, value) in [
         (.delete(key: "a"), nil), (.compareAndSet(key: "a", expected: "1", value: "2"), "2"),
       ] as [(KeyValue.Operation, String?)] {
         try check.runOnce { simulation in
-          let commands = Array(repeating: "put a 1", count: 9) + [last.command]
+          let commands = Array(repeating: "put a 1", count: 9) + [lastOperation.command]
           let harness = await makeNewLeader(
             simulation, servers: 3, rejections: 3, commands: commands, committed: 9)
           let read = harness.read()
           await harness.run(until: .milliseconds(800))
           try check.expect(
             read, returned: .applied(.value(value)),
-            "S1 has just won, and its read missed a command that may already be committed.",
-            history: "S1 has applied “put a 1” but not yet “\(last.command)”")
+            "A read on S1, a new leader, missed a command that may already be committed.",
+            history: "S1 has applied “put a 1” but not yet “\(lastOperation.command)”")
         }
       }
     }
 
-    Check("8.4.present", "A read returns the value from when it started, or a newer one.") {
+    Check("8.4.present", "A read returns the value at the time it started, or a newer value.") {
       check in
-      try runMixedWorkload(check) { _, reads in try expectCurrent(reads, on: "the leader", check) }
+      try runMixedWorkload(check) { _, reads in
+        try expectNoStaleReads(reads, role: "the leader", check)
+      }
     }
 
     Check("8.4.ends", "A pending read is rejected when its server steps down.") { check in
@@ -87,7 +89,7 @@ extension ReadsChecks {
         if case .refused(let hint) = read.result, hint != 1 { return }
         try check.expect(
           read.result == .unknown,
-          "S1 stepped down during a read, but hadn't rejected it correctly 600 ms later.",
+          "S1 stepped down, but 600 ms later it hadn't correctly rejected a pending read.",
           [Fact("history", "S1's peers kept rejecting its entries; then S3 started term 5")],
           expected: "refused, without naming S1 as leader", actual: read.resultDescription)
       }
@@ -97,13 +99,13 @@ extension ReadsChecks {
   }
 
   /// Throws a violation unless every read returned at least its minimum value.
-  static func expectCurrent(_ reads: [TimedRead], on role: String, _ check: CheckContext) throws {
+  static func expectNoStaleReads(_ reads: [TimedRead], role: String, _ check: CheckContext) throws {
     for (minimum, read) in reads {
       if case .applied(.value(let value)) = read.result, Int(value ?? "") ?? 0 >= minimum {
         continue
       }
       throw check.violation(
-        "A read on S1, \(role), didn't return a current value.",
+        "A read on S1, \(role), didn't return an up-to-date value.",
         [Fact("history", "“put a \(minimum)” was committed before the read started")],
         expected: "a value of at least \(minimum)", actual: read.resultDescription)
     }
@@ -136,11 +138,11 @@ extension ReadsChecks {
     }
   }
 
-  /// Returns a harness in which S1 has just won with entries from an earlier term.
+  /// Returns a harness in which S1 is a new leader with entries from an earlier term.
   ///
   /// - Parameters:
   ///   - rejections: The number of requests that each peer rejects before it accepts entries.
-  ///   - laggingPeer: A peer that never accepts any.
+  ///   - laggingPeer: A peer that never accepts entries.
   static func makeNewLeader(
     _ simulation: Simulation, servers: Int, rejections: Int, laggingPeer: ServerID? = nil,
     commands: [Command] = (1...40).map { Command("put a \($0)") }, committed: LogIndex = 0
@@ -168,11 +170,13 @@ extension ServerHarness where State: ReadsChapter {
     PendingCall(self, "read(\"a\")") { await $0.read("a") }
   }
 
-  /// Starts a read alongside another client's write. The result is whether it returns a value.
+  /// Starts a read alongside another client's write. The result is true if the read succeeds.
   fileprivate var readProbe: PendingCall<Bool> {
     simulation.spawn { [server] in _ = await server.submit("put a 1") }
-    return PendingCall(self, "read(\"a\")", describe: { $0 ? "read served" : "read rejected" }) {
-      if case .applied = await $0.read("a") { true } else { false }
-    }
+    return PendingCall(
+      self, "read(\"a\")", describe: { $0 ? "read served" : "read rejected" },
+      {
+        if case .applied = await $0.read("a") { true } else { false }
+      })
   }
 }

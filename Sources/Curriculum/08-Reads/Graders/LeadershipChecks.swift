@@ -5,24 +5,24 @@ internal import Simulator
 
 /// Step 8.3: a leader confirms its leadership with a quorum.
 extension ReadsChecks {
-  /// Starts a call that may succeed only if the server is still the leader.
+  /// Starts a call that must fail unless the server is still the leader.
   typealias LeadershipProbe = @Sendable (ServerHarness<State>) -> PendingCall<Bool>
 
   @Checks static var leadershipChecks: [Check] {
-    Checks.defaults(calling: "isStillLeader()", section: "§8")
+    Checks.defaults(call: "isStillLeader()", section: "§8")
 
     let heartbeats = HeartbeatChecks<State>(step: "8.3", reply: .heartbeat(success: true))
     Check("8.3.not-leading", "A server that isn't the leader returns false immediately.") { check in
       try forEachNonLeaderRole(check) { harness, role in
         let probe = harness.leadershipProbe
         await harness.run(for: .milliseconds(5))
-        try check.expect(probe, returned: false, "S1 is \(role), but didn't promptly return false.")
+        try check.expect(probe, returned: false, "S1, \(role), didn't promptly return false.")
       }
     }
 
     Check("8.3.yes", "If a quorum replies, the leader promptly confirms its leadership.") { check in
       // All times are in milliseconds. The deadline allows waiting for the next regular heartbeat,
-      // although the reference solution doesn't.
+      // although the reference solution doesn't wait.
       for (delay, lostUntil, starts, deadline) in [
         (5, 0, [0, 75, 200], 120), (130, 0, [310], 300), (5, 120, [210], 120),
       ] {
@@ -40,8 +40,10 @@ extension ReadsChecks {
               await harness.run(until: .milliseconds(start + deadline))
               try check.expect(
                 probe, returned: true, "S1 didn't confirm its leadership within \(deadline) ms.",
-                history: "\(servers / 2) of \(servers - 1) peers reply in \(delay) ms"
-                  + (lostUntil > 0 ? ", after losing all messages for \(lostUntil) ms" : ""))
+                history: servers == 1
+                  ? "S1 has no peers, so it's a quorum by itself"
+                  : "S1 can reach \(servers / 2) of its peers, with a round trip of \(delay) ms"
+                    + (lostUntil > 0 ? "; all messages were lost until \(lostUntil) ms" : ""))
             }
           }
         }
@@ -65,7 +67,7 @@ extension ReadsChecks {
     Check(
       "8.3.every-answer",
       "A peer that rejects entries still acknowledges the leader, and a delayed reply doesn't "
-        + "replace a newer one."
+        + "replace a newer reply."
     ) { check in
       func expectConfirmation(
         _ history: String, servers: Int,
@@ -83,7 +85,7 @@ extension ReadsChecks {
           try check.expect(
             probe, returned: true,
             "S1 didn't confirm its leadership within 130 ms, although a quorum replied.",
-            history: "in a cluster of \(servers), \(history)")
+            history: "in a \(servers)-server cluster, \(history)")
         }
       }
       for servers in 2...5 {
@@ -108,8 +110,8 @@ extension ReadsChecks {
     starvationCheck("8.3.busy", "isStillLeader()") { $0.leadershipProbe }
 
     Check(
-      "8.3.own-term", "A server sends heartbeats only in terms in which it's the leader.",
-      section: "§5.2", calling: "heartbeatIntervalElapsed()"
+      "8.3.own-term", "A server sends heartbeats only for a term that it won.",
+      section: "§5.2", call: "heartbeatIntervalElapsed()"
     ) { check in
       try check.runSeeds(100) { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in
@@ -128,12 +130,12 @@ extension ReadsChecks {
       }
     }
 
-    heartbeats.leaderOnly
+    heartbeats.sendsOnlyAsLeader
     heartbeats.sendsToEveryPeer
     heartbeats.sendsConcurrently
     heartbeats.restartsTimer
     heartbeats.slowPeer
-    heartbeats.everyReply
+    heartbeats.handlesEveryReply
     heartbeats.silentPeer
     heartbeats.upToDatePeer
   }

@@ -4,7 +4,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// A way for S1 not to be the leader. The raw value appears in failures.
+/// A role other than leader that S1 can be in. The raw value appears in failure messages.
 private enum NonLeaderRole: String, CaseIterable {
   case follower = "a follower of S2"
   case candidate = "a candidate"
@@ -12,7 +12,7 @@ private enum NonLeaderRole: String, CaseIterable {
   case unelected = "a single server that hasn't held an election yet"
 }
 
-/// A way for S1 to lose its leadership during a call. The raw value appears in failures.
+/// An event that ends S1's leadership during a call. The raw value appears in failure messages.
 private enum LeadershipLoss: String, CaseIterable {
   case higherTermReply = "a peer replied with term 5"
   case newElection = "S2 started an election in term 5"
@@ -47,13 +47,13 @@ extension ReadsChecks {
     }
   }
 
-  /// Creates a check that a call succeeds only after a quorum replies to recent enough requests.
+  /// Creates a check that a call succeeds only after a quorum replies to fresh requests.
   ///
   /// - Parameters:
-  ///   - lease: How long before the call a request may have been sent.
+  ///   - lease: How long before the call a request still counts as fresh. Nil means not at all.
   ///   - requester: The peer that makes the call, which counts toward the quorum.
   static func freshQuorumCheck(
-    _ id: String, _ call: String, lease: Duration? = nil, by requester: ServerID? = nil,
+    _ id: String, _ call: String, lease: Duration? = nil, requester: ServerID? = nil,
     _ startProbe: @escaping LeadershipProbe
   ) -> Check {
     Check(
@@ -61,7 +61,7 @@ extension ReadsChecks {
       lease == nil
         ? "Leadership is confirmed only when a quorum replies to requests sent after the call."
         : "A lease starts when the leader sends its requests, not when a quorum's replies arrive.",
-      section: "§8", calling: call
+      section: "§8", call: call
     ) { check in
       try check.runSeeds(120) { simulation in
         let servers = 2 + simulation.randomInt(below: 4)
@@ -87,7 +87,7 @@ extension ReadsChecks {
           let window = lease.map { "in the \(ResultFormatter.describe($0)) before" } ?? "after"
           try check.expect(
             probe.result != true || isQuorum,
-            "\(call) succeeded without a recent reply from a quorum of the \(servers) servers.",
+            "\(call) succeeded before a quorum of the \(servers) servers confirmed S1 as leader.",
             [
               Fact("history", "\(acknowledging.listed) replied to requests sent \(window) the call")
             ], expected: "still waiting", actual: probe.resultDescription)
@@ -103,7 +103,7 @@ extension ReadsChecks {
     Check(
       id,
       "A leader that sees a higher term can't confirm its leadership, even if it has won again, "
-        + "because another server may have been leader in between.", section: "§8", calling: call
+        + "because another server may have been leader in between.", section: "§8", call: call
     ) { check in
       for loss in LeadershipLoss.allCases {
         for servers in [2, 3, 5] {
@@ -122,7 +122,7 @@ extension ReadsChecks {
             if loss == .newElection { await harness.deliver(RequestVote(term: 5, candidateID: 2)) }
             if loss == .reelection {
               await harness.stepDownAndWinAgain()
-              // A call made in the new term must not affect the earlier one.
+              // A call made in the new term must not affect the earlier call.
               _ = startProbe(harness)
             }
             // An unanswered request times out after 500 ms.
@@ -138,12 +138,11 @@ extension ReadsChecks {
 }
 
 extension ServerHarness where State: ReadsChapter {
-  /// Starts an `isStillLeader()` call.
   var leadershipProbe: PendingCall<Bool> {
     PendingCall(self, "isStillLeader()") { await $0.isStillLeader() }
   }
 
-  /// Has S1 see a higher term and win the next one before any other task can run.
+  /// Makes S1 see a higher term and win the next election before any other task can run.
   func stepDownAndWinAgain() async {
     let peers = peers
     await invoke(handler: "a higher term, then its peers' votes") { server in

@@ -8,10 +8,10 @@ extension ReadsChecks {
   private static var lease: Duration { .milliseconds(150) }
 
   @Checks static var leaseChecks: [Check] {
-    Checks.defaults(calling: "isStillLeader()", section: "dissertation, §6.4.1")
+    Checks.defaults(call: "isStillLeader()", section: "dissertation, §6.4.1")
 
     // A server without leases passes the first two checks. They run first so that a broken lease
-    // isn't reported as a missing one.
+    // isn't reported as unimplemented.
     Check("8.9.no-lead", "A leader loses its lease when it steps down.") { check in
       try check.runOnce { simulation in
         let harness = await makeLeader(in: simulation, lease: lease, replyDelay: 10, until: 90)
@@ -19,7 +19,7 @@ extension ReadsChecks {
         let probe = harness.leadershipProbe
         await harness.run(until: .milliseconds(95))
         try check.expect(
-          probe, returned: false, "S1 stepped down, but didn't promptly return false.")
+          probe, returned: false, "S1 didn't promptly return false after stepping down.")
       }
     }
 
@@ -36,7 +36,7 @@ extension ReadsChecks {
         if probe.result == nil {
           todo("8.9 Leader leases", path: "Chapters/08-Reads/State.swift", line: 0)
         }
-        try check.expect(probe, returned: true, "S1 returned false 30 ms after its peers replied.")
+        try check.expect(probe, returned: true, "S1 returned false while its lease was valid.")
       }
     }
 

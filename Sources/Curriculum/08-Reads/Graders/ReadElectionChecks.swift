@@ -5,34 +5,34 @@ internal import RaftTesting
 
 /// Steps 8.5 and 8.6: reads must not interfere with elections.
 extension ReadsChecks {
-  /// Creates a check that a read leaves the election timer alone on an isolated leader or follower.
+  /// Creates a check that a read doesn't change an isolated leader's or follower's election timer.
   static func electionTimerCheck(
     _ id: String, _ call: String,
     _ startProbe: @escaping @Sendable (ServerHarness<State>) async -> Void
   ) -> Check {
     Check(
-      id, "A read doesn't restart the election timer, or steady reads would keep it from firing.",
-      section: "dissertation, §6.2", calling: call
+      id, "Reads don't restart the election timer. Otherwise, a busy server never times out.",
+      section: "dissertation, §6.2", call: call
     ) { check in
       for isLeader in [true, false] {
         try check.withServer(State.self, servers: 5) { harness in
-          _ = await harness.follow(from: 0, to: 3)
+          _ = await harness.deliverEntries(after: 0, through: 3)
           if isLeader { await harness.makeLeader() }
           _ = harness.timers.election.takeEffect()
           await startProbe(harness)
           await harness.run(until: .milliseconds(100))
-          let timer = harness.timers.election.takeEffect()
+          let timerEffect = harness.timers.election.takeEffect()
           try check.expect(
-            timer != .restarted && timer != .stopped,
+            timerEffect != .restarted && timerEffect != .stopped,
             "A read changed the election timer of an isolated \(isLeader ? "leader" : "follower").",
-            expected: "timer unchanged", actual: "timer \(timer.shortDescription)")
+            expected: "timer unchanged", actual: "timer \(timerEffect.shortDescription)")
         }
       }
     }
   }
 
   @Checks static var electionDuringReadChecks: [Check] {
-    Checks.defaults(calling: "readAsFollower(key)", section: "dissertation, §6.4")
+    Checks.defaults(call: "readAsFollower(key)", section: "dissertation, §6.4")
 
     electionTimerCheck("8.6.timer", "receive(ReadIndex(…)), readAsFollower(key)") { harness in
       if await harness.server.report.role == .leader {
@@ -48,7 +48,7 @@ extension ReadsChecks {
     ) { check in
       for change in TermChange.allCases {
         try check.withServer(State.self) { _, _ in
-          .init(to: ReadIndex.self, after: .milliseconds(30)) {
+          .init(requestType: ReadIndex.self, after: .milliseconds(30)) {
             $0.term == 1 ? .init(term: 1, index: 2) : nil
           }
         } _: { harness in
@@ -83,7 +83,7 @@ extension ReadsChecks {
 
     Check(
       "8.6.own-term", "A reply carries the current term of the server that sends it.",
-      section: "§5.1", calling: "receive(ReadIndex(…))"
+      section: "§5.1", call: "receive(ReadIndex(…))"
     ) { check in
       try check.withServer(State.self, saved: PersistentState(currentTerm: 4)) { _, _ in
         .heartbeat(success: true, after: .milliseconds(2))
@@ -94,14 +94,14 @@ extension ReadsChecks {
         }
         await harness.run(until: .milliseconds(300))
         try check.expect(
-          term.result == 5, "S1 didn't reply with its own term to a ReadIndex request from term 2.",
+          term.result == 5, "S1's reply to a ReadIndex request from term 2 didn't carry term 5.",
           expected: "term 5", actual: term.result.map { "term \($0)" } ?? term.resultDescription)
       }
     }
   }
 }
 
-/// A way for S1 to move to a higher term during a read. The raw value appears in failures.
+/// An event that raises S1's term during a read. The raw value appears in failure messages.
 private enum TermChange: String, CaseIterable {
   case won = "won the next term"
   case startedElection = "started an election"

@@ -22,7 +22,7 @@ enum ReadsChecks<State: ReadsChapter>: ClusterGrader {
     case "8.4": leaderReadChecks
     case "8.5": checkQuorumChecks
     case "8.6": followerReadChecks
-    case "8.7": clusterChecks + extraRuns(runs, of: [(.random, servers: 1...5)])
+    case "8.7": clusterChecks + extraRuns(runs, matrix: [(.random, servers: 1...5)])
     case "8.8": readBatchingChecks
     case "8.9": leaseChecks
     default: []
@@ -31,7 +31,7 @@ enum ReadsChecks<State: ReadsChapter>: ClusterGrader {
 }
 
 extension ReadsChapter {
-  /// Starts an election and immediately receives votes until it wins.
+  /// Starts an election and delivers votes from `peers` until this server wins.
   func win(with peers: [ServerID]) {
     let request = becomeCandidate()
     for peer in peers where report.role == .candidate {

@@ -5,29 +5,31 @@ internal import Simulator
 
 /// Requests from peers and clients for step 8.6.
 extension ServerHarness where State: ReadsChapter {
-  /// Starts a ReadIndex request from S3. The result is whether S1 returns an index.
+  /// Starts a ReadIndex request from S3. The result is true if S1 returns a read index.
   var readIndexProbe: PendingCall<Bool> {
-    PendingCall(self, "receive(ReadIndex(…))", describe: { $0 ? "an index" : "no index" }) {
-      await $0.requestReadIndexAsS3() != nil
-    }
+    PendingCall(
+      self, "receive(ReadIndex(…))", describe: { $0 ? "an index" : "no index" },
+      {
+        await $0.requestReadIndexAsS3() != nil
+      })
   }
 
-  /// Starts a ReadIndex request from S3. The result is whether S1 returns a possibly stale index.
+  /// Starts a ReadIndex request from S3. The result is true if S1's read index could be stale.
   ///
-  /// An index from S1's new term as leader is valid, because S1 may have reconfirmed its
-  /// leadership.
+  /// If S1 has been reelected, an index from its new term is valid, because S1 may have reconfirmed
+  /// its leadership.
   var staleReadIndexProbe: PendingCall<Bool> {
     PendingCall(
-      self, "receive(ReadIndex(…))", describe: { $0 ? "a stale index" : "no stale index" }
-    ) { server in
-      guard let index = await server.requestReadIndexAsS3() else { return false }
-      let report = await server.report
-      let term = report.log.term(at: max(index, report.log.baseIndex))
-      return report.role != .leader || term != report.currentTerm
-    }
+      self, "receive(ReadIndex(…))", describe: { $0 ? "a stale index" : "no stale index" },
+      { server in
+        guard let index = await server.requestReadIndexAsS3() else { return false }
+        let report = await server.report
+        let term = report.log.term(at: max(index, report.log.baseIndex))
+        return report.role != .leader || term != report.currentTerm
+      })
   }
 
-  /// Starts an `isStillLeader()` call, during which a possibly much older request from S2 arrives.
+  /// Starts `isStillLeader()`, then delivers a ReadIndex that S2 could have sent before the call.
   var leadershipProbeWithDelayedRequest: PendingCall<Bool> {
     simulation.spawn {
       await wait(for: .milliseconds(2))
@@ -40,8 +42,8 @@ extension ServerHarness where State: ReadsChapter {
     PendingCall(self, "readAsFollower(\"a\")") { await $0.readAsFollower("a") }
   }
 
-  /// Delivers committed entries after index `first` from S2, the leader of term 1. Returns `last`.
-  func follow(from first: Int, to last: Int) async -> Int {
+  /// Delivers committed entries `first + 1` through `last` from leader S2, and returns `last`.
+  func deliverEntries(after first: Int, through last: Int) async -> Int {
     let entries = (first..<last).map { LogEntry(term: 1, command: Command("put a \($0 + 1)")) }
     await deliver(
       AppendEntries(

@@ -3,20 +3,20 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 
-/// Steps 9.2 and 9.3: taking a snapshot, and deciding when one is due.
+/// Steps 9.2 and 9.3: taking a snapshot, and deciding when to compact.
 extension SnapshotsChecks {
   // MARK: - 9.2
 
   @Checks static var takingSnapshots: [Check] {
-    Checks.defaults(calling: "takeSnapshot()", section: "§7")
+    Checks.defaults(call: "takeSnapshot()", section: "§7")
 
     Check(
       "9.2.applied",
       "A snapshot holds the applied state, and the index and term of the last applied entry."
     ) { check in
-      for (last, applied) in [(10, 6), (6, 6), (30, 1)] {
-        try withSnapshot(check, at: applied, lastIndex: last) { _, snapshot in
-          let history = "S1 received \(last) entries, applied \(applied), and took a snapshot"
+      for (lastIndex, applied) in [(10, 6), (6, 6), (30, 1)] {
+        try withSnapshot(check, index: applied, lastIndex: lastIndex) { _, snapshot in
+          let history = "S1 received \(lastIndex) entries, applied \(applied), and took a snapshot"
           try check.expect(
             "The snapshot doesn't end at the last applied entry.", [Fact("history", history)],
             equal: ComparedValue(
@@ -24,14 +24,14 @@ extension SnapshotsChecks {
             ComparedValue(
               "lastIncludedTerm", expected: LogFixture.term(at: applied),
               actual: snapshot.lastIncludedTerm))
-          try check.expectStore(in: snapshot, of: State.Store.self, history: history)
+          try check.expectStore(in: snapshot, storeType: State.Store.self, history: history)
         }
       }
     }
 
     Check("9.2.servers", "A snapshot lists every server in the cluster, including this one.") {
       check in
-      try withSnapshot(check, at: 6, lastIndex: 10) { _, snapshot in
+      try withSnapshot(check, index: 6, lastIndex: 10) { _, snapshot in
         try check.expect(
           snapshot.servers.sorted() == [1, 2, 3], "S1's snapshot lists the wrong servers.",
           expected: "S1, S2 and S3", actual: snapshot.servers.listed)
@@ -40,7 +40,7 @@ extension SnapshotsChecks {
 
     Check("9.2.rest", "Compaction keeps every unapplied entry at its original index.") { check in
       for last in [30, 13, 1_500] {
-        try withSnapshot(check, at: 12, lastIndex: last) { report, _ in
+        try withSnapshot(check, index: 12, lastIndex: last) { report, _ in
           try check.expect(
             "S1's log is wrong after it took a snapshot with 12 of its \(last) entries applied.",
             [report.stateFact], equal: report.comparedLastIndex(expected: last),
@@ -53,8 +53,8 @@ extension SnapshotsChecks {
     }
 
     Check("9.2.drops", "Taking a snapshot removes the entries it covers from the log.") { check in
-      try withSnapshot(check, at: 1_000, lastIndex: 1_000) { report, _ in
-        // A server may keep some entries for peers that are slightly behind.
+      try withSnapshot(check, index: 1_000, lastIndex: 1_000) { report, _ in
+        // A server is allowed to keep some entries for peers that are slightly behind.
         try check.expect(
           report.log.baseIndex >= 500,
           "S1 took a snapshot of 1,000 applied entries, but kept most of them in its log.",
@@ -71,7 +71,7 @@ extension SnapshotsChecks {
           await harness.takeSnapshot(at: last, lastIndex: last + 2)
           let report = await harness.server.report
           let snapshot = report.persistent.snapshot
-          let history = "S1 took several snapshots, the last with \(last) entries applied"
+          let history = "S1 took several snapshots, most recently at index \(last)"
           try check.expect(
             "S1's snapshot or log is wrong after repeated compaction.",
             [Fact("history", history), report.stateFact],
@@ -82,7 +82,7 @@ extension SnapshotsChecks {
             report.comparedLastIndex(expected: last + 2),
             report.comparedEntries(after: LogIndex(last), upTo: last + 2))
           guard let snapshot else { continue }
-          try check.expectStore(in: snapshot, of: State.Store.self, history: history)
+          try check.expectStore(in: snapshot, storeType: State.Store.self, history: history)
         }
       }
       try check.withServer(State.self, seeds: 30) { harness in
@@ -118,18 +118,18 @@ extension SnapshotsChecks {
         let request = await harness.server.entries(for: 2)
         await harness.server.receive(
           AppendEntries.Reply(term: 2, success: true), from: 2, to: request)
-        let later = await harness.server.report
+        let reportAfterReply = await harness.server.report
         try check.expect(
           "After a snapshot, S1 changed its commitIndex when only S2 had persisted entry 10.",
-          [history, later.stateFact],
-          equal: ComparedValue("commitIndex", expected: 6, actual: later.commitIndex))
+          [history, reportAfterReply.stateFact],
+          equal: ComparedValue("commitIndex", expected: 6, actual: reportAfterReply.commitIndex))
       }
     }
   }
 
   /// Has S1 take a snapshot at index `applied`, then calls `verify`.
   private static func withSnapshot(
-    _ check: CheckContext, at applied: Int, lastIndex: Int,
+    _ check: CheckContext, index applied: Int, lastIndex: Int,
     _ verify: @escaping @Sendable (ServerReport, Snapshot) throws -> Void
   ) throws {
     try check.withServer(State.self) { harness in
@@ -147,13 +147,13 @@ extension SnapshotsChecks {
   // MARK: - 9.3
 
   @Checks static var compactionPolicy: [Check] {
-    Checks.defaults(calling: "isSnapshotDue()", section: "dissertation, §5.1.2")
+    Checks.defaults(call: "isSnapshotDue()", section: "dissertation, §5.1.2")
 
     boundedLogCheck("9.3.bounded", "The log stays bounded, no matter how many entries arrive.") {
       await $0.takeSnapshotIfDue()
     }
 
-    Check("9.3.worth-it", "Snapshots are expensive, so a few new entries don't justify one.") {
+    Check("9.3.worth-it", "A server doesn't take a costly snapshot after only a few new entries.") {
       check in
       try check.withServer(State.self) { harness in
         var snapshotCount = 0
@@ -214,7 +214,6 @@ extension SnapshotsChecks {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Takes a snapshot if S1 reports that one is due, and returns whether it did.
   @discardableResult fileprivate func takeSnapshotIfDue() async -> Bool {
     await server.visit { server in
       guard server.isSnapshotDue() else { return false }

@@ -12,50 +12,53 @@ extension SnapshotsChecks {
         try withOpenServer(check) { harness, _ in
           await harness.replicate(through: 6, commitIndex: 6)
           try await harness.server.save()
-          let old = harness.disk()
+          let oldDisk = harness.disk()
           await harness.takeSnapshot()
           await harness.replicate(through: last, commitIndex: 6)
           try await harness.server.save()
           let files = harness.disk().files
-          func expectError(_ changed: [DiskContents.File], _ fault: String) async throws {
-            let disk = DiskContents(namedFiles: changed)
-            guard let report = try? await harness.restarted(on: disk).server.report else { return }
-            // The server may have a second copy of everything, in its log or in another file.
-            if await report.persistent == harness.persistent { return }
+          func expectError(_ corrupted: [DiskContents.File], _ fault: String) async throws {
+            let disk = DiskContents(namedFiles: corrupted)
+            guard let report = try? await harness.restarted(disk: disk).server.report else {
+              return
+            }
+            // Starting is fine if S1 lost nothing, because another file might hold a second copy.
+            if await report.persistent == harness.persistentState { return }
             try check.expectOpenThrew(
               unless: report.firstMismatch(after: 0, upTo: last) == nil, fault, [report.stateFact])
           }
           for name in files.map(\.name) {
-            let folder = SimulatedFolder(harness.disk(), in: harness.simulation)
+            let folder = SimulatedFolder(harness.disk(), simulation: harness.simulation)
             folder.isReadable = { $0 != name }
-            guard let report = try? await harness.restarted(in: folder).server.report else {
+            guard let report = try? await harness.restarted(folder: folder).server.report else {
               continue
             }
             try check.expectOpenThrew(
-              unless: report.persistent.isEquivalent(to: await harness.persistent),
+              unless: report.persistent.isEquivalent(to: await harness.persistentState),
               "the disk failed to read “\(name)”", [report.stateFact])
           }
-          // Corrupt the first record, because a corrupt last record can pass for a torn write.
+          // Corrupt the first record, because a corrupt last record looks like a torn write.
           for index in files.indices where files[index].bytes.count > 20 {
-            var changed = files
-            changed[index].bytes[5] ^= 4
-            try await expectError(changed, "a bit was flipped in “\(files[index].name)”")
+            var corrupted = files
+            corrupted[index].bytes[5] ^= 4
+            try await expectError(corrupted, "a bit was flipped in “\(files[index].name)”")
           }
-          // If the log was renamed too, there's no telling which new file is the snapshot.
-          guard let offset = files.firstIndex(where: { old[$0.name] == nil }),
-            files.count(where: { old[$0.name] == nil }) == 1
+          // If the log file has a new name too, the check can't tell which new file is the
+          // snapshot.
+          guard let snapshotFileIndex = files.firstIndex(where: { oldDisk[$0.name] == nil }),
+            files.count(where: { oldDisk[$0.name] == nil }) == 1
           else { return }
           try await expectError(
-            files.filter { old[$0.name] != nil }, "its snapshot file was missing")
-          for byte in stride(from: 0, to: files[offset].bytes.count, by: 7) {
-            var changed = files
-            changed[offset].bytes[byte] ^= 4
-            try await expectError(changed, "a bit was flipped in its snapshot file")
+            files.filter { oldDisk[$0.name] != nil }, "its snapshot file was missing")
+          for byte in stride(from: 0, to: files[snapshotFileIndex].bytes.count, by: 7) {
+            var corrupted = files
+            corrupted[snapshotFileIndex].bytes[byte] ^= 4
+            try await expectError(corrupted, "a bit was flipped in its snapshot file")
           }
-          var changed = files
+          var corrupted = files
           let invalid = LogFixture.unreadableSnapshot.bytes
-          changed[offset].bytes = checksum(invalid).bytes + invalid
-          try await expectError(changed, "its snapshot had a valid checksum but invalid contents")
+          corrupted[snapshotFileIndex].bytes = checksum(invalid).bytes + invalid
+          try await expectError(corrupted, "its snapshot had a valid checksum but invalid contents")
         }
       }
     }
@@ -65,11 +68,11 @@ extension SnapshotsChecks {
         let logs = Set(harness.disk().files.map(\.name))
         try await harness.saveSnapshotAndLog(through: 8, commitIndex: 3)
         let disk = DiskContents(namedFiles: harness.disk().files.filter { !logs.contains($0.name) })
-        guard let state = try? await harness.restarted(on: disk).persistent else { return }
+        guard let state = try? await harness.restarted(disk: disk).persistentState else { return }
         try check.expectOpenThrew(
-          unless: await state.includes(harness.persistent), "its log file was missing")
+          unless: await state.includes(harness.persistentState), "its log file was missing")
       }
-    }.advising(
+    }.asAdvisory(
       "your server starts if it has a snapshot and no log, although it has lost its term and its "
         + "vote. It should throw `MissingLog`.")
 
@@ -77,33 +80,33 @@ extension SnapshotsChecks {
       for operation in 1...12 {
         try withOpenServer(check) { harness, _ in
           try await harness.saveSnapshotAndLog(through: 8, commitIndex: 3)
-          let folder = SimulatedFolder(harness.disk(), in: harness.simulation)
+          let folder = SimulatedFolder(harness.disk(), simulation: harness.simulation)
           folder.faults[operation] = .ioError
-          let restarted = try? await harness.restarted(in: folder)
+          let restarted = try? await harness.restarted(folder: folder)
           try check.expectOpenThrew(
             unless: restarted == nil || !folder.hasFailed, "disk operation \(operation) failed")
         }
       }
     }
 
-    Check("9.6.gap", "If entries are missing, `replay` throws a `Gap`.", calling: "replay(changes)")
-    { check in
+    Check("9.6.gap", "If entries are missing, `replay` throws a `Gap`.", call: "replay(changes)") {
+      check in
       try check.withServer(State.self) { harness in
         await harness.takeSnapshot(at: 5, lastIndex: 5)
         for (indexes, last) in [([8], 5), ([7], 5), ([6, 8], 6), ([5, 6, 8], 6)] {
           let gap = Gap(after: LogIndex(last), before: LogIndex(indexes[indexes.count - 1]))
-          var actual = "returned"
+          var actual = "no error"
           do {
             _ = try await harness.server.replay(
               indexes.map { .entries([LogFixture.entry($0)], after: LogIndex($0 - 1)) })
           } catch {
             if error as? Gap == gap { continue }
-            actual = "threw \(error)"
+            actual = "threw a different error: \(error)"
           }
           throw check.violation(
             "`replay` didn't report the gap after entry \(last).",
-            [Fact("snapshot", "through index 5"), Fact("log file", "entries \(indexes)")],
-            expected: "throws \(gap)", actual: actual)
+            [Fact("snapshot", "through index 5"), Fact("indexes in the log file", "\(indexes)")],
+            expected: "throws a `Gap`: \(gap)", actual: actual)
         }
       }
     }
@@ -111,7 +114,7 @@ extension SnapshotsChecks {
 }
 
 extension CheckContext {
-  /// Reports that S1 started despite a fault, unless the fault did no harm.
+  /// Throws a violation because S1 started despite a fault, unless the fault was harmless.
   fileprivate func expectOpenThrew(unless isOK: Bool, _ fault: String, _ facts: [Fact] = []) throws
   {
     try expect(

@@ -6,22 +6,22 @@ internal import RaftTesting
 extension SnapshotsChapter {
   /// Returns every state that a server could recover from a disk.
   ///
-  /// Solutions choose their own file names, so this pairs each readable log with each readable
-  /// snapshot, and with no snapshot.
-  func recoverableStates(on contents: DiskContents) -> [PersistentState] {
+  /// Solutions choose their own file names, so this tries every file that decodes as a log, both on
+  /// its own and with every file that decodes as a snapshot.
+  func recoverableStates(from contents: DiskContents) -> [PersistentState] {
     let files = contents.files.map(\.bytes)
     let snapshots = files.compactMap { try? snapshot(in: $0) }
     let logs = files.compactMap { try? records(in: $0).changes }
     return ([nil] + snapshots).flatMap { snapshot in
       logs.compactMap { changes in
-        try? changes.reduce(into: RecoveredState(after: snapshot)) { try $0.apply($1) }.state
+        try? changes.reduce(into: RecoveredState(snapshot: snapshot)) { try $0.apply($1) }.state
       }
     }
   }
 }
 
 extension PersistentState {
-  /// Returns whether a server that recovers this state has lost nothing from an earlier one.
+  /// Returns whether this state preserves everything in `earlier`.
   ///
   /// It compares only the logs' lengths, because `LogFixture` never overwrites an entry.
   func includes(_ earlier: PersistentState) -> Bool {
@@ -31,18 +31,17 @@ extension PersistentState {
       && log.lastIndex >= earlier.log.lastIndex && log.baseIndex == snapshot?.lastIncludedIndex ?? 0
   }
 
-  /// Returns whether two states have the same term, vote and entries, wherever their snapshots end.
+  /// Returns whether two states have the same term, vote and entries. Their snapshots may differ.
   func isEquivalent(to other: PersistentState) -> Bool {
     durableSummary == other.durableSummary && log.lastCommonIndex(with: other.log) == log.lastIndex
   }
 
-  /// The term, the vote and the last entry.
   var durableSummary: String {
     "term \(currentTerm), votedFor \(votedFor.shortDescription), "
       + "last entry \(log.lastIndex) (term \(log.lastTerm))"
   }
 
-  /// Returns `durableSummary`, along with any difference from `expected` that it wouldn't show.
+  /// Returns `durableSummary`, plus any difference from `expected` that the summary omits.
   func summary(comparedWith expected: PersistentState) -> String {
     let snapshotIndex = snapshot?.lastIncludedIndex ?? 0
     if log.baseIndex != snapshotIndex {
@@ -60,44 +59,43 @@ extension DiskContents {
     self.init(Dictionary(uniqueKeysWithValues: files.map { ($0.name, $0.bytes) }))
   }
 
-  /// The disks that a power failure could leave if exactly one of the renames since the last
-  /// directory fsync survives.
+  /// The possible disk contents if exactly one of the unsynced renames survives a power failure.
   var variantsWithOneRename: [DiskContents] {
     let old = afterPowerFailure()
     let renamed = withSyncedDirectory.afterPowerFailure().files.filter { old[$0.name] != $0.bytes }
-    return renamed.map { new in
-      DiskContents(namedFiles: old.files.filter { $0.name != new.name } + [new])
+    return renamed.map { renamedFile in
+      DiskContents(namedFiles: old.files.filter { $0.name != renamedFile.name } + [renamedFile])
     }
   }
 }
 
 extension ServerHarness where State: SnapshotsChapter {
   /// Returns the disk as it would be after a power failure right now.
-  func disk(leaving writes: DiskContents.SurvivingWrites = .nothing) -> DiskContents {
-    folder?.contents.afterPowerFailure(leaving: writes) ?? DiskContents()
+  func disk(survivingWrites writes: DiskContents.SurvivingWrites = .nothing) -> DiskContents {
+    folder?.contents.afterPowerFailure(survivingWrites: writes) ?? DiskContents()
   }
 
   /// Returns whether `state` would survive a power failure right now.
   ///
-  /// It assumes that the directory has been fsynced, which is the job of `open` in step 9.6.
+  /// This assumes that the directory has been fsynced, because that's the job of `open` (step 9.6).
   func isDurable(
-    _ state: PersistentState, leaving writes: DiskContents.SurvivingWrites = .nothing
+    _ state: PersistentState, survivingWrites writes: DiskContents.SurvivingWrites = .nothing
   ) async -> Bool {
-    guard let disk = folder?.contents.withSyncedDirectory.afterPowerFailure(leaving: writes) else {
+    guard let disk = folder?.contents.withSyncedDirectory.afterPowerFailure(survivingWrites: writes)
+    else {
       return false
     }
-    return await server.visit { $0.recoverableStates(on: disk).contains { $0.includes(state) } }
+    return await server.visit { $0.recoverableStates(from: disk).contains { $0.includes(state) } }
   }
 
-  /// S1's persistent state.
-  var persistent: PersistentState { get async { await server.report.persistent } }
+  var persistentState: PersistentState { get async { await server.report.persistent } }
 
   /// Returns a new incarnation of S1 that has recovered from the given disk.
-  func restarted(on disk: DiskContents) async throws -> ServerHarness {
-    try await restarted(in: SimulatedFolder(disk, in: simulation, seed: 7))
+  func restarted(disk: DiskContents) async throws -> ServerHarness {
+    try await restarted(folder: SimulatedFolder(disk, simulation: simulation, seed: 7))
   }
 
-  func restarted(in folder: SimulatedFolder) async throws -> ServerHarness {
+  func restarted(folder: SimulatedFolder) async throws -> ServerHarness {
     let harness = ServerHarness(simulation, servers: peers.count + 1, folder: folder) { _, _ in
       .unreachable()
     }

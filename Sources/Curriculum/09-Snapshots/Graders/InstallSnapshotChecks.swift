@@ -3,10 +3,10 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 
-/// Step 9.8: installing the leader's snapshot, whatever the follower already has.
+/// Step 9.8: installing the leader's snapshot, for every possible state of the follower's log.
 extension SnapshotsChecks {
   @Checks static var installingSnapshots: [Check] {
-    Checks.defaults(calling: "receive(request)", section: "§7, Figure 13")
+    Checks.defaults(call: "receive(request)", section: "§7, Figure 13")
 
     installCheck("9.8.beyond", "A snapshot that extends past the log replaces the entire log.") {
       length, _, last in last > length
@@ -31,7 +31,7 @@ extension SnapshotsChecks {
         for last: LogIndex in [3, 12] {
           let snapshot = Snapshot(
             lastIncludedIndex: last, lastIncludedTerm: 2, servers: [1, 2, 3], contents: contents)
-          await harness.deliver(LogFixture.install(snapshot))
+          await harness.deliver(LogFixture.installRequest(snapshot))
         }
         let report = await harness.server.report
         try check.expect(
@@ -47,9 +47,9 @@ extension SnapshotsChecks {
       try withOpenServer(check) { harness, _ in
         await harness.replicate(through: 4, commitIndex: 2)
         try await harness.server.save()
-        let snapshot = LogFixture.snapshot(upTo: 12, of: State.Store.self)
-        _ = try await harness.server.answer(AnyMessage(LogFixture.install(snapshot)))
-        let saved = try await harness.restarted(on: harness.disk()).server.report
+        let snapshot = LogFixture.snapshot(upTo: 12, storeType: State.Store.self)
+        _ = try await harness.server.answer(AnyMessage(LogFixture.installRequest(snapshot)))
+        let saved = try await harness.restarted(disk: harness.disk()).server.report
         try check.expect(
           "S1 acknowledged a snapshot at index 12, but lost it in a power failure.",
           [saved.stateFact],
@@ -57,15 +57,15 @@ extension SnapshotsChecks {
         let reply = await harness.replicate(through: 15, commitIndex: 14)
         try await harness.server.save()
         let report = await harness.server.report
-        let restarted = try await harness.restarted(on: harness.disk())
+        let restarted = try await harness.restarted(disk: harness.disk())
         let recovered = await restarted.server.report
         try check.expect(
-          "After installing a snapshot through index 12, S1 mishandled entries 13 to 15.",
+          "S1's reply or state is wrong after a snapshot at index 12 and the next three entries.",
           [Fact("leaderCommit", "14"), report.stateFact],
           equal: ComparedValue("success", expected: true, actual: reply?.success == true),
           report.comparedLastIndex(expected: 15),
           ComparedValue("lastApplied", expected: 14, actual: report.lastApplied))
-        let history = "S1 saved the leader's snapshot and entries 13 to 15, then restarted"
+        let history = "S1 saved the leader's snapshot and entries 13 through 15, then restarted"
         try check.expect(
           "S1 didn't recover its snapshot and the entries after it.",
           [Fact("history", history), recovered.stateFact],
@@ -89,10 +89,10 @@ extension SnapshotsChecks {
           _ = await harness.invoke(handler: "becomeCandidate") { $0.becomeCandidate() }
           let before = await harness.server.report
           _ = harness.timers.election.takeEffect()
-          let snapshot = LogFixture.snapshot(upTo: 12, of: State.Store.self)
-          let reply = await harness.deliver(LogFixture.install(snapshot, in: term))
+          let snapshot = LogFixture.snapshot(upTo: 12, storeType: State.Store.self)
+          let reply = await harness.deliver(LogFixture.installRequest(snapshot, term: term))
           let report = await harness.server.report
-          let timer = harness.timers.election.takeEffect()
+          let effect = harness.timers.election.takeEffect()
           let facts = [
             Fact("S1 before", "\(before.shortDescription), lastApplied \(applied)"),
             Fact("received", "InstallSnapshot(term \(term), leader S2, through index 12)"),
@@ -110,7 +110,7 @@ extension SnapshotsChecks {
             ComparedValue(
               "votedFor", expected: term > before.currentTerm ? nil : before.votedFor,
               server: report.votedFor),
-            ComparedValue("election timer", expected: isStale ? nil : .restarted, actual: timer) {
+            ComparedValue("election timer", expected: isStale ? nil : .restarted, actual: effect) {
               $0.map { "\($0)" } ?? "unchanged"
             },
             ComparedValue(
@@ -132,7 +132,7 @@ extension SnapshotsChecks {
       try check.withServer(State.self) { harness in
         await harness.replicate(through: 5, commitIndex: 4)
         let before = await harness.server.report
-        let reply = await harness.deliver(LogFixture.install(LogFixture.unreadableSnapshot))
+        let reply = await harness.deliver(LogFixture.installRequest(LogFixture.unreadableSnapshot))
         let report = await harness.server.report
         let history = "S1 had 5 entries, and received a snapshot with invalid contents"
         try check.expect(
@@ -140,7 +140,7 @@ extension SnapshotsChecks {
           equal: ComparedValue(
             "`receive`", isValid: reply == nil, expected: "throws", actual: "returned a reply"),
           ComparedValue(
-            "state", isValid: report.log == before.log, expected: before.snapshotDescription,
+            "log:", isValid: report.log == before.log, expected: before.snapshotDescription,
             actual: report.snapshotDescription),
           ComparedValue("lastApplied", expected: 4, actual: report.lastApplied))
         try check.expectStore(await harness.server.store, upTo: 4, history: history)
@@ -148,9 +148,9 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Returns a check that sends S1 a snapshot at index `last` when it has `length` entries and has
-  /// applied `applied` of them. The snapshot's last term differs from S1's by each of
-  /// `termOffsets`.
+  /// Returns a check that sends S1 a snapshot at index `last`. S1 has `length` entries and has
+  /// applied the first `applied`. The check runs once per value in `termOffsets`, which it adds to
+  /// the snapshot's last term.
   private static func installCheck(
     _ id: String, _ statement: String, termOffsets: [Int] = [0],
     where applies: @escaping @Sendable (_ length: Int, _ applied: Int, _ last: Int) -> Bool
@@ -178,22 +178,22 @@ extension SnapshotsChecks {
   ) async throws {
     let before = await harness.server.report
     let term = Term(LogFixture.term(at: last).number + termOffset)
-    let snapshot = LogFixture.snapshot(upTo: last, term: term, of: State.Store.self)
-    let reply = await harness.deliver(LogFixture.install(snapshot))
+    let snapshot = LogFixture.snapshot(upTo: last, term: term, storeType: State.Store.self)
+    let reply = await harness.deliver(LogFixture.installRequest(snapshot))
     let report = await harness.server.report
     let (log, committed) = (report.log, max(before.commitIndex, LogIndex(last)))
-    let end = termOffset != 0 ? last : max(before.log.lastIndex.number, last)
+    let expectedLastIndex = termOffset != 0 ? last : max(before.log.lastIndex.number, last)
     let history =
-      "S1 had \(before.snapshotDescription). It then received the snapshot"
-      + (termOffset != 0 ? ", which conflicts with its entry at index \(last)." : ".")
+      "S1 (\(before.snapshotDescription)) received a snapshot at index \(last)"
+      + (termOffset != 0 ? ", which conflicts with its entry at that index" : "")
     let snapshotIndex = report.persistent.snapshot?.lastIncludedIndex ?? 0
     try check.expect(
-      "S1 mishandled a snapshot that ends at index \(last).",
+      "S1's reply or state is wrong after it received a snapshot that ends at index \(last).",
       [Fact("history", history), report.stateFact],
       equal: ComparedValue(
         "`receive`", isValid: reply != nil, expected: "returns a reply", actual: "threw"),
-      report.comparedLastIndex(expected: end),
-      report.comparedEntries(after: max(log.baseIndex, LogIndex(last)), upTo: end),
+      report.comparedLastIndex(expected: expectedLastIndex),
+      report.comparedEntries(after: max(log.baseIndex, LogIndex(last)), upTo: expectedLastIndex),
       ComparedValue(
         "snapshot index", isValid: log.baseIndex <= snapshotIndex,
         expected: "at least \(log.baseIndex)", actual: "\(snapshotIndex)"),

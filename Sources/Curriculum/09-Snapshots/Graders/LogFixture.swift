@@ -5,10 +5,10 @@ internal import RaftTesting
 
 /// The log of a cluster that S2 leads.
 ///
-/// It mixes puts, deletes, registrations and session commands, so the store reveals any entry
-/// that's skipped or applied twice.
+/// It mixes puts, deletes, registrations and session commands, so skipping an entry or applying it
+/// twice leaves the store in a different state.
 enum LogFixture {
-  /// The term that S2 leads. Every entry is from an earlier one.
+  /// The term that S2 leads. Every entry is from an earlier term.
   static let currentTerm: Term = 9
 
   static func term(at index: Int) -> Term { index == 0 ? 0 : Term(min(index / 4 + 1, 8)) }
@@ -17,7 +17,7 @@ enum LogFixture {
     let put = KeyValue.Operation.put(key: "k\(index % 5)", value: "\(index)")
     let command =
       switch index % 10 {
-      // With more clients, each registration would search a full session table for the oldest.
+      // Stop registering after index 2,000, because registration is slow with a full session table.
       case 0 where index <= 2_000, 5 where index <= 2_000: ClientRequest.register.command
       case 6: KeyValue.Operation.delete(key: "k1").command
       case 7: sessionCommand(1, index, put)
@@ -31,35 +31,32 @@ enum LogFixture {
   }
 
   static func sessionCommand(
-    _ client: Int, _ number: Int, awaiting first: Int? = nil, _ operation: KeyValue.Operation
+    _ client: Int, _ number: Int, firstAwaited first: Int? = nil, _ operation: KeyValue.Operation
   ) -> Command {
     let command = NumberedCommand(
       client: client, number: number, firstAwaited: first ?? number, operation)
     return ClientRequest.command(command).command
   }
 
-  /// Returns a store that has applied the entries up to `last`.
-  static func store<Store: StateMachine>(upTo last: Int, of _: Store.Type) -> Store {
+  static func store<Store: StateMachine>(upTo last: Int, type _: Store.Type) -> Store {
     var store = Store()
     for entry in entries(through: last) { _ = store.apply(entry.command) }
     return store
   }
 
-  /// A snapshot whose contents aren't a valid store.
   static let unreadableSnapshot = Snapshot(
     lastIncludedIndex: 6, lastIncludedTerm: term(at: 6), servers: [1, 2, 3],
     contents: [UInt8](repeating: 0xFF, count: 50))
 
-  /// Returns S2's snapshot of the entries up to `last`.
   static func snapshot<Store: SnapshotMachine>(
-    upTo last: Int, term: Term? = nil, of _: Store.Type
+    upTo last: Int, term: Term? = nil, storeType _: Store.Type
   ) -> Snapshot {
     Snapshot(
       lastIncludedIndex: LogIndex(last), lastIncludedTerm: term ?? Self.term(at: last),
-      servers: [1, 2, 3], contents: store(upTo: last, of: Store.self).contents)
+      servers: [1, 2, 3], contents: store(upTo: last, type: Store.self).contents)
   }
 
-  static func install(_ snapshot: Snapshot, in term: Term = currentTerm) -> InstallSnapshot {
+  static func installRequest(_ snapshot: Snapshot, term: Term = currentTerm) -> InstallSnapshot {
     InstallSnapshot(term: term, leaderID: 2, snapshot: snapshot)
   }
 }
@@ -75,14 +72,14 @@ extension StateMachine {
     var nextClient = 0
     if case .registered(let id) = copy.apply(ClientRequest.register.command) { nextClient = id }
     let retry = copy.apply(LogFixture.sessionCommand(1, 7, .get(key: "none")))
-    return values.joined(separator: ", ") + ", \(nextClient - 1) clients"
-      + (retry == .value(nil) || nextClient == 1
-        ? "" : ", client 1's command 7 \(retry == .done ? "cached" : "no longer cached")")
+    let isUnseen = retry == .value(nil) || nextClient == 1
+    return values.joined(separator: ", ") + ", clients registered: \(nextClient - 1)"
+      + ", client 1's command 7: \(isUnseen ? "not seen" : retry == .done ? "cached" : "expired")"
   }
 }
 
 extension ComparedValue {
-  /// Creates a value whose requirement isn't a plain equality.
+  /// Creates a comparison for a condition other than equality.
   init(
     _ name: String, isValid: Bool, expected: @autoclosure () -> String,
     actual: @autoclosure () -> String
@@ -101,7 +98,7 @@ extension CheckContext {
     _ store: Store?, upTo last: LogIndex, named name: String = "S1's store", history: String
   ) throws {
     let actual = store?.storeDescription ?? "contents that can't be decoded"
-    let expected = LogFixture.store(upTo: last.number, of: Store.self).storeDescription
+    let expected = LogFixture.store(upTo: last.number, type: Store.self).storeDescription
     try expect(
       actual == expected, "\(name) isn't the result of applying the log through index \(last).",
       [Fact("history", history)], expected: expected, actual: actual)
@@ -109,7 +106,7 @@ extension CheckContext {
 
   /// Expects a snapshot's contents to reflect exactly the entries that it claims to cover.
   func expectStore<Store: SnapshotMachine>(
-    in snapshot: Snapshot, of _: Store.Type, history: String
+    in snapshot: Snapshot, storeType _: Store.Type, history: String
   ) throws {
     try expectStore(
       try? Store(contents: snapshot.contents), upTo: snapshot.lastIncludedIndex,
@@ -118,7 +115,7 @@ extension CheckContext {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// Has S2 send S1 the entries it's missing up to `last`, with the given commit index.
+  /// Has S2 send S1 any entries that S1 lacks through `last`, with `commit` as `leaderCommit`.
   @discardableResult
   func replicate(through last: Int, commitIndex commit: Int) async -> AppendEntries.Reply? {
     let (log, term) = (await log, await server.report.currentTerm)
@@ -145,13 +142,16 @@ extension ServerHarness where State: SnapshotsChapter {
   }
 }
 
+func entryRange(_ first: Int, _ last: Int) -> String {
+  if last <= first { return last < first ? "no entries" : "entry \(first)" }
+  return "entries \(first) \(last == first + 1 ? "and" : "through") \(last)"
+}
+
 extension ServerReport {
-  /// The extent of the snapshot and the log, and the commit index.
   var snapshotDescription: String {
     let snapshot = persistent.snapshot.map { "snapshot through index \($0.lastIncludedIndex)" }
-    return (snapshot ?? "no snapshot")
-      + (log.isEmpty ? ", no entries" : ", entries \(log.baseIndex.next) to \(log.lastIndex)")
-      + ", commitIndex \(commitIndex)"
+    let entries = entryRange(log.baseIndex.number + 1, log.lastIndex.number)
+    return "\(snapshot ?? "no snapshot"), \(entries), commitIndex \(commitIndex)"
   }
 
   var stateFact: Fact { Fact("S1 after", snapshotDescription) }
@@ -166,7 +166,7 @@ extension ServerReport {
     ComparedValue("lastIndex", expected: expected, actual: log.lastIndex.number)
   }
 
-  /// Compares the entries after `index` with the fixture's, and reports the first that differs.
+  /// Compares the entries after `index` with the fixture, and reports the first mismatch.
   func comparedEntries(after index: LogIndex, upTo last: Int) -> ComparedValue {
     let mismatch = firstMismatch(after: index, upTo: last)
     return ComparedValue(
@@ -175,7 +175,7 @@ extension ServerReport {
     ) { $0.map { "“\($0.command)” (term \($0.term))" } ?? "missing" }
   }
 
-  /// Returns the first index after `index`, up to `last`, whose entry differs from the fixture's.
+  /// Returns the first index in `index.next...last` where the log differs from the fixture.
   func firstMismatch(after index: LogIndex, upTo last: Int) -> Int? {
     stride(from: index.number + 1, through: last, by: 1).first {
       log[LogIndex($0)] != LogFixture.entry($0)

@@ -4,21 +4,21 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// Step 9.5: a snapshot must be durable before its entries leave the log file.
+/// Step 9.5: a snapshot must be durable before its entries are removed from the log file.
 extension SnapshotsChecks {
   private static var powerFailureOutcomes: [DiskContents.SurvivingWrites] {
     [.nothing, .everything, .partial(1), .partial(2)]
   }
 
   @Checks static var persistingSnapshots: [Check] {
-    Checks.defaults(calling: "save()", section: "§7; dissertation, §5.1")
+    Checks.defaults(call: "save()", section: "§7; dissertation, §5.1")
 
     Check("9.5.saved", "When `save` returns, the snapshot and the entries after it are durable.") {
       check in
       try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
         try await harness.runRandomSaves { history, state in
           let disk = harness.folder?.contents.withSyncedDirectory.afterPowerFailure()
-          let saved = await harness.server.recoverableStates(on: disk ?? DiskContents())
+          let saved = await harness.server.recoverableStates(from: disk ?? DiskContents())
           try check.expect(
             saved.contains(where: state.isEquivalent),
             "`save` returned before all of S1's state was durable.",
@@ -38,23 +38,23 @@ extension SnapshotsChecks {
       check in
       try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
         let simulation = harness.simulation
-        let completed = TaskResults<PersistentState>()
+        let savedStates = TaskResults<PersistentState>()
         for number in 1...8 {
           await harness.replicate(through: 3 * number + 2, commitIndex: 3 * number)
           if simulation.randomInt(below: 2) == 0 { await harness.takeSnapshot() }
-          let state = await harness.persistent
+          let state = await harness.persistentState
           simulation.spawn {
-            if (try? await harness.server.save()) != nil { completed[number] = state }
+            if (try? await harness.server.save()) != nil { savedStates[number] = state }
           }
           await harness.wait(
             until: simulation.now + .microseconds(simulation.randomInt(below: 6_000)))
-          guard let saved = completed.inOrder.last else { continue }
+          guard let saved = savedStates.inOrder.last else { continue }
           let isDurable = await harness.isDurable(
-            saved, leaving: powerFailureOutcomes[simulation.randomInt(below: 4)])
+            saved, survivingWrites: powerFailureOutcomes[simulation.randomInt(below: 4)])
           try check.expect(
-            isDurable, "With several saves in flight, one returned before its state was durable.",
+            isDurable, "A concurrent call to `save` returned before its state was durable.",
             [harness.filesFact],
-            expected: "entries 1 to \(saved.log.lastIndex), the term and the vote are durable",
+            expected: "entries 1 through \(saved.log.lastIndex), the term and the vote are durable",
             actual: "a power failure would lose some of them")
         }
       }
@@ -69,14 +69,14 @@ extension SnapshotsChecks {
           if number == 2 { await harness.takeSnapshot() }
           try await harness.server.save()
         }
-        let index = await harness.server.report.commitIndex
+        let commitIndex = await harness.server.report.commitIndex
         try check.expect(
           "S1, the only server, saved entry 2 along with a snapshot but didn't commit it.",
-          equal: ComparedValue("commitIndex", expected: 2, actual: index))
+          equal: ComparedValue("commitIndex", expected: 2, actual: commitIndex))
       }
     }
 
-    Check("9.5.own-disk", "During a save, a leader counts itself only for its durable entries.") {
+    Check("9.5.own-disk", "A leader counts its own copy of an entry only after it's durable.") {
       check in
       for takesSnapshot in [true, false] {
         try check.withServer(State.self, disk: DiskContents()) { harness in
@@ -84,7 +84,9 @@ extension SnapshotsChecks {
           await harness.makeLeader()
           await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
           if takesSnapshot { await harness.takeSnapshot() }
-          let (state, request) = (await harness.persistent, await harness.server.entries(for: 2))
+          let (state, request) = (
+            await harness.persistentState, await harness.server.entries(for: 2)
+          )
           harness.simulation.spawn { try? await harness.server.save() }
           for _ in 1...500 where await harness.server.report.commitIndex == 6 {
             await harness.wait(until: harness.simulation.now + .microseconds(100))
@@ -94,7 +96,7 @@ extension SnapshotsChecks {
           let isSaved = await harness.isDurable(state)
           try check.expect(
             isSaved,
-            "S1 committed an entry while it was still saving it"
+            "S1 committed an entry before it had finished saving that entry"
               + "\(takesSnapshot ? " along with a snapshot" : "").",
             [Fact("cluster", "3 servers"), Fact("acknowledged by", "S2")],
             expected: "durable on S1 and S2", actual: "durable on S2 only")
@@ -114,13 +116,13 @@ extension SnapshotsChecks {
         try check.expect(
           snapshotWrite[1] == nil, "S1 rewrote its unchanged snapshot to save one new entry.",
           expected: "writing only the log", actual: snapshotWrite[1] ?? "")
-        // This check would always pass if `SimulatedFolder` reworded its description of a write.
+        // Make sure that the "writing snapshot" prefix still matches, or this check can never fail.
         try await harness.folder?.append([0], to: "snapshot")
         precondition(snapshotWrite[1] != nil, "9.5.once no longer recognizes a snapshot write.")
       }
     }
 
-    boundedLogCheck("9.5.takes-it", "`save` takes a snapshot whenever one is due.") {
+    boundedLogCheck("9.5.takes-it", "`save` takes a snapshot whenever `isSnapshotDue()` is true.") {
       try await $0.server.save()
     }
   }
@@ -133,37 +135,38 @@ extension SnapshotsChecks {
     _ id: String, _ fault: SimulatedFolder.OperationFault, _ statement: String
   ) -> Check {
     Check(id, statement) { check in
-      for writes in powerFailureOutcomes {
+      for survivingWrites in powerFailureOutcomes {
         for operation in 1...20 {
           try check.withServer(State.self, disk: DiskContents()) { harness in
             try await harness.saveSnapshotAndLog(through: 8, commitIndex: 6)
-            let before = await harness.persistent
+            let before = await harness.persistentState
             guard let folder = harness.folder else { return }
             await harness.takeSnapshot()
             await harness.replicate(through: 10, commitIndex: 6)
-            let start = folder.operationCount
-            folder.faults[start + operation] = fault
+            let priorOperationCount = folder.operationCount
+            folder.faults[priorOperationCount + operation] = fault
             let (didSucceed, operationCounts) = (TaskResults<Bool>(), TaskResults<Int>())
             harness.simulation.spawn {
               didSucceed[1] = (try? await harness.server.save()) != nil
               operationCounts[1] = folder.operationCount
-              // The kernel may have dropped the unwritten data, so later saves must fail too.
+              // An I/O error can drop unsynced data for good, so later saves must fail too.
               didSucceed[2] = (try? await harness.server.save()) != nil
             }
             await harness.wait(until: harness.simulation.now + .milliseconds(200))
-            // The save may have finished before reaching the faulty operation.
-            guard operationCounts[1] ?? .max >= start + operation,
-              folder.operationCount >= start + operation
+            // Skip this run if `save` finished before it reached the faulty operation.
+            guard operationCounts[1] ?? .max >= priorOperationCount + operation,
+              folder.operationCount >= priorOperationCount + operation
             else { return }
-            var isDurable = await harness.isDurable(before, leaving: writes)
+            var isDurable = await harness.isDurable(before, survivingWrites: survivingWrites)
             for disk in folder.contents.variantsWithOneRename where isDurable {
-              isDurable = await harness.server.recoverableStates(on: disk).contains {
+              isDurable = await harness.server.recoverableStates(from: disk).contains {
                 $0.includes(before)
               }
             }
             try check.expect(
-              "S1 mishandled \(fault == .ioError ? "an I/O error" : "a power failure") at disk "
-                + "operation \(operation) while saving a snapshot.", [harness.filesFact],
+              "S1 \(isDurable ? "reported a successful save" : "lost saved entries") after "
+                + "\(fault == .ioError ? "an I/O error" : "a power failure") at disk operation "
+                + "\(operation) while saving a snapshot.", [harness.filesFact],
               equal: ComparedValue(
                 "saved entries", isValid: isDurable, expected: "recoverable", actual: "lost"),
               ComparedValue(
@@ -177,7 +180,6 @@ extension SnapshotsChecks {
 }
 
 extension ServerHarness where State: SnapshotsChapter {
-  /// The files that would survive a power failure right now.
   fileprivate var filesFact: Fact {
     let files = disk().files.map { "\($0.name): \($0.bytes.count) bytes" }
     return Fact("on disk", files.isEmpty ? "no files" : files.joined(separator: ", "))

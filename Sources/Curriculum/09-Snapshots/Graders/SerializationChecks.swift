@@ -6,17 +6,17 @@ internal import Simulator
 
 /// Step 9.1: a restored store must behave exactly like the original.
 extension SnapshotsChecks {
-  private static var register: Command { ClientRequest.register.command }
+  private static var registerCommand: Command { ClientRequest.register.command }
 
   @Checks static var serialization: [Check] {
-    Checks.defaults(calling: "Store(contents: store.contents)", section: "§7")
+    Checks.defaults(call: "Store(contents: store.contents)", section: "§7")
 
     roundTripCheck("9.1.values", "Every key and value survives serialization.") { _ in
-      let awkward = ["", " ", "two words", "\n", "%", "é", "0", "👩‍👩‍👧‍👦", "a,b:c\"d", "\u{0}"]
-      let keys = awkward + awkward.map { "of " + $0 }
+      let edgeCases = ["", " ", "two words", "\n", "%", "é", "0", "👩‍👩‍👧‍👦", "a,b:c\"d", "\u{0}"]
+      let keys = edgeCases + edgeCases.map { "of " + $0 }
       return (
         keys.map { KeyValue.Operation.put(key: $0, value: "value " + $0).command }
-          + awkward.map { KeyValue.Operation.put(key: "of " + $0, value: $0).command }
+          + edgeCases.map { KeyValue.Operation.put(key: "of " + $0, value: $0).command }
           + [KeyValue.Operation.delete(key: "0").command],
         (keys + ["missing"]).map { KeyValue.Operation.get(key: $0).command }
       )
@@ -31,19 +31,22 @@ extension SnapshotsChecks {
       let get = LogFixture.sessionCommand(3, 7, .get(key: "x"))
       let put = LogFixture.sessionCommand(1, 1, .put(key: "x", value: "1"))
       let nextGet = LogFixture.sessionCommand(2, 2, .get(key: "x"))
-      return ([register, register, register, put, swap, get], [swap, put, get, nextGet])
+      return (
+        [registerCommand, registerCommand, registerCommand, put, swap, get],
+        [swap, put, get, nextGet]
+      )
     }
 
     roundTripCheck("9.1.clients", "A restored store never reuses a client ID.") { _ in
-      ([register, register, register], [register])
+      ([registerCommand, registerCommand, registerCommand], [registerCommand])
     }
 
     roundTripCheck("9.1.eviction", "The restored store evicts the same sessions as the original.") {
       run in
       guard run == 1 else { return ([], []) }
-      // Fill the table. Clients 1 to 20 are active, and 1 to 10 stay active after the snapshot.
+      // Fill the session table. Clients 1...20 are active before the snapshot, and 1...10 after it.
       let poll = { (client: Int) in LogFixture.sessionCommand(client, 1, .get(key: "x")) }
-      let registrations = { (count: Int) in [Command](repeating: register, count: count) }
+      let registrations = { (count: Int) in [Command](repeating: registerCommand, count: count) }
       return (
         registrations(1_000) + (1...20).reversed().map(poll),
         (1...10).map(poll) + registrations(15) + (1...40).map(poll)
@@ -56,7 +59,8 @@ extension SnapshotsChecks {
       let before =
         run == 30
         ? largeWorkload
-        : [register, register, register] + randomCommands(2 * Int(run) - 2, seed: run)
+        : [registerCommand, registerCommand, registerCommand]
+          + randomCommands(2 * Int(run) - 2, seed: run)
       return (before, before.reversed() + randomCommands(60, seed: run + 1_000))
     }
 
@@ -68,14 +72,14 @@ extension SnapshotsChecks {
         ]
         if !State.Store().contents.isEmpty { invalidInputs.append(([], "an empty array")) }
         // This case applies only to a store that encodes a key and its value as two strings.
-        if let strings = try? texts(in: LogFixture.store(upTo: 1, of: State.Store.self).contents),
+        if let strings = try? texts(in: LogFixture.store(upTo: 1, type: State.Store.self).contents),
           strings.suffix(2) == ["k1", "1"]
         {
           invalidInputs.append(
             (bytes(of: strings.dropLast()), "contents whose last key has no value"))
         }
         let done = KeyValue.Answer.done.text
-        if let strings = try? texts(in: LogFixture.store(upTo: 7, of: State.Store.self).contents),
+        if let strings = try? texts(in: LogFixture.store(upTo: 7, type: State.Store.self).contents),
           strings.contains(done)
         {
           let changed = strings.map { $0 == done ? "nonsense" : $0 }
@@ -90,12 +94,12 @@ extension SnapshotsChecks {
     }
   }
 
-  /// Commands that overflow a one-byte count of clients or keys, and a two-byte value length.
+  /// Commands that overflow a UInt8 count of clients or keys, and a UInt16 value length.
   private static var largeWorkload: [Command] {
     (1...300).flatMap { client in
       let value = String(repeating: "v", count: client == 7 ? 70_000 : client)
       return [
-        register,
+        registerCommand,
         LogFixture.sessionCommand(
           client, 70_000, .compareAndSet(key: "k\(client)", expected: nil, value: value)),
         KeyValue.Operation.get(key: "k\(client)").command,
@@ -106,21 +110,22 @@ extension SnapshotsChecks {
   /// Returns random commands on three keys, including retries. One of the four clients stays idle.
   private static func randomCommands(_ count: Int, seed: UInt64) -> [Command] {
     var rng = SeededGenerator(seed: seed)
-    func draw(_ limit: Int) -> Int { Int.random(in: 0..<limit, using: &rng) }
-    var numbers = [Int](repeating: Int(seed / 1_000) * count, count: 4)
+    func randomInt(_ limit: Int) -> Int { Int.random(in: 0..<limit, using: &rng) }
+    var sequenceNumbers = [Int](repeating: Int(seed / 1_000) * count, count: 4)
     return (0..<count).map { position in
-      let (client, key) = ((draw(3) + Int(seed)) % 4, "k\(draw(3))")
-      if draw(8) == 0 { return register }
-      if draw(4) > 0 { numbers[client] += 1 }
+      let (client, key) = ((randomInt(3) + Int(seed)) % 4, "k\(randomInt(3))")
+      if randomInt(8) == 0 { return registerCommand }
+      if randomInt(4) > 0 { sequenceNumbers[client] += 1 }
       // A client may have several commands in flight, and they may arrive in any order.
-      let first = max(1, numbers[client] - draw(3))
+      let firstAwaited = max(1, sequenceNumbers[client] - randomInt(3))
       let operations: [KeyValue.Operation] = [
         .put(key: key, value: position % 7 == 0 ? "" : "\(position)"), .get(key: key),
         .delete(key: key),
-        .compareAndSet(key: key, expected: draw(2) == 0 ? nil : "\(position - 3)", value: "s"),
+        .compareAndSet(key: key, expected: randomInt(2) == 0 ? nil : "\(position - 3)", value: "s"),
       ]
       return LogFixture.sessionCommand(
-        client + 1, first + draw(3), awaiting: first, operations[draw(4)])
+        client + 1, firstAwaited + randomInt(3), firstAwaited: firstAwaited,
+        operations[randomInt(4)])
     }
   }
 

@@ -7,7 +7,7 @@ internal import Simulator
 /// Step 10.4: a new server has to catch up before it can vote.
 extension MembershipChecks {
   @Checks static var catchUp: [Check] {
-    Checks.defaults(calling: "teach(newcomer)", section: "dissertation, §4.2.1")
+    Checks.defaults(call: "teach(newcomer)", section: "dissertation, §4.2.1")
 
     Check("10.4.catches-up", "A new server catches up on the log first, and then it can join.") {
       check in
@@ -26,7 +26,7 @@ extension MembershipChecks {
 
     Check("10.4.waits", "A new server that has fallen behind can't join.") { check in
       try withFollowers(check, [2, 3]) { harness, _ in
-        await harness.lead([1, 2, 3])
+        await harness.becomeLeader([1, 2, 3])
         _ = await harness.server.teach(4)
         await harness.acknowledge(from: [4])
         _ = await harness.server.teach(4)
@@ -34,7 +34,7 @@ extension MembershipChecks {
         await harness.propose(50)
         for event in ["committed 50 more entries", "was elected again"] {
           await harness.acknowledge(from: [2, 3])
-          // S4's last fast round would still count for one election timeout.
+          // Wait out the election timeout during which S4 still counts as caught up.
           await harness.wait(until: harness.simulation.now + .milliseconds(400))
           let isAccepted = await harness.requestChange(
             to: [1, 2, 3, 4], until: harness.simulation.now + .seconds(3))
@@ -46,14 +46,14 @@ extension MembershipChecks {
         }
       }
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        await harness.lead([1, 2, 3])
+        await harness.becomeLeader([1, 2, 3])
         await harness.propose(4)
         await harness.acknowledge(from: [2, 3])
         for index in 0...5 {
           if index > 0 { await harness.acknowledge(from: [4], upTo: LogIndex(index)) }
           try check.expect(
             "`teach(S4)`", returned: await harness.server.teach(4), expected: false,
-            history: "S4 has only \(index) of the 6 committed entries")
+            history: "S4 has \(index) of the 6 committed entries")
         }
       }
     }
@@ -65,27 +65,27 @@ extension MembershipChecks {
         _ = await harness.requestChange(to: [1, 2, 3, 4], until: .milliseconds(200))
         let history = "a client asked to add S4, which never replied"
         try check.expect(
-          "`mayChange` for {S1, S2}", returned: await harness.server.mayChange(to: [1, 2]),
+          "`mayChange(to: {S1, S2})`", returned: await harness.server.mayChange(to: [1, 2]),
           expected: true, history: "S1 is the leader of {S1, S2, S3}; \(history)")
         try await expectJoin(check, harness, [1, 2, 3, 5], followers, history)
       }
     }
 
-    Check("10.4.back-again", "A server that rejoins has to catch up like any other.") { check in
-      for isAnotherFirst in [false, true] {
+    Check("10.4.back-again", "A server that rejoins has to catch up like a new server.") { check in
+      for addsS6First in [false, true] {
         try withFollowers(check, [2, 3, 4]) { harness, followers in
-          await harness.lead([1, 2, 3, 4, 5])
+          await harness.becomeLeader([1, 2, 3, 4, 5])
           await harness.propose(9)
           await harness.acknowledge(from: [4])
-          await harness.followS3(after: 2)
-          await harness.followS3(after: 3, with: "servers 1 2 3 5")
+          await harness.deliverEntryFromS3(after: 2)
+          await harness.deliverEntryFromS3(after: 3, command: "servers 1 2 3 5")
           await harness.makeLeader()
           await harness.acknowledge(from: [2, 3, 5])
-          if isAnotherFirst { _ = await harness.server.teach(6) }
+          if addsS6First { _ = await harness.server.teach(6) }
           try await expectJoin(
             check, harness, [1, 2, 3, 5, 4], followers,
             "S4 acknowledged 11 entries, another leader removed it, and S1 was elected again"
-              + (isAnotherFirst ? "; a client then asked to add S6, which never replied" : ""))
+              + (addsS6First ? "; a client then asked to add S6, which never replied" : ""))
         }
       }
     }
@@ -104,7 +104,7 @@ extension MembershipChecks {
           expected: "change accepted within 4 s", actual: "every retry rejected")
       }
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        await harness.lead([1, 2, 3])
+        await harness.becomeLeader([1, 2, 3])
         _ = await harness.server.teach(4)
         await harness.propose(2)
         await harness.acknowledge(from: [4])
@@ -127,23 +127,23 @@ extension MembershipChecks {
     }
   }
 
-  /// Keeps asking S1 to add the last of `servers`, and expects it to catch up before it joins.
+  /// Keeps asking S1 to add the last of `servers`, and expects that server to catch up first.
   private static func expectJoin(
     _ check: CheckContext, _ harness: ServerHarness<State>, _ servers: [ServerID],
     _ followers: ModelFollowers, _ history: String
   ) async throws {
-    let (new, committed) = (servers[servers.count - 1], await harness.server.report.commitIndex)
+    let (newID, committed) = (servers[servers.count - 1], await harness.server.report.commitIndex)
     // This is long enough for a leader that backtracks one entry at a time.
-    let end = harness.simulation.now + .milliseconds(60 * committed.number + 2_000)
-    let isAccepted = await harness.requestChange(to: servers, until: end)
-    let replicated = followers.log(of: new).lastIndex
+    let deadline = harness.simulation.now + .milliseconds(60 * committed.number + 2_000)
+    let isAccepted = await harness.requestChange(to: servers, until: deadline)
+    let replicated = followers.log(of: newID).lastIndex
     let facts = [Fact("history", history), Fact("S1's commitIndex", "\(committed)")]
     try check.expect(
-      isAccepted, "S1 never added \(new), although a client kept retrying.",
-      facts + [Fact("\(new)'s lastIndex", "\(replicated)")], expected: "change accepted",
+      isAccepted, "S1 never added \(newID), although a client kept retrying.",
+      facts + [Fact("\(newID)'s lastIndex", "\(replicated)")], expected: "change accepted",
       actual: "every retry rejected")
     try check.expect(
-      replicated >= committed, "S1 added \(new) before \(new) had caught up.", facts,
+      replicated >= committed, "S1 added \(newID) before \(newID) had caught up.", facts,
       expected: "lastIndex at least \(committed)", actual: "lastIndex \(replicated)")
   }
 }

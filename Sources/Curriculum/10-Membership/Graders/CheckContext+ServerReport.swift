@@ -3,7 +3,6 @@ internal import Raft
 internal import RaftTesting
 
 extension CheckContext {
-  /// Expects a call to one of S1's predicates to have returned the right result.
   func expect(
     _ call: String, returned actual: Bool, expected: Bool, _ facts: [Fact] = [],
     history: String? = nil
@@ -14,9 +13,8 @@ extension CheckContext {
       actual: "\(actual)")
   }
 
-  /// Expects S1 to have the given role and term.
   func expect(
-    _ report: ServerReport, is role: Role, inTerm term: Term, _ summary: String, history: String
+    _ report: ServerReport, role: Role, term: Term, _ summary: String, history: String
   ) throws {
     try expect(
       summary, [Fact("history", history)],
@@ -24,7 +22,6 @@ extension CheckContext {
       ComparedValue("currentTerm", expected: term, actual: report.currentTerm))
   }
 
-  /// Expects S1's state not to have changed.
   func expectUnchanged(
     _ before: ServerReport, _ after: ServerReport, _ summary: String, _ facts: [Fact]
   ) throws {
@@ -42,12 +39,10 @@ extension CheckContext {
 }
 
 extension ComparedValue {
-  /// Compares two optional servers.
   init(_ name: String, expected: ServerID?, server actual: ServerID?) {
     self.init(name, expected: expected, actual: actual) { $0.shortDescription }
   }
 
-  /// Requires the election timer to have been restarted.
   static func electionTimer(wasRestarted: Bool) -> Self {
     Self("election timer", expected: "restarted", actual: wasRestarted ? "restarted" : "unchanged")
   }

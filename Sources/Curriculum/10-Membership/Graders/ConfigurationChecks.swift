@@ -9,7 +9,7 @@ extension MembershipChecks {
 
   @Checks static var currentConfiguration: [Check] {
     let uncompacted = LogFixture.all.filter { $0.compacted == 0 }
-    Checks.defaults(calling: "servers(upTo: index)", section: "dissertation, §4.1")
+    Checks.defaults(call: "servers(upTo: index)", section: "dissertation, §4.1")
 
     configurationCheck(
       "10.1.founders", "If the log has no configuration entry, the initial configuration applies.",
@@ -17,7 +17,7 @@ extension MembershipChecks {
     configurationCheck(
       "10.1.last",
       "A server uses the latest configuration in its log, whether or not it's committed.",
-      uncompacted + LogFixture.long)
+      uncompacted + LogFixture.longLogs)
     configurationCheck(
       "10.1.up-to", "A configuration takes effect at its own index, and no earlier.", uncompacted,
       atEveryIndex: true)
@@ -25,8 +25,8 @@ extension MembershipChecks {
     Check("10.1.overwritten", "A configuration that has been overwritten no longer applies.") {
       check in
       try check.withServer(State.self) { harness in
-        await harness.follow(["put x 1", Command(servers: [1, 2, 3, 4]), "put x 2"])
-        await harness.followS3(after: 1)
+        await harness.replicate(["put x 1", Command(servers: [1, 2, 3, 4]), "put x 2"])
+        await harness.deliverEntryFromS3(after: 1)
         try await expectConfiguration(
           check, harness, 2, [1, 2, 3],
           history: "entry 2 was an uncommitted “servers 1 2 3 4” until a new leader overwrote it")
@@ -34,13 +34,13 @@ extension MembershipChecks {
     }
 
     configurationCheck(
-      "10.1.snapshot", "Once a configuration entry is compacted, the snapshot supplies it.",
+      "10.1.snapshot", "After compaction, a server gets its configuration from the snapshot.",
       LogFixture.all.filter { $0.compacted > 0 }, atEveryIndex: true)
 
-    Check("10.1.leaders", "An installed snapshot's configuration replaces all earlier ones.") {
+    Check("10.1.leaders", "An installed snapshot replaces every earlier configuration.") {
       check in
       try check.withServer(State.self) { harness in
-        await harness.follow([Command(servers: [1, 2, 3, 4, 5]), "put x 1"])
+        await harness.replicate([Command(servers: [1, 2, 3, 4, 5]), "put x 1"])
         let snapshot = Snapshot(
           lastIncludedIndex: 7, lastIncludedTerm: 8, servers: [2, 4],
           contents: State.Store().contents)
@@ -48,22 +48,22 @@ extension MembershipChecks {
         let history =
           "S1 had “servers 1 2 3 4 5”, then installed a snapshot at index 7 that lists S2 and S4"
         try await expectConfiguration(check, harness, 7, [2, 4], history: history)
-        await harness.follow(["put x 2", Command(servers: [1, 2, 4])])
-        let extended = history + "; entry 9 is “servers 1 2 4”"
-        try await expectConfiguration(check, harness, 8, [2, 4], history: extended)
-        try await expectConfiguration(check, harness, 9, [1, 2, 4], history: extended)
+        await harness.replicate(["put x 2", Command(servers: [1, 2, 4])])
+        let laterHistory = history + "; entry 9 is “servers 1 2 4”"
+        try await expectConfiguration(check, harness, 8, [2, 4], history: laterHistory)
+        try await expectConfiguration(check, harness, 9, [1, 2, 4], history: laterHistory)
       }
     }
 
     Check(
       "10.1.newest", "A new snapshot's configuration applies immediately, even before it's saved.",
-      preparing: { try $0.withServer(State.self) { await $0.server.advanceCommitIndex() } },
+      preparation: { try $0.withServer(State.self) { await $0.server.advanceCommitIndex() } },
       { check in
         try check.withServer(State.self, disk: DiskContents()) { harness in
-          await harness.follow(["put x 1"], committing: 1)
+          await harness.replicate(["put x 1"], commitIndex: 1)
           await harness.takeSnapshot()
           try await harness.server.save()
-          await harness.follow(["servers 1 2"], committing: 2)
+          await harness.replicate(["servers 1 2"], commitIndex: 2)
           await harness.takeSnapshot()
           try await expectConfiguration(
             check, harness, 2, [1, 2],
@@ -76,13 +76,13 @@ extension MembershipChecks {
     _ id: String, _ statement: String, _ fixtures: [LogFixture], atEveryIndex: Bool = false
   ) -> Check {
     Check(id, statement) { check in
-      try check.withServer(State.self, after: fixtures) { harness, fixture in
+      try check.withServer(State.self, fixtures: fixtures) { harness, fixture in
         let last = fixture.commands.count
         for index in (atEveryIndex ? fixture.compacted : last)...last {
           try await expectConfiguration(
             check, harness, LogIndex(index), fixture.servers(upTo: index), fixture.facts)
         }
-        await harness.followS3(after: LogIndex(last))
+        await harness.deliverEntryFromS3(after: LogIndex(last))
         try await expectConfiguration(
           check, harness, LogIndex(last + 1), fixture.servers, fixture.facts,
           history: "a new leader then appended a no-op")
@@ -104,14 +104,14 @@ extension MembershipChecks {
   // MARK: - 10.5
 
   @Checks static var joiningAndLeaving: [Check] {
-    Checks.defaults(calling: "isMember()", section: "dissertation, §4.2.2")
+    Checks.defaults(call: "isMember()", section: "dissertation, §4.2.2")
 
     membershipCheck(
       "10.5.in", "A server is a member as soon as its latest configuration includes it."
     ) { $0.servers.contains(1) }
     membershipCheck(
       "10.5.not-yet",
-      "A server isn't a member unless the committed configuration or a later one includes it."
+      "A server isn't a member unless it's in the committed configuration or a later configuration."
     ) { !$0.isMember }
     membershipCheck(
       "10.5.until-committed", "A removed server remains a member until its removal is committed."
@@ -128,15 +128,16 @@ extension MembershipChecks {
         let isAccepted = await harness.requestChange(to: [2, 3])
         let index = await harness.log.lastIndex
         await harness.run(until: .milliseconds(560))
-        let early = await harness.server.report
+        let earlyReport = await harness.server.report
         await harness.run(until: .milliseconds(900))
-        let late = await harness.server.report
+        let lateReport = await harness.server.report
         let didAnnounce = harness.sentAppendEntries.contains { $0.message.leaderCommit >= index }
         try check.expect(
-          "S1 mishandled its own removal, “servers 2 3”.", [Fact("round trip", "70 ms")],
+          "S1 didn't commit its own removal, announce the commit, and then step down.",
+          [Fact("round trip", "70 ms")],
           equal: ComparedValue("change accepted", expected: true, actual: isAccepted),
-          ComparedValue("role after 60 ms", expected: .leader, actual: early.role),
-          ComparedValue("role after 400 ms", expected: .follower, actual: late.role),
+          ComparedValue("role after 60 ms", expected: .leader, actual: earlyReport.role),
+          ComparedValue("role after 400 ms", expected: .follower, actual: lateReport.role),
           ComparedValue("commit announced", expected: true, actual: didAnnounce))
       }
     }
@@ -146,7 +147,9 @@ extension MembershipChecks {
     _ id: String, _ statement: String, where applies: @escaping @Sendable (LogFixture) -> Bool
   ) -> Check {
     Check(id, statement) { check in
-      try check.withServer(State.self, after: (LogFixture.all + LogFixture.long).filter(applies)) {
+      try check.withServer(
+        State.self, fixtures: (LogFixture.all + LogFixture.longLogs).filter(applies)
+      ) {
         harness, fixture in
         let isMember = await harness.invoke(handler: "isMember") { $0.isMember() }
         try check.expect(

@@ -5,11 +5,11 @@ internal import RaftTesting
 
 /// A log that S1 has received from its leader, S2, and the configuration that it defines.
 ///
-/// This chapter's rules must hold for any history, so most checks run against every fixture.
+/// This chapter's rules must hold for any log, so most checks run against every fixture.
 struct LogFixture: Sendable {
   let founders: [ServerID]
   let commands: [Command]
-  /// The number of commands that are committed, and the number that are in S1's snapshot.
+  /// S1's commit index and snapshot index.
   let committed, compacted: Int
 
   /// Logs in which servers join and leave, with every possible commit index and snapshot.
@@ -33,8 +33,8 @@ struct LogFixture: Sendable {
     }
   }()
 
-  /// Logs whose only configuration is more than one batch away from either end.
-  static let long: [LogFixture] = [0, 2_201].map { committed in
+  /// Logs whose only configuration entry is more than one `Log.batch` away from either end.
+  static let longLogs: [LogFixture] = [0, 2_201].map { committed in
     let puts = [Command](repeating: "put x 1", count: 1_100)
     return LogFixture(
       founders: [2, 3], commands: puts + ["servers 1 2 3"] + puts, committed: committed,
@@ -47,7 +47,7 @@ struct LogFixture: Sendable {
 
   var servers: [ServerID] { servers(upTo: commands.count) }
 
-  /// Whether the committed configuration or a later one includes S1.
+  /// Whether S1 is in the committed configuration or any later configuration.
   var isMember: Bool {
     ([servers(upTo: committed)] + commands.dropFirst(committed).compactMap(\.servers))
       .contains { $0.contains(1) }
@@ -64,9 +64,9 @@ struct LogFixture: Sendable {
 }
 
 extension CheckContext {
-  /// Runs `body` once for each fixture, with a new S1 that has received its log.
+  /// Runs `body` once for each fixture, with a new S1 that has received the fixture's log.
   func withServer<State: MembershipChapter>(
-    _: State.Type, after fixtures: [LogFixture],
+    _: State.Type, fixtures: [LogFixture],
     peers script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() },
     _ body: @escaping @Sendable (ServerHarness<State>, LogFixture) async throws -> Void
   ) throws {
@@ -74,9 +74,9 @@ extension CheckContext {
       try withServer(
         State.self, servers: 5, disk: DiskContents(), founders: fixture.founders, peers: script
       ) { harness in
-        await harness.follow(fixture.commands, committing: fixture.compacted)
+        await harness.replicate(fixture.commands, commitIndex: fixture.compacted)
         if fixture.compacted > 0 { await harness.takeSnapshot() }
-        await harness.follow([], committing: fixture.committed)
+        await harness.replicate([], commitIndex: fixture.committed)
         try await body(harness, fixture)
       }
     }

@@ -13,7 +13,7 @@ extension MembershipChecks {
     case follower = "follower of S2 in term 9"
     case leader = "leader of term 10"
 
-    /// The logs with which S1 can reach this state.
+    /// The fixtures from which S1 can reach this state.
     var fixtures: [LogFixture] {
       LogFixture.all.filter { fixture in
         switch self {
@@ -27,16 +27,16 @@ extension MembershipChecks {
   }
 
   @Checks static var grantingPreVotes: [Check] {
-    Checks.defaults(calling: "receive(request)", section: "dissertation, §9.6")
+    Checks.defaults(call: "receive(request)", section: "dissertation, §9.6")
 
     Check(
       "10.6.changes-nothing", "Handling a pre-vote never changes the receiver's state or timers."
     ) { check in
       for state in VoterState.allCases {
-        // The leader's own pre-vote request may arrive after its first heartbeat.
+        // Include S2, because a leader's pre-vote request can arrive after its first heartbeat.
         for (term, id) in [(2, 3), (10, 3), (15, 3), (8, 2), (9, 2)] as [(Term, ServerID)] {
           try check.withServer(State.self) { harness in
-            await harness.follow(["put x 1", "put x 2"])
+            await harness.replicate(["put x 1", "put x 2"])
             await harness.enter(state: state)
             let before = await harness.server.report
             _ = (harness.timers.election.takeEffect(), harness.timers.heartbeat.takeEffect())
@@ -48,11 +48,11 @@ extension MembershipChecks {
               Fact("received", "PreVote(term \(term), candidate \(id))"),
             ]
             try check.expectUnchanged(before, after, "A pre-vote changed S1's state.", facts)
-            let timer =
+            let timerEffect =
               harness.timers.election.takeEffect() ?? harness.timers.heartbeat.takeEffect()
             try check.expect(
-              timer == nil, "A pre-vote affected one of S1's timers.", facts,
-              expected: "timers unchanged", actual: timer.map { "timer \($0)" } ?? "")
+              timerEffect == nil, "A pre-vote affected one of S1's timers.", facts,
+              expected: "timers unchanged", actual: timerEffect.map { "timer \($0)" } ?? "")
           }
         }
       }
@@ -63,7 +63,7 @@ extension MembershipChecks {
     decisionCheck("10.6.log", "A server rejects a pre-vote from a candidate whose log is behind.")
     decisionCheck("10.6.term", "A server rejects a pre-vote with a stale term.")
     decisionCheck(
-      "10.6.leader", "A server that is the leader, or has a current one, rejects every pre-vote.",
+      "10.6.leader", "A server rejects every pre-vote if it's the leader or has a current leader.",
       [.follower, .leader])
     decisionCheck(
       "10.6.anybody", "A voter ignores its own configuration, which may be out of date.",
@@ -71,11 +71,11 @@ extension MembershipChecks {
 
     Check(
       "10.6.undisturbed", "A server with a current leader ignores a candidate's higher term.",
-      section: "dissertation, §4.2.3", calling: "hearsLeader()"
+      section: "dissertation, §4.2.3", call: "hearsLeader()"
     ) { check in
       for isLeader in [true, false] {
         try check.withServer(State.self) { harness in
-          await harness.follow(["put x 1"])
+          await harness.replicate(["put x 1"])
           if isLeader { await harness.makeLeader() }
           let before = await harness.server.report
           let reply = await harness.deliver(
@@ -92,22 +92,22 @@ extension MembershipChecks {
       }
     }
 
-    hearsLeaderCheck(after: 140, expecting: true)
-    hearsLeaderCheck(after: 160, expecting: false).advising(
+    hearsLeaderCheck(silence: 140, expecting: true)
+    hearsLeaderCheck(silence: 160, expecting: false).asAdvisory(
       "your server trusts its leader until its own timer fires. That's safe, but elections are "
         + "quicker if `hearsLeader()` turns false after the minimum election timeout.")
   }
 
-  /// Returns a check in which S1 receives two heartbeats, then none for `silence` milliseconds.
-  private static func hearsLeaderCheck(after silence: Int, expecting expected: Bool) -> Check {
+  /// Returns a check in which S1 gets two heartbeats, then nothing for `silence` milliseconds.
+  private static func hearsLeaderCheck(silence: Int, expecting expected: Bool) -> Check {
     Check(
       "10.6.leader", "A server trusts its leader for the minimum election timeout.",
-      section: "dissertation, §4.2.3", calling: "hearsLeader()"
+      section: "dissertation, §4.2.3", call: "hearsLeader()"
     ) { check in
       try check.withServer(State.self) { harness in
         for time in [100, 200] {
           await harness.wait(until: .milliseconds(time))
-          await harness.follow([])
+          await harness.replicate([])
         }
         await harness.wait(until: .milliseconds(200 + silence))
         try check.expect(
@@ -131,9 +131,9 @@ extension MembershipChecks {
     }
   }
 
-  /// Returns the correct decision, and the ID of the rule that determines it.
+  /// Returns the correct decision, and the ID of the rule that applies.
   private static func expectedDecision(
-    on request: PreVote, _ report: ServerReport, _ state: VoterState, _ fixture: LogFixture
+    for request: PreVote, _ report: ServerReport, _ state: VoterState, _ fixture: LogFixture
   ) -> (isGranted: Bool, rule: String) {
     if [.follower, .leader].contains(state) { return (false, "10.6.leader") }
     if request.term < report.currentTerm { return (false, "10.6.term") }
@@ -143,21 +143,21 @@ extension MembershipChecks {
     return (true, Set(fixture.servers).isSuperset(of: [1, 3]) ? "10.6.yes" : "10.6.anybody")
   }
 
-  /// Returns a check that sends S1 every request that the given rule decides.
+  /// Returns a check that sends S1 every request to which rule `id` applies.
   private static func decisionCheck(
     _ id: String, _ statement: String,
     _ states: [VoterState] = [.leaderless, .voted, .candidate], section: String = ""
   ) -> Check {
     Check(id, statement, section: section) { check in
       for state in states {
-        try check.withServer(State.self, after: state.fixtures) { harness, fixture in
+        try check.withServer(State.self, fixtures: state.fixtures) { harness, fixture in
           await harness.enter(state: state)
           let report = await harness.server.report
-          // Granting one server a pre-vote is no reason to reject the next.
+          // Granting a pre-vote to S4 must not make S1 reject S3.
           _ = await harness.server.receive(
             PreVote(term: 10, candidateID: 4, lastLogIndex: 9, lastLogTerm: 9))
           for request in preVoteRequests(to: report) {
-            let (isGranted, rule) = expectedDecision(on: request, report, state, fixture)
+            let (isGranted, rule) = expectedDecision(for: request, report, state, fixture)
             guard rule == id else { continue }
             let reply = await harness.server.receive(request)
             try check.expect(

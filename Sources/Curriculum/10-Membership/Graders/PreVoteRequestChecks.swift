@@ -7,11 +7,11 @@ internal import Simulator
 /// Step 10.7: running a pre-vote before starting a new term.
 extension MembershipChecks {
   @Checks static var requestingPreVotes: [Check] {
-    Checks.defaults(calling: "wouldWin()", section: "dissertation, §9.6")
+    Checks.defaults(call: "wouldWin()", section: "dissertation, §9.6")
 
-    Check("10.7.question", "A pre-vote sends every peer the current term and the last log entry.") {
+    Check("10.7.question", "A pre-vote request has the sender's term and last log position.") {
       check in
-      try check.withServer(State.self, after: LogFixture.all.filter(\.isMember)) {
+      try check.withServer(State.self, fixtures: LogFixture.all.filter(\.isMember)) {
         harness, fixture in
         await harness.server.observe(10)
         harness.simulation.spawn { _ = await harness.server.wouldWin() }
@@ -46,17 +46,17 @@ extension MembershipChecks {
         (3, [2: 5], true), (3, [2: 5, 3: 5], true), (5, [2: 5, 4: 5], true), (5, [2: 5], false),
         (4, [3: 5], false), (3, [:], false), (1, [:], true), (2, [2: 5], true),
         (5, [3: 25, 5: 25], true),
-      ], othersAfter: 2)
+      ], rejectionDelay: 2)
 
     preVoteRoundCheck(
-      "10.7.at-once", "A pre-vote asks all peers concurrently, and doesn't wait for the slow ones.",
+      "10.7.at-once", "A server asks all peers concurrently, and doesn't wait for slow peers.",
       [(3, [2: 5, 3: 400], true), (3, [2: 400, 3: 5], true), (5, [2: 450, 4: 5, 5: 5], true)],
-      othersAfter: 300)
+      rejectionDelay: 300)
 
     Check("10.7.list", "Like votes, pre-votes are counted against the latest configuration.") {
       check in
       for granters in [[], [2], [3, 4]] as [[ServerID]] {
-        try check.withServer(State.self, after: LogFixture.all.filter(\.isMember)) { _, peer in
+        try check.withServer(State.self, fixtures: LogFixture.all.filter(\.isMember)) { _, peer in
           .preVote(granters.contains(peer), after: 5)
         } _: { harness, fixture in
           await harness.server.observe(10)
@@ -69,7 +69,7 @@ extension MembershipChecks {
       }
     }
 
-    Check("10.7.anew", "A pre-vote counts only in its own round, not in later ones.") { check in
+    Check("10.7.anew", "A pre-vote counts only in the round in which it was granted.") { check in
       let granters = TaskResults<[ServerID]>()
       try check.withServer(State.self, servers: 5, disk: DiskContents()) { _, peer in
         .preVote(granters[1]?.contains(peer) == true, after: 5)
@@ -99,7 +99,7 @@ extension MembershipChecks {
             + (term > 0 ? " and voted for S3 in term \(term)" : "")
             + ", then S2 replied, and S3 \(isGranted ? "granted" : "rejected") the request"
           try check.expect(
-            "S1 mishandled S2's pre-vote reply with term 12.", [Fact("history", history)],
+            "S1's state is wrong after a pre-vote reply with term 12.", [Fact("history", history)],
             equal: ComparedValue("role", expected: .follower, actual: report.role),
             ComparedValue("currentTerm", expected: max(12, term), actual: report.currentTerm),
             ComparedValue("votedFor", expected: term > 0 ? 3 : nil, server: report.votedFor))
@@ -110,12 +110,12 @@ extension MembershipChecks {
 
   /// Returns a check that runs a pre-vote in each of the given clusters.
   ///
-  /// `granters` maps each peer that grants the pre-vote to its delay in milliseconds. Of the other
-  /// peers, the odd-numbered ones reject it and the even-numbered ones are unreachable.
+  /// `granters` maps each peer that grants the pre-vote to its delay in milliseconds. Among the
+  /// rest, odd-numbered peers reject the pre-vote and even-numbered peers are unreachable.
   private static func preVoteRoundCheck(
     _ id: String, _ statement: String,
     _ cases: [(servers: Int, granters: [ServerID: Int], wins: Bool)],
-    othersAfter rejectionDelay: Int
+    rejectionDelay: Int
   ) -> Check {
     Check(id, statement) { check in
       for (servers, granters, wins) in cases {
@@ -126,7 +126,7 @@ extension MembershipChecks {
               ? .unreachable(after: .milliseconds(rejectionDelay))
               : .preVote(false, after: rejectionDelay)
           }
-          // A pre-vote doesn't raise the peer's term, so a grant may carry a lower one.
+          // A pre-vote doesn't raise the peer's term, so S2 replies with a lower term than S1's.
           return .preVote(true, after: delay, term: peer == 2 ? 2 : 3)
         } _: { harness in
           await harness.server.observe(3)
@@ -137,7 +137,7 @@ extension MembershipChecks {
           await harness.wait(until: .milliseconds(end))
           let grants = granters.sorted { $0.key < $1.key }.map { "\($0.key) after \($0.value) ms" }
           let facts = [
-            Fact("cluster", "size \(servers), in term 3 except for S2, which is still in term 2"),
+            Fact("cluster", "size \(servers); S2 is in term 2, and the others are in term 3"),
             Fact("S1 asked", harness.recipients.listed),
             Fact("granted by", grants.isEmpty ? "no peer" : grants.joined(separator: ", ")),
           ]
@@ -155,7 +155,7 @@ extension MembershipChecks {
 extension ScriptedPeers.Reply {
   /// Returns a reply to a pre-vote request, in the request's term unless `term` is given.
   static func preVote(_ isGranted: Bool, after delay: Int, term: Term? = nil) -> Self {
-    Self(to: PreVote.self, after: .milliseconds(delay)) {
+    Self(requestType: PreVote.self, after: .milliseconds(delay)) {
       PreVote.Reply(term: term ?? $0.term, voteGranted: isGranted)
     }
   }

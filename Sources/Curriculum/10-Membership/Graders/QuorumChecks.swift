@@ -6,7 +6,7 @@ internal import RaftTesting
 /// Step 10.2: which servers count toward a quorum, in elections and for commits.
 extension MembershipChecks {
   @Checks static var quorums: [Check] {
-    Checks.defaults(calling: "advanceCommitIndex()", section: "dissertation, §4.1")
+    Checks.defaults(call: "advanceCommitIndex()", section: "dissertation, §4.1")
 
     quorumCheck("10.2.more-than-half", "A quorum is more than half of the configuration.") { $0 }
     quorumCheck("10.2.strangers", "Only servers in the configuration count toward a quorum.") { _ in
@@ -20,52 +20,52 @@ extension MembershipChecks {
       configurations.filter { !$0.contains(1) })
     commitCheck(
       "10.2.newcomer", "A non-voting member doesn't count toward a quorum.", configurations,
-      others: [7, 8])
+      nonVoters: [7, 8])
     commitCheck(
-      "10.2.own-disk", "The leader counts itself only for its durable entries.", configurations,
-      unsaved: 3)
+      "10.2.own-disk", "The leader counts its own copy of an entry only if that copy is durable.",
+      configurations, unsavedCount: 3)
 
     Check(
       "10.2.own-term", "Only a leader counts replicas, and only for entries from its own term.",
       section: "§5.4.2"
     ) { check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        await harness.follow(["put x 1", "put x 2"])
+        await harness.replicate(["put x 1", "put x 2"])
         await harness.makeLeader()
         try await harness.server.save()
         await harness.acknowledge(from: [2, 3], upTo: 2)
-        let early = await harness.server.report.commitIndex
+        let earlyCommitIndex = await harness.server.report.commitIndex
         await harness.acknowledge(from: [2])
-        let late = await harness.server.report
+        let report = await harness.server.report
         try check.expect(
           "S1 committed entries from an earlier term by counting replicas.",
           [Fact("history", "S2 and S3 acknowledged entries 1 and 2, which predate S1's term")],
-          equal: ComparedValue("commitIndex", expected: 0, actual: early))
+          equal: ComparedValue("commitIndex", expected: 0, actual: earlyCommitIndex))
         try check.expect(
           "S1 didn't commit its log after S2 acknowledged an entry from S1's own term.",
           equal: ComparedValue(
-            "commitIndex", expected: late.log.lastIndex, actual: late.commitIndex))
+            "commitIndex", expected: report.log.lastIndex, actual: report.commitIndex))
         await harness.propose(1)
         await harness.acknowledge(from: [2])
-        await harness.followS3(after: 3)
+        await harness.deliverEntryFromS3(after: 3)
         try await harness.server.save()
-        let last = await harness.server.report.commitIndex
+        let finalCommitIndex = await harness.server.report.commitIndex
         try check.expect(
           "S1 changed its commitIndex as a follower, although its leader hadn't told it to.",
           [Fact("history", "S2 acknowledged S1's entry 4, then S3 took over and overwrote it")],
-          equal: ComparedValue("commitIndex", expected: 3, actual: last))
+          equal: ComparedValue("commitIndex", expected: 3, actual: finalCommitIndex))
       }
     }
 
     Check(
-      "10.2.votes", "A candidate needs a majority of its configuration, which may not include it.",
-      calling: "receive(reply, from: peer, to: request)"
+      "10.2.votes", "A candidate needs a quorum, and its own vote counts only if it's a voter.",
+      call: "receive(reply, from: peer, to: request)"
     ) { check in
       for servers in configurations {
         for voters in ([2, 3, 7] as [ServerID]).subsets {
           try check.withServer(State.self) { harness in
-            await harness.follow([Command(servers: servers)])
-            await harness.lead(withVotesOf: voters)
+            await harness.replicate([Command(servers: servers)])
+            await harness.runElection(voters: voters)
             let role = await harness.server.report.role
             let expected: Role = ([1] + voters).isQuorum(of: [servers]) ? .leader : .candidate
             try check.expect(
@@ -80,19 +80,19 @@ extension MembershipChecks {
     Check(
       "10.2.never-back",
       "The commit index never decreases, even if the new quorum is further behind.",
-      preparing: { try $0.withServer(State.self) { _ = await $0.server.mayChange(to: [1, 3]) } },
+      preparation: { try $0.withServer(State.self) { _ = await $0.server.mayChange(to: [1, 3]) } },
       { check in
         try check.withServer(State.self, disk: DiskContents()) { harness in
-          await harness.lead([1, 2, 3])
+          await harness.becomeLeader([1, 2, 3])
           await harness.propose(4)
           try await harness.server.save()
           await harness.acknowledge(from: [2])
           _ = await harness.requestChange(to: [1, 3])
-          let index = await harness.server.report.commitIndex
+          let commitIndex = await harness.server.report.commitIndex
           try check.expect(
             "S1 has the wrong commitIndex after removing S2.",
             [Fact("history", "S1 and S2 had six entries, and S3 had two")],
-            equal: ComparedValue("commitIndex", expected: 6, actual: index))
+            equal: ComparedValue("commitIndex", expected: 6, actual: commitIndex))
         }
       })
   }
@@ -103,17 +103,17 @@ extension MembershipChecks {
     return [3, 4, 5, 2, 1, 6].map { (1...$0).map { ServerID($0) } } + withGaps
   }
 
-  /// Returns a check of `isMajority` on every subset of the `voters` of each configuration.
+  /// Returns a check that calls `isMajority` with every subset of `voters` for each configuration.
   private static func quorumCheck(
     _ id: String, _ statement: String, voters: @escaping @Sendable ([ServerID]) -> [ServerID]
   ) -> Check {
-    Check(id, statement, calling: "isMajority(voters)") { check in
+    Check(id, statement, call: "isMajority(voters)") { check in
       for servers in configurations {
         try check.withServer(State.self) { harness in
-          await harness.follow([Command(servers: servers)])
+          await harness.replicate([Command(servers: servers)])
           try await expectQuorums(
-            check, harness, of: [servers], among: voters(servers),
-            history: "S1's latest configuration is \(servers.listed), and it's uncommitted")
+            check, harness, configurations: [servers], among: voters(servers),
+            history: "S1's latest configuration, \(servers.setNotation), is uncommitted")
         }
       }
     }
@@ -121,29 +121,30 @@ extension MembershipChecks {
 
   /// Expects `isMajority` to accept exactly the subsets that have a majority of each configuration.
   static func expectQuorums(
-    _ check: CheckContext, _ harness: ServerHarness<State>, of configurations: [[ServerID]],
-    among all: [ServerID], history: String
+    _ check: CheckContext, _ harness: ServerHarness<State>, configurations: [[ServerID]],
+    among allServers: [ServerID], history: String
   ) async throws {
-    for voters in all.subsets {
+    for voters in allServers.subsets {
       try check.expect(
-        "`isMajority` for \(voters.inBraces)",
+        "`isMajority(\(voters.setNotation))`",
         returned: await harness.server.isMajority(Set(voters)),
         expected: voters.isQuorum(of: configurations), history: history)
     }
   }
 
-  /// Returns a check in which S1 leads an uncommitted configuration, and its peers acknowledge
-  /// random prefixes of its log.
+  /// Returns a check in which S1 is the leader, its latest configuration is uncommitted, and its
+  /// peers acknowledge random prefixes of its log.
   ///
   /// - Parameters:
-  ///   - others: Servers outside the configuration that also acknowledge entries.
-  ///   - unsaved: The number of additional entries that S1 hasn't persisted.
-  ///   - nextConfigurations: The new configurations to pair with each one for joint consensus.
+  ///   - nonVoters: Servers outside the configuration that also acknowledge entries.
+  ///   - unsavedCount: The number of additional entries that S1 hasn't persisted.
+  ///   - nextConfigurations: The new configurations to test with joint consensus.
   static func commitCheck(
-    _ id: String, _ statement: String, _ configurations: [[ServerID]], others: [ServerID] = [],
-    unsaved: Int = 0, next nextConfigurations: [[ServerID]] = [[]]
+    _ id: String, _ statement: String, _ configurations: [[ServerID]],
+    nonVoters: [ServerID] = [],
+    unsavedCount: Int = 0, nextConfigurations: [[ServerID]] = [[]]
   ) -> Check {
-    Check(id, statement, calling: "advanceCommitIndex()") { check in
+    Check(id, statement, call: "advanceCommitIndex()") { check in
       let pairs = nextConfigurations.flatMap { next in configurations.map { ($0, next) } }
       for (servers, next) in pairs {
         // During joint consensus, S1 must be in one of the configurations to have been elected.
@@ -152,36 +153,36 @@ extension MembershipChecks {
         try check.withServer(
           State.self, servers: 8, disk: DiskContents(), founders: founders, seeds: 8
         ) { harness in
-          let configuration = Command(servers, next: next)
-          let peers = (servers + next).filter { $0 != 1 } + others
-          // Save entries that will be overwritten, so that the saved log's length is misleading.
-          await harness.follow(Array(repeating: "no-op", count: 12))
+          let configuration = Command(servers, newServers: next)
+          let peers = (servers + next).filter { $0 != 1 } + nonVoters
+          // Save entries that S3 overwrites, to catch a server that trusts the saved log's length.
+          await harness.replicate(Array(repeating: "no-op", count: 12))
           try await harness.server.save()
-          await harness.followS3(after: 0, with: configuration)
-          await harness.lead(withVotesOf: peers)
+          await harness.deliverEntryFromS3(after: 0, command: configuration)
+          await harness.runElection(voters: peers)
           await harness.propose(3)
-          let saves = unsaved == 0 || harness.simulation.randomInt(below: 3) > 0
+          let saves = unsavedCount == 0 || harness.simulation.randomInt(below: 3) > 0
           if saves { try await harness.server.save() }
           var durableIndexes: [ServerID: LogIndex] = [1: saves ? await harness.log.lastIndex : 0]
-          await harness.propose(unsaved)
+          await harness.propose(unsavedCount)
           for peer in [1] + peers.reversed() + peers {
-            let index = LogIndex(2 + harness.simulation.randomInt(below: 4 + unsaved))
+            let index = LogIndex(2 + harness.simulation.randomInt(below: 4 + unsavedCount))
             if peer != 1 { durableIndexes[peer] = max(durableIndexes[peer] ?? 0, index) }
             await harness.acknowledge(from: [peer], upTo: index)
             let report = await harness.server.report
-            // The new configuration may be appended as soon as the joint one is committed.
+            // Stop if S1 has left joint consensus, because the quorum is different from then on.
             if report.log.entries.last?.command.servers != nil { return }
             let expected =
               durableIndexes.values.filter { index in
                 durableIndexes.filter { $0.value >= index }.map(\.key).isQuorum(of: [servers, next])
               }.max() ?? 0
-            let disks = durableIndexes.sorted { $0.key < $1.key }
+            let sortedIndexes = durableIndexes.sorted { $0.key < $1.key }
             try check.expect(
               "S1 didn't commit and apply exactly the entries that a quorum has persisted.",
               [
                 Fact("configuration", "“\(configuration)”"),
-                Fact("S1's log", "entries 2 to \(report.log.lastIndex) are from its own term"),
-              ] + disks.map { Fact("\($0) persisted", "through index \($1)") },
+                Fact("S1's log", "every entry after index 1 is from its own term"),
+              ] + sortedIndexes.map { Fact("\($0) persisted", "through index \($1)") },
               equal: ComparedValue("commitIndex", expected: expected, actual: report.commitIndex),
               ComparedValue("lastApplied", expected: expected, actual: report.lastApplied))
           }

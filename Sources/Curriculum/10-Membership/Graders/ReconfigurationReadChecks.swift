@@ -8,9 +8,9 @@ internal import Simulator
 /// Step 10.11: ReadIndex in a cluster whose configuration changes.
 extension MembershipChecks {
   @Checks static var reads: [Check] {
-    Checks.defaults(calling: "noteAnswer(of: server, in: number)", section: "dissertation, §6.4")
+    Checks.defaults(call: "noteAnswer(of: server, in: number)", section: "dissertation, §6.4")
 
-    Check("10.11.no-entry", "A read adds nothing to the log.", calling: "usesReadIndex()") {
+    Check("10.11.no-entry", "A read adds nothing to the log.", call: "usesReadIndex()") {
       check in
       try check.expect(
         State.readsAside, "Reads still go through the log, because `usesReadIndex()` is false.",
@@ -23,10 +23,10 @@ extension MembershipChecks {
       "10.11.voters", "Only the voters of the current configuration can confirm the leader.",
       expecting: false)
 
-    Check("10.11.removed", "A removed server neither confirms a read nor holds one up.") { check in
-      for (answering, expected) in [([4, 5], false), ([2], true)] as [([ServerID], Bool)] {
+    Check("10.11.removed", "A removed server can neither confirm nor delay a read.") { check in
+      for (responders, expected) in [([4, 5], false), ([2], true)] as [([ServerID], Bool)] {
         try verifyRead(
-          check, in: [1, 2, 3, 4, 5], answering: answering, expecting: expected,
+          check, servers: [1, 2, 3, 4, 5], responders: responders, expecting: expected,
           history: "S1 removed S5 and S4 while the replies were in flight"
         ) { harness in
           for remaining in [[1, 2, 3, 4], [1, 2, 3]] as [[ServerID]] {
@@ -37,14 +37,14 @@ extension MembershipChecks {
       }
     }
 
-    Check("10.11.late-reply", "A late reply to an old round doesn't hide a newer one.") { check in
+    Check("10.11.late-reply", "A reply to an old round doesn't override a newer reply.") { check in
       let isReading = TaskResults<Bool>()
       try check.withServer(State.self, servers: 5, disk: DiskContents()) { _, peer in
         // S2 confirms the read, then its old replies arrive, and only then does S3 confirm.
         let delay = isReading[1] == nil ? 20 : peer == 2 ? 3 : 40
         return peer > 3 ? .unreachable() : .heartbeat(success: true, after: .milliseconds(delay))
       } _: { harness in
-        await harness.lead([1, 2, 3, 4, 5])
+        await harness.becomeLeader([1, 2, 3, 4, 5])
         await harness.run(until: .milliseconds(175))
         harness.fireHeartbeatTimer()
         await harness.wait(until: .milliseconds(180))
@@ -62,60 +62,63 @@ extension MembershipChecks {
     }
 
     Check(
-      "10.11.ends", "A follower's read ends when the follower loses its leader.",
-      calling: "readAsFollower(key)"
+      "10.11.ends", "A follower that loses its leader rejects its pending reads.",
+      call: "readAsFollower(key)"
     ) { check in
       try check.withServer(State.self, disk: DiskContents()) { _, _ in
-        .init(to: ReadIndex.self, after: .milliseconds(3)) { .init(term: $0.term, index: 5) }
+        .init(requestType: ReadIndex.self, after: .milliseconds(3)) {
+          .init(term: $0.term, index: 5)
+        }
       } _: { harness in
-        await harness.follow(["put x 1"], committing: 1)
+        await harness.replicate(["put x 1"], commitIndex: 1)
         let outcome = harness.startRead()
         await harness.wait(until: .milliseconds(200))
         await harness.fireElectionTimer(waitingUntil: 400)
         try check.expect(
           outcome[1] == .refused(leader: nil) || outcome[1] == .unknown,
           "S1 didn't reject a pending read when its election timer fired.",
-          [Fact("history", "S2 gave S1 the read index 5, and then sent nothing more")],
+          [Fact("history", "S2 sent S1 a read index of 5, and then sent nothing more")],
           expected: "rejected, with no leader",
           actual: outcome[1]?.shortDescription ?? "still waiting")
       }
     }
 
-    check(.reads, [.reads], servers: 2...6, seeds: 3).claimingFailures()
-    check(.reads, [.soleLeader], servers: 3...3, seeds: 2).claimingFailures()
+    check(.reads, [.reads], servers: 2...6, seeds: 3).reportingUnderOwnRule()
+    check(.reads, [.soleLeader], servers: 3...3, seeds: 2).reportingUnderOwnRule()
   }
 
-  /// Returns a check that tries every set of responding peers that is, or isn't, a quorum.
+  /// Returns a check that tries every quorum of peers, or every non-quorum if `expected` is false.
   private static func readQuorumCheck(
     _ id: String, _ statement: String, expecting expected: Bool
   ) -> Check {
     Check(id, statement) { check in
       for servers in [[1, 2, 3], [1], [1, 2], [1, 2, 3, 4], [2, 3], [2, 3, 4]] as [[ServerID]] {
-        for answering in (servers.filter { $0 != 1 } + [6]).subsets
-        where ([1] + answering).isQuorum(of: [servers]) == expected {
-          try verifyRead(check, in: servers, answering: answering, expecting: expected)
+        for responders in (servers.filter { $0 != 1 } + [6]).subsets
+        where ([1] + responders).isQuorum(of: [servers]) == expected {
+          try verifyRead(check, servers: servers, responders: responders, expecting: expected)
         }
       }
     }
   }
 
   /// Starts a read while S1 leads `servers` and is catching up S6. From then on, only the servers
-  /// in `answering` reply.
+  /// in `responders` reply.
   ///
-  /// - Parameter meanwhile: Runs while the replies to the read's round are in flight.
+  /// - Parameter meanwhile: Runs while the heartbeat replies that confirm the read are in flight.
   private static func verifyRead(
-    _ check: CheckContext, in servers: [ServerID], answering: [ServerID], expecting expected: Bool,
+    _ check: CheckContext, servers: [ServerID], responders: [ServerID],
+    expecting expected: Bool,
     history: String? = nil,
     meanwhile: @escaping @Sendable (ServerHarness<State>) async -> Void = { _ in }
   ) throws {
     let isReading = TaskResults<Bool>()
-    // A leader that's removing itself remains the leader only while the change is uncommitted.
+    // If S1 is removing itself, peers reject its entries so that the removal stays uncommitted.
     let isLeaving = !servers.contains(1)
     try check.withServer(State.self, servers: 6, disk: DiskContents()) { message, peer in
-      guard isReading[1] == nil || answering.contains(peer) else { return .unreachable() }
+      guard isReading[1] == nil || responders.contains(peer) else { return .unreachable() }
       return .heartbeat(success: !isLeaving, term: message.term, after: .milliseconds(40))
     } _: { harness in
-      await harness.lead(isLeaving ? [1] + servers : servers)
+      await harness.becomeLeader(isLeaving ? [1] + servers : servers)
       if isLeaving { _ = await harness.requestChange(to: servers) }
       _ = await harness.server.teach(6)
       await harness.run(until: .milliseconds(195))
@@ -127,7 +130,7 @@ extension MembershipChecks {
       let isAnswered = outcome[1] == .applied(.value(nil))
       try check.expect(
         isAnswered == expected,
-        "S1 \(isAnswered ? "answered" : "didn't answer") a read after \(answering.listed) "
+        "S1 \(isAnswered ? "answered" : "didn't answer") a read after \(responders.listed) "
           + "replied to its heartbeats.",
         [Fact("configuration", servers.listed), Fact("non-voting", "S6")]
           + (history.map { [Fact("history", $0)] } ?? []),
@@ -144,7 +147,7 @@ extension Rule {
 }
 
 extension ServerHarness where State: MembershipChapter {
-  /// Starts a read, and returns the results that will hold its outcome at key 1.
+  /// Starts a read. Its outcome appears at key 1 of the returned results.
   fileprivate func startRead() -> TaskResults<Contracts.Outcome> {
     let outcome = TaskResults<Contracts.Outcome>()
     simulation.record("client", "reads x")

@@ -7,35 +7,36 @@ internal import Simulator
 /// Step 10.3: when a configuration change can start.
 extension MembershipChecks {
   @Checks static var singleServerChanges: [Check] {
-    Checks.defaults(calling: "mayChange(to: servers)", section: "dissertation, §4.1")
+    Checks.defaults(call: "mayChange(to: servers)", section: "dissertation, §4.1")
 
     mayChangeCheck("10.3.one", "A change can add or remove a single server.", expecting: true) {
-      new, changes in changes == 1 && !new.isEmpty
+      new, changeCount in changeCount == 1 && !new.isEmpty
     }
     mayChangeCheck(
       "10.3.no-more",
       "A change must involve only one server, or the old and new quorums might not overlap.",
       expecting: false
-    ) { _, changes in changes > 1 }
+    ) { _, changeCount in changeCount > 1 }
     mayChangeCheck(
       "10.3.some", "A change must alter the configuration, and must not leave it empty.",
       expecting: false
-    ) { new, changes in changes == 0 || new.isEmpty }
+    ) { new, changeCount in changeCount == 0 || new.isEmpty }
 
-    // This is the bug that was reported in 2015. The chapter describes it.
+    // This catches the single-server change bug from 2015, which the chapter describes.
     Check(
       "10.3.own-term", "A leader commits an entry from its own term before it starts a change.",
       section: "chapter 10, Single-server changes"
     ) { check in
-      try check.withServer(State.self, after: LogFixture.all.filter { $0.servers.contains(1) }) {
+      try check.withServer(State.self, fixtures: LogFixture.all.filter { $0.servers.contains(1) }) {
         harness, fixture in
         let servers = fixture.servers
-        // An entry that it committed as the leader of an earlier term doesn't count either.
+        // An entry that S1 committed as the leader of an earlier term doesn't count either.
         for term in 10...11 {
-          await harness.lead(withVotesOf: [2, 3, 4, 5])
-          let history = "S1 is the leader of \(servers.inBraces) in term \(term), and has committed"
+          await harness.runElection(voters: [2, 3, 4, 5])
+          let history =
+            "S1 is the leader of \(servers.setNotation) in term \(term), and has committed"
           for new in [servers + [6], servers.dropLast()] as [[ServerID]] {
-            try await expectMayChange(check, harness, new, false, "\(history) no entry from it")
+            try await expectMayChange(check, harness, new, false, "\(history) nothing in that term")
           }
           try await harness.server.save()
           await harness.acknowledge(from: servers)
@@ -46,10 +47,10 @@ extension MembershipChecks {
 
     Check(
       "10.3.refused", "If a change can't start yet, the leader rejects it.",
-      calling: "submit(command)"
+      call: "submit(command)"
     ) { check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
-        await harness.lead([1, 2, 3], committingOwnEntry: false)
+        await harness.becomeLeader([1, 2, 3], committingOwnEntry: false)
         let outcome = TaskResults<Contracts.Outcome>()
         harness.simulation.spawn { outcome[1] = await harness.server.submit("servers 1 2") }
         await harness.wait(until: .milliseconds(50))
@@ -62,25 +63,25 @@ extension MembershipChecks {
     }
 
     Check(
-      "10.3.one-by-one", "A change can start once the previous one is committed, and no sooner."
+      "10.3.one-by-one", "A change can start once the previous change is committed, and no sooner."
     ) { check in
-      for (before, after, takesSnapshots) in [0, 2, 1_100].flatMap({
+      for (entriesBefore, entriesAfter, takesSnapshots) in [0, 2, 1_100].flatMap({
         [($0, 0, false), ($0, 2, false), ($0, 2, true)]
       }) {
         try check.withServer(State.self, disk: DiskContents()) { harness in
-          await harness.lead([1, 2, 3])
-          await harness.propose(before)
+          await harness.becomeLeader([1, 2, 3])
+          await harness.propose(entriesBefore)
           _ = await harness.requestChange(to: [1, 2])
-          await harness.propose(after)
+          await harness.propose(entriesAfter)
           try await harness.server.save()
-          let (change, last) = (3 + before, 3 + before + after)
-          for committed in 2...last where committed < 4 || committed > before {
+          let (changeIndex, last) = (3 + entriesBefore, 3 + entriesBefore + entriesAfter)
+          for committed in 2...last where committed < 4 || committed > entriesBefore {
             await harness.acknowledge(from: [2], upTo: LogIndex(committed))
             if takesSnapshots { await harness.takeSnapshot() }
-            for new in committed < change ? allConfigurations : [[1, 2, 3]] {
+            for new in committed < changeIndex ? allConfigurations : [[1, 2, 3]] {
               try await expectMayChange(
-                check, harness, new, committed >= change,
-                "S1 has committed \(committed) of its \(last) entries, and entry \(change) is "
+                check, harness, new, committed >= changeIndex,
+                "S1 has committed \(committed) of its \(last) entries, and entry \(changeIndex) is "
                   + "“servers 1 2”" + (takesSnapshots ? "; it has just taken a snapshot" : ""))
             }
           }
@@ -95,13 +96,13 @@ extension MembershipChecks {
   ) async throws {
     let mayChange = await harness.invoke(handler: "mayChange") { $0.mayChange(to: new) }
     try check.expect(
-      "`mayChange` for the new configuration \(new.inBraces)", returned: mayChange,
+      "`mayChange(to: \(new.setNotation))`", returned: mayChange,
       expected: expected, history: history)
   }
 
   private static var allConfigurations: [[ServerID]] { [5, 4, 3, 2, 1].subsets }
 
-  /// Returns a check of `mayChange` on the configurations that `applies` selects.
+  /// Returns a check that calls `mayChange` with the configurations that `applies` selects.
   ///
   /// - Parameter applies: Takes a new configuration and the number of servers it adds or removes.
   private static func mayChangeCheck(
@@ -114,7 +115,7 @@ extension MembershipChecks {
         [[1, 2, 3], [1, 2], [1], [4, 1, 3, 2]] + (expected ? [] : [[2, 3]])
       for old in configurations {
         try check.withServer(State.self, servers: 4, disk: DiskContents()) { harness in
-          var history = "S1 is the leader of \(old.inBraces)"
+          var history = "S1 is the leader of \(old.setNotation)"
           func verify(after event: String) async throws {
             history += "; " + event
             for new in allConfigurations where applies(new, Set(new).symmetricDifference(old).count)
@@ -122,7 +123,7 @@ extension MembershipChecks {
               try await expectMayChange(check, harness, new, expected, history)
             }
           }
-          await harness.lead(old)
+          await harness.becomeLeader(old)
           try await verify(after: "it committed an entry in its current term")
           await harness.takeSnapshot()
           try await verify(after: "it took a snapshot")

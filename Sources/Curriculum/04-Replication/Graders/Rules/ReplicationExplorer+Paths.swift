@@ -3,7 +3,6 @@ internal import RaftTesting
 
 // The event sequences that lead to each step's test cases.
 extension ReplicationExplorer {
-  /// Paths that propose zero, one, or two commands.
   private var proposalPaths: [[HandlerEvent]] { [[], [.propose()], [.propose(), .propose()]] }
 
   /// Returns short paths that make the server a candidate, or a follower with a committed entry.
@@ -29,15 +28,15 @@ extension ReplicationExplorer {
     return paths
   }
 
-  /// Returns the paths that lead up to the call under test, for a server that's already the leader.
+  /// Returns the paths from a newly elected leader to the states that this step tests.
   func leaderPaths(from leader: ExecutionPrefix) -> [[HandlerEvent]] {
     let peers = Array(leader.history.peers.indices)
     guard !peers.isEmpty else { return proposalPaths }
     let term = leader.report.currentTerm
     return switch cases.step {
     case 1, 2, 4: [[], [.propose()]]
-    case 3: sendPaths(peers, in: term)
-    case 5: replyPaths(to: peers[0], peers[peers.count - 1], in: term)
+    case 3: sendPaths(peers, term: term)
+    case 5: replyPaths(peer: peers[0], otherPeer: peers[peers.count - 1], term: term)
     default: commitPaths(peers)
     }
   }
@@ -46,7 +45,7 @@ extension ReplicationExplorer {
     (0..<times).flatMap { _ -> [HandlerEvent] in [.send(peer), .appendReply(peer)] }
   }
 
-  /// Returns events in which `peer`'s election deposes the server, which then wins the next one.
+  /// Returns events in which `peer` deposes the server, and the server then wins the next election.
   private func reelection(_ peers: [Int], after term: Term, deposedBy peer: Int) -> [HandlerEvent] {
     let newTerm = term.next.next
     return [.requestVote(peer, in: term.next), .electionTimeout]
@@ -55,7 +54,7 @@ extension ReplicationExplorer {
       }
   }
 
-  /// Returns paths that depose the server after a peer catches up. Half also change its log.
+  /// Returns paths that depose the leader with either a `RequestVote` or an `AppendEntries`.
   func stepDownPaths(from leader: ExecutionPrefix) -> [[HandlerEvent]] {
     let peers = Array(leader.history.peers.indices)
     guard cases.step == 3, let first = peers.first, let last = peers.last else { return [] }
@@ -68,7 +67,7 @@ extension ReplicationExplorer {
     }
   }
 
-  private func sendPaths(_ peers: [Int], in term: Term) -> [[HandlerEvent]] {
+  private func sendPaths(_ peers: [Int], term: Term) -> [[HandlerEvent]] {
     let peer = peers[0]
     return proposalPaths.flatMap { path -> [[HandlerEvent]] in
       [path, path + roundTrip(peer), path + roundTrip(peer, times: 2)]
@@ -79,7 +78,7 @@ extension ReplicationExplorer {
     ]
   }
 
-  private func replyPaths(to peer: Int, _ other: Int, in term: Term) -> [[HandlerEvent]] {
+  private func replyPaths(peer: Int, otherPeer other: Int, term: Term) -> [[HandlerEvent]] {
     let send = HandlerEvent.send(peer)
     let lostSend = HandlerEvent.send(peer, isDelivered: false)
     return proposalPaths.flatMap { path -> [[HandlerEvent]] in

@@ -17,14 +17,14 @@ extension ReplicationTransitions {
     .remainsLeader()
     .keepsProgress()
     .keeps(.log)
-    applying("4.7.leader-applies", "A leader applies the entries that it commits.")
+    applyRules("4.7.leader-applies", "A leader applies the entries that it commits.")
   }
 
   /// Returns the commit rules for a handler that should call `advanceCommitIndex()`.
   ///
-  /// - Parameter id: The rule to report if the handler commits nothing.
+  /// - Parameter id: The ID of the rule to report if the handler fails to advance `commitIndex`.
   @ListBuilder<TransitionRule<Call>>
-  static func committing<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
+  static func commitRules<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
     TransitionRule(id, "§5.3", statement)
       .when(\.canCommit)
       .whenOutcome { $0.after.commitIndex == $0.before.commitIndex }
@@ -39,12 +39,14 @@ extension ReplicationTransitions {
       .whenOutcome { $0.after.commitIndex < $0.before.commitIndex }
       .then(.commitIndex, is: \.expectedCommitIndex)
     TransitionRule("4.6.half-is-not-enough", "§5.3", "Exactly half of the servers isn't a quorum.")
-      .when { !$0.canCommit && $0.halfIndex > $0.quorumIndex }
-      .whenOutcome { $0.after.commitIndex > $0.quorumIndex && $0.after.commitIndex <= $0.halfIndex }
+      .when { !$0.canCommit && $0.halfClusterIndex > $0.quorumIndex }
+      .whenOutcome {
+        $0.after.commitIndex > $0.quorumIndex && $0.after.commitIndex <= $0.halfClusterIndex
+      }
       .keeps(.commitIndex)
     TransitionRule(
       "4.6.current-term-only", "§5.4.2, Figure 8",
-      "A leader commits by counting replicas only for entries from its current term."
+      "A leader counts replicas only to commit entries from its current term."
     )
     .when { !$0.canCommit && $0.quorumIndex > $0.before.commitIndex }
     .whenOutcome { $0.after.commitIndex <= $0.quorumIndex }
@@ -88,7 +90,7 @@ extension ReplicationTransitions {
   // MARK: - 4.7 Applying entries
 
   @ListBuilder<TransitionRule<Call>>
-  static func applying<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
+  static func applyRules<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
     TransitionRule(
       "4.7.only-committed", "Figure 2, All Servers",
       "An entry is applied only after it's committed, and only once."
@@ -99,7 +101,7 @@ extension ReplicationTransitions {
     .then(.lastApplied) { min($0.before.lastApplied, $0.after.commitIndex)...$0.after.commitIndex }
     TransitionRule(
       "4.7.everything-committed", "Figure 2, All Servers",
-      "Every committed entry is applied, not just the next one."
+      "A server applies every committed entry, not just the next entry."
     )
     .when { $0.after.commitIndex > $0.before.commitIndex.next }
     .whenOutcome { $0.after.lastApplied > $0.before.lastApplied }
@@ -113,7 +115,7 @@ extension ReplicationTransitions {
 // MARK: - Conditions
 
 extension TransitionRule {
-  /// Requires that the server remains the leader. It may fire its heartbeat timer.
+  /// Requires that the server remains the leader. Firing the heartbeat timer is allowed.
   func remainsLeader() -> Self {
     keeps(.role).keeps(.currentTerm).keeps(.votedFor)
       .then(.electionTimer, isOneOf: { _ in [nil, .restarted, .stopped] })
@@ -125,38 +127,38 @@ extension TransitionRule {
 }
 
 extension TransitionField where Value == [ServerID: LogIndex] {
-  static var matchIndex: Self { Self("matchIndex") { $0.matchIndex(of: $1.peers) } }
-  static var nextIndex: Self { Self("nextIndex") { $0.nextIndex(for: $1.peers) } }
+  static var matchIndex: Self { Self("matchIndex") { $0.matchIndexes(for: $1.peers) } }
+  static var nextIndex: Self { Self("nextIndex") { $0.nextIndexes(for: $1.peers) } }
 }
 
 extension ServerReport {
-  func match(of peer: ServerID) -> LogIndex { matchIndex[peer] ?? 0 }
-  func next(for peer: ServerID) -> LogIndex { nextIndex[peer] ?? log.lastIndex.next }
+  func matchIndex(peer: ServerID) -> LogIndex { matchIndex[peer] ?? 0 }
+  func nextIndex(peer: ServerID) -> LogIndex { nextIndex[peer] ?? log.lastIndex.next }
 
-  func matchIndex(of peers: [ServerID]) -> [ServerID: LogIndex] {
-    Dictionary(uniqueKeysWithValues: peers.map { ($0, match(of: $0)) })
+  func matchIndexes(for peers: [ServerID]) -> [ServerID: LogIndex] {
+    Dictionary(uniqueKeysWithValues: peers.map { ($0, matchIndex(peer: $0)) })
   }
 
-  func nextIndex(for peers: [ServerID]) -> [ServerID: LogIndex] {
-    Dictionary(uniqueKeysWithValues: peers.map { ($0, next(for: $0)) })
+  func nextIndexes(for peers: [ServerID]) -> [ServerID: LogIndex] {
+    Dictionary(uniqueKeysWithValues: peers.map { ($0, nextIndex(peer: $0)) })
   }
 }
 
 extension Transition {
   /// The match index of every server, including the leader, in descending order.
   private var sortedMatchIndexes: [LogIndex] {
-    (peers.map { after.match(of: $0) } + [after.log.lastIndex]).sorted(by: >)
+    (peers.map { after.matchIndex(peer: $0) } + [after.log.lastIndex]).sorted(by: >)
   }
 
   /// The highest index stored on a quorum.
-  fileprivate var quorumIndex: LogIndex { sortedMatchIndexes[servers / 2] }
+  fileprivate var quorumIndex: LogIndex { sortedMatchIndexes[clusterSize / 2] }
 
   /// The highest index stored on at least half of the servers.
-  fileprivate var halfIndex: LogIndex { sortedMatchIndexes[(servers - 1) / 2] }
+  fileprivate var halfClusterIndex: LogIndex { sortedMatchIndexes[(clusterSize - 1) / 2] }
 
-  /// The highest index stored on a quorum, not counting the leader.
+  /// What `quorumIndex` would be if the leader's own copy didn't count.
   fileprivate var quorumIndexWithoutLeader: LogIndex {
-    (Array(sortedMatchIndexes.dropFirst()) + [0])[servers / 2]
+    (Array(sortedMatchIndexes.dropFirst()) + [0])[clusterSize / 2]
   }
 
   fileprivate var isOnAllServers: Bool { sortedMatchIndexes.last == quorumIndex }
@@ -168,7 +170,7 @@ extension Transition {
 
   fileprivate var canCommit: Bool { expectedCommitIndex > before.commitIndex }
 
-  /// Whether the next entry to commit is from an earlier term, so it can only commit indirectly.
+  /// Whether the first uncommitted entry is from an earlier term, so it commits only indirectly.
   fileprivate var hasUncommittedOlderEntry: Bool {
     after.log.term(at: before.commitIndex.next) != after.currentTerm
   }

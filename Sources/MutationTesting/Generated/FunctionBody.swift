@@ -13,9 +13,9 @@ struct Lexeme: Hashable, Sendable {
 
 /// A marked function body, parsed just enough to mutate it.
 ///
-/// It works on tokens, so comments and string contents are never changed. It only understands
-/// brackets, statements and conditions. A misparse yields code that doesn't compile and is ignored.
-struct CodeBody: Sendable {
+/// The parser works on tokens, so it never changes comments or strings. It knows only brackets,
+/// statements and conditions. A misparse yields code that doesn't compile, which is ignored.
+struct FunctionBody: Sendable {
   /// A zero-based position between two characters.
   struct Position: Hashable, Comparable, Sendable {
     let line, column: Int
@@ -29,7 +29,7 @@ struct CodeBody: Sendable {
   struct Change: Hashable, Sendable {
     let start, end: Position
     let replacement: String
-    /// A more specific name for the bug, if its operator produces several kinds.
+    /// A more specific name for the bug, if the operator produces several kinds of bugs.
     var kind: String?
   }
 
@@ -38,29 +38,22 @@ struct CodeBody: Sendable {
   let lexemes: [Lexeme]
 
   /// Parses the body's tokens, given all the lines of its file.
-  init(_ tokens: some Sequence<Token>, in lines: [String]) {
+  init(_ tokens: some Sequence<Token>, lines: [String]) {
     self.lines = lines
     var lexemes: [Lexeme] = []
     for token in tokens {
-      let line = token.line - 1
-      let lexeme = Lexeme(
-        text: token.text, line: line, columns: token.column..<token.column + token.text.count)
+      let (line, end) = (token.line - 1, token.column + token.text.count)
+      // Join adjacent tokens that form one lexeme, as in `<=` or `$0`.
       if let last = lexemes.last, last.line == line, last.columns.upperBound == token.column,
-        Self.isJoined(last.text, token.text)
+        last.text == "$" || Self.isOperator(last.text + token.text)
       {
         lexemes[lexemes.count - 1] = Lexeme(
-          text: last.text + token.text, line: line,
-          columns: last.columns.lowerBound..<lexeme.columns.upperBound)
+          text: last.text + token.text, line: line, columns: last.columns.lowerBound..<end)
       } else {
-        lexemes.append(lexeme)
+        lexemes.append(Lexeme(text: token.text, line: line, columns: token.column..<end))
       }
     }
     self.lexemes = lexemes
-  }
-
-  /// Returns whether two adjacent tokens form one lexeme, as in `<=` or `$0`.
-  private static func isJoined(_ first: String, _ second: String) -> Bool {
-    first == "$" || (isOperator(first) && isOperator(second))
   }
 
   private static func isOperator(_ text: String) -> Bool {
@@ -81,11 +74,11 @@ struct CodeBody: Sendable {
     }
     // A string token doesn't record its length, so measure up to the next lexeme.
     let line = lines[lexeme.line]
-    let next =
+    let nextColumn =
       index + 1 < lexemes.count && lexemes[index + 1].line == lexeme.line
       ? lexemes[index + 1].columns.lowerBound : line.count
-    let spaces = line.prefix(next).reversed().prefix { $0 == " " }.count
-    return Position(line: lexeme.line, column: next - spaces)
+    let spaces = line.prefix(nextColumn).reversed().prefix { $0 == " " }.count
+    return Position(line: lexeme.line, column: nextColumn - spaces)
   }
 
   /// Returns the source text of a range of lexemes, with line breaks replaced by spaces.
@@ -113,6 +106,14 @@ struct CodeBody: Sendable {
     change(index..<index + 1, to: replacement)
   }
 
+  /// Returns the affected lines before and after the change.
+  func lines(affectedBy change: Change) -> (old: [String], new: [String]) {
+    let (start, end) = (change.start, change.end)
+    let head = lines[start.line].prefix(start.column)
+    let line = String(head + change.replacement + lines[end.line].dropFirst(end.column))
+    return (Array(lines[start.line...end.line]), line.allSatisfy(\.isWhitespace) ? [] : [line])
+  }
+
   /// Returns whether the lexeme has a space on both sides, like a binary operator.
   func isBinary(_ index: Int) -> Bool {
     let (lexeme, line) = (lexemes[index], Array(lines[lexemes[index].line]))
@@ -123,13 +124,13 @@ struct CodeBody: Sendable {
 
 // MARK: - Brackets and statements
 
-extension CodeBody {
+extension FunctionBody {
   private static let openers: Set<String> = ["(", "[", "{"]
   private static let closers: Set<String> = [")", "]", "}"]
 
   /// Returns the first matching index at the same nesting depth, or nil if the enclosing bracket
   /// closes first.
-  func next(from index: Int, where predicate: (Int) -> Bool) -> Int? {
+  func nextIndex(from index: Int, where predicate: (Int) -> Bool) -> Int? {
     var depth = 0
     for position in index..<max(index, lexemes.count) {
       if depth == 0, predicate(position) { return position }
@@ -141,7 +142,7 @@ extension CodeBody {
   }
 
   func closingBracket(of open: Int) -> Int? {
-    next(from: open + 1) { Self.closers.contains(lexemes[$0].text) }
+    nextIndex(from: open + 1) { Self.closers.contains(lexemes[$0].text) }
   }
 
   /// Splits a list at its top-level commas.
@@ -149,7 +150,7 @@ extension CodeBody {
     var elements: [Range<Int>] = []
     var start = range.lowerBound
     while start < range.upperBound {
-      let comma = next(from: start) { lexemes[$0].text == "," || $0 == range.upperBound }
+      let comma = nextIndex(from: start) { lexemes[$0].text == "," || $0 == range.upperBound }
       let end = min(comma ?? range.upperBound, range.upperBound)
       if start < end { elements.append(start..<end) }
       start = end + 1
@@ -172,7 +173,7 @@ extension CodeBody {
   }
 
   func operand(after index: Int, stops: Set<String>) -> Range<Int>? {
-    let boundary = next(from: index + 1) {
+    let boundary = nextIndex(from: index + 1) {
       stops.contains(lexemes[$0].text) || Self.closers.contains(lexemes[$0].text)
         || (beginsStatement($0) && $0 > index + 1)
     }
@@ -193,9 +194,8 @@ extension CodeBody {
   /// All statements, including those nested in blocks and closures.
   var statements: [Range<Int>] {
     lexemes.indices.filter(beginsStatement).map { start in
-      let end = next(from: start) { index in
-        index > start
-          && (beginsStatement(index) || [")", "]", "}", ";"].contains(lexemes[index].text))
+      let end = nextIndex(from: start) {
+        $0 > start && (beginsStatement($0) || [")", "]", "}", ";"].contains(text(at: $0)))
       }
       return start..<(end ?? lexemes.count)
     }
@@ -212,10 +212,10 @@ extension CodeBody {
   var conditionLists: [ConditionList] {
     lexemes.indices.compactMap { index in
       let keyword = lexemes[index].text
+      let terminator = keyword == "guard" ? "else" : "{"
       guard ["if", "guard", "while"].contains(keyword), index + 1 < lexemes.count,
-        let end = next(
-          from: index + 1, where: { lexemes[$0].text == (keyword == "guard" ? "else" : "{") }),
-        let open = next(from: end, where: { lexemes[$0].text == "{" }),
+        let end = nextIndex(from: index + 1, where: { lexemes[$0].text == terminator }),
+        let open = nextIndex(from: end, where: { lexemes[$0].text == "{" }),
         let close = closingBracket(of: open)
       else { return nil }
       return ConditionList(

@@ -2,7 +2,6 @@ internal import Foundation
 internal import Grading
 internal import Platform
 
-/// One learner's results.
 struct LearnerProgress: Sendable {
   /// The learner's folder, as the mentor entered it.
   let name: String
@@ -10,7 +9,7 @@ struct LearnerProgress: Sendable {
 }
 
 /// Formats a workshop's progress as a table for the mentor or as a view for the projector.
-struct WorkshopBoard {
+struct WorkshopScoreboard {
   let learners: [LearnerProgress]
   let style: TextStyle
 
@@ -41,34 +40,31 @@ struct WorkshopBoard {
     return isUntouched ? "–" : "\(passed) of \(required.count)"
   }
 
-  /// Returns the learner's first problem and a command to inspect it, or else their next step.
+  /// Returns the learner's first problem and how to inspect it, or else their next step.
   private func firstProblem(of learner: LearnerProgress) -> [String] {
+    func lines(_ summary: String, diffing selection: String) -> [String] {
+      let invocation = Subcommand.invocation("diff \(selection) --of \(learner.name)")
+      return style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
+        + style.wrapped(style.dim(invocation), indent: 4, hanging: 6)
+    }
     for (chapter, result) in learner.results {
       switch result {
       case .problem(let problem):
-        return problemLines(problem.message(for: chapter), "diff \(chapter.number)", learner)
+        return lines(problem.message(for: chapter), diffing: "\(chapter.number)")
       case .graded(let stepResults):
         guard let stepResult = stepResults.first(where: \.isFailure) else { continue }
         let rule = stepResult.violation.map { " \($0.rule.id)" } ?? ""
         let position = stepResult.position.map { ", \($0)" } ?? ""
         let summary = stepResult.violation.map { " \($0.summary)" } ?? ""
         let message = "\(stepResult.status.rawValue)\(rule)\(position).\(summary)"
-        return problemLines(message, "diff \(stepResult.step.number)", learner)
+        return lines(message, diffing: stepResult.step.number)
       }
     }
     let next = learner.results.flatMap(\.result.stepResults).first { !$0.isComplete }?.step
     return style.wrapped(next.map { "next: \($0.heading)" } ?? "every chapter is done", indent: 2)
   }
 
-  private func problemLines(_ summary: String, _ command: String, _ learner: LearnerProgress)
-    -> [String]
-  {
-    let invocation = Subcommand.invocation("\(command) --of \(learner.name)")
-    return style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
-      + style.wrapped(style.dim(invocation), indent: 4, hanging: 6)
-  }
-
-  /// Returns a row for each learner with a mark for each step, and no details of their failures.
+  /// Returns one row per learner, with one mark per step. Failure details are omitted.
   func projectorView(of chapters: [Chapter]) -> [String] {
     let names: [String] = Self.shortNames(learners.map(\.name))
     let availableWidth: Int = style.width - chapters.map { width(of: $0) + 1 }.reduce(1, +)
@@ -79,7 +75,7 @@ struct WorkshopBoard {
     }
     var lines: [String] = [style.dim(row("", chapters.map(\.title)))]
     for (name, learner) in zip(names, learners) {
-      let cells: [String] = chapters.map { marks(of: learner, in: $0) }
+      let cells: [String] = chapters.map { marks(for: learner, chapter: $0) }
       lines.append(row(style.bold(String(name.prefix(nameWidth))), cells))
     }
     return lines + [style.dim("✓ passed  ✗ failed  ○ not implemented  ? build error")]
@@ -87,7 +83,7 @@ struct WorkshopBoard {
 
   private func width(of chapter: Chapter) -> Int { max(chapter.steps.count, chapter.title.count) }
 
-  private func marks(of learner: LearnerProgress, in chapter: Chapter) -> String {
+  private func marks(for learner: LearnerProgress, chapter: Chapter) -> String {
     let result = learner.results.first { $0.chapter == chapter }?.result
     return chapter.steps.map { step in
       switch result {

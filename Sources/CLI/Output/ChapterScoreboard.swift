@@ -20,23 +20,23 @@ extension Subcommand {
     if arguments.has("--short") { try context.setTrack(.short) }
     if arguments.has("--whole") { try context.setTrack(.whole) }
     let console = context.console
-    var chapters: [ChapterBoard] = []
+    var scoreboards: [ChapterScoreboard] = []
     try await Grader(context).gradeAll(context.chapters) { chapter, result in
-      chapters.append(ChapterBoard(chapter: chapter, result: result, style: console.style))
+      scoreboards.append(ChapterScoreboard(chapter: chapter, result: result, style: console.style))
     }
-    console.write(chapters.lines(style: console.style))
+    console.write(scoreboards.lines(style: console.style))
     if context.track == .short {
       let note =
         "You're on the short track, which needs only some of the steps in chapters 1 and 2."
       let command = ("--whole", "switch back to the full track")
-      console.write([""] + console.style.advice(note, then: [command]))
+      console.write([""] + console.style.advice(note, commands: [command]))
     }
     return 0
   }
 }
 
-extension [ChapterBoard] {
-  /// Returns the current chapter as `check` shows it, and a one-line summary of each of the others.
+extension [ChapterScoreboard] {
+  /// Returns the current chapter in full, and a one-line summary of every other chapter.
   func lines(style: TextStyle) -> [String] {
     // A learner may skip ahead, so prefer a chapter that they've started.
     let current = firstIndex { $0.isStarted && !$0.isDone } ?? firstIndex { !$0.isDone }
@@ -46,13 +46,13 @@ extension [ChapterBoard] {
     return lines
       + style.advice(
         optionalSteps.isEmpty ? "Every step of every chapter passes." : "Every chapter is done.",
-        then: flatMap(\.chapter.suggestions).map { ($0.command, $0.purpose) }
+        commands: flatMap(\.chapter.suggestions).map { ($0.command, $0.purpose) }
           + optionalSteps.map { ("hint \($0.number)", "optional: \($0.title)") })
   }
 }
 
 /// Formats a chapter's results as a heading followed by a row for each step.
-struct ChapterBoard {
+struct ChapterScoreboard {
   let chapter: Chapter
   let result: ChapterResult
   let style: TextStyle
@@ -60,57 +60,56 @@ struct ChapterBoard {
   /// Whether consecutive passed or unimplemented steps share a row.
   var isCompact = false
 
+  private var stepResults: [StepResult] { result.stepResults }
+
   var isDone: Bool {
-    guard case .graded(let stepResults) = result else { return false }
+    guard case .graded = result else { return false }
     return stepResults.allSatisfy { isSingleStep ? $0.status == .passed : $0.isComplete }
   }
 
   /// Whether the learner has implemented a step or broken the build.
   var isStarted: Bool {
-    guard case .graded(let stepResults) = result else { return true }
+    guard case .graded = result else { return true }
     return !stepResults.allSatisfy { $0.status == .todo }
   }
 
-  /// The unimplemented optional steps, excluding those that only the short track makes optional.
+  /// The optional steps that are still unimplemented. Steps that the short track skips don't count.
   var remainingOptionalSteps: [Step] {
-    result.stepResults.filter { $0.isComplete && $0.status != .passed }.map(\.step)
+    stepResults.filter { $0.isComplete && $0.status != .passed }.map(\.step)
       .filter { Curriculum.step($0.number)?.step.isOptional == true }
   }
 
   /// The heading and the steps' rows. Only the first failure is shown in full.
   var lines: [String] {
-    switch result {
-    case .problem(let problem):
+    if case .problem(let problem) = result {
       let lines = [heading(progress: nil)] + problem.lines(for: chapter, style: style)
       return lines.flatMap(style.fitted)
-    case .graded(let results):
-      let heading = heading(progress: isSingleStep ? nil : progress(of: results))
-      let rows =
-        isCompact ? compactRows(results) : results.flatMap { self.rows(for: $0, among: results) }
-      return ([heading] + rows + outputNotice(results)).flatMap(style.fitted)
     }
+    let heading = heading(progress: isSingleStep ? nil : progress)
+    let rows = isCompact ? compactRows : stepResults.flatMap(self.rows(for:))
+    return ([heading] + rows + outputNotice).flatMap(style.fitted)
   }
 
-  private func rows(for stepResult: StepResult, among stepResults: [StepResult]) -> [String] {
+  private func rows(for stepResult: StepResult) -> [String] {
     if stepResult.isFailure, stepResult != stepResults.first(where: \.isFailure) {
       return [briefRow(stepResult)]
     }
     if stepResult.status == .passed, !isSingleStep {
       return [ResultFormatter.headline(for: stepResult, style: style)]
     }
-    return blockedRow(stepResult, among: stepResults).map { [$0] }
+    return blockedRow(stepResult).map { [$0] }
       ?? ResultFormatter.lines(for: stepResult, style: style)
   }
 
-  /// Returns the steps' rows, merging consecutive passed or unimplemented steps.
-  private func compactRows(_ stepResults: [StepResult]) -> [String] {
+  /// The steps' rows, with consecutive passed or unimplemented steps merged.
+  private var compactRows: [String] {
     var rows: [String] = []
     var rest = stepResults[...]
     while let first = rest.first {
       let group = rest.prefix { $0.status == first.status && !$0.isFailure }
       rest = rest.dropFirst(max(1, group.count))
       guard group.count > 1, let last = group.last else {
-        rows += self.rows(for: first, among: stepResults)
+        rows += self.rows(for: first)
         continue
       }
       let numbers = "\(first.step.number) to \(last.step.number)"
@@ -120,23 +119,18 @@ struct ChapterBoard {
     return rows
   }
 
-  /// Returns a note on how to see a passing step's output, which the chapter's board omits.
-  private func outputNotice(_ stepResults: [StepResult]) -> [String] {
-    guard !isSingleStep,
-      let step = stepResults.first(where: { $0.status == .passed && !$0.printed.isEmpty })?.step
-    else { return [] }
+  /// A note on how to see a passing step's output, which the scoreboard omits.
+  private var outputNotice: [String] {
+    let step = stepResults.first { $0.status == .passed && !$0.printedLines.isEmpty }?.step
+    guard !isSingleStep, let step else { return [] }
     return ["  `\(Subcommand.invocation("check \(step.number)"))` shows what your code printed."]
   }
 
   /// The chapter's heading and progress on one line.
-  var summary: String {
-    switch result {
-    case .problem(let problem): heading(progress: problem.summary)
-    case .graded(let stepResults): heading(progress: progress(of: stepResults))
-    }
-  }
+  var summary: String { heading(progress: progress) }
 
-  private func progress(of stepResults: [StepResult]) -> String {
+  private var progress: String {
+    if case .problem(let problem) = result { return problem.summary }
     func passed(isOptional: Bool) -> Int {
       stepResults.count { $0.status == .passed && $0.step.isOptional == isOptional }
     }
@@ -146,8 +140,8 @@ struct ChapterBoard {
       + (optional > 0 ? ", \(optional) optional" : "")
   }
 
-  /// Returns a short row for a step that's blocked by another step on this board.
-  private func blockedRow(_ stepResult: StepResult, among stepResults: [StepResult]) -> String? {
+  /// Returns a short row for a step that's blocked by another step on this scoreboard.
+  private func blockedRow(_ stepResult: StepResult) -> String? {
     guard stepResult.isBlockedByAnotherStep, let blocker = stepResult.unimplementedStepID,
       stepResults.contains(where: { $0.step.id == blocker })
     else { return nil }
@@ -184,13 +178,13 @@ struct ChapterBoard {
     switch result {
     case .problem(.doesNotCompile(let errors)):
       let path = ChapterProblem.doesNotCompile(errors).path(in: chapter)
-      return style.advice("Next: make \(path) compile.", then: [])
+      return style.advice("Next: make \(path) compile.", commands: [])
     case .problem(.renamed(let path)):
-      return style.advice("Next: rename \(path.fileName) to State.swift.", then: [])
+      return style.advice("Next: rename \(path.fileName) to State.swift.", commands: [])
     case .problem(let problem):
       let file = problem.path(in: chapter) == chapter.statePath ? "the skeleton" : "the file"
-      return style.advice("Next:", then: [(problem.remedy(for: chapter), "restore \(file)")])
-    case .graded(let stepResults):
+      return style.advice("Next:", commands: [(problem.remedy(for: chapter), "restore \(file)")])
+    case .graded:
       let unfinished = stepResults.first { isSingleStep ? $0.status != .passed : !$0.isComplete }
       return unfinished.map(advice(for:)) ?? chapterDoneAdvice
     }
@@ -198,26 +192,26 @@ struct ChapterBoard {
 
   private func advice(for stepResult: StepResult) -> [String] {
     let step = stepResult.step
-    // The step may be blocked by an earlier one. After `reset --empty`, that step can even belong
-    // to an earlier chapter.
+    // The step may be blocked by an earlier step. After `reset --empty`, the blocking step can even
+    // belong to an earlier chapter.
     let number = (stepResult.unimplementedStepID ?? step.id).description
-    let known = Curriculum.step(number)
-    let owner = known?.chapter ?? chapter
+    let target = Curriculum.step(number)
+    let owner = target?.chapter ?? chapter
     let stepToCheck = owner.number == chapter.number ? number : step.number
     let check = isSingleStep ? "check \(stepToCheck)" : "check \(chapter.number)"
     let hint = ("hint \(number)", "if you're stuck")
     if stepResult.status == .todo {
-      let heading = known?.step.heading ?? stepResult.unimplementedStep ?? step.heading
+      let heading = target?.step.heading ?? stepResult.unimplementedStep ?? step.heading
       let position = stepResult.position.map { " in \($0)" } ?? ""
       return style.advice(
         "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",
-        then: [(check, "check your work"), hint])
+        commands: [(check, "check your work"), hint])
     }
-    let next = result.stepResults.first { $0.isFailure && $0.step != step }
+    let nextFailure = stepResults.first { $0.isFailure && $0.step != step }
     return style.advice(
       "Next: fix \(step.heading).",
-      then: [(check, "check your fix"), hint]
-        + (next.map { [("check \($0.step.number)", "see the next failure in full")] } ?? []))
+      commands: [(check, "check your fix"), hint]
+        + (nextFailure.map { [("check \($0.step.number)", "see the next failure in full")] } ?? []))
   }
 
   private var chapterDoneAdvice: [String] {
@@ -225,24 +219,24 @@ struct ChapterBoard {
     var commands =
       chapter.suggestions.map { ($0.command, $0.purpose) }
       + remainingOptionalSteps.map { ("hint \($0.number)", "optional: \($0.title)") }
-    let following = Curriculum.chapter(chapter.number + 1)
-    if let following {
-      commands.append(("check \(following.number)", "start the next chapter: \(following.title)"))
-    } else {
-      commands.append(("", "see your overall progress"))
+    let done = "Chapter \(chapter.number) is done."
+    guard let next = Curriculum.chapter(chapter.number + 1) else {
+      return style.advice(done, commands: commands + [("", "see your overall progress")])
     }
-    let pointer = following.map { " Continue with Chapters/\($0.folder)/README.md." } ?? ""
-    return style.advice("Chapter \(chapter.number) is done.\(pointer)", then: commands)
+    commands.append(("check \(next.number)", "start the next chapter: \(next.title)"))
+    return style.advice(
+      "\(done) Continue with Chapters/\(next.folder)/README.md.", commands: commands)
   }
 
   private var stepDoneAdvice: [String] {
-    let whole = ("check \(chapter.number)", "check the whole chapter")
-    let later = chapter.steps.drop { $0 != result.stepResults.last?.step }.dropFirst()
-    guard let next = later.first(where: { !$0.isOptional }) else {
-      return style.advice("Passed.", then: [whole])
+    let checkChapter = ("check \(chapter.number)", "check the whole chapter")
+    let laterSteps = chapter.steps.drop { $0 != stepResults.last?.step }.dropFirst()
+    guard let next = laterSteps.first(where: { !$0.isOptional }) else {
+      return style.advice("Passed.", commands: [checkChapter])
     }
     let purpose = next.functions.isEmpty ? "it needs no new code" : "once you've implemented it"
     return style.advice(
-      "Passed. The next step is \(next.heading).", then: [("check \(next.number)", purpose), whole])
+      "Passed. The next step is \(next.heading).",
+      commands: [("check \(next.number)", purpose), checkChapter])
   }
 }

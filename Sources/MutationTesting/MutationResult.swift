@@ -3,7 +3,7 @@ internal import Grading
 internal import Platform
 
 /// The outcome of grading one catalog entry.
-struct Certificate: Sendable {
+struct MutationResult: Sendable {
   enum Status: Hashable, Sendable {
     /// Rejected at the mutant's own step, by the expected rule.
     case killed
@@ -23,17 +23,17 @@ struct Certificate: Sendable {
   let passedByStep: [String: Bool]
   /// What's wrong with the failure message, if anything.
   private(set) var messageFlaw: String?
-  /// How one of its experiments failed.
+  /// A description of the entry's first failed experiment, if any.
   var experimentFailure: String?
 
   var isSuccess: Bool { problem == nil }
 
-  /// Interprets the results of the steps up to the mutant's own, or of all steps for a variant.
-  init(of mutant: Mutant, graded grade: Certifier.Grade) {
+  /// Interprets a grade. A variant is graded on every step, and a mutant up to its own step.
+  init(mutant: Mutant, grade: Certifier.Grade) {
     self.mutant = mutant
     let results: [StepResult]
     switch grade {
-    case .results(let all): results = all
+    case .results(let stepResults): results = stepResults
     case .doesNotCompile(let error):
       (status, passedByStep) = (.doesNotCompile(error), [:])
       return
@@ -51,10 +51,8 @@ struct Certificate: Sendable {
     case (let failure?, nil):
       status = .rejected(
         step: failure.step.number, rule: rule, message: failure.violation?.summary ?? "")
-    case (let failure?, let brokenRule?):
-      status =
-        failure.step == mutant.step && rule == brokenRule
-        ? .killed : .misattributed(step: failure.step.number, rule: rule)
+    case (let failure?, rule?) where failure.step == mutant.step: status = .killed
+    case (let failure?, _?): status = .misattributed(step: failure.step.number, rule: rule)
     }
   }
 
@@ -90,46 +88,45 @@ extension StepResult {
   }
 }
 
-extension [Certificate] {
+extension [MutationResult] {
   /// Formats a chapter's kill matrix, followed by any problems.
-  func matrix(of chapter: Chapter, style: TextStyle) -> [String] {
+  func killMatrix(for chapter: Chapter, style: TextStyle) -> [String] {
     var lines = [style.bold("\(chapter.folder.prefix(2)) \(chapter.title)")]
     for (title, isBug) in [("mutants", true), ("variants", false)] {
       let rows = filter { ($0.mutant.brokenRule != nil) == isBug && $0.mutant.kind != .experiment }
-      if !rows.isEmpty { lines += rows.table(title, of: chapter, style: style) }
+      if !rows.isEmpty { lines += rows.table(title, chapter: chapter, style: style) }
     }
     return lines + problems(style: style)
   }
 
-  /// Returns a paragraph for each certificate that has a problem.
+  /// Returns a paragraph for each result that has a problem.
   func problems(style: TextStyle) -> [String] {
-    flatMap { certificate -> [String] in
-      guard let lines = certificate.problem?.components(separatedBy: "\n") else { return [] }
-      let mutant = certificate.mutant
+    flatMap { result -> [String] in
+      guard let lines = result.problem?.components(separatedBy: "\n") else { return [] }
+      let mutant = result.mutant
       return style.wrapped("\(mutant.position): \(mutant.name) \(lines[0])", indent: 2, hanging: 4)
         + lines.dropFirst().map { "      " + $0 }
     }
   }
 
-  private func table(_ title: String, of chapter: Chapter, style: TextStyle) -> [String] {
+  private func table(_ title: String, chapter: Chapter, style: TextStyle) -> [String] {
     let width = Swift.max(title.count, map(\.mutant.name.count).max() ?? 0)
     let widths = chapter.steps.map { $0.number.count }
-    let fits = 2 + width + widths.reduce(0) { $0 + $1 + 2 } <= style.width
+    let fitsOnOneLine = 2 + width + widths.reduce(0) { $0 + $1 + 2 } <= style.width
     func row(_ name: String, _ marks: [String]) -> [String] {
       let columns = zip(marks, widths).map { "  " + $0.rightAligned(to: $1) }.joined()
-      return fits ? ["  " + name.padded(to: width) + columns] : ["  " + name, columns]
+      return fitsOnOneLine ? ["  " + name.padded(to: width) + columns] : ["  " + name, columns]
     }
     return row(title, chapter.steps.map(\.number)).map(style.dim)
-      + flatMap { certificate in
+      + flatMap { result in
         let marks = chapter.steps.map { step in
-          let didPass = certificate.passedByStep[step.number]
+          let didPass = result.passedByStep[step.number]
           return didPass.map { $0 ? style.success("✓") : style.failure("✗") } ?? "·"
         }
-        return row(certificate.mutant.name, marks)
+        return row(result.mutant.name, marks)
       } + [""]
   }
 
-  /// The totals for each status.
   var summary: String {
     let (statuses, mutants) = (map(\.status), count { $0.mutant.brokenRule != nil })
     let variants = filter(\.mutant.isVariant)
