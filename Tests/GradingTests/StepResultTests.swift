@@ -36,7 +36,7 @@ import Testing
     #expect(ResultFormatter.lines(for: resultWithOutput).last == "           hello")
   }
 
-  @Test func `a step doesn't fail because a later step is missing or broken`() {
+  @Test func `a missing or broken later step doesn't fail the current step`() {
     let laterStep = ReportLine.unimplemented(
       heading: "9.4 Later", path: "/anywhere/Chapters/01-Tasks/State.swift", line: 7)
     let partialResult = makeResult([checkingLine, .preparing, laterStep])
@@ -79,7 +79,7 @@ import Testing
     #expect(result.position == SourcePosition(file: file, line: 3))
   }
 
-  @Test func `a violation points to the suspected function, or else to the called function`() {
+  @Test func `a violation points to the function the grader blames, or else the one it called`() {
     let source = SourceFile(
       """
       actor State {
@@ -112,7 +112,7 @@ import Testing
     (3, "3.5", "receive(_: AppendEntries.Reply, from: ServerID, to: AppendEntries)"),
     (4, "4.1", "requestForVotes"), (4, "4.3", "leadershipWon"), (4, "4.9", "leadershipLost"),
   ])
-  func `the functions that graders name exist in the solution`(
+  func `every function that a grader refers to exists in the solution`(
     _ number: Int, _ step: String, _ function: String
   ) throws {
     let chapter = try #require(Curriculum.chapter(number))
@@ -178,7 +178,7 @@ import Testing
     #expect(result(partialSource, clusterStep).status == .failed)
   }
 
-  @Test func `an optional step counts as started if the code uses the RPC field that it adds`() {
+  @Test func `an optional step counts as started if the code uses the step's new RPC field`() {
     let violation = makeViolation()
     let process = FinishedProcess(
       report: [checkingLine, .failed(violation)], output: "", exitStatus: .exited(0))

@@ -55,7 +55,7 @@ import Testing
           }
         }
         // This task has the same deadline as the first sleeper, and is canceled while that sleeper
-        // is next to wake.
+        // is at the front of the queue.
         let canceledTask = Task { try await simulation.clock.sleep(for: .seconds(3)) }
         try? await simulation.clock.sleep(for: .seconds(1))
         canceledTask.cancel()

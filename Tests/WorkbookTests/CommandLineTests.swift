@@ -21,7 +21,7 @@ import Testing
     ("--short --whole", "--short and --whole can't be used together.", "help"),
     (
       "reset 2 --empty",
-      "--empty works only with chapters 3, 4 and 7. Chapter 2 has no state that its steps share.",
+      "--empty works only with chapters 3, 4 and 7. Chapter 2 has no shared state to design.",
       "help reset"
     ),
     (

@@ -11,7 +11,7 @@ extension Subcommand {
       "6 [--model <name>] [--seed <seed>]", "7",
     ],
     arguments: [
-      .init("2", "How a counter that reads, suspends, and then writes loses updates."),
+      .init("2", "How a counter loses updates when it suspends between a read and a write."),
       .init("2.2", "Your own counter from step 2.2, in the same situation."),
       .init(
         "6", "A history that one consistency model allows and the next stronger model forbids."),

@@ -33,7 +33,7 @@ extension Subcommand {
     guard EmptySkeleton.chapters.contains(chapter.number) else {
       let reason =
         chapter.predecessor == nil
-        ? "has no state that its steps share" : "builds on the state from chapter 4"
+        ? "has no shared state to design" : "builds on the state from chapter 4"
       throw UsageError(
         "--empty works only with chapters 3, 4 and 7. Chapter \(chapter.number) \(reason).")
     }

@@ -9,7 +9,7 @@ extension Subcommand {
     arguments: [.chapterArgument, .stepArgument],
     examples: [.init("watch 1", "Watch chapter 1 until you press Ctrl-C.")],
     exitCodes: [.init("1", "An error occurred."), .usageError, .interrupted],
-    notes: ["Watching continues even when every step passes or your code doesn't compile."]
+    notes: ["It keeps running until you press Ctrl-C, even after a compile error or a full pass."]
   ) { arguments, context in
     let selection = try arguments.selection(among: context.chapters)
     let console = context.console

@@ -14,7 +14,7 @@ package final class StoreClient {
     case retryable(String)
     /// The request is invalid, and no server will ever accept it.
     case rejected(String)
-    /// The request might have been applied or still be pending, so a retry could apply it twice.
+    /// The request may have been applied, or may still be pending, so a retry could apply it twice.
     case unknown(String)
     /// The result belongs to a different request. The outcome is unknown, and a retry won't help.
     case mismatched(String)

@@ -124,7 +124,7 @@ enum ClusterCommand: Hashable {
       throw WorkbookError("`slow` needs a server and a delay in milliseconds, as in \(example).")
     }
     guard let milliseconds = Int(last), (0...10_000).contains(milliseconds) else {
-      throw WorkbookError("The delay must be from 0 to 10000 ms, as in \(example), not '\(last)'.")
+      throw WorkbookError("Invalid delay '\(last)'. Use 0 to 10000 ms, as in \(example).")
     }
     let target = try parseTarget(words.dropLast(), command: "slow", servers)
     return .slow(target, milliseconds: milliseconds)

@@ -167,7 +167,7 @@ extension PreVote.Reply: Describable {
 
 extension InstallSnapshot: Describable {
   package var shortDescription: String {
-    "InstallSnapshot(term \(term), leader \(leaderID), lastIncludedIndex \(lastIncludedIndex))"
+    "InstallSnapshot(term \(term), leader \(leaderID), through \(snapshot.lastIncludedIndex))"
   }
 }
 

@@ -43,7 +43,7 @@ struct InvariantChecker {
     var leaderLog: Log?
     /// The vote that each server has sent in a message.
     var votes: [ServerID?]
-    /// For each server, the index of the last entry from this term that it persisted in this term.
+    /// For each server, the index of this term's last entry that it persisted during this term.
     var storedIndices: [LogIndex]
     /// For each server, the highest index that it has both persisted and acknowledged.
     var acknowledgedIndices: [LogIndex]
@@ -58,13 +58,14 @@ struct InvariantChecker {
   private(set) var violations: [InvariantViolation] = []
   var time = Duration.zero
   private var terms: [Term: TermRecord] = [:]
-  /// The terms whose `leaderLog` is kept. No more messages are sent in older terms.
+  /// The terms whose `leaderLog` is kept. Older logs aren't needed, because no server still sends
+  /// messages in those terms.
   private var recentTerms: [Term] = []
   /// The highest term in which each server has sent a message.
   var highestSentTerms: [Term]
   var logs: LogHistory
   var commits = CommitHistory()
-  /// The log on disk of each server that manages its own persistence.
+  /// Each server's on-disk log, if the server manages its own persistence.
   var durableLogs: [ServerID: Log] = [:]
 
   /// Limits duplicate reports, since a buggy server violates the same invariant repeatedly.
@@ -112,7 +113,7 @@ extension InvariantChecker {
     // In a single-server cluster, entries that weren't persisted are lost, so forget them.
     if ownsDisk, highestSentTerms.count == 1 { logs = LogHistory(servers: 1, initialMembers: [id]) }
     let log = state.log
-    // A snapshot that's present the first time a server starts was committed before the run.
+    // If a server has a snapshot at its first startup, treat it as committed before the run began.
     if log.baseIndex > 0, logs.log(of: id).lastIndex == 0 {
       commits.recordCommit(log.baseIndex, term: log.baseTerm, log: log)
     }

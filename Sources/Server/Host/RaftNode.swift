@@ -19,13 +19,13 @@ package final class RaftNode: @unchecked Sendable {
   /// Nil once the server has stopped.
   private(set) var clientPort: ClientPort?
   var pendingCommandCount = 0
-  /// Commands that never entered the Raft log and are waiting for a redirect, oldest first.
+  /// Rejected commands, oldest first, held until there's a leader to redirect their clients to.
   var rejectedCommands: [RejectedCommand] = []
   var isPollingForLeader = false
   /// The number of blind redirects in the current rate-limiting window, and the window's start.
   var blindRedirects: (since: Int64, count: Int) = (0, 0)
   var configurationTracker: ConfigurationTracker
-  /// When this server last knew of a leader. Updated only if it supports membership changes.
+  /// When this server last knew of a leader. Only servers with membership changes update this.
   private(set) var lastLeaderSeenTime = MonotonicClock.nanoseconds
 
   var settings: NodeSettings { environment.settings }

@@ -124,11 +124,11 @@ extension TasksChecks {
       try check.runEverySchedule { simulation in
         let env = TasksEnvironment(simulation)
         let recorder = ActionRecorder(env)
-        let initialCount = try await raceWithTimer(
+        let earlyFirings = try await raceWithTimer(
           recorder: recorder, callName: "stopTimer()", env: env
         ) { $0.stopTimer() }
         try check.expect(
-          recorder.times.count == initialCount,
+          recorder.times.count == earlyFirings,
           "A 3 s timer was stopped at 3 s, after its sleep ended but before it fired. "
             + "The action ran after stopTimer() had returned.",
           expected: "action doesn't run", actual: "action runs")
@@ -142,15 +142,15 @@ extension TasksChecks {
     ) { check in
       @Sendable func verify(_ env: TasksEnvironment, resets: Int) async throws {
         let recorder = ActionRecorder(env)
-        let initialCount = try await raceWithTimer(
+        let earlyFirings = try await raceWithTimer(
           recorder: recorder, callName: "resetTimer()", env: env
         ) {
           for _ in 1...resets { $0.resetTimer() }
         }
-        let later = recorder.times.dropFirst(initialCount)
+        let later = recorder.times.dropFirst(earlyFirings)
         try check.expect(
           later.allSatisfy({ $0 == .seconds(6) }) && later.count <= 1
-            && initialCount + later.count > 0,
+            && earlyFirings + later.count > 0,
           "A 3 s timer was reset just before it fired, so it should fire exactly once, 3 s later.",
           expected: "fires at 6 s",
           actual: later.isEmpty ? "never fires" : "fires at " + list(later.map(format)))
@@ -168,14 +168,14 @@ extension TasksChecks {
         let env = TasksEnvironment(simulation)
         let old = ActionRecorder(env, lane: "old action")
         let new = ActionRecorder(env)
-        let initialCount = try await raceWithTimer(
+        let earlyFirings = try await raceWithTimer(
           recorder: old, callName: "startTimer(2 s)", env: env
         ) {
           $0.startTimer(.seconds(2), new.action)
         }
         let context = "A 2 s timer was started just as a 3 s timer was about to fire."
         try check.expect(
-          old.times.count == initialCount,
+          old.times.count == earlyFirings,
           "\(context) The old action ran after startTimer() had returned.",
           expected: "old action doesn't run", actual: "old action runs")
         try new.expectFirings(at: [.seconds(5)], check, context)
@@ -260,7 +260,7 @@ private struct ActionRecorder: Sendable {
     guard times != expected else { return }
     var problem = times.isEmpty ? "The action never ran." : "The action didn't run on schedule."
     if times.count > expected.count { problem = "The action ran too many times." }
-    if expected.isEmpty { problem = "Its action ran anyway." }
+    if expected.isEmpty { problem = "The timer's action ran anyway." }
     throw check.violation(
       "\(context) \(problem)", expected: describe(expected), actual: describe(times))
   }

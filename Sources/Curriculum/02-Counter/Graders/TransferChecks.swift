@@ -149,11 +149,11 @@ extension CounterChecks {
   ) async {
     ledger.record(task, "moves \(request.amount) from \(request.source) to \(request.target)")
     do {
-      let succeeds = try await state.transfer(
+      let succeeded = try await state.transfer(
         request.amount, from: ledger.account(request.source, task: task),
         to: ledger.account(request.target, task: task))
-      ledger.record(task, "returns \(succeeds)")
-      results[task] = .returned(succeeds)
+      ledger.record(task, "returns \(succeeded)")
+      results[task] = .returned(succeeded)
     } catch {
       ledger.record(task, "throws \(error)")
       results[task] = .threw("\(error)")
@@ -180,7 +180,7 @@ extension CounterChecks {
   ) throws {
     try check.expect(
       summary(),
-      equal: ComparedValue("transfer by", expected: expected, actual: results, describe: describe),
+      equal: ComparedValue("results of", expected: expected, actual: results, describe: describe),
       balances(of: ledger, expected: expectedBalances))
   }
 

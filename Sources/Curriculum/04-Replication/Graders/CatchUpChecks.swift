@@ -57,7 +57,8 @@ extension ReplicationChecks {
           let repeatedIndex = harness.repeatedProbe(to: 2)
           if repeatedIndex == nil, followers.peers(differingFrom: log).isEmpty { return }
           let facts = [
-            Fact("history", "The logs matched to index \(matchCount). Replies took \(delay) ms."),
+            Fact(
+              "history", "The logs matched up to index \(matchCount). Replies took \(delay) ms."),
             Fact("prevLogIndex sent", harness.prevLogIndexes(sentTo: 2)),
           ]
           guard let repeatedIndex else {
@@ -154,7 +155,7 @@ extension ReplicationChecks {
           await harness.makeLeader()
           // Allow enough time to send the whole log one entry at a time.
           await harness.run(until: .milliseconds(60 * count + 2_000))
-          // 4.5.gets-everything reports a peer that's still behind.
+          // If a peer is still behind, leave that for 4.5.gets-everything to report.
           guard await followers.peers(differingFrom: harness.log).isEmpty else { return }
           for command in [nil, Command("x")] {
             let start = simulation.now
@@ -185,7 +186,8 @@ extension ReplicationChecks {
   }
 
   /// Checks that every request from S1 was a slice of its log, sent in term 1. If `isDeposed`, S1
-  /// must be a follower. Otherwise, it must resume after each peer's last acknowledged entry.
+  /// must be a follower. Otherwise, its next request to a peer must start right after the last
+  /// entry that the peer acknowledged.
   private static func expectConsistentProgress(
     _ harness: ServerHarness<State>, isDeposed: Bool, _ check: CheckContext
   ) async throws {
@@ -223,7 +225,7 @@ extension ReplicationChecks {
 }
 
 extension ServerHarness {
-  /// Returns a `prevLogIndex` that S1 resent after a rejection, while `peer` had accepted nothing.
+  /// Returns a rejected `prevLogIndex` that S1 sent again before `peer` accepted any request.
   ///
   /// Repeating a request is fine until its first reply arrives.
   func repeatedProbe(to peer: ServerID) -> LogIndex? {

@@ -33,7 +33,7 @@ extension ReplicationChecks {
       }
     }
 
-    Check("4.6.any-reply", "A reply can commit just some of the entries that it confirms.") {
+    Check("4.6.any-reply", "A reply may commit only the first few entries it acknowledges.") {
       check in
       try check.withServer(State.self, servers: 5) { harness in
         await harness.makeLeader()
@@ -111,7 +111,7 @@ extension ReplicationChecks {
         Fact(
           "history",
           "In term 1, S1 committed x0 and replicated x1 and x2 to S2. In term 5, S3 overwrote "
-            + "them with z. S1 won term 6. " + lastEvents),
+            + "x1 and x2 with z. S1 won term 6. " + lastEvents),
         Fact("S1's log", await harness.log.fullDescription),
       ], expected: "commitIndex \(limit)", actual: "commitIndex \(commitIndex)")
   }

@@ -1,8 +1,8 @@
-/// A fault scenario for servers that persist their own state, as named by `simulate 5 --faults`.
+/// A fault scenario for servers that persist their own state, selected with `simulate 5 --faults`.
 public enum DisksScenario: String, Hashable, Sendable, CaseIterable {
   /// Client traffic with no faults.
   case none
-  /// The chapter's opening example: two servers hold a write, and one loses power while the other
+  /// The chapter's opening example: two servers store a write, and one loses power while the other
   /// is down.
   case forgottenWrite = "forgotten-write"
   /// One server loses power just before a disk operation chosen by the seed.

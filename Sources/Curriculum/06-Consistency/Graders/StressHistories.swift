@@ -17,7 +17,8 @@ enum StressHistories {
       .then([.get(1, "x", isConsistent ? count * 3 : 1)])
   }
 
-  /// Two histories of twenty concurrent puts. A client then reads [1, 1] or [1, 2, 1].
+  /// Two histories of twenty concurrent puts. In one, a client then reads 1 twice; in the other, it
+  /// reads 1, 2 and 1.
   static var highlyConcurrent: [[ClientOperation]] {
     [[1, 1], [1, 2, 1]].map { values in overlappingPuts(20).then(values.map { .get(1, "x", $0) }) }
   }
@@ -101,15 +102,15 @@ extension ClientHistory {
   /// Failed operations are dropped, a client that continues after a timeout gets a new ID, and
   /// every call and return has a distinct timestamp.
   package var normalized: [ClientOperation] {
-    let accepted = operations.filter { $0.ending != .failed }.sorted { $0.called < $1.called }
+    let nonFailed = operations.filter { $0.ending != .failed }.sorted { $0.called < $1.called }
     // On a tie, calls come before returns, so the operations count as concurrent.
-    let events = accepted.indices
-      .flatMap { [(accepted[$0].called, 0, $0), (accepted[$0].returned, 1, $0)] }.sorted(by: <)
-    var times = accepted.map { _ in [Int64(0), 0] }
+    let events = nonFailed.indices
+      .flatMap { [(nonFailed[$0].called, 0, $0), (nonFailed[$0].returned, 1, $0)] }.sorted(by: <)
+    var times = nonFailed.map { _ in [Int64(0), 0] }
     for (index, event) in events.enumerated() { times[event.2][event.1] = Int64(index + 1) }
-    let maxClientID = accepted.map(\.client).max() ?? 0
+    let maxClientID = nonFailed.map(\.client).max() ?? 0
     var timeoutCounts: [Int: Int] = [:]
-    return zip(accepted, times).map { operation, times in
+    return zip(nonFailed, times).map { operation, times in
       let client = operation.client + maxClientID * timeoutCounts[operation.client, default: 0]
       if operation.answer == nil { timeoutCounts[operation.client, default: 0] += 1 }
       return ClientOperation(

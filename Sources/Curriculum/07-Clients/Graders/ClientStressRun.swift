@@ -133,12 +133,12 @@ extension ClientStressRun {
     let lastCall = Self.callCount + 2
     guard results[lastCall] ?? nil != nil, let command = harness.servers.commands.last else {
       return Problem(
-        summary: "The cluster had recovered, but even the client's second call after that failed.",
+        summary: "The client's second call after the cluster recovered still failed.",
         expected: "a response", actual: results[lastCall].resultDescription)
     }
     guard command.firstAwaited < command.number else { return nil }
     return Problem(
-      summary: "firstAwaited still points to an earlier call, but all of those have finished.",
+      summary: "All earlier calls have finished, but firstAwaited still points to one of them.",
       facts: [Fact("sequence number", "\(command.number)")],
       expected: "firstAwaited \(command.number)", actual: "firstAwaited \(command.firstAwaited)",
       commands: [command])
@@ -161,7 +161,7 @@ extension ScriptedServers {
     }
   }
 
-  /// The first case in which a client's `firstAwaited` skips a command that it goes on to send.
+  /// The first time that a client advances `firstAwaited` past a command, and then sends it anyway.
   var firstAwaitedProblem: Problem? {
     // Scan backward, tracking the lowest sequence number that each client sends from here on.
     var lowestResent: [Int: Int] = [:]

@@ -1,4 +1,4 @@
-/// A fault scenario for clients and their cluster, as named by `simulate 7 --faults`.
+/// A fault scenario for clients and their cluster, selected with `simulate 7 --faults`.
 public enum ClientsScenario: String, Hashable, Sendable, CaseIterable {
   /// No faults.
   case none

@@ -29,7 +29,8 @@ extension ServerHarness where State: ReadsChapter {
       })
   }
 
-  /// Starts `isStillLeader()`, then delivers a ReadIndex that S2 could have sent before the call.
+  /// Starts `isStillLeader()`, then delivers a ReadIndex from S2. That request may predate the
+  /// call, so it doesn't confirm leadership.
   var leadershipProbeWithDelayedRequest: PendingCall<Bool> {
     simulation.spawn {
       await wait(for: .milliseconds(2))

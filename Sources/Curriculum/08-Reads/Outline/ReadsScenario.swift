@@ -1,4 +1,4 @@
-/// A fault scenario for a cluster that serves reads, as named by `simulate 8 --faults`.
+/// A fault scenario for a cluster that serves reads, selected with `simulate 8 --faults`.
 public enum ReadsScenario: String, Hashable, Sendable, CaseIterable {
   /// Reads and writes with no faults.
   case none
