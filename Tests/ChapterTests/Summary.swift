@@ -37,8 +37,9 @@ import Testing
     func readFile(_ path: String) throws -> String {
       try String(contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
     }
-    let todoCount = try readFile(chapter.statePath).components(separatedBy: "todo(\"").count - 1
-    return try todoCount >= MarkedSource(readFile(chapter.solutionPath)).regions.count
+    func todoCount(_ text: String) -> Int { text.components(separatedBy: "todo(\"").count - 1 }
+    let skeleton = try MarkedSource(readFile(chapter.solutionPath)).skeleton
+    return try todoCount(readFile(chapter.statePath)) >= todoCount(skeleton)
   }
 }
 
