@@ -1,4 +1,5 @@
 package import Grading
+internal import Platform
 
 /// The workbook's chapters.
 package enum Curriculum {
@@ -27,12 +28,4 @@ extension [Chapter] {
 
   /// A phrase such as "3, 4 or 5".
   package var choiceDescription: String { map(\.number).joined(conjunction: "or") }
-}
-
-extension Array where Element: CustomStringConvertible {
-  /// Returns the elements as a list in a sentence, such as "3.1, 3.2 and 3.3".
-  package func joined(conjunction: String) -> String {
-    guard let last, count > 1 else { return first?.description ?? "" }
-    return dropLast().map(\.description).joined(separator: ", ") + " \(conjunction) \(last)"
-  }
 }

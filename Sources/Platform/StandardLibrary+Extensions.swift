@@ -17,6 +17,14 @@ extension Sequence where Element: Hashable {
   }
 }
 
+extension Array where Element: CustomStringConvertible {
+  /// Returns the elements as a list in a sentence, such as "3.1, 3.2 and 3.3".
+  package func joined(conjunction: String) -> String {
+    guard let last, count > 1 else { return first?.description ?? "" }
+    return dropLast().map(\.description).joined(separator: ", ") + " \(conjunction) \(last)"
+  }
+}
+
 extension Result where Failure == any Error {
   /// Captures the outcome of an asynchronous closure, so that the caller can clean up first.
   package init(catching body: () async throws -> Success) async {

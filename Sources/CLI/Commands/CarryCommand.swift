@@ -74,9 +74,8 @@ extension CommandContext {
 
   fileprivate func carry(into chapter: Chapter, adapting step: StepID?) throws {
     var current = ["State.swift": try readStateFile(of: chapter)]
-    var solved = ["State.swift": try read(chapter.solutionPath)]
+    let solved = try solutionFiles(of: chapter)
     for file in chapter.inheritedFiles {
-      solved[file.name] = try read(chapter.solutionPath(of: file))
       let text = try? read(chapter.path(of: file))
       current[file.name] = text?.allSatisfy(\.isWhitespace) == false ? text : nil
     }
@@ -105,9 +104,7 @@ extension CommandContext {
 
   /// Copies the current solutions of earlier chapters into the solution's inherited files.
   fileprivate func regenerateInheritedFiles(of chapter: Chapter) throws {
-    let files = try Dictionary(
-      uniqueKeysWithValues: zip(
-        ["State.swift"] + chapter.inheritedFiles.map(\.name), chapter.solutionPaths.map(read)))
+    let files = try solutionFiles(of: chapter)
     var sources: [Int: CarrySource] = [:]
     for earlier in chapter.inheritedFiles.flatMap(\.sourceChapters).compactMap(Curriculum.chapter) {
       let solution = try solution(of: earlier)
@@ -121,6 +118,12 @@ extension CommandContext {
       console.write("Updated \(chapter.solutionPath(of: file)).")
     }
     if stale.isEmpty { console.write("The inherited files are up to date.") }
+  }
+
+  /// Returns the contents of the solution's files, keyed by file name.
+  private func solutionFiles(of chapter: Chapter) throws -> [String: String] {
+    let names = ["State.swift"] + chapter.inheritedFiles.map(\.name)
+    return Dictionary(uniqueKeysWithValues: zip(names, try chapter.solutionPaths.map(read)))
   }
 
   private func readStateFile(of chapter: Chapter) throws -> String {

@@ -44,8 +44,9 @@ extension Subcommand {
       return 0
     case (2, "2.2"):
       let tasks = try arguments.integer("--tasks", in: 1...12) ?? 2
-      let request = RunnerRequest(.explore, selection.chapter, [.seed: seed ?? 7, .tasks: tasks])
-      return try await client.show(request, target: arguments.gradingTarget, step: selection.step)
+      let request = RunnerRequest(
+        .explore, selection.chapter, step: selection.step, [.seed: seed ?? 7, .tasks: tasks])
+      return try await client.show(request, target: arguments.gradingTarget)
     case (6, nil):
       let model = arguments.values["--model"] ?? "sequential"
       guard models.contains(model) else {

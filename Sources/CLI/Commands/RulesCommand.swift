@@ -10,6 +10,6 @@ extension Subcommand {
   ) { arguments, context in
     let selection = try arguments.selection()
     let request = RunnerRequest(.rules, selection.chapter, step: selection.step)
-    return try await RunnerClient(context).show(request, target: .solution, step: selection.step)
+    return try await RunnerClient(context).show(request, target: .solution)
   }
 }

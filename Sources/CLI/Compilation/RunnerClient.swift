@@ -10,31 +10,25 @@ package struct RunnerClient: Sendable {
   package init(_ context: CommandContext) { self.context = context }
 
   /// Runs the runner with a request, shows its output, and returns an exit code.
-  ///
-  /// If the code crashes, the output suggests grading `step`, or the chapter if `step` is nil.
-  func show(_ request: RunnerRequest, target: GradingTarget, step: Step? = nil) async throws
-    -> Int32
-  {
-    guard let chapter = Curriculum.chapter(request.chapter) else { fatalError("unknown chapter") }
-    let runner = try await Grader(context).runner(for: chapter, target: target).get()
+  func show(_ request: RunnerRequest, target: GradingTarget) async throws -> Int32 {
+    let runner = try await runner(for: request, target: target)
     let output = try await run(request, using: runner, target: target)
-    let selection = step?.number ?? "\(request.chapter)"
-    context.console.write(format(output, suggesting: selection, style: context.console.style))
+    context.console.write(format(output, of: request, style: context.console.style))
     return output.status == .exited(0) ? 0 : 1
   }
 
   /// Simulates a cluster, and returns the run's narration and the contents of its trace file.
   package func record(
-    _ request: RunnerRequest, chapter: Chapter, target: GradingTarget
+    _ request: RunnerRequest, target: GradingTarget
   ) async throws -> (narration: [String], trace: Data) {
-    let runner = try await Grader(context).runner(for: chapter, target: target).get()
+    let runner = try await runner(for: request, target: target)
     let file = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID()).jsonl")
     defer { try? FileManager.default.removeItem(at: file) }
     var request = request
     request.options[.trace] = file.path
     let output = try await run(request, using: runner, target: target)
     guard output.status == .exited(0), let trace = try? Data(contentsOf: file) else {
-      let lines = format(output, suggesting: "\(chapter.number)", style: .plain)
+      let lines = format(output, of: request, style: .plain)
       throw WorkbookError(lines.joined(separator: "\n"))
     }
     return (output.lines, trace)
@@ -43,22 +37,30 @@ package struct RunnerClient: Sendable {
   /// Shows each part of a simulation in its own process, so that a crash or a `todo` in one part
   /// doesn't hide the others.
   func showParts(of chapter: Chapter, target: GradingTarget) async throws -> Int32 {
-    let runner = try await Grader(context).runner(for: chapter, target: target).get()
-    let list = try await run(RunnerRequest(.simulate, chapter), using: runner, target: target)
+    var request = RunnerRequest(.simulate, chapter)
+    let runner = try await runner(for: request, target: target)
+    let list = try await run(request, using: runner, target: target)
     guard list.status == .exited(0) else {
       throw WorkbookError("The runner failed to start:\n" + list.lines.joined(separator: "\n"))
     }
     var lastError: [String] = []
     for part in list.lines {
-      let output = try await run(
-        RunnerRequest(.simulate, chapter, [.part: part]), using: runner, target: target)
+      request.options[.part] = part
+      let output = try await run(request, using: runner, target: target)
       // Several parts may stop at the same `todo`, so report it only once.
       if output.status != .exited(0), output.lines == lastError { continue }
       lastError = output.status == .exited(0) ? [] : output.lines
       let console = context.console
-      console.write(format(output, suggesting: "\(chapter.number)", style: console.style) + [""])
+      console.write(format(output, of: request, style: console.style) + [""])
     }
     return 0
+  }
+
+  private func runner(
+    for request: RunnerRequest, target: GradingTarget
+  ) async throws -> ChapterProgram {
+    guard let chapter = Curriculum.chapter(request.chapter) else { fatalError("unknown chapter") }
+    return try await Grader(context).runner(for: chapter, target: target).get()
   }
 
   private func run(
@@ -78,10 +80,8 @@ package struct RunnerClient: Sendable {
   /// Returns the runner's output, with an explanation if it didn't finish.
   ///
   /// The runner prints its own explanation for exit codes 1 (a failure) and 74 (a write error).
-  ///
-  /// - Parameter selection: The chapter or step to suggest grading after a crash.
   private func format(
-    _ output: ChildProcess.Output, suggesting selection: String, style: TextStyle
+    _ output: ChildProcess.Output, of request: RunnerRequest, style: TextStyle
   ) -> [String] {
     let (lines, status) = output
     switch status {
@@ -92,7 +92,7 @@ package struct RunnerClient: Sendable {
       return lines.dropLast() + style.wrapped(position, indent: 0)
     case .exited, .signaled, .timedOut:
       let reason = status == .timedOut ? "timed out" : "crashed"
-      let command = ("check \(selection)", "find out why and where")
+      let command = ("check \(request.selection)", "find out why and where")
       return lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") }
         + style.advice("Your code \(reason) in this run.", commands: [command])
     }

@@ -47,7 +47,7 @@ package actor LiveSimulation {
     let runner = RunnerClient(context)
     do {
       let (narration, trace) = try await queue.run {
-        try await runner.record(options.request, chapter: options.chapter, target: options.target)
+        try await runner.record(options.request, target: options.target)
       }
       runCount += 1
       page?.publish(trace: trace)

@@ -38,8 +38,11 @@ package struct RunnerRequest: Sendable {
 
   package var target: GradingTarget { options[.subject].flatMap(GradingTarget.init) ?? .learner }
 
+  /// The number of the step, or of the chapter if there's no step.
+  package var selection: String { step?.description ?? "\(chapter)" }
+
   package var arguments: [String] {
-    [command.rawValue, step?.description ?? "\(chapter)"]
+    [command.rawValue, selection]
       + RunOptions.Key.allCases.flatMap { key in options[key].map { [key.flag, $0] } ?? [] }
   }
 }

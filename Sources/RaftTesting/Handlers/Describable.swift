@@ -1,4 +1,5 @@
 package import Contracts
+internal import Platform
 package import Raft
 
 /// A value that can be shown concisely in a failure message.
@@ -112,10 +113,7 @@ extension Log: Describable {
 
 /// An array is shown as a list of acceptable alternatives.
 extension Array: Describable where Element: Describable {
-  package var shortDescription: String {
-    var seen: Set<String> = []
-    return map(\.shortDescription).filter { seen.insert($0).inserted }.joined(separator: " or ")
-  }
+  package var shortDescription: String { map(\.shortDescription).unique.joined(separator: " or ") }
 }
 
 extension LogEntry {
@@ -213,7 +211,6 @@ extension Collection<ServerID> {
   package var listed: String {
     var names = sorted().map(\.description)
     if names.count > 9 { names[8...] = ["\(names.count - 8) more"] }
-    guard let last = names.last, names.count > 1 else { return names.first ?? "no server" }
-    return names.dropLast().joined(separator: ", ") + " and " + last
+    return names.isEmpty ? "no server" : names.joined(conjunction: "and")
   }
 }

@@ -1,3 +1,4 @@
+internal import Platform
 internal import Raft
 
 extension SequenceDiagram {
@@ -115,7 +116,5 @@ extension [Character] {
     }
   }
 
-  fileprivate var trimmedString: String {
-    String(String(self).reversed().drop { $0 == " " }.reversed())
-  }
+  fileprivate var trimmedString: String { String(self).trimmingTrailingWhitespace }
 }
