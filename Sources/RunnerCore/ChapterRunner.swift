@@ -101,7 +101,7 @@ extension ChapterRunner {
     let steps = Curriculum.chapter(request.chapter)?.steps ?? []
     return steps.filter { (request.step ?? $0.id) == $0.id }.flatMap { step in
       var seen: Set<String> = []
-      let lines = grader.checks(for: step.id, extraRuns: 0).flatMap { $0.otherRules + [$0.rule] }
+      let lines = grader.checks(for: step.id, extraRuns: 0).flatMap(\.rules)
         .filter { seen.insert($0.id).inserted }
         .flatMap { style.wrapped("- \($0.statement) (\($0.section))", indent: 2, hanging: 4) }
       return [step.heading] + lines + [""]

@@ -82,7 +82,7 @@ import Testing
     let checks = zip(Curriculum.chapters, graders).flatMap { chapter, grader in
       chapter.steps.flatMap { grader.checks(for: $0.id, extraRuns: 1) }
     }
-    return Set(checks.flatMap { $0.otherRules + [$0.rule] }.map(\.id))
+    return Set(checks.flatMap(\.rules).map(\.id))
   }
 
   /// Returns the IDs that appear in the grading modules: any string literal that looks like a

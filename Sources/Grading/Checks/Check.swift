@@ -4,7 +4,7 @@ package import Simulator
 public struct Check: Sendable {
   public private(set) var rule: Rule
   /// The more specific rules that an engine checks along the way.
-  package private(set) var otherRules: [Rule] = []
+  private var otherRules: [Rule] = []
   /// The call under test, as a learner would write it. Crash and hang reports quote it.
   private(set) var call: String
   /// Tries out the later steps' handlers that this check depends on, in case they don't work yet.
@@ -79,6 +79,9 @@ public struct Check: Sendable {
     (check.isEngine, check.otherRules) = (true, otherRules)
     return check
   }
+
+  /// Every rule that the check is known to report, ending with its own.
+  package var rules: [Rule] { otherRules + [rule] }
 
   private var context: CheckContext { CheckContext(rule: rule, call: call) }
 

@@ -131,30 +131,29 @@ private enum StoreFocus {
 
 extension RandomHistory.Property {
   fileprivate static let put: Self = Self(
-    "A get returns the last value that was written to its key.",
-    section: "§2, chapter 4, The key-value store", ids: ["4.8.put"], in: "apply")
+    "A get returns the last value that was written to its key.", id: "4.8.put")
   fileprivate static let missingKey: Self = Self(
-    "A key that was never written has no value.", section: "§2, chapter 4, The key-value store",
-    ids: ["4.8.missing"], in: "apply")
+    "A key that was never written has no value.", id: "4.8.missing")
   fileprivate static let delete: Self = Self(
-    "A delete removes the key, and reports whether the key had a value.",
-    section: "§2, chapter 4, The key-value store", ids: ["4.8.delete"], in: "apply")
+    "A delete removes the key, and reports whether the key had a value.", id: "4.8.delete")
   fileprivate static let compareAndSet: Self = Self(
     "compareAndSet stores the new value if and only if the key has the expected value.",
-    section: "§2, chapter 4, The key-value store", ids: ["4.8.compare-and-set"], in: "apply")
+    id: "4.8.compare-and-set")
   fileprivate static let expectsNil: Self = Self(
     "An expected value of nil matches only a missing key, not an empty string.",
-    section: "§2, chapter 4, The key-value store", ids: ["4.8.expects-nothing"], in: "apply")
+    id: "4.8.expects-nothing")
   fileprivate static let anyString: Self = Self(
     "Any string is a valid key or value, including empty, long, and non-Latin strings.",
-    section: "§2, chapter 4, The key-value store", ids: ["4.8.any-text"], in: "apply")
+    id: "4.8.any-text")
   fileprivate static let manyKeys: Self = Self(
-    "A key keeps its value until it's deleted, even in a large store.",
-    section: "§2, chapter 4, The key-value store", ids: ["4.8.many-keys"], in: "apply")
+    "A key keeps its value until it's deleted, even in a large store.", id: "4.8.many-keys")
   fileprivate static let valueSemantics: Self = Self(
-    "Stores have value semantics, so each copy is independent.",
-    section: "§2, chapter 4, The key-value store", ids: ["4.8.independent"], in: "apply")
+    "Stores have value semantics, so each copy is independent.", id: "4.8.independent")
   fileprivate static let deterministic: Self = Self(
     "The same sequence of operations produces the same answers on every server.",
-    section: "§2, chapter 4, The key-value store", ids: ["4.8.same-everywhere"], in: "apply")
+    id: "4.8.same-everywhere")
+
+  private init(_ statement: String, id: String) {
+    self.init(statement, section: "§2, chapter 4, The key-value store", ids: [id], in: "apply")
+  }
 }

@@ -96,9 +96,7 @@ private struct SessionTraffic<Machine: SessionMachine> {
       maxInFlight = stage < .reordering ? 1 : setup.pick(1, 2, 4, 100)
       busyClientCount = setup.pick(1, 2, 3, 100)
       if stage >= .reordering { model.increment = setup.pick(1, 1, 1, 1, 1, 10, 100) }
-      for event in Event.allCases where stage >= event.firstStage {
-        mix += Array(repeating: event, count: setup.pick(0, 1, 1, 4))
-      }
+      mix += setup.weighted(Event.allCases.filter { stage >= $0.firstStage }, by: 0, 1, 1, 4)
     }
     self.setup = setup
   }
