@@ -185,7 +185,7 @@ extension ReadHistory {
     }
   }
 
-  /// Checks that a call has returned. If `rule` is nil, the call had a chance to succeed.
+  /// Checks that a call has returned. If `rule` is nil, the call could have succeeded.
   func expectFinished(_ call: ReadCall, _ rule: CallRule?, _ reason: String) throws {
     try expect(
       call.result != nil, rule ?? (call.hasCompetition ? .noStarvation : call.progressRule), call,

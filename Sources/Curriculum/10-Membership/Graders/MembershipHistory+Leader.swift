@@ -126,7 +126,7 @@ extension MembershipHistory {
     if before.role == .leader {
       try history.expect(
         isLeader || mayStepDown, step == 2 ? .removedLeader : .handsOver,
-        "S1 stepped down before it had told its followers about its removal.", facts,
+        "S1 stepped down before it had notified its followers of its removal.", facts,
         expected: "role leader", actual: "role \(report.role)")
       let oldLimit = max(allowed.lowerBound, committable(leadership.stored, in: old))
       if old.isJoint, latest != old { try checkExit(from: old, committedCount: oldLimit) }

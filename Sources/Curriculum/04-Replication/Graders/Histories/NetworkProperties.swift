@@ -71,7 +71,8 @@ extension RandomHistory.Property {
     "A leader commits only entries from its own term that a quorum has acknowledged.",
     section: "§5.4.2", in: "advanceCommitIndex")
   static let itsPeer: Self = Self(
-    "The handler is told which peer sent each reply.", section: "§5.3", ids: ["4.5.its-peer"],
+    "Each reply reaches the handler with the ID of its sender.", section: "§5.3",
+    ids: ["4.5.its-peer"],
     in: "heartbeatIntervalElapsed")
   static let promptReplies: Self = Self(
     "Every reply reaches the handler as soon as it arrives.", section: "§5.3",
