@@ -92,9 +92,10 @@ public struct StepRunner: Sendable {
   ) async throws -> [StepResult] {
     try await withThrowingTaskGroup(of: StepResult.self) { group in
       var results: [Step: StepResult] = [:]
-      // Cluster steps take the longest, so they start first.
+      // The cluster step and the steps after it take the longest, so they start first.
       let steps = chapter.steps
-      let ordered = steps.filter(\.functions.isEmpty) + steps.filter { !$0.functions.isEmpty }
+      let clusterIndex = steps.firstIndex(where: \.functions.isEmpty) ?? 0
+      let ordered = steps[clusterIndex...] + steps[..<clusterIndex]
       let cores = ProcessInfo.processInfo.activeProcessorCount
       for (startedCount, step) in ordered.enumerated() {
         if startedCount >= cores, let result = try await group.next() {

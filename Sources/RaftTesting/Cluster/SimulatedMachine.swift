@@ -17,6 +17,8 @@ final class SimulatedMachine: @unchecked Sendable {
   private(set) var disk: PersistentState
   /// The files left behind by the last incarnation, if the server manages its own persistence.
   private var contents = DiskContents()
+  /// The durable files that `disk` was recovered from.
+  private var recoveredFiles: [(name: String, bytes: [UInt8])]?
   private var pendingDiskFaults: [Int: SimulatedFolder.OperationFault] = [:]
   private var survivingWrites = DiskContents.SurvivingWrites.nothing
   private(set) var incarnation: Incarnation?
@@ -190,8 +192,13 @@ extension SimulatedMachine {
     guard let persistentServerType, let folder = incarnation.folder,
       cluster.options.checksInvariants
     else { return }
+    let durable = folder.contents.afterPowerFailure()
+    // Recovery is slow, and many fsyncs, such as that of a temporary file, change nothing durable.
+    let files = durable.files
+    if recoveredFiles?.elementsEqual(files, by: ==) == true { return }
     do {
-      let state = try persistentServerType.recoveredState(from: folder.contents.afterPowerFailure())
+      let state = try persistentServerType.recoveredState(from: durable)
+      recoveredFiles = files
       guard state != disk else { return }
       cluster.record(.saved(id, state, before: disk))
       disk = state
