@@ -53,10 +53,9 @@ struct FeedbackLoop {
       },
       try await measureWatch(step: "1.1", chapter: tasks, target: 3.5),
       try await measureWatch(step: "4.4", chapter: replication, target: 8),
-      try await compare("`.build/debug/workbook check 4`", rounds: 3, target: 25) {
-        try edit(step: "4.4", chapter: replication)
-        return try await time(executable, ["check", "4"], in: cloneFolder)
-      },
+      try await measureCheck(of: replication, editing: "4.4", target: 25),
+      // Chapter 10 is the slowest to grade.
+      try await measureCheck(of: Curriculum.chapters[9], editing: "10.3", target: 35),
       try await measureCertify(),
     ]
   }
@@ -85,6 +84,17 @@ struct FeedbackLoop {
     return Metric(
       "edit to result: \(command)", .ratio(time / baselines.median), .seconds(time),
       target: .atMost(target), isRecorded: true)
+  }
+
+  /// Measures the time from an edit until a whole chapter has been graded.
+  private func measureCheck(of chapter: Chapter, editing step: String, target: Double) async throws
+    -> Metric
+  {
+    let number = "\(chapter.number)"
+    return try await compare("`.build/debug/workbook check \(number)`", rounds: 3, target: target) {
+      try edit(step: step, chapter: chapter)
+      return try await time(executable, ["check", number], in: cloneFolder)
+    }
   }
 
   /// Measures the time from a save until a running `watch` reports that the step passed.
