@@ -66,7 +66,8 @@ public struct StepRunner: Sendable {
     try? output.close()
     let reportLines = ReportLine.read((try? Data(contentsOf: report)) ?? Data())
     let printed = Self.tail(of: log)
-    let paths = target == .solution ? chapter.solutionPaths : chapter.paths
+    let knownPaths = target == .solution ? chapter.solutionPaths : chapter.paths
+    let paths = knownPaths + files.keys.filter { !knownPaths.contains($0) }.sorted()
     let process = FinishedProcess(
       report: reportLines, output: printed.text, exitStatus: status, timeout: timeout,
       isOutputTruncated: printed.size >= Self.outputLimit)
