@@ -10,9 +10,10 @@ extension CommandContext {
     let backup = try backUp(file, chapter: chapter)
     try write(text, to: file)
     guard let backup else { return [] }
+    let paths = [backup, file].map { displayPath(of: url($0)).shellQuoted }
     // Don't wrap the command, so that it can be copied and pasted.
     return console.style.wrapped("Your file is backed up in \(backup). To restore it:", indent: 0)
-      + ["  cp \(backup) \(file)"]
+      + ["  cp \(paths[0]) \(paths[1])"]
   }
 
   /// Backs up a file and returns the path of the copy, or nil if the file is missing or empty.

@@ -1,5 +1,5 @@
 package import Foundation
-internal import Grading
+package import Grading
 package import Platform
 internal import SwiftSource
 
@@ -12,6 +12,8 @@ package struct CommandContext: Sendable {
   package var environment: [String: String] = [:]
   /// The running executable. The package's other products are in the same folder.
   package var executable: URL?
+  /// The folder that the command was run from.
+  var currentDirectory: URL = URL(fileURLWithPath: FileManager.default.currentDirectoryPath)
   /// The folder that holds the learner's Swift files, if it isn't `root`. Set by `--of`.
   var learnerRoot: URL?
   /// The folder that contains `.workbook`, if it isn't `root`.
@@ -47,11 +49,16 @@ package struct CommandContext: Sendable {
 
   func fileExists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: url(path).path) }
 
-  /// Returns the sorted paths of the Swift files in one of the workbook's folders.
+  /// Returns a path to `file` that works in the user's shell. It's relative if they're in `root`.
+  func displayPath(of file: URL) -> String {
+    guard currentDirectory.realPath.path == root.realPath.path else { return file.path }
+    return String(file.path.trimmingPrefix(root.path + "/"))
+  }
+
+  /// Returns the sorted paths of the Swift files that SwiftPM compiles for one of the workbook's
+  /// folders, including those in subfolders.
   func swiftFiles(in folder: String) -> [String] {
-    let names = (try? FileManager.default.contentsOfDirectory(atPath: url(folder).path)) ?? []
-    return names.filter { $0.hasSuffix(".swift") && !$0.hasPrefix(".") }.sorted()
-      .map { "\(folder)/\($0)" }
+    TargetFiles(in: url(folder), path: folder).swiftFiles
   }
 
   /// Returns the contents of one of the workbook's text files, which must be UTF-8.
@@ -89,6 +96,22 @@ package struct CommandContext: Sendable {
 }
 
 extension CommandContext {
+  /// Returns the files in the learner's folder for a chapter that can affect its build.
+  func files(of chapter: Chapter) -> TargetFiles {
+    let folder = "Chapters/\(chapter.folder)"
+    return TargetFiles(in: url(folder), path: folder)
+  }
+
+  /// Returns the paths of the chapter's Swift files that didn't come with the workbook.
+  func addedFiles(in chapter: Chapter) -> [String] {
+    files(of: chapter).swiftFiles.filter { !chapter.paths.contains($0) }
+  }
+
+  /// Returns a watcher for the chapter's files, including any that are added later.
+  package func watcher(for chapter: Chapter) -> FileWatcher {
+    FileWatcher { files(of: chapter).allPaths.map(url) }
+  }
+
   /// Reads a chapter's reference solution and parses its markers.
   func solution(of chapter: Chapter) throws -> MarkedSource {
     let text = try read(chapter.solutionPath)

@@ -12,6 +12,11 @@ extension String {
     }.joined()
   }
 
+  /// The string as one word of a shell command, with quotes only if it needs them.
+  package var shellQuoted: String {
+    wholeMatch(of: #/[-A-Za-z0-9_./]+/#) != nil ? self : "'\(replacing("'", with: #"'\''"#))'"
+  }
+
   /// Returns the string left-aligned in a column of the given width.
   package func padded(to width: Int) -> String { self + padding(to: width) }
 

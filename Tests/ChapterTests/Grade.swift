@@ -1,6 +1,7 @@
 import Curriculum
 import Foundation
 import Grading
+import Platform
 import Testing
 
 /// Whether the run names a chapter, as in `CHAPTER=1 swift test` or `--filter Chapter1`.
@@ -49,11 +50,22 @@ actor StepResults {
 
   private func startGrading(_ step: Step, chapter: Chapter) -> Task<StepResult, any Error> {
     if let task = tasks[step.number] { return task }
-    let runner = StepRunner.forTests(chapter: chapter, anchor: Anchor.self)
-    let task = Task { try await runner.grade(step, of: chapter, target: .learner) }
+    let task = Task { try await runner(for: chapter).grade(step, of: chapter, target: .learner) }
     tasks[step.number] = task
     return task
   }
+}
+
+/// Returns a runner that scans the same files as `check`, including any that the learner added.
+private func runner(for chapter: Chapter) throws -> StepRunner {
+  let root = StepRunner.root()
+  let folder = "Chapters/\(chapter.folder)"
+  var files: [String: String] = [:]
+  for path in TargetFiles(in: root.appendingPathComponent(folder), path: folder).swiftFiles {
+    files[path] = try String(contentsOf: root.appendingPathComponent(path), encoding: .utf8)
+  }
+  let program = StepRunner.forTests(chapter: chapter, anchor: Anchor.self).program
+  return StepRunner(program: program, root: root, files: files)
 }
 
 let results = StepResults()

@@ -84,9 +84,18 @@ struct ChapterResetter {
       lines += style.wrapped("Reset \(file.path) to \(file.label).", indent: 0) + backupLines
     }
     guard isChanged else {
-      return report("\(chapter.statePath) already matches \(files[0].label). Nothing was changed.")
+      let sentence = "\(chapter.statePath) already matches \(files[0].label). Nothing was changed."
+      return addedFilesNote + report(sentence)
     }
-    return lines + nextSteps(hasBackup: lines.count > 1)
+    return addedFilesNote + lines + nextSteps(hasBackup: lines.count > 1)
+  }
+
+  /// A reminder that the learner's own files remain. They may need code that the reset removed.
+  private var addedFilesNote: [String] {
+    let paths = context.addedFiles(in: chapter).map { "  \($0.escapingControlCharacters)" }
+    guard !paths.isEmpty else { return [] }
+    return style.wrapped("Keeping the files that you added, which are still compiled:", indent: 0)
+      + paths
   }
 
   /// Replaces the bodies of one step's functions with `todo`.

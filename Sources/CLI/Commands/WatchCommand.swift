@@ -1,4 +1,3 @@
-internal import Foundation
 internal import Grading
 internal import Platform
 
@@ -9,7 +8,10 @@ extension Subcommand {
     arguments: [.chapterArgument, .stepArgument],
     examples: [.init("watch 1", "Watch chapter 1 until you press Ctrl-C.")],
     exitCodes: [.init("1", "An error occurred."), .usageError, .interrupted],
-    notes: ["Watching stops only when you press Ctrl-C, not when all steps pass or a build fails."]
+    notes: [
+      "Adding, removing, or renaming a Swift file in the chapter's folder also regrades it.",
+      "Watching stops only when you press Ctrl-C, not when all steps pass or a build fails.",
+    ]
   ) { arguments, context in
     let selection = try arguments.selection(among: context.chapters)
     let console = context.console
@@ -25,7 +27,7 @@ extension Subcommand {
       }
     }
     // Start watching first, so that an edit made during the first run isn't missed.
-    let changes = FileWatcher(selection.chapter.paths.map(context.url)).changes
+    let changes = context.watcher(for: selection.chapter).changes
     await grade()
     for await _ in changes { await grade() }
     return 1
@@ -52,8 +54,8 @@ extension Console {
   }
 
   fileprivate func footer(watching selection: ChapterSelection) -> [String] {
-    let files = selection.chapter.paths.joined(separator: " and ")
-    let text = "Watching \(files). Save to regrade, or press Ctrl-C to stop."
+    let folder = "Chapters/\(selection.chapter.folder)"
+    let text = "Watching \(folder). Save to regrade, or press Ctrl-C to stop."
     return [""] + style.wrapped(text, indent: 0).map(style.dim)
   }
 }

@@ -1,4 +1,5 @@
 internal import Grading
+internal import Platform
 
 /// A reason why a chapter can't be graded.
 enum ChapterProblem: Error, Hashable, Sendable {
@@ -7,17 +8,29 @@ enum ChapterProblem: Error, Hashable, Sendable {
   /// State.swift is missing, but the file at this path declares `State`.
   case renamed(String)
   case empty(String)
+  /// iCloud has replaced the file at this path with a placeholder.
+  case notDownloaded(String)
+  /// A file can't be read as text, for the reason that the message gives.
+  case unreadable(message: String)
+  case stray(StrayFile)
   case doesNotCompile([CompileError])
 
   /// Returns any problem with the learner's files that can be found without building them.
+  ///
+  /// - Throws: `WorkbookError` if a file can't be read as text.
   static func find(in chapter: Chapter, context: CommandContext) throws -> ChapterProblem? {
-    let otherPaths = context.swiftFiles(in: "Chapters/\(chapter.folder)")
-      .filter { !chapter.paths.contains($0) }
+    // Check this first, because restoring such a file would replace the learner's work in iCloud.
+    for path in chapter.paths where !context.fileExists(path) {
+      let placeholder = "Chapters/\(chapter.folder)/.\(path.fileName).icloud"
+      if context.fileExists(placeholder) { return .notDownloaded(path) }
+    }
+    let otherPaths = context.addedFiles(in: chapter)
     if !context.fileExists(chapter.statePath) {
       for path in otherPaths where try context.read(path).line(declaring: "State") != nil {
         return .renamed(path)
       }
     }
+    if let file = StrayFile.find(in: chapter, context: context) { return .stray(file) }
     // The compiler reads these files too, and its error for a bad encoding is unhelpful.
     for path in otherPaths { _ = try context.read(path) }
     for path in chapter.paths where !isAbsentFromEdition(path, chapter: chapter, context: context) {
@@ -25,6 +38,13 @@ enum ChapterProblem: Error, Hashable, Sendable {
       if try context.read(path).allSatisfy(\.isWhitespace) { return .empty(path) }
     }
     return nil
+  }
+
+  /// Like `find`, but returns an unreadable file as a problem, so that other chapters can go on.
+  static func findIncludingUnreadable(in chapter: Chapter, context: CommandContext) -> Self? {
+    do { return try find(in: chapter, context: context) } catch {
+      return .unreadable(message: "\(error)")
+    }
   }
 
   /// Returns whether the learner's files come from an edition that didn't include this file.
@@ -41,14 +61,24 @@ enum ChapterProblem: Error, Hashable, Sendable {
   }
 
   func message(for chapter: Chapter) -> String {
+    // A file's name can contain any character.
+    rawMessage(for: chapter).escapingControlCharacters
+  }
+
+  private func rawMessage(for chapter: Chapter) -> String {
     switch self {
     case .missing(let path), .empty(let path):
       let state = self == .missing(path) ? "missing" : "empty"
       return "\(path) is \(state). Run `\(Subcommand.invocation(remedy(for: chapter)))` to restore "
         + "\(path == chapter.statePath ? "the skeleton" : "it")."
     case .renamed(let path):
-      return "\(chapter.statePath) is missing, but \(path) declares `State`. Rename that file to "
-        + "State.swift."
+      return "\(chapter.statePath) is missing, but \(path) declares `State`. "
+        + (Self.isInSubfolder(path) ? "Move that file back." : "Rename that file to State.swift.")
+    case .notDownloaded(let path):
+      return "\(path) is in iCloud, but not on this computer. Download it in the Finder, and then "
+        + "move the workbook to a folder that iCloud doesn't sync."
+    case .unreadable(let message): return message
+    case .stray(let file): return file.message
     case .doesNotCompile(let errors):
       let detail = errors.first.map { " \($0.position): \($0.message)" } ?? ""
       return "\(path(in: chapter)) doesn't compile.\(detail)"
@@ -57,7 +87,9 @@ enum ChapterProblem: Error, Hashable, Sendable {
 
   func path(in chapter: Chapter) -> String {
     switch self {
-    case .missing(let path), .empty(let path), .renamed(let path): path
+    case .missing(let path), .empty(let path), .renamed(let path), .notDownloaded(let path): path
+    case .unreadable: "Chapters/\(chapter.folder)"
+    case .stray(let file): file.path
     case .doesNotCompile(let errors): errors.first?.position.file ?? chapter.statePath
     }
   }
@@ -67,12 +99,38 @@ enum ChapterProblem: Error, Hashable, Sendable {
     "\(path(in: chapter) == chapter.statePath ? "reset" : "carry") \(chapter.number)"
   }
 
+  /// Returns advice on what to do next, with any command to run.
+  func nextSteps(for chapter: Chapter, style: TextStyle) -> [String] {
+    let action: String
+    switch self {
+    case .missing(let path), .empty(let path):
+      let file = path == chapter.statePath ? "the skeleton" : "the file"
+      return style.advice("Next:", commands: [(remedy(for: chapter), "restore \(file)")])
+    case .renamed(let path):
+      action =
+        Self.isInSubfolder(path)
+        ? "move \(path) to \(chapter.statePath)." : "rename \(path.fileName) to State.swift."
+    case .notDownloaded(let path): action = "download \(path) from iCloud."
+    case .unreadable: action = "make every Swift file in \(path(in: chapter)) readable as UTF-8."
+    case .stray(let file): action = file.remedy
+    case .doesNotCompile: action = "make \(path(in: chapter)) compile."
+    }
+    return style.advice("Next: \(action.escapingControlCharacters)", commands: [])
+  }
+
+  private static func isInSubfolder(_ path: String) -> Bool { path.count { $0 == "/" } > 2 }
+
   /// A few words for a chapter's one-line summary.
   var summary: String {
     switch self {
     case .missing(let path): "\(path.fileName) is missing"
     case .renamed: "State.swift was renamed"
     case .empty(let path): "\(path.fileName) is empty"
+    case .notDownloaded(let path): "\(path.fileName) isn't downloaded"
+    case .unreadable: "a file can't be read"
+    case .stray(let file):
+      "\(String(file.path.split(separator: "/", maxSplits: 2)[2]).escapingControlCharacters) "
+        + "breaks the build"
     case .doesNotCompile: "doesn't compile"
     }
   }
@@ -85,7 +143,8 @@ enum ChapterProblem: Error, Hashable, Sendable {
       return style.wrapped(message(for: chapter), indent: 2)
     }
     var lines = ["  \(style.failure("✗")) \(style.bold("doesn't compile"))"]
-    lines += style.wrapped("\(error.position): \(error.message)", indent: 4)
+    lines += style.wrapped(
+      "\(error.position): \(error.message)".escapingControlCharacters, indent: 4)
     if let excerpt = error.excerpt {
       lines += excerpt.lines(width: style.width - 6).map { "      " + style.dim($0) }
     }

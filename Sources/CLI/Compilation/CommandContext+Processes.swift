@@ -24,7 +24,7 @@ extension CommandContext {
 
   /// Prints a page's location, and optionally tries to open it in a browser first.
   package func show(_ page: URL, openInBrowser: Bool) async {
-    let path = page.path.trimmingPrefix(root.path + "/")
+    let path = displayPath(of: page)
     let isOpen = openInBrowser && environment["CI"] == nil ? await open(page) : false
     console.write(["", isOpen ? "\(path) is open in your browser." : "Open \(path) in a browser."])
   }
@@ -36,7 +36,9 @@ extension CommandContext {
     #else
       let opener = "xdg-open"
     #endif
-    let child = program(opener, [page.isFileURL ? page.path : page.absoluteString])
-    return (try? await child.output(timeout: .seconds(10)))?.status == .exited(0)
+    // xdg-open may run the browser in the foreground, and exit only when the browser does.
+    return await DetachedProcess.launch(
+      [opener, page.isFileURL ? page.path : page.absoluteString], environment: environment,
+      gracePeriod: .seconds(2))
   }
 }

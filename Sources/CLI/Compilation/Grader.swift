@@ -62,7 +62,7 @@ package struct Grader: Sendable {
   /// Once it reaches an unfinished chapter, it builds only the chapters that have been edited, so
   /// that a new learner doesn't have to wait for every chapter to build.
   ///
-  /// - Parameter cachedResult: Returns a chapter's previous result if its code hasn't changed.
+  /// - Parameter cachedResult: Returns a chapter's result if it's already known.
   func gradeAll(
     _ chapters: [Chapter] = Curriculum.chapters,
     cachedResult: (Chapter) -> ChapterResult? = { _ in nil },
@@ -70,12 +70,8 @@ package struct Grader: Sendable {
   ) async throws {
     var allDoneSoFar = true
     for chapter in chapters {
-      if !allDoneSoFar, let stepResults = try resultsIfUntouched(chapter) {
-        try report(chapter, .graded(stepResults))
-        continue
-      }
-      let result =
-        if let cached = cachedResult(chapter) { cached } else { try await grade(chapter) }
+      let known = try cachedResult(chapter) ?? (allDoneSoFar ? nil : resultIfUntouched(chapter))
+      let result = if let known { known } else { try await grade(chapter) }
       if case .problem = result { allDoneSoFar = false }
       if !result.stepResults.allSatisfy(\.isComplete) { allDoneSoFar = false }
       try report(chapter, result)
@@ -94,7 +90,7 @@ package struct Grader: Sendable {
     _ submission: Submission, target: GradingTarget
   ) async throws -> Result<ChapterProgram, ChapterProblem> {
     let chapter = submission.chapter
-    if let problem = try ChapterProblem.find(in: chapter, context: context) {
+    if let problem = ChapterProblem.findIncludingUnreadable(in: chapter, context: context) {
       return .failure(problem)
     }
     // Every runner has the reference solution linked in.
@@ -104,9 +100,18 @@ package struct Grader: Sendable {
     switch try await builder.build(submission) {
     case .success(let program): return .success(program)
     case .failure(let log):
+      if let copy = StrayFile.findCopy(in: submission, log: log) { return .failure(.stray(copy)) }
       let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: context).errors
-      guard !errors.isEmpty else { throw Self.buildError(log) }
-      return .failure(.doesNotCompile(errors))
+      guard errors.isEmpty else { return .failure(.doesNotCompile(errors)) }
+      throw unsupportedFileError ?? Self.buildError(log)
+    }
+  }
+
+  /// The error for a file in any of this workbook's chapters that makes SwiftPM reject the package.
+  private var unsupportedFileError: WorkbookError? {
+    let workbook = context.withRoot(context.root)
+    return Curriculum.chapters.flatMap { workbook.files(of: $0).unsupportedFiles }.first.map {
+      WorkbookError(StrayFile(path: $0, reason: .unsupported).message.escapingControlCharacters)
     }
   }
 
@@ -139,9 +144,12 @@ package struct Grader: Sendable {
   }
 
   /// Returns a `todo` result for every step, or nil if the learner has edited the chapter.
-  private func resultsIfUntouched(_ chapter: Chapter) throws -> [StepResult]? {
+  private func resultIfUntouched(_ chapter: Chapter) throws -> ChapterResult? {
     let files = try context.starterFiles(of: chapter)
-    guard files.allSatisfy({ (try? context.read($0.path)) == $0.text }) else { return nil }
-    return chapter.steps.map { StepResult(step: $0, status: .todo, unimplementedStep: $0.heading) }
+    guard Set(context.files(of: chapter).allPaths) == Set(chapter.paths),
+      files.allSatisfy({ (try? context.read($0.path)) == $0.text })
+    else { return nil }
+    return .graded(
+      chapter.steps.map { StepResult(step: $0, status: .todo, unimplementedStep: $0.heading) })
   }
 }

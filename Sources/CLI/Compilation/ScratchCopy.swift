@@ -50,13 +50,13 @@ struct ScratchCopy: Sendable {
     try submission.write(to: folder)
   }
 
-  /// Copies everything but the learner's files.
+  /// Copies everything but the learner's files and whatever their tools have left behind.
   private func synchronize(with root: URL) throws {
     func files(below root: URL) -> [String] {
       ["Sources", "Solutions", "Chapters", "Tests"].flatMap { Self.files(in: $0, root: root) }
         .filter { !Self.isLearnerFile($0) }
     }
-    let sourcePaths = Set(files(below: root) + ["Package.swift"])
+    let sourcePaths = Set(files(below: root).filter(Self.isWorkbookFile) + ["Package.swift"])
     for path in sourcePaths {
       try Data(contentsOf: root.appendingPathComponent(path))
         .writeIfChanged(to: folder.appendingPathComponent(path))
@@ -76,6 +76,12 @@ struct ScratchCopy: Sendable {
     let paths = try? FileManager.default.subpathsOfDirectory(atPath: "\(root.path)/\(name)")
     return (paths ?? []).map { "\(name)/\($0)" }
       .filter { FileStamp.stamp(forFile: "\(root.path)/\($0)") != nil }
+  }
+
+  /// Returns false for hidden files, and for anything in Chapters but the text and its figures.
+  private static func isWorkbookFile(_ path: String) -> Bool {
+    !path.contains("/.")
+      && (!path.hasPrefix("Chapters/") || path.hasSuffix(".md") || path.hasSuffix(".svg"))
   }
 
   private static func isLearnerFile(_ path: String) -> Bool {

@@ -14,15 +14,12 @@ package struct Submission: Hashable, Sendable {
     files = sources.mapValues { Data($0.utf8) }
   }
 
-  /// Reads every Swift file in the chapter's folder and its subfolders. Like the compiler, it skips
-  /// hidden files, such as the `._State.swift` that macOS leaves on USB drives.
+  /// Reads the chapter's Swift files, including any that the learner added.
   init(chapter: Chapter, context: CommandContext) {
     self.chapter = chapter
-    let folder = "Chapters/\(chapter.folder)"
-    let names = try? FileManager.default.subpathsOfDirectory(atPath: context.url(folder).path)
     var files: [String: Data] = [:]
-    for name in names ?? [] where name.hasSuffix(".swift") && !"/\(name)".contains("/.") {
-      files["\(folder)/\(name)"] = try? Data(contentsOf: context.url("\(folder)/\(name)"))
+    for path in context.files(of: chapter).swiftFiles {
+      files[path] = try? Data(contentsOf: context.url(path))
     }
     self.files = files
   }

@@ -4,9 +4,21 @@ internal import Synchronization
 
 /// Tracks the results of a group of learners, and regrades their code when it changes.
 final class Workshop: Sendable {
+  /// Everything that the result of a learner's chapter depends on.
+  private struct Snapshot: Equatable {
+    let submission: Submission
+    /// Some problems don't show in the submission, which has only the readable Swift files.
+    let problem: ChapterProblem?
+
+    init(chapter: Chapter, context: CommandContext) {
+      submission = Submission(chapter: chapter, context: context)
+      problem = ChapterProblem.findIncludingUnreadable(in: chapter, context: context)
+    }
+  }
+
   /// A snapshot of a learner's chapter and its result.
   private struct GradedChapter {
-    var submission: Submission?
+    var snapshot: Snapshot?
     var result: ChapterResult
   }
 
@@ -41,30 +53,32 @@ final class Workshop: Sendable {
   func refresh(_ onUpdate: @escaping @Sendable () -> Void = {}) async throws {
     for folder in folders {
       guard let learnerContext = try? context.forLearner(in: folder) else { continue }
-      let submissions = chapters.map { Submission(chapter: $0, context: learnerContext) }
-      let previousResults = graded.withLock { $0[folder] }
-      if submissions.contains(where: { previousResults?[$0.chapter.number]?.submission != $0 }) {
-        try await grade(submissions, folder: folder, onUpdate)
+      let snapshots = Dictionary(
+        uniqueKeysWithValues: chapters.map {
+          ($0.number, Snapshot(chapter: $0, context: learnerContext))
+        })
+      if snapshots != graded.withLock({ $0[folder]?.compactMapValues(\.snapshot) }) {
+        try await grade(snapshots, folder: folder, onUpdate)
       }
     }
   }
 
+  /// - Parameter snapshots: The learner's chapters, keyed by number.
   private func grade(
-    _ submissions: [Submission], folder: String, _ onUpdate: @escaping @Sendable () -> Void
+    _ snapshots: [Int: Snapshot], folder: String, _ onUpdate: @escaping @Sendable () -> Void
   ) async throws {
     let progress = ProgressIndicator("grading \(folder) …", console: context.console)
     defer { progress.end() }
-    let byChapter = Dictionary(uniqueKeysWithValues: submissions.map { ($0.chapter, $0) })
     // The learner may save during grading, so grade a snapshot of their folder.
-    try await context.withSubmissions(submissions) { snapshot in
-      let grader = Grader(snapshot, drawsDiagrams: false) { chapter, stepResult in
+    try await context.withSubmissions(snapshots.values.map(\.submission)) { copy in
+      let grader = Grader(copy, drawsDiagrams: false) { chapter, stepResult in
         self.record(stepResult, chapter: chapter, folder: folder)
         onUpdate()
       }
       try await grader.gradeAll(chapters) { chapter in
-        byChapter[chapter].flatMap(cachedResult)
+        snapshots[chapter.number].flatMap(knownResult)
       } _: { chapter, result in
-        let entry = GradedChapter(submission: byChapter[chapter], result: result)
+        let entry = GradedChapter(snapshot: snapshots[chapter.number], result: result)
         graded.withLock { $0[folder, default: [:]][chapter.number] = entry }
         onUpdate()
       }
@@ -81,11 +95,12 @@ final class Workshop: Sendable {
     }
   }
 
-  /// Returns an existing result if any learner's graded code is identical to `submission`.
-  private func cachedResult(for submission: Submission) -> ChapterResult? {
-    graded.withLock { graded in
-      graded.values.lazy.compactMap { $0[submission.chapter.number] }
-        .first { $0.submission == submission }?.result
+  /// Returns the snapshot's problem, or the result of any learner whose code is identical.
+  private func knownResult(for snapshot: Snapshot) -> ChapterResult? {
+    if let problem = snapshot.problem { return .problem(problem) }
+    return graded.withLock { graded in
+      graded.values.lazy.compactMap { $0[snapshot.submission.chapter.number] }
+        .first { $0.snapshot == snapshot }?.result
     }
   }
 

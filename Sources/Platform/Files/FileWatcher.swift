@@ -1,13 +1,16 @@
 public import Foundation
 
-/// Reports when any of the given files is saved.
+/// Reports when any of a set of files is saved, added, removed, or renamed.
 ///
 /// It polls twenty times a second. Polling works on every platform and file system, whether the
 /// editor writes in place or replaces the file.
 public struct FileWatcher: Sendable {
-  private let files: [URL]
+  private let files: @Sendable () -> [URL]
 
-  public init(_ files: [URL]) { self.files = files }
+  /// - Parameter files: Lists the files to watch. It's called for every poll.
+  public init(listing files: @escaping @Sendable () -> [URL]) { self.files = files }
+
+  public init(_ files: [URL]) { self.init { files } }
 
   /// A stream with one element per save. Saves in quick succession are coalesced.
   public var changes: AsyncStream<Void> {
@@ -31,19 +34,5 @@ public struct FileWatcher: Sendable {
     return changes
   }
 
-  private struct Stamp: Hashable {
-    let modified: Date?
-    let size: UInt64?
-    let inode: UInt64?
-  }
-
-  private var stamps: [Stamp] {
-    files.map { file in
-      let attributes = try? FileManager.default.attributesOfItem(atPath: file.path)
-      return Stamp(
-        modified: attributes?[.modificationDate] as? Date,
-        size: (attributes?[.size] as? NSNumber)?.uint64Value,
-        inode: (attributes?[.systemFileNumber] as? NSNumber)?.uint64Value)
-    }
-  }
+  private var stamps: [String] { files().map { FileStamp.stamp(forFile: $0.path) ?? $0.path } }
 }
