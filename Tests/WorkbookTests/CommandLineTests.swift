@@ -64,6 +64,11 @@ import Testing
       "help explore"
     ),
     ("simulate 3 --page 0", "--page requires --live.", "help simulate"),
+    ("update ../old", "Unexpected argument '../old'.", "help update"),
+    (
+      "update", "'update' needs --from <folder>. Run it in a fresh copy, and name your old one.",
+      "help update"
+    ),
     ("help chekc", "Unknown subcommand 'chekc'. Did you mean 'check'?", "help"),
   ])
   func `a usage error explains the problem and points to the help`(

@@ -1,0 +1,67 @@
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// A learner's version of a chapter, merged into a new edition's starter files.
+struct ChapterMerge {
+  /// The merged files, keyed by their paths.
+  private(set) var files: [String: String]
+  /// The provided declarations that the learner changed or removed.
+  private(set) var edited: [String] = []
+  /// The edited declarations whose upstream changes were left out.
+  private(set) var outdated: [String] = []
+  /// The numbers of the steps that the learner's edition didn't have.
+  let newSteps: [String]
+
+  /// Merges three versions of a chapter's files, each keyed by path.
+  ///
+  /// - Parameters:
+  ///   - base: The starter files of the learner's edition.
+  ///   - learner: The learner's files, including any that they added.
+  ///   - upstream: The starter files of the new edition.
+  init(
+    _ chapter: Chapter, base: [String: String], learner: [String: String],
+    upstream: [String: String]
+  ) throws(MergeConflict) {
+    let oldHeadings = Self.headings(in: base[chapter.statePath] ?? "")
+    let newHeadings = Self.headings(in: upstream[chapter.statePath] ?? "")
+    newSteps = chapter.steps.map(\.number).filter {
+      oldHeadings[$0] == nil && newHeadings[$0] != nil
+    }
+    // Retitle every `todo` first, so that a new title never conflicts with a half-finished answer.
+    func retitled(_ text: String) -> String {
+      oldHeadings.reduce(text) { text, old in
+        let new = newHeadings[old.key] ?? old.value
+        return text.replacing("todo(\"\(old.value)\")", with: "todo(\"\(new)\")")
+          .replacing("// TODO: \(old.value)\n", with: "// TODO: \(new)\n")
+      }
+    }
+    files = upstream
+    for (path, own) in learner.sorted(by: { $0.key < $1.key }) where own != base[path] {
+      let name = String(path.fileName)
+      guard let new = upstream[path] else {
+        files[path] = retitled(own)
+        continue
+      }
+      if own == new || own.trimmed.isEmpty { continue }
+      guard let old = base[path] else {
+        throw MergeConflict(reason: "the new version has its own \(name)")
+      }
+      let inherited = chapter.inheritedFiles.first { chapter.path(of: $0) == path }
+      let granularity: FileMerge.Granularity =
+        inherited == nil ? .line : inherited?.chapter == nil ? .declaration : .file
+      let merge = try FileMerge(
+        name, base: retitled(old), learner: retitled(own), upstream: new, granularity: granularity)
+      files[path] = merge.text
+      // An earlier chapter's functions are there to be replaced, so that isn't worth reporting.
+      if granularity != .file { edited += merge.edited }
+      outdated += merge.outdated
+    }
+  }
+
+  /// Returns the headings in a skeleton's `todo` calls and placeholders, keyed by step number.
+  private static func headings(in skeleton: String) -> [String: String] {
+    let matches = skeleton.matches(of: /(?:todo\("|\/\/ TODO: )((\d+\.\d+) [^"\n]*)/)
+    return Dictionary(matches.map { (String($0.2), String($0.1)) }) { first, _ in first }
+  }
+}

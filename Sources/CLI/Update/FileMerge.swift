@@ -1,0 +1,193 @@
+internal import Platform
+internal import SwiftSource
+
+/// The reason why a chapter can't be merged safely.
+struct MergeConflict: Error, Hashable {
+  /// A clause that can follow "because".
+  let reason: String
+}
+
+/// A three-way merge of one Swift file, declaration by declaration.
+///
+/// The *base* is the file that the learner started with, and *upstream* is the same file in the new
+/// edition. The result follows the order of the learner's file, and has every line that they wrote.
+struct FileMerge {
+  /// How much code is kept together when both the learner and upstream have changed it.
+  enum Granularity {
+    /// Changes to different lines of a provided declaration are combined.
+    case line
+    case declaration
+    /// For an earlier chapter's functions, which may share a data format or an invariant.
+    case file
+  }
+
+  private(set) var text = ""
+  /// The provided declarations that the learner changed or removed.
+  private(set) var edited: [String] = []
+  /// The edited declarations whose upstream changes were left out.
+  private(set) var outdated: [String] = []
+
+  private let name: String
+  private let granularity: Granularity
+  private let base, learner, upstream: [String: SourceChunk]
+  private var chunks: [SourceChunk] = []
+
+  /// - Parameter name: The file's name, for the reason of a conflict.
+  init(
+    _ name: String, base baseText: String, learner learnerText: String,
+    upstream upstreamText: String, granularity: Granularity
+  ) throws(MergeConflict) {
+    guard let old = SourceChunk.split(baseText), let own = SourceChunk.split(learnerText),
+      let new = SourceChunk.split(upstreamText)
+    else { throw MergeConflict(reason: "the braces in \(name) are unbalanced") }
+    func byKey(_ chunks: [SourceChunk]) -> [String: SourceChunk] {
+      Dictionary(chunks.map { ($0.key, $0) }) { first, _ in first }
+    }
+    (self.name, self.granularity) = (name, granularity)
+    (base, learner, upstream) = (byKey(old), byKey(own), byKey(new))
+    edited = old.filter { !$0.isStep && !$0.name.isEmpty && isEdited($0) }.map(\.name)
+    try update(own)
+    try insertAdditions(from: new)
+    let lines = chunks.flatMap { $0.comments + $0.code }
+    // Whatever the file's layout, never drop a line that the learner wrote.
+    let known = Set((lines + SourceFile(baseText).lines).map(\.trimmed))
+    guard SourceFile(learnerText).lines.allSatisfy({ known.contains($0.trimmed) }) else {
+      throw MergeConflict(reason: "the new version has no place for some of your \(name)")
+    }
+    text = lines.joined(separator: "\n")
+  }
+
+  private func isEdited(_ chunk: SourceChunk) -> Bool {
+    guard let old = base[chunk.key], let own = learner[chunk.key] else { return true }
+    return !own.hasSameCode(as: old)
+  }
+
+  /// Applies upstream's changes and removals to the learner's declarations.
+  private mutating func update(_ ownChunks: [SourceChunk]) throws(MergeConflict) {
+    let keepsAllCode = granularity == .file && !edited.isEmpty
+    let ownCode = ownChunks.filter { keepsAllCode || isEdited($0) }.flatMap(\.code)
+    let usedNames = Set(SourceFile(ownCode.joined(separator: "\n")).tokens.map(\.text))
+    let displaced = displacedComments
+    for own in ownChunks {
+      var chunk = own
+      chunk.comments.removeAll { displaced.contains($0.trimmed) }
+      switch (base[own.key], upstream[own.key]) {
+      case (let old?, let new?):
+        chunk.comments = comments(base: old.comments, own: chunk.comments, upstream: new.comments)
+        if !keepsAllCode { chunk.code = code(base: old, own: own, upstream: new) }
+      case (nil, let new?) where !own.hasSameCode(as: new):
+        throw MergeConflict(reason: "the new \(name) declares its own `\(own.name)`")
+      case (let old?, nil) where !isEdited(own):
+        // Upstream removed it. Keep it only if the learner's code or notes depend on it.
+        if own.kind == .closingBrace, chunks.last?.kind == .header {
+          chunks.removeLast()
+          continue
+        }
+        let isNeeded = usedNames.contains(own.name) || own.comments != old.comments
+        if !isNeeded, own.kind == .member || own.kind == .topLevel { continue }
+      default: break
+      }
+      chunks.append(chunk)
+    }
+  }
+
+  /// Inserts each new declaration after the one that precedes it upstream.
+  private mutating func insertAdditions(from newChunks: [SourceChunk]) throws(MergeConflict) {
+    var position = 0
+    var isInNewType = false
+    for new in newChunks {
+      if new.owner == nil { isInNewType = false }
+      if let index = chunks.firstIndex(where: { $0.key == new.key }) {
+        // A member that upstream moved to a new extension stays where the learner has it.
+        if !isInNewType { position = index + 1 }
+      } else if base[new.key] == nil {
+        while new.owner == nil, chunks[position].owner != nil { position += 1 }
+        guard isInNewType || chunks[position].owner == new.owner else {
+          throw MergeConflict(reason: "your \(name) has no place for the new `\(new.name)`")
+        }
+        chunks.insert(new, at: position)
+        position += 1
+        if new.kind == .header { isInNewType = true }
+      }
+    }
+  }
+
+  private mutating func code(
+    base old: SourceChunk, own: SourceChunk, upstream new: SourceChunk
+  ) -> [String] {
+    if new.hasSameCode(as: old) || new.hasSameCode(as: own) { return own.code }
+    if own.hasSameCode(as: old) { return new.code }
+    if granularity == .line, let lines = Self.merge(old.code, own.code, new.code) { return lines }
+    outdated.append(own.name)
+    return own.code
+  }
+
+  // MARK: - Comments
+
+  /// The outdated comments that the learner separated from their declaration by adding code.
+  private var displacedComments: Set<String> {
+    let lines = base.values.flatMap { old -> [String] in
+      guard let own = learner[old.key], let new = upstream[old.key], new.comments != old.comments
+      else { return [] }
+      return old.comments.map(\.trimmed).filter { !own.comments.map(\.trimmed).contains($0) }
+    }
+    return Set(lines.filter { $0.contains(where: \.isLetter) })
+  }
+
+  /// Returns the new comments for a declaration, along with any that the learner wrote.
+  private func comments(base old: [String], own: [String], upstream new: [String]) -> [String] {
+    guard new != old else { return own }
+    let provided = Set(old.map(\.trimmed)).subtracting([""])
+    // A learner who removed a comment, as `reset --empty` does, has no use for its new wording.
+    let isRemoved = !learner.values.contains {
+      $0.comments.contains { provided.contains($0.trimmed) && $0.contains(where: \.isLetter) }
+    }
+    if isRemoved, !provided.isEmpty { return own }
+    let notes = own.filter { !provided.contains($0.trimmed) }.drop(while: \.trimmed.isEmpty)
+    // Don't separate the doc comment from its declaration.
+    let isDocumentation = { (line: String) in line.trimmed.hasPrefix("///") }
+    let count =
+      notes.allSatisfy(isDocumentation) ? 0 : new.reversed().prefix(while: isDocumentation).count
+    return new.dropLast(count) + Array(notes) + new.suffix(count)
+  }
+
+  // MARK: - Lines
+
+  /// Combines two edits of the same lines, or returns nil if both replace the same line.
+  private static func merge(_ base: [String], _ own: [String], _ upstream: [String]) -> [String]? {
+    let (ours, theirs) = (LineEdits(from: base, to: own), LineEdits(from: base, to: upstream))
+    guard ours.removed.isDisjoint(with: theirs.removed) else { return nil }
+    var lines: [String] = []
+    for index in 0...base.count {
+      // A replacement for the previous line comes before anything that was added after that line.
+      let (first, second) = ours.removed.contains(index - 1) ? (ours, theirs) : (theirs, ours)
+      lines += [first.inserted[index] ?? [], second.inserted[index] ?? []].unique.joined()
+      if index < base.count, !ours.removed.contains(index), !theirs.removed.contains(index) {
+        lines.append(base[index])
+      }
+    }
+    return lines
+  }
+}
+
+/// The difference between two lists of lines, in terms of the first one's indices.
+private struct LineEdits {
+  var removed: Set<Int> = []
+  /// The new lines that precede each index.
+  var inserted: [Int: [String]] = [:]
+
+  init(from old: [String], to new: [String]) {
+    var added: Set<Int> = []
+    for change in new.map(\.trimmed).difference(from: old.map(\.trimmed)) {
+      switch change {
+      case .remove(let offset, _, _): removed.insert(offset)
+      case .insert(let offset, _, _): added.insert(offset)
+      }
+    }
+    var index = 0
+    for (offset, line) in new.enumerated() {
+      while removed.contains(index) { index += 1 }
+      if added.contains(offset) { inserted[index, default: []].append(line) } else { index += 1 }
+    }
+  }
+}

@@ -1,0 +1,115 @@
+internal import Curriculum
+internal import Foundation
+internal import Grading
+internal import Platform
+
+/// Brings a learner's work from an older copy of the workbook, which it only reads, into this one.
+///
+/// Every write is atomic and can be repeated, so an interrupted update can simply be run again.
+struct WorkbookUpdater {
+  /// The entries of `.workbook` that describe the older copy itself, and so aren't copied.
+  private static let obsoleteData: Set<String> = ["doctor.txt", "pictures", "merge-bases"]
+
+  private let old, new: CommandContext
+  private let backupFolder: String
+  private var summary: UpdateSummary
+
+  /// - Parameter folder: The path of the older copy.
+  init(from folder: String, to context: CommandContext) throws {
+    guard let root = try context.forLearner(in: folder).learnerRoot,
+      root.path != context.root.realPath.path
+    else {
+      throw UsageError(
+        "\(folder) is this workbook. Run the command in the new copy, and name the old one.")
+    }
+    (old, new) = (context.withRoot(root), context)
+    let name = ".workbook/backups/update-\(context.clock.timestamp())"
+    var (path, number) = (name, 1)
+    while context.fileExists(path) {
+      number += 1
+      path = "\(name)-\(number)"
+    }
+    backupFolder = path
+    summary = UpdateSummary(source: folder)
+  }
+
+  mutating func run() async throws -> UpdateSummary {
+    var updates: [ChapterUpdate] = []
+    for chapter in Curriculum.chapters {
+      if let update = try await ChapterUpdate(chapter, from: old, to: new) {
+        updates.append(update)
+      }
+    }
+    do {
+      for update in updates { summary.chapters.append((update, try install(update))) }
+      try copySavedData(in: ".workbook")
+    } catch let error as CocoaError {
+      throw WorkbookError(
+        "The update stopped partway: \(error.localizedDescription) Your old folder is unchanged. "
+          + "Check the permissions and free disk space, and run the command again.")
+    }
+    return summary
+  }
+
+  /// Writes a chapter's files, unless the learner has also worked on the chapter in this copy.
+  private mutating func install(_ update: ChapterUpdate) throws -> UpdateSummary.Outcome {
+    let (chapter, files) = (update.chapter, update.files)
+    let current = Submission(chapter: chapter, context: new).files
+    let changed = Set(chapter.paths + files.keys).filter { current[$0] != files[$0] }.sorted()
+    guard !changed.isEmpty else { return .alreadyUpdated }
+    try update.original.write(to: new.url(backupFolder))
+    summary.backupFolder = backupFolder
+    let starters = Dictionary(uniqueKeysWithValues: try new.starterFiles(of: chapter))
+    let edited = changed.filter {
+      current[$0] != nil && (starters[$0] == nil || (try? new.read($0)) != starters[$0])
+    }
+    guard !edited.contains(where: chapter.paths.contains) else { return .skipped }
+    // `reset` leaves added files alone, so they mustn't block the update.
+    for path in edited {
+      try current[path]?.writeIfChanged(to: new.url("\(backupFolder)/replaced/\(path)"))
+      summary.replacedFiles.append(path)
+    }
+    if case .failure = update.merge {
+      for (path, text) in update.base {
+        try new.write(text, to: "\(ChapterUpdate.basesFolder)/\(chapter.folder)/\(path.fileName)")
+      }
+    }
+    for path in changed {
+      if let data = files[path] {
+        try data.writeIfChanged(to: new.url(path))
+      } else {
+        // The learner's edition predates this starter file, and may not compile beside it.
+        try FileManager.default.removeItem(at: new.url(path))
+      }
+    }
+    return .updated
+  }
+
+  /// Copies the entries of a folder that this copy lacks.
+  ///
+  /// Backups are combined. Anything else is copied whole or not at all, because the logs of two
+  /// clusters must never be mixed.
+  private mutating func copySavedData(in folder: String) throws {
+    let manager = FileManager.default
+    guard old.fileExists(folder) else { return }
+    for name in try manager.contentsOfDirectory(atPath: old.url(folder).path).sorted()
+    where !name.hasPrefix(".") && !Self.obsoleteData.contains(name) {
+      let path = "\(folder)/\(name)"
+      let (source, destination) = (old.url(path).realPath, new.url(path))
+      if !new.fileExists(path) {
+        let temporary = new.url(".workbook/.incomplete")
+        try manager.createDirectory(at: new.url(folder), withIntermediateDirectories: true)
+        try? manager.removeItem(at: temporary)
+        try manager.copyItem(at: source, to: temporary)
+        try manager.moveItem(at: temporary, to: destination)
+        summary.hasCopiedData = true
+      } else if path.hasPrefix(".workbook/backups"),
+        (try? manager.contentsOfDirectory(atPath: source.path)) != nil
+      {
+        try copySavedData(in: path)
+      } else if !manager.contentsEqual(atPath: source.path, andPath: destination.path) {
+        summary.skippedData.append(path)
+      }
+    }
+  }
+}
