@@ -9,6 +9,8 @@ import Testing
     ("1.4", "usleep(1)", "only with the injected clock"),
     ("1.4", "_ = NSLock()", "threads.run"),
     ("2.4", "usleep(1)", "resumed by the task it's waiting for"),
+    ("2.4", "_ = UUID()", "use a counter"),
+    ("9.3", "_ = Date()", "restarting its injected timers"),
     ("2.5", "_ = NSLock()", "tickets.withLock"),
     ("3.1", "_ = Date()", "restarting its injected timers"),
     ("5.5", "_ = DispatchQueue()", "Use tasks"),

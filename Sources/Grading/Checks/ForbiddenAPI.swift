@@ -10,9 +10,6 @@ package struct ForbiddenAPI: Sendable {
     let rule: Rule
     let spelling: String
     let line: Int
-
-    /// Whether the call computes a hash value, which differs between processes.
-    var isHash: Bool { [".hashValue", "Hasher"].contains(spelling) }
   }
 
   /// Returns the forbidden calls in `tokens`.
@@ -61,6 +58,10 @@ package struct ForbiddenAPI: Sendable {
     "handed-in.chance",
     "Don't use the system's randomness, because it makes runs impossible to reproduce.",
     section: "chapter 1, injected dependencies")
+  static let hashRule = Rule(
+    randomnessRule.id,
+    "Hash values differ from one process to the next, so they can't go in files or messages.",
+    section: "Swift's documentation for Hasher")
   static let threadsRule = Rule(
     "handed-in.threads", "Pass blocking work to threads.run instead of starting your own threads.",
     section: "chapter 1, injected dependencies")
@@ -72,7 +73,7 @@ package struct ForbiddenAPI: Sendable {
       case (_, 1): nil
       case (timeRule, 2):
         "This chapter doesn't need a clock. A waiting task is resumed by the task it's waiting for."
-      case (timeRule, 3), (timeRule, 4), (timeRule, 5):
+      case (timeRule, 3), (timeRule, 4), (timeRule, 5), (timeRule, 9):
         "A server keeps time only by restarting its injected timers, so it doesn't need a clock."
       case (timeRule, 6):
         "This chapter doesn't need a clock. Each operation records when it happened."
@@ -83,6 +84,8 @@ package struct ForbiddenAPI: Sendable {
           + "value."
       case (timeRule, 8):
         "A server keeps time only with its injected timers and its lease's clock."
+      case (randomnessRule, 2):
+        "Random values make runs impossible to reproduce. If you need unique IDs, use a counter."
       case (threadsRule, 2):
         "No step needs a system thread or lock. An actor already runs one task at a time, and "
           + "tickets.withLock synchronizes threads."
@@ -112,8 +115,7 @@ package struct ForbiddenAPI: Sendable {
       randomnessRule, ".random(", "SystemRandomNumberGenerator", "UUID(", ".shuffled()",
       ".shuffle()",
       ".randomElement()", "arc4random", "drand48", "rand(")
-    // Hash values differ between processes, so they can't be used as checksums, for example.
-    + entries(randomnessRule, ".hashValue", "Hasher(")
+    + entries(hashRule, ".hashValue", "Hasher(")
     + entries(
       threadsRule, "DispatchQueue", "DispatchSemaphore", "DispatchGroup", "DispatchWorkItem",
       "OperationQueue", "Thread(", "Thread {", "Thread.detachNewThread", "pthread_create",
@@ -134,19 +136,74 @@ package struct ForbiddenAPI: Sendable {
 extension SourceFile {
   /// Returns the forbidden calls in a step's functions and their callees. Calls outside any
   /// function are included too, because they affect every step.
-  func forbiddenCalls(in step: Step) -> [ForbiddenAPI.Call] {
-    let declared = Set(functions.map(\.name))
-    let bodies = functions.map { $0.tokens.startIndex..<$0.tokens.endIndex }
-    let outerIndices = tokens.indices.filter { index in !bodies.contains { $0.contains(index) } }
-    var found = reachableFunctions(from: step.functions).flatMap { function in
+  ///
+  /// - Parameter otherFiles: The chapter's other files, whose functions shadow forbidden names.
+  func forbiddenCalls(in step: Step, otherFiles: [SourceFile] = []) -> [ForbiddenAPI.Call] {
+    forbiddenCalls(in: reachableFunctions(from: step.functions), shadowedBy: otherFiles)
+  }
+
+  /// Returns a step's forbidden calls in this file and in the chapter's other files.
+  ///
+  /// Code is judged the same in any file, so a helper counts only against the steps that call it.
+  ///
+  /// - Parameter inheritedPaths: The files with earlier chapters' steps, which any step may run.
+  func forbiddenCalls(
+    in step: Step, path: String, otherFiles: [(path: String, source: SourceFile)],
+    inheritedPaths: [String]
+  ) -> [(path: String, call: ForbiddenAPI.Call)] {
+    let others = otherFiles.map(\.source)
+    let candidates = otherFiles.flatMap { file in
+      file.source.functions.map { (file: file, function: $0) }
+    }
+    let roots = candidates.indices.filter { index in
+      let (file, function) = candidates[index]
+      return step.functions.contains(where: function.matches)
+        || inheritedPaths.contains(file.path) && file.source.isPublic(function)
+    }
+    var reached = Set(roots)
+    var pending = reachableFunctions(from: step.functions) + roots.map { candidates[$0].function }
+    let indicesByName = Dictionary(grouping: candidates.indices) { candidates[$0].function.name }
+    // Calls are matched by name alone, and a step's other overloads belong to other steps.
+    var followedNames = Set(step.functions.map { String($0.prefix { $0 != "(" }) })
+      .union(roots.map { candidates[$0].function.name })
+    while let caller = pending.popLast() {
+      for token in caller.tokens {
+        guard let callees = indicesByName[token.text], followedNames.insert(token.text).inserted
+        else { continue }
+        reached.formUnion(callees)
+        pending += callees.map { candidates[$0].function }
+      }
+    }
+    return forbiddenCalls(in: step, otherFiles: others).map { (path, $0) }
+      + otherFiles.flatMap { path, source in
+        let functions = reached.map { candidates[$0] }.filter { $0.file.path == path }
+        return source.forbiddenCalls(in: functions.map(\.function), shadowedBy: others + [self])
+          .map { (path, $0) }
+      }
+  }
+
+  private func isPublic(_ function: Function) -> Bool {
+    tokens[..<function.start].reversed().prefix { $0.line == function.line }
+      .contains { $0.text == "public" }
+  }
+
+  /// Returns the forbidden calls in some of this file's functions, and outside any function.
+  private func forbiddenCalls(in scanned: [Function], shadowedBy otherFiles: [SourceFile])
+    -> [ForbiddenAPI.Call]
+  {
+    let declared = Set((functions + otherFiles.flatMap(\.functions)).map(\.name))
+    var isInBody = Array(repeating: false, count: tokens.count)
+    for index in functions.flatMap(\.tokens.indices) { isInBody[index] = true }
+    var found = scanned.flatMap { function in
       let signature = tokens[function.start..<function.tokens.startIndex]
       // Forbid hash values only in functions that handle bytes, as other processes may read those.
       let handlesBytes = signature.contains { $0.text == "UInt8" }
       return ForbiddenAPI.calls(in: function.tokens, declared: declared)
-        .filter { handlesBytes || !$0.isHash }
+        .filter { handlesBytes || $0.rule != ForbiddenAPI.hashRule }
     }
-    found += ForbiddenAPI.calls(in: outerIndices.map { tokens[$0] }, declared: declared)
-      .filter { !$0.isHash }
+    let outerTokens = zip(tokens, isInBody).filter { !$1 }.map(\.0)
+    found += ForbiddenAPI.calls(in: outerTokens, declared: declared)
+      .filter { $0.rule != ForbiddenAPI.hashRule }
     return found.unique.sorted { $0.line < $1.line }
   }
 }
