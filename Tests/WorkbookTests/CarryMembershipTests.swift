@@ -33,6 +33,35 @@ import Testing
     #expect(!workbook.output.text.contains("carry \(chapter)  "))
   }
 
+  @Test func `the summary accounts for every function, with one notice of each kind`() async throws
+  {
+    let workbook = try solvedWorkbook([
+      (7, "    registered += 1", "    registered += 2 - 1"),
+      (9, "store.size + 100", "store.size + 200"),
+    ])
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 10") == 0)
+    let text = workbook.output.text
+    #expect(
+      text.contains(
+        """
+        Not used in chapter 10:
+          3.5 receive(AppendEntries.Reply): replaced by step 4.5.
+          3.7 and 8.3 heartbeatIntervalElapsed: replaced by step 9.7.
+          4.6 and 5.8 advanceCommitIndex: replaced by step 10.2.
+          4.9 submit: replaced by step 5.8.
+          5.4 and 5.6: replaced by step 9.6.
+          5.5: replaced by step 9.5.
+          5.9: replaced by the code that's provided in Given.swift.
+          7.4, 7.5 and 8.5: this chapter doesn't include that code.
+          8.3 noteAnswer: replaced by step 10.11.
+        Still using the solution's code:
+        """))
+    #expect(text.contains("Snapshots.swift: 9.1, "))
+    #expect(workbook.list(".workbook/backups/10-Membership").count == 2)
+    #expect(text.ranges(of: "Backups:").count == 1 && text.ranges(of: "Next:").count == 1)
+  }
+
   @Test func `a change to a solution is copied into the later solutions`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
@@ -96,7 +125,9 @@ import Testing
     defer { workbook.remove() }
     let path = "\(target)/Changed.swift"
     #expect(await workbook.run("carry 10") == 0)
-    #expect(workbook.output.text.collapsingWhitespace.contains("3.5 receive, 4.2 propose"))
+    #expect(
+      workbook.output.text.collapsingWhitespace.contains(
+        "3.5 receive(RequestVote.Reply), 4.2 propose"))
     #expect(try workbook.read(path).contains("formUnion") == false)
     #expect(await workbook.run("carry 10 --adapt 3.5") == 0)
     let copied = try workbook.read(path)

@@ -23,7 +23,9 @@ import Testing
       workbook.output.text.hasSuffix(
         """
         Carried into Chapters/04-Replication:
-          Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5 and 3.7
+          Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5 receive(RequestVote.Reply) and 3.7
+        Not used in chapter 4:
+          3.5 receive(AppendEntries.Reply): replaced by step 4.5.
         Still using the solution's code:
           3.6: not implemented yet.
         Backups:
@@ -51,7 +53,9 @@ import Testing
     ])
     defer { workbook.remove() }
     #expect(await workbook.run("carry 4") == 0)
-    #expect(workbook.output.text.contains("Elections.swift: 3.1, 3.3, 3.4, 3.5, 3.6 and 3.7\n"))
+    #expect(
+      workbook.output.text.contains(
+        "Elections.swift: 3.1, 3.3, 3.4, 3.5 receive(RequestVote.Reply), 3.6 and 3.7\n"))
     #expect(workbook.output.text.contains("\n  3.2: your version doesn't call `isUpToDate(_:)`"))
     #expect(try workbook.read(path).contains("canVote && isUpToDate(request)"))
   }

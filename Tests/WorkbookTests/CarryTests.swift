@@ -32,7 +32,9 @@ import Testing
     #expect(
       workbook.output.text == """
         Carried into Chapters/04-Replication:
-          Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5, 3.6 and 3.7
+          Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5 receive(RequestVote.Reply), 3.6 and 3.7
+        Not used in chapter 4:
+          3.5 receive(AppendEntries.Reply): replaced by step 4.5.
         Backups:
           \(backup)
         Next:

@@ -2,8 +2,9 @@ public import Grading
 internal import Platform
 public import SwiftSource
 
-/// A learner's `State.swift` from an earlier chapter, as a source of functions to carry.
+/// A learner's code from an earlier chapter, as a source of functions to carry.
 public struct CarrySource: Sendable {
+  /// `State.swift` and the files that the learner added, one after another.
   let file: SourceFile
   let declarations: [Declaration]
   /// The declarations in that chapter's skeleton.
@@ -11,11 +12,17 @@ public struct CarrySource: Sendable {
   /// The declarations that the learner added.
   let additions: [Declaration]
   private let skeletonLines: [String]
+  /// The original position of each line in `file`.
+  private let positions: [SourcePosition]
 
   /// Returns nil if the braces are unbalanced, which hides where each function ends.
-  public init?(_ text: String, skeleton: String) {
-    file = SourceFile(text)
+  public init?(_ files: [(path: String, text: String)], skeleton: String) {
+    let parts = files.map { SourceFile($0.text).lines }
+    file = SourceFile(parts.joined().joined(separator: "\n"))
     guard file.hasBalancedBraces else { return nil }
+    positions = zip(files, parts).flatMap { file, lines in
+      lines.indices.map { SourcePosition(file: file.path, line: $0 + 1) }
+    }
     declarations = file.declarations
     let skeleton = SourceFile(skeleton)
     (self.skeleton, skeletonLines) = (skeleton.declarations, skeleton.lines)
@@ -29,6 +36,28 @@ public struct CarrySource: Sendable {
     guard let function, function.isFunction else { return nil }
     let todo = skeletonLines[function.lines].joined().split(separator: "todo(\"").dropFirst().first
     return todo.flatMap(StepID.init(prefixOf:))
+  }
+
+  /// Returns a step function's name, with its first parameter's type if the step overloads it.
+  func name(forKey key: String) -> String {
+    guard let function = skeleton.first(where: { $0.key == key }) else { return key }
+    let overloads = skeleton.filter { $0.name == function.name }
+    guard overloads.count(where: { step(forKey: $0.key) == step(forKey: key) }) > 1,
+      let type = key.firstMatch(of: /: ([^,)]+)/)?.1
+    else { return function.name }
+    return "\(function.name)(\(type))"
+  }
+
+  func position(of declaration: Declaration) -> SourcePosition { positions[declaration.line - 1] }
+
+  /// Returns the members that `tokens` uses from the learner's extensions of library types.
+  func extensionMembers(usedIn tokens: ArraySlice<Token>) -> [Declaration] {
+    let ownTypes = Set(declarations.filter { $0.owner == nil }.map(\.name))
+    let members = Set(zip(tokens, tokens.dropFirst()).filter { $0.0.text == "." }.map(\.1.text))
+    return additions.filter { addition in
+      guard let owner = addition.owner, members.contains(addition.name) else { return false }
+      return !ownTypes.contains(owner) && !skeleton.contains { $0.owner == owner }
+    }
   }
 
   /// Returns the learner's version of a function.

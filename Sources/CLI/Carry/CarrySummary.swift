@@ -2,11 +2,17 @@ internal import Curriculum
 internal import Grading
 internal import Platform
 
-/// Describes which functions `carry` copied, which it skipped, and what to do next.
+/// Describes which functions `carry` copied, which it didn't and why, and what to do next.
 struct CarrySummary {
   let carrier: FunctionCarrier
   let chapter: Chapter
   let style: TextStyle
+  private let unused: [FunctionCarrier.UnusedFunction]
+
+  init(carrier: FunctionCarrier, chapter: Chapter, style: TextStyle) {
+    (self.carrier, self.chapter, self.style) = (carrier, chapter, style)
+    unused = carrier.unusedFunctions
+  }
 
   var hasCarriedFunctions: Bool { carrier.functions.contains { $0.skipReason == nil } }
 
@@ -20,6 +26,7 @@ struct CarrySummary {
   func lines(adapting step: StepID?, restored: [String], backups: [String]) -> [String] {
     var lines = restored.flatMap { style.wrapped("Restored \($0).", indent: 0) }
     if hasCarriedFunctions { lines += ["Carried into Chapters/\(chapter.folder):"] + carriedLines }
+    if !unused.isEmpty { lines += ["Not used in chapter \(chapter.number):"] + unusedLines }
     if !skippedLines.isEmpty { lines += ["Still using the solution's code:"] + skippedLines }
     if !backups.isEmpty {
       lines += ["Backups:"] + backups.map { "  \($0)" }
@@ -46,19 +53,39 @@ struct CarrySummary {
     }
     return skipped.map(\.reason).unique.flatMap { reason in
       let titles = titles(of: skipped.filter { $0.reason == reason }.map(\.function))
-      return style.wrapped("\(titles): \(reason)", indent: 2, hanging: 4)
+      return style.wrapped("\(titles): \(reason)".escapingControlCharacters, indent: 2, hanging: 4)
     }
   }
 
-  /// Lists functions by step number, adding their names if they make up only part of a step.
+  /// One paragraph for each reason why functions aren't used.
+  private var unusedLines: [String] {
+    unused.map(\.reason).unique.flatMap { reason in
+      let titles = titles(of: unused.filter { $0.reason == reason }.map { ($0.step, $0.name) })
+      let explanation =
+        switch reason {
+        case .replaced(let step): "replaced by step \(step)."
+        case .provided(let file): "replaced by the code that's provided in \(file)."
+        case .absent: "this chapter doesn't include that code."
+        }
+      return style.wrapped("\(titles): \(explanation)", indent: 2, hanging: 4)
+    }
+  }
+
   private func titles(of functions: [FunctionCarrier.Function]) -> String {
-    functions.sorted { $0.step < $1.step }
-      .map { function in
-        let isWholeStep =
-          functions.count { $0.step == function.step }
-          == carrier.functions.count { $0.step == function.step }
-        return isWholeStep && function.skipReason != .requiresAdapting
-          ? "\(function.step)" : "\(function.step) \(function.name)"
+    titles(
+      of: functions.map { ($0.step, $0.name) },
+      alwaysNamed: functions.contains { $0.skipReason == .requiresAdapting })
+  }
+
+  /// Lists functions by step number, adding their names if they make up only part of a step.
+  private func titles(of functions: [(step: StepID, name: String)], alwaysNamed: Bool = false)
+    -> String
+  {
+    let allSteps = carrier.functions.map(\.step) + unused.map(\.step)
+    return functions.sorted { $0.step < $1.step }
+      .map { step, name in
+        let isWholeStep = functions.count { $0.step == step } == allSteps.count { $0 == step }
+        return isWholeStep && !alwaysNamed ? "\(step)" : "\(step) \(name)"
       }.unique.joined(conjunction: "and")
   }
 
@@ -73,11 +100,14 @@ struct CarrySummary {
     case .bypassesHook(let name):
       return "your version doesn't call `\(name)`, which \(destination) extends. Add the call and "
         + "carry again."
-    case .needsDeclaration(let name, let line, let text):
+    case .needsDeclaration(let name, let position, let text):
       return "it needs `\(name)`, which \(chapter.statePath) doesn't declare. Copy this "
-        + "declaration there and carry again: `\(text)` (\(sourcePath):\(line))."
-    case .nameConflict(let name, let line):
-      return "it needs your `\(name)` (\(sourcePath):\(line)), but \(destination) uses that name "
+        + "declaration there and carry again: `\(text)` (\(position))."
+    case .needsExtension(let name, let position):
+      return "it needs `\(name)` from your extension (\(position)). Copy the extension to "
+        + "\(chapter.statePath) and carry again."
+    case .nameConflict(let name, let position):
+      return "it needs your `\(name)` (\(position)), but \(destination) uses that name "
         + "for something else. Rename yours and carry again."
     case .usesRemovedMember(let name):
       return "your version uses `\(name)`, which is different in \(destination)."

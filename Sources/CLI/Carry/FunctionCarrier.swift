@@ -14,10 +14,12 @@ public struct FunctionCarrier: Sendable {
     case unimplemented
     /// The later chapter reimplements a skeleton helper, but the learner's code never calls it.
     case bypassesHook(String)
-    /// The function needs a declaration that can't be moved. The line number is one-based.
-    case needsDeclaration(String, line: Int, text: String)
+    /// The function needs a declaration that can't be moved.
+    case needsDeclaration(String, at: SourcePosition, text: String)
+    /// The function needs a member that the learner added to a library type.
+    case needsExtension(String, at: SourcePosition)
     /// The function needs a helper, but the later chapter already uses the helper's name.
-    case nameConflict(String, line: Int)
+    case nameConflict(String, at: SourcePosition)
     /// The function uses a member of the earlier skeleton that the later chapter doesn't have.
     case usesRemovedMember(String)
     /// The enclosing type's stored properties differ from the skeleton's.
@@ -32,6 +34,8 @@ public struct FunctionCarrier: Sendable {
     public let file: String
     public let step: StepID
     public let name: String
+    /// The function's keys in its earlier chapter and in the later one.
+    let earlierKey, key: String
     /// Why the function was skipped, or nil if it was carried.
     public fileprivate(set) var skipReason: SkipReason?
   }
@@ -42,18 +46,19 @@ public struct FunctionCarrier: Sendable {
   /// The names of the learner's helpers that were copied too.
   public private(set) var helpers: [String] = []
 
-  private let sources: [Int: CarrySource]
-  private let solutionSources: [String: SourceFile]
-  private let adaptedStep: StepID?
+  let sources: [Int: CarrySource]
+  let solutionSources: [String: SourceFile]
+  let adaptedStep: StepID?
   /// The keys of the declarations in the whole solution, and in its `State.swift` alone.
   private let solutionKeys, solutionStateKeys: Set<String>
-  /// The keys of the declarations in the learner's `State.swift` for the later chapter.
-  private let learnerStateKeys: Set<String>
+  /// The keys of the declarations in the later chapter's `State.swift` and added files.
+  private let learnerKeys: Set<String>
   /// The helpers in the files processed so far.
   private var placedHelpers: [(helper: Declaration, isPrivate: Bool)] = []
 
   /// - Parameters:
-  ///   - learnerFiles: The learner's files by name, omitting missing and empty files.
+  ///   - learnerFiles: The learner's files by name, including those that they added, and
+  ///     omitting missing and empty files.
   ///   - solutionFiles: The solution's files by name.
   ///   - sources: The learner's earlier chapters by number.
   ///   - adaptedStep: If given, carry only this step's functions that the later chapter changes.
@@ -66,9 +71,10 @@ public struct FunctionCarrier: Sendable {
     let keys = self.solutionSources.mapValues { Set($0.declarations.map(\.key)) }
     solutionKeys = Set(keys.values.joined())
     solutionStateKeys = keys["State.swift"] ?? []
-    learnerStateKeys = Set(SourceFile(learnerFiles["State.swift"] ?? "").declarations.map(\.key))
-    // Process Changed.swift last. It isn't regenerated, so shared helpers belong in other files.
     let inherited = chapter.inheritedFiles
+    let ownFiles = learnerFiles.filter { !inherited.map(\.name).contains($0.key) }
+    learnerKeys = Set(ownFiles.values.flatMap { SourceFile($0).declarations.map(\.key) })
+    // Process Changed.swift last. It isn't regenerated, so shared helpers belong in other files.
     for file in inherited.filter(\.origins.isEmpty) + inherited.filter({ !$0.origins.isEmpty }) {
       if files[file.name] == nil { files[file.name] = solutionFiles[file.name] }
       if adaptedStep == nil || !file.origins.isEmpty {
@@ -101,7 +107,8 @@ public struct FunctionCarrier: Sendable {
         let step = source.step(forKey: key), adaptedStep == nil || origin?.needsAdapting == true,
         step == adaptedStep ?? step, let original = originals.first(where: { $0.key == target.key })
       else { continue }
-      var outcome = Function(file: name, step: step, name: target.name)
+      var outcome = Function(
+        file: name, step: step, name: source.name(forKey: key), earlierKey: key, key: target.key)
       var move: Move?
       do throws(SkipReason) {
         let needsAdapting = origin?.needsAdapting == true && adaptedStep == nil
@@ -155,6 +162,10 @@ public struct FunctionCarrier: Sendable {
       if let name = inherited.missingNames.first(where: next.code.contains) {
         throw .usesRemovedMember(name)
       }
+      let members = source.extensionMembers(usedIn: next.tokens)
+      if let member = members.first(where: { !learnerKeys.contains($0.key) }) {
+        throw .needsExtension(member.title, at: source.position(of: member))
+      }
       let called = uncalledHooks.used(in: next.tokens).map(\.key)
       uncalledHooks.removeAll { called.contains($0.key) }
       for helper in visible.used(in: next.tokens)
@@ -174,17 +185,17 @@ public struct FunctionCarrier: Sendable {
   private func needsCopy(_ helper: Declaration, in source: CarrySource) throws(SkipReason) -> Bool {
     let text = source.file.lines[helper.line - 1].trimmed
     if helper.isMovable, solutionKeys.contains(helper.key) {
-      throw .nameConflict(helper.title, line: helper.line)
+      throw .nameConflict(helper.title, at: source.position(of: helper))
     }
-    if learnerStateKeys.contains(helper.key) { return false }
+    if learnerKeys.contains(helper.key) { return false }
     guard helper.isMovable else {
-      throw .needsDeclaration(helper.title, line: helper.line, text: text)
+      throw .needsDeclaration(helper.title, at: source.position(of: helper), text: text)
     }
     guard let existing = placedHelpers.first(where: { $0.helper.key == helper.key }),
       !existing.isPrivate || !text.contains("private ")
     else { return true }
     guard !existing.isPrivate, existing.helper.code == helper.code else {
-      throw .nameConflict(helper.title, line: helper.line)
+      throw .nameConflict(helper.title, at: source.position(of: helper))
     }
     return false
   }

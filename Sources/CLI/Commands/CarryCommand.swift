@@ -24,8 +24,9 @@ extension Subcommand {
       failure: "Nothing could be carried, or an error occurred."),
     notes: [
       "Your code is copied without being graded, so make sure it passes its own chapter first. "
-        + "Your helper functions are copied too. You can run this again at any time: it "
-        + "regenerates the files, but keeps what you've adapted in Changed.swift.",
+        + "Your helper functions are copied too, even from files that you added. You can run this "
+        + "again at any time: it regenerates the files, but keeps what you've adapted in "
+        + "Changed.swift.",
       "Backups go to .workbook/backups. `reset <chapter>` restores the solution's functions.",
     ]
   ) { arguments, context in
@@ -64,7 +65,7 @@ extension CommandContext {
     for earlier in Curriculum.chapters where numbers.contains(earlier.number) {
       do {
         sources[earlier.number] = CarrySource(
-          try readStateFile(of: earlier), skeleton: try solution(of: earlier).skeleton)
+          try ownFiles(of: earlier), skeleton: try solution(of: earlier).skeleton)
       } catch let problem as WorkbookError {
         problems.append(problem.description)
       }
@@ -73,7 +74,10 @@ extension CommandContext {
   }
 
   fileprivate func carry(into chapter: Chapter, adapting step: StepID?) throws {
-    var learnerFiles = ["State.swift": try readStateFile(of: chapter)]
+    var learnerFiles: [String: String] = [:]
+    for (path, text) in try ownFiles(of: chapter) {
+      learnerFiles[String(path.trimmingPrefix("Chapters/\(chapter.folder)/"))] = text
+    }
     let solved = try solutionFiles(of: chapter)
     for file in chapter.inheritedFiles {
       let text = try? read(chapter.path(of: file))
@@ -108,7 +112,8 @@ extension CommandContext {
     var sources: [Int: CarrySource] = [:]
     for earlier in chapter.inheritedFiles.flatMap(\.sourceChapters).compactMap(Curriculum.chapter) {
       let solution = try solution(of: earlier)
-      sources[earlier.number] = CarrySource(solution.withoutMarkers, skeleton: solution.skeleton)
+      sources[earlier.number] = CarrySource(
+        [(earlier.solutionPath, solution.withoutMarkers)], skeleton: solution.skeleton)
     }
     let carrier = FunctionCarrier(
       chapter: chapter, learnerFiles: files, solutionFiles: files, sources: sources)
@@ -126,17 +131,21 @@ extension CommandContext {
     return Dictionary(uniqueKeysWithValues: zip(names, try chapter.solutionPaths.map(read)))
   }
 
-  private func readStateFile(of chapter: Chapter) throws -> String {
-    let path = chapter.statePath
-    guard fileExists(path) else {
-      throw WorkbookError(ChapterProblem.missing(path).message(for: chapter))
+  /// Returns a chapter's `State.swift`, followed by the files that the learner added.
+  private func ownFiles(of chapter: Chapter) throws -> [(path: String, text: String)] {
+    guard fileExists(chapter.statePath) else {
+      throw WorkbookError(ChapterProblem.missing(chapter.statePath).message(for: chapter))
     }
-    let text = try read(path)
-    guard SourceFile(text).hasBalancedBraces else {
-      throw WorkbookError(
-        "The braces in \(path) are unbalanced, so its functions can't be located. Run "
-          + "`\(Subcommand.invocation("check \(chapter.number)"))` to see the compiler's errors.")
+    let added = swiftFiles(in: "Chapters/\(chapter.folder)").filter { !chapter.paths.contains($0) }
+    return try ([chapter.statePath] + added).map { path in
+      let text = try read(path)
+      guard SourceFile(text).hasBalancedBraces else {
+        throw WorkbookError(
+          "The braces in \(path.escapingControlCharacters) are unbalanced, so its functions can't "
+            + "be located. Run `\(Subcommand.invocation("check \(chapter.number)"))` to see the "
+            + "compiler's errors.")
+      }
+      return (path, text)
     }
-    return text
   }
 }

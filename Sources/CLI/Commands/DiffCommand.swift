@@ -16,7 +16,8 @@ extension Subcommand {
     notes: [
       "Nothing is built, so this works even if your code doesn't compile. A difference isn't "
         + "necessarily a bug: many correct solutions differ from the reference.",
-      "For code copied by `carry`, the output lists your steps and any edits you've made since.",
+      "For code copied by `carry`, the output lists your steps and any edits you've made since. "
+        + "Files that you added to the chapter are shown in full.",
     ]
   ) { arguments, context in
     let selection = try arguments.selection()
@@ -29,7 +30,8 @@ extension Subcommand {
     let diff = ChapterDiff(
       chapter: chapter, learner: try context.read(chapter.statePath),
       solution: try context.solution(of: chapter),
-      inherited: try inheritedFileDiffs(for: chapter, context: context))
+      inherited: try inheritedFileDiffs(for: chapter, context: context),
+      added: try addedSources(in: chapter, context: context))
     guard !arguments.has("--json") else {
       console.write(try diff.report(for: selection.step).json)
       return 0
@@ -44,6 +46,15 @@ extension Subcommand {
       console.write(style.advice(advice, commands: [("check \(selection.number)", "grade it")]))
     }
     return 0
+  }
+}
+
+private func addedSources(
+  in chapter: Chapter, context: CommandContext
+) throws -> [(name: String, source: SourceFile)] {
+  let folder = "Chapters/\(chapter.folder)"
+  return try context.swiftFiles(in: folder).filter { !chapter.paths.contains($0) }.map { path in
+    (String(path.trimmingPrefix("\(folder)/")), SourceFile(try context.read(path)))
   }
 }
 

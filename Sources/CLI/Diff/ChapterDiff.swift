@@ -1,5 +1,6 @@
 internal import Foundation
 internal import Grading
+internal import Platform
 internal import SwiftSource
 
 /// A step-by-step comparison of a learner's files with the reference solution.
@@ -27,19 +28,25 @@ struct ChapterDiff {
   /// The differences outside the steps' function bodies.
   let elsewhere: LineDiff
   let inherited: [InheritedFileDiff]
+  /// The files that the learner added, named by their paths within the chapter's folder.
+  let added: [(name: String, source: SourceFile)]
 
   init(
-    chapter: Chapter, learner: String, solution: MarkedSource, inherited: [InheritedFileDiff] = []
+    chapter: Chapter, learner: String, solution: MarkedSource, inherited: [InheritedFileDiff] = [],
+    added: [(name: String, source: SourceFile)] = []
   ) {
     self.chapter = chapter
     self.inherited = inherited
+    self.added = added
     var learnerOutline = SourceFile(learner)
     let learnerSource = learnerOutline
     steps = chapter.steps.map { step in
       let regions = solution.regions.filter { $0.step == step.number }
       let functions = regions.map { region in
         let name = region.function ?? region.heading
-        let body = learnerSource.body(of: name)
+        let body =
+          ([learnerSource] + added.map(\.source)).first { $0.line(of: name) != nil }?.body(of: name)
+          ?? learnerSource.body(of: name)
         let diff = LineDiff(from: body ?? [], to: Array(solution.lines[region.body]))
         let isImplemented = body.map { !$0.contains(where: region.containsTodo) } ?? false
         return (name: name, diff: diff, isMissing: body == nil, isImplemented: isImplemented)
@@ -77,11 +84,17 @@ struct ChapterDiff {
     lines += shown.flatMap { self.lines(for: $0, isSingleStep: selectedStep != nil, style: style) }
     guard selectedStep == nil else { return lines }
     lines += inherited.flatMap { self.lines(for: $0, style: style) }
+    for (name, source) in added {
+      lines += style.wrapped("\(name.escapingControlCharacters): added", indent: 0).map(style.bold)
+      lines += Self.render(LineDiff(from: source.lines, to: []), style: style)
+    }
     if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
     return lines + [style.bold("Elsewhere: differs")] + Self.render(elsewhere, style: style)
   }
 
-  private var hasOtherEdits: Bool { !elsewhere.isEmpty || inherited.contains { !$0.edits.isEmpty } }
+  private var hasOtherEdits: Bool {
+    !elsewhere.isEmpty || !added.isEmpty || inherited.contains { !$0.edits.isEmpty }
+  }
 
   private func lines(for file: InheritedFileDiff, style: TextStyle) -> [String] {
     let carried = "carried \(file.carriedSteps.joined(separator: ", "))"
@@ -116,7 +129,9 @@ struct ChapterDiff {
       .map { $0.text.prefix { $0 == " " }.count }.min() ?? 0
     return lines.flatMap { sign, text -> [String] in
       let code = text == "…" ? text : String(text.dropFirst(margin))
-      let wrapped = style.hardWrapped("\(sign) \(code)", indent: 4)
+      let inert = code.split(separator: "\t", omittingEmptySubsequences: false)
+        .map { String($0).escapingControlCharacters }.joined(separator: "\t")
+      let wrapped = style.hardWrapped("\(sign) \(inert)", indent: 4)
       return wrapped.map { sign == "-" ? style.failure($0) : sign == "+" ? style.success($0) : $0 }
     }
   }
@@ -133,6 +148,8 @@ struct ChapterDiff {
     let elsewhere: Bool
     /// The inherited files that were edited in this chapter; omitted if there are none.
     let edited: [String]?
+    /// The files that the learner added; omitted if there are none.
+    let added: [String]?
   }
 
   func report(for selectedStep: Step?) -> Report {
@@ -141,6 +158,7 @@ struct ChapterDiff {
       chapter: chapter.number,
       steps: steps.filter { selectedStep == nil || $0.step == selectedStep }
         .map { .init(step: $0.step.number, differs: $0.state != .same) },
-      elsewhere: !elsewhere.isEmpty, edited: edited.isEmpty ? nil : edited)
+      elsewhere: !elsewhere.isEmpty, edited: edited.isEmpty ? nil : edited,
+      added: added.isEmpty ? nil : added.map(\.name))
   }
 }

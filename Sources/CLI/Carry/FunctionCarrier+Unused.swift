@@ -1,0 +1,46 @@
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+extension FunctionCarrier {
+  /// A function that the learner has implemented, but that has no place in the later chapter.
+  struct UnusedFunction {
+    enum Reason: Hashable {
+      /// A later step implements the same function.
+      case replaced(by: StepID)
+      /// The later chapter provides its own version in this file.
+      case provided(in: String)
+      /// The later chapter has no such function.
+      case absent
+    }
+
+    let step: StepID
+    let name: String
+    let reason: Reason
+  }
+
+  /// The learner's functions that are neither carried nor skipped.
+  var unusedFunctions: [UnusedFunction] {
+    guard adaptedStep == nil else { return [] }
+    return sources.sorted { $0.key < $1.key }.flatMap { _, source in
+      source.skeleton.map(\.key).compactMap { key in
+        guard let step = source.step(forKey: key), (try? source.function(key)) != nil,
+          !functions.contains(where: { $0.step == step && $0.earlierKey == key })
+        else { return nil }
+        return UnusedFunction(step: step, name: source.name(forKey: key), reason: reason(for: key))
+      }
+    }
+  }
+
+  private func reason(for key: String) -> UnusedFunction.Reason {
+    if let later = functions.first(where: { $0.key == key }) { return .replaced(by: later.step) }
+    for (name, file) in solutionSources {
+      guard let function = file.declarations.first(where: { $0.key == key }) else { continue }
+      let heading = file.lines[function.lines].lazy
+        .compactMap { $0.firstMatch(of: /\/\/ BEGIN (.*)/)?.1 }.first
+      return heading.flatMap(StepID.init(prefixOf:)).map { .replaced(by: $0) }
+        ?? .provided(in: name)
+    }
+    return .absent
+  }
+}
