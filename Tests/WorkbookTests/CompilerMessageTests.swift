@@ -51,9 +51,10 @@ import Testing
         .firstMatch(of: /(?:actor|struct) (\w+)/)?.1)
     let signature = lines[start...end].joined(separator: "\n")
       .replacingOccurrences(of: " func \(name)", with: " func \(name)\(number)")
-    return
-      "import Contracts\nimport Raft\n\nextension \(type) {\n\(signature)\n\(snippet.code)\n  "
-      + "}\n}\n"
+    let modules =
+      ["Contracts", "Raft"] + (snippet.code.contains("Mutex") ? ["Synchronization"] : [])
+    return modules.map { "import \($0)\n" }.joined()
+      + "\nextension \(type) {\n\(signature)\n\(snippet.code)\n  }\n}\n"
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))

@@ -1,3 +1,5 @@
+internal import SwiftSource
+
 /// Explanations for errors involving `try`, `await`, and actor isolation.
 extension DiagnosticExplainer {
   /// The sequence methods that take a synchronous closure.
@@ -122,6 +124,40 @@ extension DiagnosticExplainer {
     return nil
   }
 
+  /// What to do about a possible data race. The compiler's notes say what is being shared.
+  private var dataRaceAdvice: String {
+    let noteText = notes.map(\.message).joined(separator: "\n")
+    if let method = noteText.firstMatch(of: /to nonisolated instance method '(\w+)/)?.1,
+      Self.sequenceMethods.contains(String(method))
+    {
+      return "`\(method)` runs outside the actor, so it can't use this sequence. Use a loop "
+        + "instead: `for \(lineContains("try") ? "try " : "")await … in … { … }`."
+    }
+    let shared = (message + noteText).firstMatch(of: /(?:sending|captures[a-z ]*) '(\w+)'/)?.1
+    if let shared, isLocalMutex(String(shared)) {
+      return "A `Mutex` can't be copied, so tasks can't share a local one. Return each task's "
+        + "result instead, or store the mutex in a property."
+    }
+    let isClosure = mentions("passing closure as a 'sending' parameter")
+    if let shared, isDeclared(String(shared), with: "let") {
+      return "`\(shared)` isn't `Sendable`, so tasks can't share it. Create it inside the task, "
+        + "and return the result."
+    }
+    return isClosure
+      ? "This closure runs concurrently with your function and captures one of its variables. "
+        + "If the variable never changes, make it a `let`. Otherwise, return the result from the "
+        + "closure."
+      : "Two tasks could access this variable at once, which is a data race. Return the "
+        + "result from the closure, and update the variable in the enclosing function."
+  }
+
+  /// Returns whether the last `let` with this name before the error creates a `Mutex`.
+  private func isLocalMutex(_ name: String) -> Bool {
+    let start = tokens.indices.prefix(index).dropFirst()
+      .last { tokens[$0].text == name && tokens[$0 - 1].text == "let" }
+    return start.map { tokens[$0...].prefix(3).last?.text == "Mutex" } ?? false
+  }
+
   var isolationAdvice: String? {
     if mentions("in closure requires explicit use of 'self'") {
       return "This closure captures the actor, and Swift requires you to make that explicit. Write "
@@ -131,14 +167,8 @@ extension DiagnosticExplainer {
       return "`\(quotedNames.first ?? "It")` is a `var`, so a concurrent task can't capture it. "
         + "Copy it to a `let` first."
     }
-    if mentions("passing closure as a 'sending' parameter") {
-      return "This closure runs concurrently with your function and captures one of its variables. "
-        + "If the variable never changes, make it a `let`. Otherwise, return the result from the "
-        + "closure."
-    }
     if mentions("risks causing data races") || mentions("mutation of captured var") {
-      return "Two tasks could access this variable at once, which is a data race. Return the "
-        + "result from the closure, and update the variable in the enclosing function."
+      return dataRaceAdvice
     }
     if mentions("in a synchronous nonisolated context") {
       return "This closure runs outside the actor. Start a task inside it: `Task { await self.… }`."
