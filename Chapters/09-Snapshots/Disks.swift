@@ -69,7 +69,7 @@ extension State {
     guard majority > commitIndex, log.term(at: majority) == currentTerm else { return }
     commitIndex = majority
     applyCommitted()
-    // Send any entries that arrived in the meantime without waiting for the next heartbeat.
+    // Optional: send any entries that arrived in the meantime right away.
     if commitIndex < log.lastIndex { heartbeatTimer.fire() }
   }
 

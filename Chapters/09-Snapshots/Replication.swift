@@ -19,7 +19,8 @@ extension State {
   /// Appends a client's command to the log if this server is the leader (§5.3).
   public func propose(_ command: Command) -> Proposal {
     guard role == .leader else { return .refused(leader: leader) }
-    // If an entry from this term is still uncommitted, its commit will trigger the next round.
+    // Optional (4.11): `isFirst` starts a round early. If an entry from this term is still
+    // uncommitted, its commit will trigger the next round instead.
     let isFirst = commitIndex == log.lastIndex || log.lastTerm != currentTerm
     log.append(LogEntry(term: currentTerm, command: command))
     advanceCommitIndex()
@@ -48,6 +49,7 @@ extension State {
   func takeEntries(of request: AppendEntries) -> AppendEntries.Reply {
     leader = request.leaderID
     guard log.term(at: request.prevLogIndex) == request.prevLogTerm else {
+      // Optional (4.11): the `conflict` hint.
       return AppendEntries.Reply(
         term: currentTerm, success: false, conflict: conflict(at: request.prevLogIndex))
     }
@@ -75,6 +77,7 @@ extension State {
       nextIndex[peer] = max(nextIndex[peer] ?? 1, match.next)
       advanceCommitIndex()
     } else if nextIndex[peer] == request.prevLogIndex.next {
+      // Optional (4.11): without `backingUp`, go back one entry, to `request.prevLogIndex`.
       nextIndex[peer] = backingUp(from: request.prevLogIndex, to: reply.conflict)
     }
   }

@@ -77,7 +77,8 @@ public actor State: ReplicationChapter {
   public func propose(_ command: Command) -> Proposal {
     // BEGIN 4.2 Accepting commands
     guard role == .leader else { return .refused(leader: leader) }
-    // If an entry from this term is still uncommitted, its commit will trigger the next round.
+    // Optional (4.11): `isFirst` starts a round early. If an entry from this term is still
+    // uncommitted, its commit will trigger the next round instead.
     let isFirst = commitIndex == log.lastIndex || log.lastTerm != currentTerm
     log.append(LogEntry(term: currentTerm, command: command))
     advanceCommitIndex()
@@ -112,6 +113,7 @@ public actor State: ReplicationChapter {
     // BEGIN 4.4 The consistency check
     leader = request.leaderID
     guard log.term(at: request.prevLogIndex) == request.prevLogTerm else {
+      // Optional (4.11): the `conflict` hint.
       return AppendEntries.Reply(
         term: currentTerm, success: false, conflict: conflict(at: request.prevLogIndex))
     }
@@ -141,6 +143,7 @@ public actor State: ReplicationChapter {
       nextIndex[peer] = max(nextIndex[peer] ?? 1, match.next)
       advanceCommitIndex()
     } else if nextIndex[peer] == request.prevLogIndex.next {
+      // Optional (4.11): without `backingUp`, go back one entry, to `request.prevLogIndex`.
       nextIndex[peer] = backingUp(from: request.prevLogIndex, to: reply.conflict)
     }
     // END 4.5
@@ -156,7 +159,7 @@ public actor State: ReplicationChapter {
     guard majority > commitIndex, log.term(at: majority) == currentTerm else { return }
     commitIndex = majority
     applyCommitted()
-    // Send any commands that arrived in the meantime without waiting for the next heartbeat.
+    // Optional (4.11): send any commands that arrived in the meantime right away.
     if commitIndex < log.lastIndex { heartbeatTimer.fire() }
     // END 4.6
   }

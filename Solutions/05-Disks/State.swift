@@ -142,7 +142,7 @@ public actor State: DisksChapter {
     let save = Task {
       // Chaining the saves runs them one at a time, and a failure propagates to later saves.
       try await earlier?.value
-      // Skip redundant saves. Otherwise, the queue would never drain under steady writes.
+      // Optional (5.11): skip redundant saves, so that the queue drains under steady writes.
       if saved.covers(needed) { return }
       let state = persistent
       let changes = changes(from: saved, to: state)
@@ -193,7 +193,7 @@ public actor State: DisksChapter {
     guard majority > commitIndex, log.term(at: majority) == currentTerm else { return }
     commitIndex = majority
     applyCommitted()
-    // Send any entries that arrived in the meantime without waiting for the next heartbeat.
+    // Optional: send any entries that arrived in the meantime right away.
     if commitIndex < log.lastIndex { heartbeatTimer.fire() }
     // END 5.8
   }

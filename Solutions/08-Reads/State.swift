@@ -100,6 +100,7 @@ public actor State: ReadsChapter {
     heartbeatTimer.restart()
     round += 1
     let number = round
+    // Optional (8.9): a lease runs from the time when its round began.
     began = began.filter { $0.key >= lastAnsweredRound }
     began[number] = lease?.now()
     noteAnswer(of: id, in: number)
@@ -136,7 +137,7 @@ public actor State: ReadsChapter {
     }
     let (term, next) = (currentTerm, round + 1)
     while role == .leader, lastAnsweredRound < next {
-      // The first waiter starts a round. If one is already in flight, its completion wakes us.
+      // Optional (8.8): only the first waiter starts a round, and only if none is in flight.
       if readers.isEmpty, lastAnsweredRound == round { heartbeatTimer.fire() }
       await news()
     }

@@ -125,6 +125,7 @@ public actor State: MembershipChapter {
     guard let reached, reached > commitIndex, log.term(at: reached) == currentTerm else { return }
     commitIndex = reached
     applyCommitted()
+    // Optional, as in step 5.8: send any entries that arrived in the meantime right away.
     if commitIndex < log.lastIndex { heartbeatTimer.fire() }
     // END 10.2
   }
@@ -166,6 +167,7 @@ public actor State: MembershipChapter {
   public func isMember() -> Bool {
     // BEGIN 10.5 Joining and leaving
     // Later configurations could still be overwritten, so check the committed configuration too.
+    // Optional (10.10): `next` is empty except during joint consensus.
     servers(upTo: commitIndex).contains(id) || next.contains(id)
       || log.suffix(from: commitIndex.next).contains { $0.command.servers?.contains(id) == true }
     // END 10.5
