@@ -24,8 +24,9 @@ extension DisksChapter {
       }
     }.asAdvisory(
       "if entries arrive faster than the disk can fsync, your saves queue up and replies fall "
-        + "further and further behind. Fixing this is optional: a save can return as soon as "
-        + "`saved` covers the changes made before it was called (step 5.11), unless a snapshot is "
-        + "due (step 9.5).")
+        + "further and further behind. That doesn't fail this step. To fix it, have a save skip "
+        + "the disk when its turn comes if `saved` already covers the state at the time of its call"
+        + (self is any SnapshotsChapter.Type ? " and no snapshot is due, as in step 5.11." : ".")
+    )
   }
 }

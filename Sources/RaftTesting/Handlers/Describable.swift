@@ -127,9 +127,11 @@ extension [LogEntry] {
   var fullDescription: String { describe(maxCount: 6, \.termAndCommand) }
 
   private func describe(maxCount: Int, _ entry: (LogEntry) -> String) -> String {
-    guard count > maxCount, let last else { return "[" + map(entry).joined(separator: " ") + "]" }
-    let first = prefix(3).map(entry).joined(separator: " ")
-    return "[\(first) … \(entry(last))] (\(count) entries)"
+    let isShort = count <= maxCount
+    let parts = isShort ? map(entry) : prefix(3).map(entry) + ["…"] + suffix(1).map(entry)
+    // Spaces alone wouldn't show where a command such as `put x 1` ends.
+    let list = parts.joined(separator: parts.contains { $0.contains(" ") } ? ", " : " ")
+    return isShort ? "[\(list)]" : "[\(list)] (\(count) entries)"
   }
 }
 

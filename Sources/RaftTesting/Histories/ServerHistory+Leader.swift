@@ -247,7 +247,10 @@ extension ServerHistory {
     else { return }
     let (old, new) = (before.matchIndex[peer]?.number ?? 0, report.matchIndex[peer]?.number ?? 0)
     try history.expect(
-      new >= max(old, index), suspect ?? .progress, "S1 didn't record \(peer)'s progress.",
+      new >= max(old, index), suspect ?? .progress,
+      new < old
+        ? "S1 lowered \(peer)'s matchIndex after an acknowledgment of index \(index)."
+        : "S1 didn't record \(peer)'s progress.",
       expected: "matchIndex \(max(old, index))", actual: "matchIndex \(new)")
     let next = report.nextIndex[peer]?.number ?? 0
     // Step 9.9 allows a leader to ignore a snapshot's acknowledgment if it brings no news.

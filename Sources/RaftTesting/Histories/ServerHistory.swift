@@ -12,6 +12,11 @@ package enum ServerFeature: Sendable {
   case configurations, changes, newServers, membership
 }
 
+extension Check {
+  /// What a crash or hang is blamed on if a history calls many of the server's functions.
+  package static let wholeServer: String = "A server in a random history"
+}
+
 extension ReplicationChapter {
   /// Returns the random histories for a step, or nothing if the step adds no features.
   ///
@@ -27,7 +32,7 @@ extension ReplicationChapter {
       .randomHistories(
         step: step,
         "The rules so far hold after any sequence of messages, elections, and restarts.",
-        call: "A server in a random history", count: count, length: 60,
+        call: Check.wholeServer, count: count, length: 60,
         properties: RandomHistory.Property.snapshotRules
       ) { try await ServerHistory<Self>($0, features: features, newest: newest).run() }
     ]
@@ -243,8 +248,13 @@ final class ServerHistory<State: ReplicationChapter>: @unchecked Sendable {
   func expectLog(_ expected: [LogEntry], _ property: RandomHistory.Property, _ summary: String)
     throws
   {
+    // Otherwise, a log that's compacted at the wrong index would seem to gain or lose entries.
+    let bounds = Fact(
+      "S1's log",
+      "baseIndex \(report.log.baseIndex), lastIndex \(report.log.lastIndex); the logs below "
+        + "start at index 1, and include compacted entries")
     try history.expect(
-      property, summary,
+      property, summary, report.persistent.snapshot == nil ? [] : [bounds],
       equal: ComparedValue("log", expected: expected, actual: log) { $0.shortDescription })
   }
 }

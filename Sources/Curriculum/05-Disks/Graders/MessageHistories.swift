@@ -10,7 +10,7 @@ extension DisksChecks {
     func histories(count: Int, canFail: Bool = false, checksRequests: Bool = false) -> Check {
       .randomHistories(
         step: "5.7", "However messages overlap, none leaves before the disk backs its promise.",
-        call: "answer(request)", count: count, length: 14,
+        call: Check.wholeServer, count: count, length: 14,
         properties: [.durableReply, .handlersReply, .durableCandidacy, .silentAfterFailure]
       ) {
         try await MessageHistory<State>($0, checksRequests: checksRequests).run(canFail: canFail)

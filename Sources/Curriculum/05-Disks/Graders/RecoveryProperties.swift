@@ -1,29 +1,30 @@
 internal import Grading
+internal import RaftTesting
 
 /// Steps 5.6 and 5.9: a server that saves, crashes, recovers, and rewrites its file at random.
 extension DisksChecks {
   static var recoveryHistories: [Check] {
     recoveryHistories(
       step: "5.6", "However a server is interrupted, it recovers everything that it has saved.",
-      call: "open()",
       [.startsEmpty, .remembers, .tornWrite, .corruption, .fileName, .secondFailure, .pageCache])
   }
 
   static var rewriteHistories: [Check] {
     recoveryHistories(
       step: "5.9", "However a rewrite is interrupted, the file keeps everything that was saved.",
-      call: "rewrite()", [.rewritesEverything, .shorterFile, .atomicRewrite])
+      [.rewritesEverything, .shorterFile, .atomicRewrite])
   }
 
   private static func recoveryHistories(
-    step: StepID, _ statement: String, call: String, _ properties: [RandomHistory.Property]
+    step: StepID, _ statement: String, _ properties: [RandomHistory.Property]
   ) -> [Check] {
     let kinds: [(RecoveryHistory<State>.Kind, count: Int, length: Int)] = [
       (.withoutFaults, 20, 8), (.interruptedSaves, 40, 4), (.withFaults, 200, 6), (.longLog, 1, 1),
     ]
     return kinds.filter { step == "5.6" || $0.0 != .interruptedSaves }.map { kind, count, length in
       .randomHistories(
-        step: step, statement, call: call, count: count, length: length, properties: properties
+        step: step, statement, call: Check.wholeServer, count: count, length: length,
+        properties: properties
       ) { try await RecoveryHistory<State>($0, kind, rewrites: step == "5.9").run() }
     }
   }

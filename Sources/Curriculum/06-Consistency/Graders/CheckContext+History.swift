@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Grading
+internal import Platform
 internal import Raft
 internal import RaftTesting
 internal import Tracing
@@ -23,4 +24,15 @@ extension ClientOperation {
 
 extension [ClientOperation] {
   var summary: String { isEmpty ? "an empty order" : map(\.summary).joined(separator: ", ") }
+
+  /// The operations as a numbered list, one per line, each with its response.
+  var numberedLines: [String] {
+    enumerated().map { offset, operation in
+      let number = String(repeating: " ", count: offset < 9 ? 1 : 0) + "\(offset + 1)"
+      let response = operation.answer.map { " → \($0.shortDescription)" } ?? " (no response)"
+      return
+        " \(number). client \(operation.client): \(operation.operation.command.text)\(response)"
+        .escapingControlCharacters
+    }
+  }
 }

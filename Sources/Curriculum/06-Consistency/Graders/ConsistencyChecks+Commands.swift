@@ -45,6 +45,7 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
     let maxCount = 24
     var shownOperations = history
     var impossible: ClientOperation?
+    var orderLines: [String] = []
     let verdict: String
     do {
       impossible = try checker.firstImpossible(in: history)
@@ -55,11 +56,12 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
           + "order explains belongs to \(impossible.summary)."
       } else {
         let order = try checker.linearization(of: history) ?? []
+        if order.count <= maxCount { orderLines = order.numberedLines }
         verdict =
           "Your checker says this history is linearizable. "
           + (order.count > maxCount
             ? "It found a valid order for all \(order.count) operations."
-            : "This order explains it: \(order.summary).")
+            : order.isEmpty ? "It has no operations to order." : "This order explains it:")
       }
     } catch is Undecided {
       verdict = "Your checker gave up after \(maxSteps) steps, so this history is undecided."
@@ -67,7 +69,7 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
     let omittedCount = shownOperations.count - maxCount
     return (omittedCount > 0 ? ["… \(omittedCount) earlier operations"] : [])
       + Timeline(shownOperations.suffix(maxCount), impossible: impossible).lines + [""]
-      + TextStyle(width: width, usesColor: false).wrapped(verdict, indent: 0)
+      + TextStyle(width: width, usesColor: false).wrapped(verdict, indent: 0) + orderLines
   }
 
   /// Shows a history that a model allows but the next stronger model doesn't.
@@ -82,7 +84,7 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
     let style = TextStyle(width: options.width, usesColor: false)
     return .lines(
       Timeline(history).lines + [""]
-        + model.explanation(of: history).flatMap { style.wrapped($0, indent: 0) }
+        + model.explanation(of: history, style: style)
         + [
           "",
           "Try another history: swift run workbook explore 6 --model \(name) --seed \(seed + 1)",

@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Grading
 
 /// The examples that the `explore` command shows for each model.
 extension ConsistencyModel {
@@ -20,16 +21,23 @@ extension ConsistencyModel {
   }
 
   /// Explains why this model allows the history but the next stronger model doesn't.
-  func explanation(of history: [ClientOperation]) -> [String] {
+  func explanation(of history: [ClientOperation], style: TextStyle) -> [String] {
+    var paragraphs = paragraphs(about: history).map { style.wrapped($0, indent: 0) }
+    if self == .sequential {
+      paragraphs[0] += ConsistencyOracle.order(of: history) { _, _ in false }?.numberedLines ?? []
+    }
+    return paragraphs.flatMap(\.self)
+  }
+
+  private func paragraphs(about history: [ClientOperation]) -> [String] {
     switch self {
     case .linearizable:
       return ["This history is linearizable: every get returns the most recent write."]
     case .sequential:
-      let order = ConsistencyOracle.order(of: history) { _, _ in false }?.summary ?? ""
       let staleRead = ConsistencyOracle.firstImpossibleOperation(in: history)?.summary ?? "a get"
       return [
         "This history is sequentially consistent. A single order explains it and preserves each "
-          + "client's own order: \(order).",
+          + "client's own order:",
         "It isn't linearizable: \(staleRead) misses a newer write that had already completed.",
       ]
     case .causal:

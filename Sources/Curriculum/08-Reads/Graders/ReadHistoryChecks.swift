@@ -37,15 +37,10 @@ enum ReadStage: Comparable {
 extension ReadsChecks {
   /// Creates a check that runs S1 through random histories, using the code up to `step`.
   static func histories(_ step: StepID, _ stage: ReadStage, count: Int) -> Check {
-    let calls = [
-      1: "beginTerm()", 2: "readIndex()", 4: "read(key)", 5: "leaderTimeoutElapsed()",
-      6: "readAsFollower(key)",
-    ]
-    return .randomHistories(
+    .randomHistories(
       step: step,
       "The rules so far hold after any sequence of reads, writes, replies, and elections.",
-      call: calls[step.position] ?? "isStillLeader()", count: count,
-      length: stage.length,
+      call: Check.wholeServer, count: count, length: stage.length,
       properties: RandomHistory.Property.all
     ) { history in
       try await ReadHistory<State>(history, step: step.position, stage: stage).run()

@@ -21,9 +21,10 @@ struct DiskHistory<State: SnapshotsChapter> {
   var saved: PersistentState = PersistentState()
 
   /// Returns the histories for step 9.5, which only saves, or 9.6, which also restarts.
-  static func check(step: StepID, call: String, count: Int) -> Check {
+  static func check(step: StepID, count: Int) -> Check {
     .randomHistories(
-      step: step, "The rules so far hold whenever the disk or the power fails.", call: call,
+      step: step, "The rules so far hold whenever the disk or the power fails.",
+      call: Check.wholeServer,
       count: count, length: 7, properties: RandomHistory.Property.diskRules
     ) { history in
       var run = Self(history)
@@ -98,9 +99,11 @@ struct DiskHistory<State: SnapshotsChapter> {
     let moments = try await moments(on: folder) { try await harness.server.save() }
     let disk = folder.contents.withSyncedDirectory.afterPowerFailure()
     let states = await harness.server.recoverableStates(from: disk)
+    let isDurable = states.contains(where: state.isEquivalent)
+    let files = isDurable ? [] : await harness.server.fileFacts(of: disk)
     try history.expect(
-      states.contains(where: state.isEquivalent), hasRestarted ? .everyMoment : .durable,
-      "`save` returned before all of S1's state was durable.", [harness.filesFact],
+      isDurable, hasRestarted ? .everyMoment : .durable,
+      "`save` returned before all of S1's state was durable.", files,
       expected: state.durableSummary,
       actual: states.last?.summary(comparedWith: state) ?? "no usable log file")
     for (operation, disk) in moments.shuffled(using: &rng).prefix(2) where !hasRestarted {
@@ -164,9 +167,11 @@ struct DiskHistory<State: SnapshotsChapter> {
     let renames = saved.snapshot == nil ? [] : disk.variantsWithOneRename
     for disk in [disk.withSyncedDirectory.afterPowerFailure(survivingWrites: writes)] + renames {
       let states = await harness.server.recoverableStates(from: disk)
+      if states.contains(where: { $0.includes(needed) }) { continue }
+      let files = await harness.server.fileFacts(of: disk)
       try history.expect(
-        states.contains { $0.includes(needed) }, property,
-        "If \(failure), S1 loses state that it had already saved.", expected: needed.durableSummary,
+        false, property, "If \(failure), S1 loses state that it had already saved.", files,
+        expected: needed.durableSummary,
         actual: states.last?.summary(comparedWith: needed) ?? "no usable log file")
     }
   }

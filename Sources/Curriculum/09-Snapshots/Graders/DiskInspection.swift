@@ -18,6 +18,37 @@ extension SnapshotsChapter {
       }
     }
   }
+
+  /// Describes what each of a disk's files holds.
+  func fileFacts(of contents: DiskContents) -> [Fact] {
+    let facts = contents.files.map { Fact("on disk", "\($0.name): \(describeFile($0.bytes))") }
+    return facts.isEmpty ? [Fact("on disk", "no files")] : facts
+  }
+
+  private func describeFile(_ bytes: [UInt8]) -> String {
+    if bytes.isEmpty { return "empty" }
+    if let snapshot = try? snapshot(in: bytes) {
+      return "a snapshot through index \(snapshot.lastIncludedIndex)"
+    }
+    guard let changes = try? records(in: bytes).changes, !changes.isEmpty else {
+      return "neither a snapshot nor a log"
+    }
+    var metadata = "no term or vote"
+    var indexes = 0..<0
+    for change in changes {
+      switch change {
+      case .promise(let term, let votedFor):
+        metadata = "term \(term), votedFor \(votedFor.shortDescription)"
+      case .entries(let entries, let index):
+        let next = index.next.number
+        indexes = (indexes.isEmpty ? next : min(indexes.lowerBound, next))..<next + entries.count
+      }
+    }
+    guard let first = indexes.first, let last = indexes.last else {
+      return "\(metadata), no entries"
+    }
+    return "\(metadata), " + (first == last ? "entry \(first)" : "entries \(first) through \(last)")
+  }
 }
 
 extension PersistentState {

@@ -16,9 +16,10 @@ struct LongLogHistory<State: SnapshotsChapter> {
   private var lastIndex: Int = 0, applied: Int = 0
 
   /// Returns the histories for step 9.2, 9.3, or 9.5 to 9.8.
-  static func check(step: StepID, call: String) -> Check {
+  static func check(step: StepID) -> Check {
     .randomHistories(
-      step: step, "The rules so far hold for logs with thousands of entries.", call: call,
+      step: step, "The rules so far hold for logs with thousands of entries.",
+      call: Check.wholeServer,
       count: step == "9.3" ? 4 : step == "9.6" ? 1 : 2,
       length: ["9.6", "9.7"].contains(step) ? 1 : step == "9.5" ? 2 : 4,
       properties: [.dropsApplied, .bounded, .worthIt]

@@ -28,13 +28,18 @@ extension SnapshotsChecks {
           await harness.wait(
             until: simulation.now + .microseconds(simulation.randomInt(below: 6_000)))
           guard let saved = savedStates.inOrder.last else { continue }
-          let isDurable = await harness.isDurable(
-            saved, survivingWrites: powerFailureOutcomes[simulation.randomInt(below: 4)])
+          let writes = powerFailureOutcomes[simulation.randomInt(below: 4)]
+          guard await !harness.isDurable(saved, survivingWrites: writes) else { continue }
+          let disk =
+            harness.folder?.contents.withSyncedDirectory
+            .afterPowerFailure(survivingWrites: writes) ?? DiskContents()
+          let (files, recovered) = await harness.server.visit {
+            ($0.fileFacts(of: disk), $0.recoverableStates(from: disk).last)
+          }
           try check.expect(
-            isDurable, "A concurrent call to `save` returned before S1's state was durable.",
-            [harness.filesFact],
-            expected: "entries 1 through \(saved.log.lastIndex), the term and the vote are durable",
-            actual: "a power failure would lose some of them")
+            false, "A concurrent call to `save` returned before S1's state was durable.", files,
+            expected: saved.durableSummary,
+            actual: recovered?.summary(comparedWith: saved) ?? "no usable log file")
         }
       }
     }
@@ -103,12 +108,5 @@ extension SnapshotsChecks {
           expected: "under 300000 bytes", actual: "\(bytes) bytes")
       }
     }
-  }
-}
-
-extension ServerHarness where State: SnapshotsChapter {
-  var filesFact: Fact {
-    let files = disk().files.map { "\($0.name): \($0.bytes.count) bytes" }
-    return Fact("on disk", files.isEmpty ? "no files" : files.joined(separator: ", "))
   }
 }

@@ -82,7 +82,7 @@ extension SnapshotsChecks {
       }
     }
 
-    DiskHistory<State>.check(step: "9.6", call: "open()", count: 160)
+    DiskHistory<State>.check(step: "9.6", count: 160)
 
     Check("9.6.damage", "A server that has a snapshot doesn't start without its log.") { check in
       try withOpenServer(check) { harness in

@@ -31,17 +31,17 @@ enum SnapshotsChecks<State: SnapshotsChapter>: ClusterGrader {
   private static func otherChecks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
     case "9.1": [serialization]
-    case "9.2": [LongLogHistory<State>.check(step: step, call: "takeSnapshot()")] + takingSnapshots
-    case "9.3": [LongLogHistory<State>.check(step: step, call: "isSnapshotDue()")]
+    case "9.2": [LongLogHistory<State>.check(step: step)] + takingSnapshots
+    case "9.3": [LongLogHistory<State>.check(step: step)]
     case "9.5":
-      [DiskHistory<State>.check(step: step, call: "save()", count: 150 + runs)]
+      [DiskHistory<State>.check(step: step, count: 150 + runs)]
         + persistingSnapshots + [State.keepsUpWithSlowDisk(rule: "9.5.at-once")]
-        + [LongLogHistory<State>.check(step: step, call: "save()")]
-    case "9.6": recovery + [LongLogHistory<State>.check(step: step, call: "open()")]
+        + [LongLogHistory<State>.check(step: step)]
+    case "9.6": recovery + [LongLogHistory<State>.check(step: step)]
     case "9.7":
       sendingSnapshots
-        + [LongLogHistory<State>.check(step: step, call: "heartbeatIntervalElapsed()")]
-    case "9.8": [LongLogHistory<State>.check(step: step, call: "receive(request)")]
+        + [LongLogHistory<State>.check(step: step)]
+    case "9.8": [LongLogHistory<State>.check(step: step)]
     case "9.9":
       [
         catchUpCheck(

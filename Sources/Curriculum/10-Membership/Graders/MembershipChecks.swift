@@ -24,18 +24,13 @@ enum MembershipChecks<State: MembershipChapter>: ClusterGrader {
   }
 
   private static func membershipHistories(for step: StepID, extraRuns: Int) -> [Check] {
-    let calls: [StepID: (number: Int, call: String)] = [
-      "10.1": (1, "servers(upTo: index)"), "10.2": (2, "advanceCommitIndex()"),
-      "10.3": (3, "mayChange(to: servers)"), "10.4": (4, "teach(newcomer)"),
-      "10.5": (5, "isMember()"), "10.6": (6, "receive(request)"), "10.7": (7, "wouldWin()"),
-      "10.8": (8, "electionTimeoutElapsed()"), "10.10": (10, "goOnWithNewServers()"),
-      "10.11": (11, "noteAnswer(of: server, in: number)"),
-    ]
-    guard let (number, call) = calls[step] else { return [] }
+    guard step != "10.9" else { return [] }
+    let number = step.position
     func check(count: Int, isBasic: Bool, hasLulls: Bool = false) -> Check {
       .randomHistories(
-        step: step, "The rules so far hold in any sequence of configurations.", call: call,
-        count: count, length: 32, properties: isBasic ? [] : RandomHistory.Property.withRuleIDs
+        step: step, "The rules so far hold in any sequence of configurations.",
+        call: Check.wholeServer, count: count, length: 32,
+        properties: isBasic ? [] : RandomHistory.Property.withRuleIDs
       ) { history in
         if number == 11, !isBasic, await !hasJointQuorums(history.simulation) { return }
         try await MembershipHistory<State>(

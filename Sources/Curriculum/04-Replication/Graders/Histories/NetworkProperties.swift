@@ -52,7 +52,7 @@ extension ReplicationChecks {
     counts.map { kind, count in
       .randomHistories(
         step: stage.step, "The rules so far hold with slow peers, lost messages, and new leaders.",
-        call: "A server in a random history", count: count,
+        call: Check.wholeServer, count: count,
         length: kind == .large ? 1 : kind == .calm ? 10 : 20,
         properties: properties
       ) { try await NetworkHistory<State>($0, stage: stage, kind: kind).run() }
