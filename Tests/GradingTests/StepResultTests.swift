@@ -141,12 +141,13 @@ import Testing
   }
 
   @Test func `a forbidden call in another file is reported with that file's path`() {
-    let otherFile = SourceFile("extension State {\n  func second() { usleep(1) }\n}")
+    let otherFile = SourceFile("extension State {\n  public func second() { usleep(1) }\n}")
     let process = FinishedProcess(
       report: [checkingLine, .passed(peakMemory: 7)], output: "", exitStatus: .exited(0))
     let result = process.result(
       for: Step("9.1", "A step", ["first"]), file: file, source: SourceFile(""),
-      otherFiles: [("Chapters/09/Other.swift", otherFile)])
+      otherFiles: [("Chapters/09/Other.swift", otherFile)],
+      inheritedPaths: ["Chapters/09/Other.swift"])
     #expect(result.status == .failed)
     #expect(result.position == SourcePosition(file: "Chapters/09/Other.swift", line: 2))
   }

@@ -17,20 +17,19 @@ struct FinishedProcess {
   ///
   /// - Parameters:
   ///   - otherFiles: The chapter's other files, which are also scanned for forbidden calls.
+  ///   - inheritedPaths: Those of the other files that came with the chapter.
   ///   - prerequisites: The steps that a cluster step depends on.
   func result(
     for step: Step, file: String, source: SourceFile,
-    otherFiles: [(path: String, source: SourceFile)] = [], prerequisites: [Step] = []
+    otherFiles: [(path: String, source: SourceFile)] = [], inheritedPaths: [String] = [],
+    prerequisites: [Step] = []
   ) -> StepResult {
     let stepPosition = source.line(of: step).map { SourcePosition(file: file, line: $0) }
     let reported = reportedResult(
       for: step, stepPosition: stepPosition, paths: [file] + otherFiles.map(\.path), source: source)
     guard reported.status != .todo else { return reported }
-    var forbidden = source.forbiddenCalls(in: step).map { (file, $0) }
-    for (path, other) in otherFiles {
-      let declared = Set(other.functions.map(\.name))
-      forbidden += ForbiddenAPI.calls(in: other.tokens, declared: declared).map { (path, $0) }
-    }
+    let forbidden = source.forbiddenCalls(
+      in: step, path: file, otherFiles: otherFiles, inheritedPaths: inheritedPaths)
     if let (path, call) = forbidden.first {
       let violation = ForbiddenAPI.rule(call.rule, step: step.id).violation(
         "Line \(call.line) uses \(call.spelling), which isn't allowed in this workbook.",

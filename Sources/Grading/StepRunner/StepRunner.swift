@@ -75,7 +75,7 @@ public struct StepRunner: Sendable {
     return process.result(
       for: step, file: paths[0], source: sourceFile(paths[0]),
       otherFiles: paths.dropFirst().map { ($0, sourceFile($0)) },
-      prerequisites: chapter.requiredSteps)
+      inheritedPaths: Array(knownPaths.dropFirst()), prerequisites: chapter.requiredSteps)
   }
 
   /// Deletes the step's old page and returns its folder. Returns nil if pages are turned off.
