@@ -5,8 +5,11 @@ package import Simulator
 /// Event factories for simulated clusters, test harnesses and real servers. The time is filled in
 /// when an event is recorded.
 extension Trace.Event {
-  package static func started(_ id: ServerID, _ report: ServerReport) -> Self {
+  package static func started(
+    _ id: ServerID, _ report: ServerReport, founders: [ServerID]? = nil
+  ) -> Self {
     Self(.started, id) {
+      $0.founders = founders
       ($0.after, $0.log) = (Trace.State(report), Trace.change(in: report.log, since: Log()))
     }
   }

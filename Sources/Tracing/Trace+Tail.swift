@@ -20,11 +20,12 @@ extension Trace {
     var state: State?
     var log = Log()
     var isPaused = false
+    var founders: [ServerID]?
 
     mutating func apply(_ event: Event) {
       switch event.kind {
       case .saved: return
-      case .crashed, .started: self = ServerSummary()
+      case .crashed, .started: self = ServerSummary(founders: event.founders)
       case .paused: isPaused = true
       case .resumed: isPaused = false
       default: break
@@ -44,6 +45,7 @@ extension Trace {
       var event = Event(time: time, .changed, id)
       event.before = state
       event.after = state
+      event.founders = founders
       event.log = Log.Change(kept: log.baseIndex, appended: log.entries)
       return [event] + (isPaused ? [Event(time: time, .paused, id)] : [])
     }

@@ -90,6 +90,9 @@ public struct Trace: Hashable, Sendable {
     public var installedSnapshotIndex: LogIndex?
     /// The votes that elected a leader.
     public var votes: [ServerID]?
+    /// The cluster's initial configuration, in a `started` event. If it's nil, every server
+    /// is a member.
+    public var founders: [ServerID]?
     public var command: String?
     /// The index of the entry that was proposed or applied.
     public var index: LogIndex?
@@ -100,7 +103,7 @@ public struct Trace: Hashable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
       case time, kind, server, peer, number, message, timer, due, delay, before, after, log
-      case votes, command, index
+      case votes, founders, command, index
       case text = "sentence"
       case inReplyTo = "answers"
       case installedSnapshotIndex = "installed"
@@ -166,6 +169,8 @@ public struct Trace: Hashable, Sendable {
     public var lastTerm: Term
     /// The last index that was compacted into a snapshot, if any.
     public var baseIndex: LogIndex?
+    /// The configuration in the server's snapshot, if it has one. Nil for state on disk.
+    public var snapshotServers: [ServerID]?
 
     public init(
       term: Term, votedFor: ServerID?, role: Role?, commitIndex: LogIndex?,
@@ -187,6 +192,7 @@ public struct Trace: Hashable, Sendable {
         commitIndex: report.commitIndex, lastApplied: report.lastApplied,
         lastIndex: report.log.lastIndex, lastTerm: report.log.lastTerm,
         baseIndex: Self.base(of: report.log))
+      snapshotServers = report.persistent.snapshot?.servers
     }
 
     public init(_ disk: PersistentState) {

@@ -47,14 +47,16 @@ package final class HostEnvironment: Sendable {
     let roleLogger =
       settings.logsRoleChanges ? RoleChangeLogger(server: settings.id, log: log) : nil
     guard let trace = settings.trace else {
-      return roleLogger.map { NodeTracer(nil, $0, server: settings.id) }
+      return roleLogger.map {
+        NodeTracer(nil, $0, server: settings.id, founders: settings.founders)
+      }
     }
     let header = Trace.Header(
       chapter: chapter, servers: settings.servers.count, seed: nil, scenario: "\(settings.id)")
     let file = try TraceFile(
       trace.file, server: settings.id, header: header,
       startTime: trace.start ?? MonotonicClock.nanoseconds)
-    return NodeTracer(file, roleLogger, server: settings.id)
+    return NodeTracer(file, roleLogger, server: settings.id, founders: settings.founders)
   }
 
   var clock: ServerClock {

@@ -17,12 +17,16 @@ final class NodeTracer: Sendable {
   private let id: ServerID
   private let file: TraceFile?
   private let roleLogger: RoleChangeLogger?
+  private let founders: [ServerID]
   private let trackedState: Mutex<State>
   /// Caps the `applied` events per `observe` call, since a restart reapplies the whole log.
   private static let maxAppliedEvents = 1_000
 
-  init(_ file: TraceFile?, _ roleLogger: RoleChangeLogger?, server id: ServerID) {
+  init(
+    _ file: TraceFile?, _ roleLogger: RoleChangeLogger?, server id: ServerID, founders: [ServerID]
+  ) {
     self.id = id
+    self.founders = founders
     self.file = file
     self.roleLogger = roleLogger
     let report = ServerReport(persistent: PersistentState())
@@ -36,7 +40,7 @@ final class NodeTracer: Sendable {
       current.lastReport = report
       current.durableState = Trace.State(report.persistent)
     }
-    add(.started(id, report))
+    add(.started(id, report, founders: founders))
   }
 
   private func add(_ event: @autoclosure () -> Trace.Event) { file?.add { event().at($0) } }

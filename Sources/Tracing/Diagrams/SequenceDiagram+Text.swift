@@ -4,13 +4,15 @@ internal import Raft
 extension SequenceDiagram {
   /// Renders the diagram as text: a header, then one line per row.
   ///
-  /// Lanes use the symbols in `legend`. A server that's down has a blank lane.
+  /// Lanes use the symbols in `legend`. A server that's down has a blank lane. In a long diagram,
+  /// each repetitive stretch takes a single line.
   public func lines(width: Int) -> [String] {
     guard let last = rows.last else { return [] }
-    let layout = TextLayout(width: width, servers: last.lanes.count)
+    let layout = TextLayout(
+      width: width, servers: last.lanes.count, showsMessageNumbers: showsMessageNumbers)
     let omitted = total - rows.count
     let note = omitted > 0 ? ["… \(omitted) earlier \(omitted == 1 ? "row" : "rows")"] : []
-    return note + [layout.header] + rows.map(layout.line)
+    return note + [layout.header] + collapsedRows.map(layout.line)
   }
 
   /// The key to the symbols, printed below a complete diagram.
@@ -20,19 +22,23 @@ extension SequenceDiagram {
 private struct TextLayout {
   private let width: Int
   private let laneColumns: [Int]
+  /// Where message numbers start, to the right of the last lane, or nil if they aren't shown.
+  private let numberColumn: Int?
   /// The width of the time column, which holds text such as "  1.204 s  ".
   private static let margin = 11
 
-  init(width: Int, servers: Int) {
+  init(width: Int, servers: Int, showsMessageNumbers: Bool) {
     self.width = max(width, 40)
     let spacing = max(4, min(26, (self.width - Self.margin - 1) / max(servers, 1)))
     laneColumns = (0..<servers).map { Self.margin + 1 + $0 * spacing }
+    numberColumn = showsMessageNumbers ? laneColumns.last.map { $0 + 4 } : nil
   }
 
   var header: String {
     var line = [Character](repeating: " ", count: width)
     line.overwrite("time", at: 4)
     for (index, lane) in laneColumns.enumerated() { line.overwrite("S\(index + 1)", at: lane) }
+    if let numberColumn { line.overwriteIfItFits("message", at: numberColumn) }
     return line.trimmedString
   }
 
@@ -41,10 +47,14 @@ private struct TextLayout {
     for (lane, column) in zip(row.lanes, laneColumns) {
       line.overwrite(Self.symbol(for: lane), at: column)
     }
-    if case .omitted(let count) = row.content {
+    if let summary = Self.summary(of: row.content) {
       line.overwrite("⋮", at: 6)
-      line.overwrite(" \(count) heartbeats and replies ", at: laneColumns[0] + 2)
+      line.overwrite(" \(summary.count) ", at: laneColumns[0] + 2)
+      line.overwriteIfItFits(" \(summary.count)\(summary.detail) ", at: laneColumns[0] + 2)
       return line.trimmedString
+    }
+    if let numberColumn, let number = row.number {
+      line.overwriteIfItFits("#\(number)", at: numberColumn)
     }
     let time = Trace.formatTime(row.time)
     line.overwrite(time, at: 9 - time.count)
@@ -54,9 +64,21 @@ private struct TextLayout {
     case .event(let id, let text): drawLabel(&line, "●", text, at: laneColumns[id.number - 1])
     case .violation(let id, let text): drawLabel(&line, "✗", text, at: laneColumns[id.number - 1])
     case .network(let text): line.overwrite("~ \(text) ", at: laneColumns[0] + 2)
-    case .omitted: break
+    case .omitted, .repeated: break
     }
     return line.trimmedString
+  }
+
+  /// Describes a row that stands for several others, with a detail to add if there's room.
+  private static func summary(
+    of content: SequenceDiagram.Content
+  ) -> (count: String, detail: String)? {
+    switch content {
+    case .omitted(let count): ("\(count) heartbeats and replies", "")
+    case .repeated(let count, let messages):
+      ("\(count) similar rows", messages.map { " (#\($0.lowerBound) to #\($0.upperBound))" } ?? "")
+    default: nil
+    }
   }
 
   private static func symbol(for lane: SequenceDiagram.LaneState) -> String {
@@ -114,6 +136,11 @@ extension [Character] {
     for (column, character) in zip(start..., text) where indices.contains(column) {
       self[column] = character
     }
+  }
+
+  /// Writes all of the text or none of it, because part of a number would be a different number.
+  fileprivate mutating func overwriteIfItFits(_ text: String, at start: Int) {
+    if start + text.count <= count { overwrite(text, at: start) }
   }
 
   fileprivate var trimmedString: String { String(self).trimmingTrailingWhitespace }

@@ -1,20 +1,27 @@
+internal import Contracts
 internal import Raft
 
 /// A sequence diagram of a run, with time flowing down and one lane per server.
 ///
 /// To fit in a terminal, each message takes one row, at the time it's delivered or lost. Heartbeats
 /// that change nothing are omitted, as are repeated losses of a snapshot. A long series of omitted
-/// messages is replaced by a count.
+/// messages is replaced by a count, and so are the repetitive stretches of a long diagram.
 public struct SequenceDiagram: Hashable, Codable, Sendable {
   /// The number of rows, including earlier rows that were dropped from `rows`.
   public private(set) var total: Int
   public private(set) var rows: [Row]
+  /// Whether each message is shown with the number that `simulate --lose` accepts.
+  private(set) var showsMessageNumbers: Bool
 
   public struct Row: Hashable, Codable, Sendable {
     let time: Int64
     /// The state of each server, starting with S1.
     let lanes: [LaneState]
     let content: Content
+    /// The message's number in the run, or nil if the row isn't a message.
+    var number: Int?
+    /// Whether the row changes the situation, as a fault, a new leader or a new configuration does.
+    var isTurningPoint: Bool = false
   }
 
   enum LaneState: String, Hashable, Codable, Sendable {
@@ -28,6 +35,8 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
     case violation(ServerID, String)
     case network(String)
     case omitted(Int)
+    /// Rows that repeat earlier ones, and the range of their message numbers.
+    case repeated(count: Int, messages: ClosedRange<Int>?)
   }
 
   public init(_ trace: Trace) {
@@ -35,6 +44,7 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
     for event in trace.events { builder.add(event) }
     rows = builder.rows
     total = rows.count
+    showsMessageNumbers = trace.header.command != nil && trace.header.seed != nil
   }
 
   /// Returns the last `count` rows, after dropping any rows that follow the first violation.
@@ -42,6 +52,7 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
     var tail = self
     let violation = rows.firstIndex { if case .violation = $0.content { true } else { false } }
     let relevantRows = rows.prefix((violation ?? rows.count - 1) + 1)
+    tail.showsMessageNumbers = false
     tail.total = relevantRows.count
     tail.rows = Array(relevantRows.suffix(count))
     return tail
@@ -58,6 +69,8 @@ private struct RowBuilder {
   /// The heartbeats and lost snapshots already shown, by sender, receiver, term and kind.
   private var shownRepeats: Set<[Int]> = []
   private var omittedCount = 0
+  /// The servers that have started or crashed, for which the next start is a restart.
+  private var startedServers: Set<ServerID> = []
   private var pendingCuts: [String] = []
   private var partitionTime: Int64 = 0
 
@@ -91,7 +104,10 @@ private struct RowBuilder {
     default:
       guard let id = event.server, (1...lanes.count).contains(id.number) else { return }
       if let lane = event.laneState { lanes[id.number - 1] = lane }
-      if let label = event.eventLabel { addRow(event.time, .event(id, label)) }
+      if event.kind == .crashed { startedServers.insert(id) }
+      if event.kind == .started, startedServers.insert(id).inserted { return }
+      guard let label = event.eventLabel else { return }
+      addRow(event.time, .event(id, label), isTurningPoint: event.isTurningPoint)
     }
   }
 
@@ -102,12 +118,17 @@ private struct RowBuilder {
     pendingCuts = []
   }
 
-  private mutating func addRow(_ time: Int64, _ content: SequenceDiagram.Content) {
+  private mutating func addRow(
+    _ time: Int64, _ content: SequenceDiagram.Content, number: Int? = nil,
+    isTurningPoint: Bool = true
+  ) {
     if omittedCount >= 6 {
       rows.append(SequenceDiagram.Row(time: time, lanes: lanes, content: .omitted(omittedCount)))
     }
     omittedCount = 0
-    rows.append(SequenceDiagram.Row(time: time, lanes: lanes, content: content))
+    rows.append(
+      SequenceDiagram.Row(
+        time: time, lanes: lanes, content: content, number: number, isTurningPoint: isTurningPoint))
   }
 
   private mutating func addArrival(_ event: Trace.Event) {
@@ -121,7 +142,9 @@ private struct RowBuilder {
       return
     }
     let labels = message?.labels ?? ["a message", "?"]
-    addRow(event.time, .message(from: from, to: to, labels: labels, isLost: isLost))
+    addRow(
+      event.time, .message(from: from, to: to, labels: labels, isLost: isLost), number: number,
+      isTurningPoint: false)
   }
 
   /// Returns whether a message is a routine heartbeat, its reply, or a repeatedly lost snapshot.
@@ -140,6 +163,19 @@ private struct RowBuilder {
 }
 
 extension Trace.Event {
+  /// Whether the event is a fault, a recovery, a change of leader or configuration, or log repair.
+  fileprivate var isTurningPoint: Bool {
+    switch kind {
+    case .started, .crashed, .paused, .resumed: return true
+    case .roleChanged: return detail != Role.candidate.rawValue
+    default:
+      guard installedSnapshotIndex == nil else { return true }
+      guard let log, let before else { return false }
+      return log.kept < before.lastIndex
+        || log.appended.contains { $0.command.servers != nil || $0.command.bothLists != nil }
+    }
+  }
+
   /// The server's state after this event, or nil if the event doesn't include it.
   var laneState: SequenceDiagram.LaneState? {
     switch kind {
