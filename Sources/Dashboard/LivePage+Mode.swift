@@ -2,7 +2,7 @@ internal import Foundation
 
 extension LivePage.Mode {
   var templateValues: [String: Data] {
-    let sharedScript = PackageResources.elements_js
+    let sharedScript = PackageResources.elements_js + PackageResources.configurations_js
     let drawingScript =
       PackageResources.ring_js + PackageResources.logs_js + PackageResources.live_js
     var values = ["style": Data(PackageResources.base_css + PackageResources.live_css)]
@@ -13,7 +13,9 @@ extension LivePage.Mode {
       values["form"] = Data(PackageResources.store_html)
       values["script"] = Data(sharedScript + drawingScript + PackageResources.cluster_js)
     case .simulation:
-      let playbackScript = PackageResources.trace_js + PackageResources.playback_js
+      let playbackScript =
+        PackageResources.trace_js + PackageResources.descriptions_js
+        + PackageResources.membership_js + PackageResources.playback_js
       values["title"] = Data("Simulated Raft cluster".utf8)
       values["controls"] = Self.controls(PackageResources.simulation_html)
       values["form"] = Data(PackageResources.put_html)

@@ -9,8 +9,12 @@ public struct TracePage: Sendable {
 
   public init(trace: Trace) {
     let scripts = [
-      PackageResources.elements_js, PackageResources.trace_js, PackageResources.playback_js,
-      PackageResources.diagram_js, PackageResources.panels_js,
+      PackageResources.elements_js, PackageResources.configurations_js, PackageResources.trace_js,
+      PackageResources.descriptions_js, PackageResources.membership_js,
+      PackageResources.landmarks_js, PackageResources.scenarios_js,
+      PackageResources.playback_js, PackageResources.view_js, PackageResources.diagram_js,
+      PackageResources.arrows_js, PackageResources.overview_js, PackageResources.panels_js,
+      PackageResources.input_js,
     ]
     let values: [String: Data] = [
       "style": Data(PackageResources.base_css + PackageResources.trace_css),

@@ -35,6 +35,7 @@ extension LivePage {
       return object([("full", .number(Int($0.period / 1_000_000))), ("left", .number(remaining))])
     }
     return object([
+      ("configuration", status?.servers.map { .array($0.map(JSON.number)) }),
       ("cut", .array(view.blockedPeers.sorted().map(JSON.number))),
       ("leader", status?.leader.map(JSON.number)), ("log", .array(log)),
       ("slow", .number(view.delay)),

@@ -56,11 +56,23 @@ function animate() {
 
 // MARK: Updates
 
+// Describes each server's configuration. A removed server may not know that it was removed, so the
+// leader's configuration decides who is voting.
+function addMembership(servers) {
+  const [leader] = servers.filter(({ view }) => view.state === "leader").sort((a, b) => b.view.term - a.view.term);
+  for (const server of servers.filter(({ configuration }) => configuration)) {
+    const voters = leader?.configuration ?? server.configuration;
+    server.membership = voters.includes(server.view.server) ? "voting" : "non-voting";
+    server.configurationText = formatServers(server.configuration);
+  }
+}
+
 const events = new EventSource("/events");
 events.onmessage = (event) => {
   const next = JSON.parse(event.data);
   if (!next.servers) return;
   cluster = next;
+  addMembership(cluster.servers);
   lastUpdateTime = performance.now();
   renderLeaderStatus();
   draw();

@@ -76,7 +76,8 @@ function serversAt(run, index, now) {
       },
       votedFor: state.votedFor, leader: lastLeader && lastLeader.term === state.term ? lastLeader.leader : null,
       cut: latest(server.cuts, index).peers, slow: latest(server.delays, index).delay / MILLISECOND, hasViolation,
-      snapshot: base,
+      snapshot: base, membership: membershipAt(run, server.number, index),
+      configurationText: run.hasMembership ? describeConfiguration(run, state) : "",
       log: entries.slice(first, count).map((entry, offset) =>
         ({ index: first + offset + 1, term: entry.term, command: entry.command })).filter(Boolean),
       timer: timer && timer.due !== undefined

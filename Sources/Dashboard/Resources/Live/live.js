@@ -10,11 +10,11 @@ function draw() {
     buildLogs(cluster.servers.length);
   }
   cluster.servers.forEach((server, index) => drawServer(server, index, selected.has(index + 1)));
-  cluster.servers.forEach(drawLog);
   links.forEach(drawLink);
   drawStore();
   // Chapter 3's servers have no logs, and a server that's down reports no commit index.
   if (cluster.servers.some((server) => (server.view.commit ?? null) !== null)) byId("contents").hidden = false;
+  cluster.servers.forEach(drawLog);
   const names = [...selected].sort().map((number) => "S" + number);
   if (byId("selection")) setText(byId("selection"), names.length ? names.join(", ") + ":" : "none selected");
 }
@@ -80,6 +80,7 @@ const serverActions = (execute) => ({
 });
 
 function addListeners() {
+  window.addEventListener("resize", draw);
   for (const button of document.querySelectorAll("[data-key]")) {
     button.addEventListener("click", () => actions[button.dataset.key]());
   }

@@ -9,8 +9,9 @@ function buildLogs(count) {
     const row = addElement("div", byId("logs"), "log");
     addElement("strong", row, "", `S${index + 1}`);
     const facts = addElement("span", row, "details");
+    const membership = addElement("span", row, "details configuration");
     const line = addElement("div", row, "line");
-    rows.push({ facts, snapshot: addElement("span", line), cells: addElement("div", line, "cells"), key: "" });
+    rows.push({ facts, membership, snapshot: addElement("span", line), cells: addElement("div", line, "cells"), key: "" });
   }
 }
 
@@ -20,7 +21,8 @@ function drawLog(server, index) {
   setText(row.facts, [state, term === null ? "" : `term ${term}`,
     commit === null ? "" : `commitIndex ${commit}, lastApplied ${applied}, last index ${last}`,
   ].filter(Boolean).join(" · "));
-  const key = JSON.stringify([server.log, commit, server.snapshot]);
+  setText(row.membership, [server.membership, server.configurationText].filter(Boolean).join(" · "));
+  const key = JSON.stringify([server.log, commit, server.snapshot, byId("logs").clientWidth]);
   if (key === row.key) return;
   row.key = key;
   row.cells.replaceChildren();
@@ -29,12 +31,9 @@ function drawLog(server, index) {
     addSnapshotBlock(row.snapshot, server.snapshot);
     if (server.log.length && server.log[0].index > server.snapshot + 1) row.snapshot.append(" …");
   } else if (isUp(server) && commit !== null && !server.log.length) addElement("small", row.cells, "", "no entries");
-  for (const entry of server.log) {
-    const cell = addLogCell(row.cells, entry, entry.index, commit);
-    cell.classList.add(`t${entry.term % 8}`);
-    const status = entry.index <= commit ? "committed" : "not known to be committed";
-    cell.title = `index ${entry.index}, term ${entry.term}, ${status}: ${entry.command}`;
-  }
+  for (const entry of server.log) addLogCell(row.cells, entry, entry.index, commit);
+  // Drop the oldest entries that don't fit, instead of showing part of one.
+  while (row.cells.children.length > 1 && row.cells.scrollWidth > row.cells.clientWidth) row.cells.firstChild.remove();
 }
 
 let storeKey = "";

@@ -56,18 +56,17 @@ function drawServer(server, index, isSelected) {
   const { state, term, commit, applied } = server.view;
   const name = `S${server.view.server}`;
   const isRunning = isUp(server);
-  // A non-voting member receives the log but doesn't count toward a quorum.
-  const isNonVoting = isRunning && server.view.member === false;
+  const isNonVoting = !!server.membership && server.membership !== "voting";
   setAttributes(group, { class: (isRunning ? state : "down") + (server.hasViolation ? " broken" : "") + (isNonVoting ? " non-voting" : ""),
     "aria-pressed": isSelected });
   const facts = isRunning
-    ? [`term ${term}`, server.votedFor ? `voted for S${server.votedFor}` : "no vote",
+    ? [`term ${term}`, isNonVoting ? server.membership : server.votedFor ? `voted for S${server.votedFor}` : "no vote",
       ...(commit === null ? ["", ""] : [`commit ${commit}`, `applied ${applied}`])]
-    : ["", "", "", ""];
-  const role = state + (isNonVoting ? ", non-voting" : "") + (server.slow ? ", slow" : "");
+    : ["", isNonVoting ? server.membership : "", "", ""];
+  const role = state + (server.slow ? ", slow" : "");
   [name, role, ...facts].forEach((text, line) => setText(lines[line], text));
   const delay = server.slow ? `delayed by ${server.slow} ms` : "";
-  setAttributes(group, { "aria-label": [name, state, isNonVoting ? "non-voting" : "", delay, ...facts].filter(Boolean).join(", ") });
+  setAttributes(group, { "aria-label": [name, state, delay, ...facts].filter(Boolean).join(", ") });
   drawTimer(server, index, 0);
 }
 

@@ -41,14 +41,16 @@ Object.assign(actions, serverActions(injectNow), {
   ArrowRight: withURLUpdate(() => { play(false); step(1); }),
   Home: withURLUpdate(goToStart),
   End: withURLUpdate(() => goTo(trace.events.length - 1)),
-  v: withURLUpdate(goToViolation),
+  v: withURLUpdate(() => { if (trace.violationIndex >= 0) goTo(trace.violationIndex); }),
   l: killLeader,
   e: elect,
   z: undo,
   "+": () => setSpeed(1), "=": () => setSpeed(1), "-": () => setSpeed(-1),
 });
 addListeners();
-addSliderListeners();
+byId("slider").addEventListener("input", () => goToTime(Number(byId("slider").value)));
+byId("slider").addEventListener("change", updateURL);
+window.addEventListener("hashchange", goToURLPosition);
 
 byId("seeds").addEventListener("submit", (event) => {
   event.preventDefault();

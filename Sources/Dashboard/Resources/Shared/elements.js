@@ -19,13 +19,19 @@ function addSnapshotBlock(parent, last) {
     `The entries through index ${last} have been compacted into a snapshot.`;
 }
 
+// Returns the name of a term's color in base.css. Only term 0 is gray.
+const termColorName = (term) => "t" + (term === 0 ? 0 : 1 + ((term - 1) % 7));
+
 // Appends a log entry's cell, marking whether the entry is committed.
 function addLogCell(parent, entry, index, commitIndex) {
-  const cell = addElement("span", parent, "cell");
+  const cell = addElement("span", parent, "cell " + termColorName(entry.term));
+  if (parseConfiguration(entry.command)) cell.classList.add("configuration");
   if (index <= commitIndex) cell.classList.add("committed");
   if (index === commitIndex) cell.classList.add("end");
   addElement("small", cell, "", `${index}: `);
   cell.append(`${entry.term} ${entry.command}`);
+  const status = index <= commitIndex ? "committed" : "not known to be committed";
+  cell.title = `index ${index}, term ${entry.term}, ${status}: ${entry.command}`;
   return cell;
 }
 

@@ -59,12 +59,10 @@ function playFrame(timestamp) {
   else requestAnimationFrame(playFrame);
 }
 
-function goToViolation() { if (trace.violationIndex >= 0) goTo(trace.violationIndex); }
+const positionFragment = () => `#t=${(view.now / 1e9).toFixed(6)}&e=${view.index}`;
 
 // Records the current position in the URL so that it can be shared.
-function updateURL() {
-  history.replaceState(null, "", `#t=${(view.now / 1e9).toFixed(6)}&e=${view.index}`);
-}
+function updateURL() { history.replaceState(null, "", positionFragment()); }
 
 const withURLUpdate = (action) => () => { action(); updateURL(); };
 
@@ -74,12 +72,6 @@ function goToURLPosition() {
   if (parameters.has("e")) goTo(Number(parameters.get("e")) || 0);
   else if (parameters.has("t")) goToTime((Number(parameters.get("t")) || 0) * 1e9);
   return parameters.has("e") || parameters.has("t");
-}
-
-function addSliderListeners() {
-  byId("slider").addEventListener("input", () => goToTime(Number(byId("slider").value)));
-  byId("slider").addEventListener("change", updateURL);
-  window.addEventListener("hashchange", goToURLPosition);
 }
 
 function setTitle(title) { document.title = byId("title").textContent = title; }
@@ -98,13 +90,14 @@ function renderNearbySteps() {
   const box = byId("nearby");
   box.replaceChildren();
   const current = findLastIndex(view.steps, (index) => index <= view.index);
-  const first = Math.max(0, Math.min(current - 5, view.steps.length - 12));
-  for (const index of view.steps.slice(first, first + 12)) {
+  const first = Math.max(0, Math.min(current - 3, view.steps.length - 8));
+  for (const index of view.steps.slice(first, first + 8)) {
     const event = trace.events[index];
     const button = addElement("button", addElement("li", box));
     button.type = "button";
-    addElement("span", button, "", formatSeconds(event.time));
-    button.append(describeEvent(trace, event));
+    addElement("span", button, "", formatSeconds(clockAt(trace, event.time)));
+    button.title = describeEvent(trace, event);
+    button.append(button.title);
     if (index === view.index) {
       button.className = "current";
       button.setAttribute("aria-current", "step");

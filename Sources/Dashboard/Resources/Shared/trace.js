@@ -1,12 +1,14 @@
-// Parses a trace into a form that's easy to draw, and describes its events.
+// Parses a trace into a form that's easy to draw.
 
 const MILLISECOND = 1e6;
 const isFailure = (event) => ["broken", "misuse", "failed"].includes(event.kind);
 
 // Builds an arrow for each message and a state history for each server in one pass over the events.
-function readTrace(text) {
+// With `spreadsEvents`, a run in which little time passes is laid out by the order of its events.
+function readTrace(text, { spreadsEvents = false } = {}) {
   const [header, ...events] = JSON.parse("[" + text.trim().split("\n").join(",") + "]");
-  const servers = Array.from({ length: header.servers }, (_, offset) => ({
+  const isSpread = spreadsEvents && header.seed === undefined && spreadIfSimultaneous(events);
+  const servers = Array.from({ length: countServers(header, events) }, (_, offset) => ({
     number: offset + 1,
     states: [{ index: -1, time: 0, term: 0, role: "down", log: emptyLog() }],
   }));
@@ -24,14 +26,49 @@ function readTrace(text) {
   arrows.sort((a, b) => a.start - b.start);
   const failureIndex = events.findIndex((event) => event.kind === "failed");
   return {
-    header, events, servers, messages, arrows, end, failureIndex,
+    header, events, servers, messages, arrows, end, failureIndex, isSpread,
+    // The only real server, if the others are scripted by a check.
+    testedServer: Number(/S(\d+) runs your code, and its peers are scripted/.exec(header.scenario)?.[1]),
+    hasMembership: header.chapter === 10,
+    founders: events.find((event) => event.founders)?.founders
+      ?? servers.slice(0, header.servers).map(({ number }) => number),
     // Chapter 3 has no logs, so its pages hide all log details.
-    hasLogs: events.some((event) => event.log && event.log.appended.length > 0),
+    hasLogs: events.some((event) => event.log?.appended.length > 0 || event.after?.baseIndex),
     hasSnapshots: events.some((event) => event.after && event.after.baseIndex),
     violationIndex: firstViolation < 0 ? failureIndex : firstViolation,
     longestFlight: arrows.reduce((max, arrow) => Math.max(max, arrow.end - arrow.start), 0),
   };
 }
+
+// A scripted check can add a server that has no events of its own. Commands are arbitrary text, so
+// only the numbers that the workbook's clusters use get a lane.
+function countServers(header, events) {
+  const named = events.flatMap((event) => event.log?.appended ?? [])
+    .map((entry) => header.chapter === 10 && parseConfiguration(entry.command)).filter(Boolean).flatMap(votersOf);
+  return named.reduce((count, number) => (number <= 9 ? Math.max(count, number) : count), header.servers);
+}
+
+const SPREAD_STEP = 10 * MILLISECOND;
+
+// Scripted checks and the model checker do many things at the same instant. If that's so, this
+// function spaces the events evenly, keeps each one's real time as `clock`, and returns true.
+function spreadIfSimultaneous(events) {
+  const simultaneous = events.filter((event, index) => event.time === events[index - 1]?.time);
+  if (simultaneous.length * 3 < events.length) return false;
+  let time = 0;
+  for (const event of events) {
+    const isInstant = (event.kind === "started" && !time) || /^(timerS|role)/.test(event.kind);
+    if (!isInstant) time += SPREAD_STEP;
+    Object.assign(event, { clock: event.time, time });
+  }
+  return true;
+}
+
+// Returns what the clock showed at a position in the trace.
+const clockAt = ({ isSpread, events }, time) =>
+  (isSpread ? events[findLastIndex(events, (event) => event.time <= time)]?.clock ?? 0 : time);
+
+const isScripted = ({ testedServer }, server) => !!testedServer && server.number !== testedServer;
 
 function trackServer(server, event, index) {
   if (!server) return;
@@ -50,15 +87,15 @@ function trackServer(server, event, index) {
   } else if (!after && !event.log) return;
   if (event.kind === "started") Object.assign(state, { paused: false, read: 0, log: emptyLog() });
   if (after) {
-    const { term, role, votedFor, commitIndex: commit, lastApplied: applied } = after;
-    Object.assign(state, { term, role, votedFor, commit, applied });
+    const { term, role, votedFor, commitIndex: commit, lastApplied: applied, snapshotServers } = after;
+    Object.assign(state, { term, role, votedFor, commit, applied, snapshotServers });
   }
   const reported = after || event.before;
   if (reported) state.log = applyLogChange(state.log, event.log, reported.baseIndex);
   server.states.push(state);
 }
 
-const emptyLog = () => ({ entries: [], count: 0, base: 0 });
+const emptyLog = () => ({ entries: [], count: 0, base: 0, configurations: [] });
 
 // Returns `log` with `change` applied. Two logs share an array if one is a prefix of the other.
 // The entry with index 1 is at offset 0. The array may have holes, both for compacted entries (up
@@ -68,8 +105,12 @@ function applyLogChange(log, change, base = 0) {
   const { kept, appended } = change || { kept: Math.max(log.count, base), appended: [] };
   const entries = kept === log.entries.length ? log.entries : log.entries.slice(0, kept);
   entries.length = kept;
-  for (const entry of appended) entries.push(entry);
-  return { entries, count: kept + appended.length, base };
+  const configurations = log.configurations.filter(({ index }) => index > base && index <= kept);
+  for (const entry of appended) {
+    const index = entries.push(entry), configuration = parseConfiguration(entry.command);
+    if (configuration) configurations.push({ ...configuration, index });
+  }
+  return { entries, count: kept + appended.length, base, configurations };
 }
 
 function trackMessage(messages, arrows, event, index) {
@@ -127,139 +168,3 @@ function findLastIndex(list, isBefore) {
 
 const stateAt = (server, index) =>
   server.states[Math.max(0, findLastIndex(server.states, (state) => state.index <= index))];
-
-// MARK: Descriptions
-
-const formatSeconds = (time) => (time / 1e9).toFixed(3) + " s";
-const describeVote = ({ votedFor }) => (votedFor ? `votedFor S${votedFor}` : "no vote");
-
-const LOSS_REASONS = {
-  dropped: "the network dropped it", cut: "the network is partitioned", down: "the receiver is down",
-  unawaited: "the sender stopped waiting for it", misaddressed: "it isn't addressed to a peer",
-};
-
-// Lists a message's fields, for message types that have no description of their own.
-const describeFields = (body) => Object.entries(body).filter(([name]) => name !== "kind")
-  .map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(", ");
-
-function describeMessage(body) {
-  const term = "term " + body.term;
-  switch (body.kind) {
-    case "RequestVote":
-      return `RequestVote(${term}, candidate S${body.candidateID}, lastLogIndex ${body.lastLogIndex}, lastLogTerm ${body.lastLogTerm})`;
-    case "RequestVote.Reply": return `vote ${body.voteGranted ? "granted" : "denied"} (${term})`;
-    case "PreVote.Reply": return `pre-vote ${body.voteGranted ? "granted" : "denied"} (${term})`;
-    case "AppendEntries": {
-      const entries = body.count ? `${body.count} ${body.count === 1 ? "entry" : "entries"}` : "heartbeat";
-      return `AppendEntries(${term}, leader S${body.leaderID}, prevLogIndex ${body.prevLogIndex}, prevLogTerm ${body.prevLogTerm}, ${entries}, leaderCommit ${body.leaderCommit})`;
-    }
-    case "AppendEntries.Reply":
-      return `${body.success ? "success" : "rejected"} (${term}${body.conflict ? ", conflict at index " + body.conflict.firstIndex : ""})`;
-    case "InstallSnapshot":
-      return `InstallSnapshot(${term}, leader S${body.leaderID}, lastIncludedIndex ${body.snapshot.lastIncludedIndex}, lastIncludedTerm ${body.snapshot.lastIncludedTerm})`;
-    default: return `${body.kind}(${describeFields(body)})`;
-  }
-}
-
-// Formats the indexes in (previous, last], such as "4" or "4–6".
-const formatRange = (previous, last) => (previous + 1 === last ? `${last}` : `${previous + 1}–${last}`);
-
-// Returns a label that's short enough to fit next to an arrow.
-function messageLabel({ body }) {
-  switch (body.kind) {
-    case "RequestVote": return "RequestVote " + body.term;
-    case "RequestVote.Reply": return (body.voteGranted ? "vote " : "denied ") + body.term;
-    case "AppendEntries":
-      return body.count ? "Append " + formatRange(body.prevLogIndex, body.prevLogIndex + body.count) : "♥ " + body.term;
-    case "AppendEntries.Reply": return (body.success ? "ok " : "rejected ") + body.term;
-    case "InstallSnapshot": return "snapshot through " + body.snapshot.lastIncludedIndex;
-    case "InstallSnapshot.Reply": return "snapshot reply " + body.term;
-    default: return `${body.kind} ${body.term}`;
-  }
-}
-
-function messageTooltip(arrow) {
-  const { message } = arrow;
-  const lines = [
-    `${message.number}: S${message.from} → S${message.to}, ${describeMessage(message.body)}`,
-    `sent at ${formatSeconds(message.time)}; ${arrow.isLost ? "lost" : arrow.outcome} at ${formatSeconds(arrow.end)}`
-      + (arrow.isLost && LOSS_REASONS[arrow.outcome] ? ` because ${LOSS_REASONS[arrow.outcome]}` : ""),
-  ];
-  if (message.answers !== undefined) lines.push(`reply to message ${message.answers}`);
-  (message.body.entries || []).forEach((entry, offset) => {
-    lines.push(`  ${message.body.prevLogIndex + 1 + offset}: term ${entry.term}, ${entry.command}`);
-  });
-  const rest = (message.body.count || 0) - (message.body.entries || []).length;
-  if (rest > 0) lines.push(`  and ${rest} more`);
-  return lines.join("\n");
-}
-
-// These functions return the last index of an event's snapshot, or 0 if it has no snapshot. In
-// order, they cover any snapshot, a snapshot from the leader, and a snapshot that the server took.
-// When a check calls a handler directly, the event records only the handler's name.
-const newSnapshot = ({ before = {}, after = {} }) =>
-  ((after.baseIndex || 0) > (before.baseIndex || 0) ? after.baseIndex : 0);
-const installedSnapshot = (event) =>
-  event.installed || (event.word === "InstallSnapshot" ? newSnapshot(event) : 0);
-const takenSnapshot = (event) =>
-  (event.before && newSnapshot(event) > installedSnapshot(event) ? newSnapshot(event) : 0);
-
-function describeChange(event) {
-  const { before, after = before, log } = event;
-  if (!before) return "";
-  const parts = [];
-  if (after.term !== before.term) parts.push(`term ${before.term} → ${after.term}`);
-  if (after.role !== before.role) parts.push(`${before.role} → ${after.role}`);
-  if (after.votedFor !== before.votedFor) parts.push(describeVote(after));
-  if (log && log.kept < before.lastIndex) parts.push("truncates " + formatRange(log.kept, before.lastIndex));
-  const installed = installedSnapshot(event);
-  if (installed) parts.push("installs the leader's snapshot through index " + installed);
-  if (log?.appended.length) parts.push("appends " + formatRange(log.kept, log.kept + log.appended.length));
-  if (after.commitIndex > before.commitIndex) parts.push(`commitIndex ${before.commitIndex} → ${after.commitIndex}`);
-  if (after.lastApplied > before.lastApplied) parts.push(`lastApplied → ${after.lastApplied}`);
-  const taken = takenSnapshot(event);
-  if (taken) parts.push(`takes a snapshot through index ${taken}`);
-  return parts.join(", ");
-}
-
-function describeEvent(trace, event) {
-  const name = "S" + event.server;
-  const message = trace.messages.get(event.number);
-  const description = message ? describeMessage(message.body) : "a message";
-  const snapshot = event.after && event.after.baseIndex ? `a snapshot through index ${event.after.baseIndex} and ` : "";
-  switch (event.kind) {
-    case "started":
-      return `${name} starts in term ${event.after.term}, with ${snapshot}a log through index ${event.after.lastIndex}`;
-    case "crashed": return name + " crashes";
-    case "paused": return name + " is paused";
-    case "resumed": return name + " resumes";
-    case "cut": return `The link from ${name} to S${event.peer} goes down`;
-    case "healed": return "The network heals";
-    case "sent": return `${name} sends ${describeMessage(event.message)} to S${event.peer}`;
-    case "delivered": return `${name} receives ${description} from S${event.peer}`;
-    case "duplicated": return `The network duplicates ${description} from S${event.peer} to ${name}`;
-    case "lost":
-      return `${description} from S${event.peer} to ${name} is lost: ${LOSS_REASONS[event.word] || event.word}`;
-    case "unreachable": return `${name} times out waiting for S${event.peer}'s reply`;
-    case "timerSet": return `${name} sets its ${event.timer} timer to fire at ${formatSeconds(event.due)}`;
-    case "timerStopped": return `${name} stops its ${event.timer} timer`;
-    case "timerFired": return `${name} triggers its ${event.timer} timer early`;
-    case "timerElapsed": return `${name}'s ${event.timer} timer fires`;
-    case "called": {
-      const reply = event.message ? ` → ${describeMessage(event.message)}` : "";
-      const change = describeChange(event);
-      const call = event.word === "propose" ? `propose(${event.command})` : event.word;
-      return `${name}: ${call}${reply}${change ? "; " + change : ""}`;
-    }
-    case "changed":
-      return `${name}: ${describeChange(event) || "updates what it knows about its peers"}`;
-    case "saved":
-      return `${name} persists term ${event.after.term}, ${describeVote(event.after)}, ${snapshot}its log through index ${event.after.lastIndex}`;
-    case "submitted": return `A client submits “${event.command}” to ${name}`;
-    case "applied": return `${name} applies entry ${event.index}: “${event.command}”`;
-    case "consumerBlocked": return `The consumer of ${name}'s commits stops reading`;
-    case "consumerUnblocked": return `The consumer of ${name}'s commits resumes reading`;
-    case "broken": case "failed": return `${event.sentence} (${event.word})`;
-    default: return event.sentence || `${name}: ${event.kind}`;
-  }
-}

@@ -1,0 +1,21 @@
+import Curriculum
+import Foundation
+import Grading
+import Testing
+import Tracing
+
+/// Returns the trace of `simulate --faults` for the reference solution, with seed 1.
+func recordedTrace(chapter number: Int, faults: String, servers: Int? = nil) async throws -> Trace {
+  let chapter = try #require(Curriculum.chapter(number))
+  let scenario = try #require(chapter.scenarios.first { $0.name == faults })
+  let file = FileManager.default.temporaryDirectory
+    .appendingPathComponent("workbook-\(UUID().uuidString).jsonl")
+  defer { try? FileManager.default.removeItem(at: file) }
+  _ = try await StepRunner.forTests(chapter: chapter, anchor: BuildProducts.self).output(
+    for: [
+      "simulate", "\(number)", "--faults", faults, "--seed", "1", "--servers",
+      "\(servers ?? max(3, scenario.servers.lowerBound))", "--subject", "solution", "--trace",
+      file.path,
+    ])
+  return try Trace(jsonLines: Data(contentsOf: file))
+}
