@@ -3,6 +3,7 @@ internal import Curriculum
 package import Foundation
 internal import Grading
 internal import Platform
+internal import Simulator
 package import Tracing
 
 /// An executable that links one chapter and runs the learner's code. It's always a child process.
@@ -27,9 +28,17 @@ extension ChapterRunner {
   package static func runServerCommand(_ arguments: [String]) {}
 
   /// Runs a `RunnerRequest`. A leading `--load LIBRARY` loads the learner's code from a library.
+  ///
+  /// `--arguments FILE` reads the arguments from a JSON array, for an editor's debugger.
   package static func main() {
     ProcessGuard.enableLineBuffering()
     var arguments = Array(CommandLine.arguments.dropFirst())
+    if arguments.count == 2, arguments[0] == "--arguments" {
+      guard let data = FileManager.default.contents(atPath: arguments[1]),
+        let stored = try? JSONDecoder().decode([String].self, from: data)
+      else { fail("Can't read the arguments in \(arguments[1]).", code: 66) }
+      arguments = stored
+    }
     if arguments.count >= 2, arguments[0] == "--load" {
       chapter.load(library: arguments[1])
       arguments.removeFirst(2)
@@ -38,9 +47,12 @@ extension ChapterRunner {
     }
     GraderCache.enable(besideExecutable: CommandLine.arguments.first)
     runServerCommand(arguments)
-    ProcessGuard.exitWhenStdinCloses()
-    ProcessGuard.limit(memory: 2 << 30, fileSize: StepRunner.outputLimit)
     guard let request = RunnerRequest(arguments) else { fail(usage, code: 64) }
+    // A debugger owns the process's standard input, and ends the process itself.
+    if request.options[.debug] == nil { ProcessGuard.exitWhenStdinCloses() }
+    let isReplay = request.options[.replay] != nil
+    ProcessGuard.limit(
+      memory: 2 << 30, fileSize: isReplay ? StepRunner.replayOutputLimit : StepRunner.outputLimit)
     do {
       guard let output = try run(request, with: chapter.grader(request.target)) else {
         fail("Chapter \(request.chapter) doesn't support this command.", code: 69)
@@ -85,6 +97,12 @@ extension ChapterRunner {
     var checks = grader.checks(for: step, extraRuns: options.number(.runs, default: 0))
     if checks.isEmpty { fail("This runner has no step \(step).", code: 64) }
     if options[.engines] != nil { checks = checks.filter(\.isEngine) }
+    if let id = options[.rule] { checks = checks.filter { $0.rules.contains { $0.id == id } } }
+    if let run = options[.debug].flatMap(Int.init) {
+      RunLog.start(.debugging(run: run))
+    } else {
+      RunLog.start(options[.replay].flatMap(Int.init).map(RunLog.Mode.replaying) ?? .grading)
+    }
     checks.runAndExit(reportPath: report, steps: Curriculum.chapters.flatMap(\.steps)) { trace in
       guard let folder = options[.pictures].map(URL.init(fileURLWithPath:)) else { return nil }
       try? FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
@@ -95,15 +113,18 @@ extension ChapterRunner {
     }
   }
 
-  /// Returns the heading and the distinct rules of each requested step.
+  /// Returns the heading and the distinct rules of each requested step, or only the IDs.
   private static func rules(_ request: RunnerRequest, grader: any ChapterGrader.Type) -> [String] {
     let style = TextStyle(width: request.options.width, usesColor: false)
     let steps = Curriculum.chapter(request.chapter)?.steps ?? []
-    return steps.filter { (request.step ?? $0.id) == $0.id }.flatMap { step in
+    return steps.filter { (request.step ?? $0.id) == $0.id }.flatMap { step -> [String] in
       var seen: Set<String> = []
-      let lines = grader.checks(for: step.id, extraRuns: 0).flatMap(\.rules)
+      let rules = grader.checks(for: step.id, extraRuns: 0).flatMap(\.rules)
         .filter { seen.insert($0.id).inserted }
-        .flatMap { style.wrapped("- \($0.statement) (\($0.section))", indent: 2, hanging: 4) }
+      if request.options[.format] == "ids" { return rules.map(\.id) }
+      let lines = rules.flatMap {
+        ["  - \($0.id)"] + style.wrapped("\($0.statement) (\($0.section))", indent: 4)
+      }
       return [step.heading] + lines + [""]
     }
   }

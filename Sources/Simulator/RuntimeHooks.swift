@@ -36,6 +36,17 @@ enum RuntimeHooks {
     }
   }
 
+  /// Calls `hook` after each `print` and `debugPrint`, in the task that printed.
+  ///
+  /// This is the hook that playgrounds use. Swift 6 code can't name it, since it's a mutable global.
+  static func afterEachPrint(_ hook: @escaping (String) -> Void) {
+    typealias Setter = @convention(thin) (__owned ((String) -> Void)?) -> Void
+    guard let setter = RuntimeSymbol.address(of: "$ss20_playgroundPrintHookySScSgvs") else {
+      return
+    }
+    unsafeBitCast(setter, to: Setter.self)(hook)
+  }
+
   private static func hook<Hook>(_ name: String, _: Hook.Type) -> UnsafeMutablePointer<Hook?>? {
     RuntimeSymbol.address(of: name)?.assumingMemoryBound(to: Hook?.self)
   }

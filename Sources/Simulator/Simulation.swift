@@ -75,7 +75,9 @@ public final class Simulation: @unchecked Sendable {
 
   /// Adds an event to the trace. `lane` names the event's owner, such as "task 1" or "S2".
   public func record(_ lane: String, _ text: String) {
-    if !isShuttingDown { trace.append(TaskEvent(time: now, lane: lane, text: text)) }
+    guard !isShuttingDown else { return }
+    trace.append(TaskEvent(time: now, lane: lane, text: text))
+    RunLog.narrate(lane, text)
   }
 
   /// Discards the recorded server events, so that the next scenario gets its own diagram.
@@ -113,6 +115,16 @@ extension Simulation {
   public func run<Value: Sendable>(
     _ body: @escaping @Sendable (Simulation) async throws -> Value
   ) throws -> Value {
+    guard Simulation.running.value == nil else {
+      return try RunLog.withSideRun { try execute(body) }
+    }
+    RunLog.beginRun()
+    return try execute(body)
+  }
+
+  private func execute<Value: Sendable>(
+    _ body: @escaping @Sendable (Simulation) async throws -> Value
+  ) throws -> Value {
     RuntimeHooks.install()
     let outer = Simulation.running.value
     Simulation.running.value = self
@@ -121,9 +133,13 @@ extension Simulation {
     let root = Task(executorPreference: taskExecutor) {
       do { box.result = .success(try await body(self)) } catch { box.result = .failure(error) }
     }
-    defer { shutDown(root) }
-    let watchdog = limits.jobTimeout.map { Watchdog(simulation: self, timeout: $0) }
-    defer { watchdog?.stop() }
+    let timeout = RunLog.isDebugging ? nil : limits.jobTimeout
+    let watchdog = timeout.map { Watchdog(simulation: self, timeout: $0) }
+    defer {
+      // Canceled tasks still run the learner's code, so the watchdog has to outlast them.
+      shutDown(root)
+      watchdog?.stop()
+    }
     try withExtendedLifetime(box) { while box.result == nil { try step() } }
     if let result = box.result { return try result.get() }
     throw SimulationError.deadlock(after: now)
@@ -133,6 +149,16 @@ extension Simulation {
   @discardableResult
   public func spawn(_ body: @escaping @Sendable () async -> Void) -> Task<Void, Never> {
     Task(executorPreference: taskExecutor, operation: body)
+  }
+
+  /// Lets the running simulation's other tasks run until none is ready, for at most 100 rounds.
+  package static func settle() async {
+    for _ in 0..<100 {
+      guard let simulation = running.value, simulation.nextActivityTime <= simulation.now else {
+        return
+      }
+      await simulation.yield()
+    }
   }
 
   /// The simulation that the calling thread is running, if any.
@@ -209,6 +235,9 @@ extension Simulation {
   /// Cancels the remaining tasks and lets them finish, so that nothing leaks into the next run.
   private func shutDown(_ root: Task<Void, Never>) {
     isShuttingDown = true
+    if !readyJobs.isEmpty || sleepers.count > 0 {
+      RunLog.narrate("", "the run ends, and any remaining tasks are canceled")
+    }
     root.cancel()
     var budget = 100_000
     while budget > 0, !readyJobs.isEmpty || sleepers.count > 0 {

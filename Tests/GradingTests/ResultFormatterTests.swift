@@ -75,6 +75,7 @@ import Testing
                    reading a
                  Chapters/01-Tasks/State.swift:38    swift run workbook hint 1.2
                  Replay: swift run workbook explore 1.2 --seed 4
+                 Debug: swift run workbook check 1.2.at-once
         """)
     #expect(
       ResultFormatter.testOutput(for: result).hasPrefix(
@@ -95,6 +96,7 @@ import Testing
                  readAtOnce() crashed: Index out of range.
                  The grader was checking this rule: Independent files are read concurrently. (SE-0317)
                  Chapters/01-Tasks/State.swift:38    swift run workbook hint 1.2
+                 Debug: swift run workbook check 1.2.at-once
         """)
   }
 
@@ -117,7 +119,7 @@ import Testing
       #expect(words.contains(word))
     }
     // The last line isn't wrapped, because it holds a path and a command to copy.
-    for line in narrowLines.dropLast() { #expect(line.count <= 40, "\(line)") }
+    for line in narrowLines.dropLast(2) { #expect(line.count <= 40, "\(line)") }
   }
 
   @Test(arguments: [

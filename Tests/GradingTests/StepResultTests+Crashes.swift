@@ -103,14 +103,9 @@ extension StepResultTests {
   }
 
   @Test func `truncating long output preserves its tail and the watchdog's message`() throws {
-    let log = FileManager.default.temporaryDirectory
-      .appendingPathComponent("workbook-\(UUID().uuidString)")
-    defer { try? FileManager.default.removeItem(at: log) }
     let hello = String(repeating: "hello\n", count: 100_000)
-    try (hello + "watchdog: this job computes\n" + hello + "end").write(
-      to: log, atomically: true, encoding: .utf8)
-    let (text, size) = StepRunner.tail(of: log)
-    #expect(size == 1_200_031)
+    let log = hello + "watchdog: this job computes\n" + hello + "end"
+    let text = StepRunner.tail(of: Data(log.utf8))
     #expect(text.hasPrefix("watchdog: this job computes\n"))
     #expect(text.hasSuffix("hello\nend"))
     #expect(text.count < 300_000)

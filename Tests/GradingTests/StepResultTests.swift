@@ -43,7 +43,7 @@ import Testing
     #expect(partialResult.status == .passed)
     #expect(
       ResultFormatter.lines(for: partialResult) == [
-        "  ✓ 9.1  A step, passing so far (check it again after step 9.4)"
+        "  ✓ 9.1  A step, passing so far (the remaining checks need step 9.4)"
       ]
     )
     #expect(makeResult([checkingLine, .preparing], exitStatus: .signaled(4)).status == .passed)

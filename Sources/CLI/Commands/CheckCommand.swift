@@ -6,15 +6,21 @@ extension Subcommand {
     name: "check", summary: "Grade a chapter or a single step.",
     usage: ["<chapter>", "<step>"].map {
       "\($0) [--runs <n>] [--json] [--solution] [--of <folder>]"
-    },
-    arguments: [.chapterArgument, .stepArgument],
+    } + ["[<step>] <rule> [--debug | --prepare-debug] [<options>]"],
+    arguments: [
+      .chapterArgument, .stepArgument,
+      .init("<rule>", "A rule ID, such as 4.4.stale-term. Shows its failing run."),
+    ],
     options: [
       .init("--runs <n>", "For a step titled “The cluster”, simulate this many extra clusters."),
+      .init("--debug", "Start lldb, with breakpoints that stop only in the failing run."),
+      .init("--prepare-debug", "Find the failing run for an editor's debugger, and then exit."),
       .json, .solution, .learnerFolder,
     ],
     examples: [
       .init("check 1", "Grade all of chapter 1."), .init("check 1.3", "Grade step 1.3."),
       .init("check 3.8 --runs 1000", "Try 1,000 more clusters, each with different faults."),
+      .init("check 4.4.stale-term", "Show that rule's failing run, with what your code printed."),
     ],
     exitCodes: .codes(
       success: "Every step passed.",
@@ -23,14 +29,29 @@ extension Subcommand {
       "The first failure is shown in full, and the rest get one line each. To see another failure "
         + "in full, check its step by itself.",
       "A compile error in one chapter doesn't keep you from checking the others.",
-    ]
+      "If a rule's ID doesn't start with the step that failed, put the step before it. Given only "
+        + "a step, --debug and --prepare-debug use its first failure.",
+    ], maxPositionals: 2
   ) { arguments, context in
-    let selection = try arguments.selection(among: context.chapters)
+    let rule = try RuleSelection(arguments.positionals, chapters: context.chapters)
+    let selection =
+      try rule.map { try ChapterSelection($0.step.number, chapters: context.chapters) }
+      ?? arguments.selection(among: context.chapters)
+    let action = try RuleChecker.Action(arguments)
     let runs = try arguments.integer("--runs", in: 1...10_000) ?? 0
     let steps = selection.step.map { [$0] } ?? selection.chapter.steps
     // Cluster steps have no functions of their own, because they exercise the earlier steps.
     guard runs == 0 || steps.contains(where: \.functions.isEmpty) else {
       throw UsageError("--runs applies only to the steps titled “The cluster”, such as 3.8.")
+    }
+    if rule != nil || action.isDebugging {
+      guard let step = selection.step else {
+        throw UsageError("Debugging needs a rule, such as 4.4.stale-term, or a step, such as 4.4.")
+      }
+      return try await RuleChecker(
+        chapter: selection.chapter, step: step, action: action, target: arguments.gradingTarget,
+        extraRuns: runs, context: context
+      ).check(rule)
     }
     let result = try await Grader(context).grade(
       selection.chapter, step: selection.step, target: arguments.gradingTarget, extraRuns: runs)

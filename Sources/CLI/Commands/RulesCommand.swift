@@ -5,7 +5,7 @@ extension Subcommand {
     name: "rules", summary: "List the rules that a step is graded against.",
     usage: ["<step>", "<chapter>"],
     arguments: [.stepArgument, .init("<chapter>", "A chapter number. Selects all of its steps.")],
-    examples: [.init("rules 4.4", "List the rules of step 4.4, with references to the paper.")],
+    examples: [.init("rules 4.4", "List the rules of step 4.4, with their IDs and sources.")],
     exitCodes: .standardExitCodes
   ) { arguments, context in
     let selection = try arguments.selection()

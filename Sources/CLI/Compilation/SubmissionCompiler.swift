@@ -13,6 +13,8 @@ package struct SubmissionCompiler: Sendable {
   private let products: URL
   private let cache: URL
   private let capacity: Int
+  /// Whether to include what a debugger needs to show variables, which takes longer to compile.
+  var isForDebugger: Bool = false
 
   /// Returns nil if the fast path is unavailable or turned off.
   ///
@@ -41,7 +43,9 @@ package struct SubmissionCompiler: Sendable {
   ///
   /// A compiler, linker, or loader failure isn't necessarily the submission's fault.
   package func compile(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
-    let inputs = moduleFingerprint + Self.flags(for: submission.chapter).joined()
+    let inputs =
+      moduleFingerprint + Self.flags(for: submission.chapter).joined()
+      + (isForDebugger ? sourceRoot.path : "")
     let folder = cache.appendingPathComponent(submission.digest(context: inputs))
     let library = folder.appendingPathComponent("chapter.so")
     let program = ChapterProgram(executable: runner, plugin: library)
@@ -58,7 +62,8 @@ package struct SubmissionCompiler: Sendable {
     try Data(Self.holderSource(for: submission.chapter).utf8)
       .write(to: workFolder.appendingPathComponent(Self.holderFile))
     let builtLibrary = workFolder.appendingPathComponent(library.lastPathComponent)
-    let commands = toolchain.commands(compiling: arguments(for: submission), into: builtLibrary)
+    let commands = toolchain.commands(
+      compiling: arguments(for: submission), into: builtLibrary, isForDebugger: isForDebugger)
     // The compiler driver leaves a temporary directory behind each time.
     let environment = context.environment.merging(["TMPDIR": workFolder.path]) { $1 }
     let children = commands.map {
@@ -85,12 +90,16 @@ package struct SubmissionCompiler: Sendable {
     [
       "-module-name", ChapterProgram.pluginModule, "-package-name", "submission",
       "-swift-version", "6", "-parse-as-library", "-whole-module-optimization", "-Onone",
-      "-gline-tables-only", "-file-compilation-dir", context.root.path, "-DSWIFT_PACKAGE",
+      isForDebugger ? "-g" : "-gline-tables-only", "-file-compilation-dir", sourceRoot.path,
+      "-DSWIFT_PACKAGE",
       "-DDEBUG", "-Xcc", "-fPIC", "-Xcc", "-g", "-Xcc", "-fno-omit-frame-pointer",
       "-module-cache-path", products.appendingPathComponent("ModuleCache").realPath.path,
     ] + Self.moduleFolders(in: products.path).flatMap { ["-I", $0] }
       + Self.flags(for: submission.chapter) + submission.files.keys.sorted() + [Self.holderFile]
   }
+
+  /// The folder that the debug information's paths are relative to.
+  private var sourceRoot: URL { isForDebugger ? context.learnerRoot ?? context.root : context.root }
 
   /// Returns a chapter's own compiler flags. `Package.swift` has the same ones, and explains them.
   private static func flags(for chapter: Chapter) -> [String] {

@@ -29,8 +29,13 @@ struct Toolchain: Sendable {
     /// Returns the compile and link commands.
     ///
     /// They call the linker directly, because going through `swiftc` and `clang` roughly doubles
-    /// the build time of a short chapter.
-    func commands(compiling arguments: [String], into library: URL) -> [[String]] {
+    /// the build time of a short chapter. Only `swiftc` embeds the module that a debugger needs.
+    func commands(compiling arguments: [String], into library: URL, isForDebugger: Bool)
+      -> [[String]]
+    {
+      if isForDebugger {
+        return [[compiler, "-emit-library", "-use-ld=lld", "-o", library.path] + arguments]
+      }
       let object = library.path + ".o"
       return [
         [compiler, "-c", "-o", object] + arguments,
@@ -42,7 +47,9 @@ struct Toolchain: Sendable {
     init?() {}
 
     /// Untested: this has never run on macOS.
-    func commands(compiling arguments: [String], into library: URL) -> [[String]] {
+    func commands(compiling arguments: [String], into library: URL, isForDebugger: Bool)
+      -> [[String]]
+    {
       // Backtraces need the object file's debug information, which `-g` collects in a dSYM bundle.
       let linking = ["-g", "-Xlinker", "-undefined", "-Xlinker", "dynamic_lookup"]
       return [

@@ -235,8 +235,10 @@ struct ChapterScoreboard {
     let checkChapter = ("check \(chapter.number)", "check the whole chapter")
     let laterSteps = chapter.steps.drop { $0 != stepResults.last?.step }.dropFirst()
     guard let next = laterSteps.first(where: { !$0.isOptional }) else {
-      let message = laterSteps.first.map { "Passed. Step \($0.heading) is optional." } ?? "Passed."
-      return style.advice(message, commands: [checkChapter])
+      let rest = laterSteps.first.map {
+        " The rest of the chapter is optional, starting with \($0.heading)."
+      }
+      return style.advice("Passed." + (rest ?? ""), commands: [checkChapter])
     }
     let purpose = next.functions.isEmpty ? "it needs no new code" : "when its code is ready"
     return style.advice(

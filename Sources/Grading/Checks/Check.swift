@@ -75,8 +75,15 @@ public struct Check: Sendable {
 
   /// Marks the check as one that `certify --engines` runs.
   package func asEngine(alsoChecking otherRules: [Rule] = []) -> Check {
+    var check = alsoChecking(otherRules)
+    check.isEngine = true
+    return check
+  }
+
+  /// Returns a check that's also known to report `otherRules`.
+  package func alsoChecking(_ otherRules: [Rule]) -> Check {
     var check = self
-    (check.isEngine, check.otherRules) = (true, otherRules)
+    check.otherRules += otherRules
     return check
   }
 

@@ -17,14 +17,17 @@ package struct RandomHistory: Sendable {
 
   /// Describes the initial state, in case the history fails.
   package func recordSetup(_ label: String, _ text: @autoclosure () -> String) {
-    narration?.value.append(Fact(label, text()))
+    guard let narration else { return }
+    let text = text()
+    narration.value.append(Fact(label, text))
+    RunLog.narrate(label, text)
   }
 
   /// Describes an event, in case the history fails.
   package func record(_ text: @autoclosure () -> String) {
     guard let narration else { return }
     let number = narration.value.count { $0.label.hasPrefix("event ") } + 1
-    narration.value.append(Fact("event \(number)", text()))
+    recordSetup("event \(number)", text())
   }
 
   /// Throws a violation of `property` unless the condition is true.
@@ -131,7 +134,7 @@ private struct HistoryRun: Sendable {
   var eventSeeds: [UInt64]
 
   func violation(isNarrated: Bool = false) throws -> RuleViolation? {
-    let narration = isNarrated ? SharedVariable<[Fact]>([]) : nil
+    let narration = SharedVariable<[Fact]>([])
     let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
     var violation: RuleViolation?
     do {
@@ -140,7 +143,7 @@ private struct HistoryRun: Sendable {
           RandomHistory(
             simulation: simulation, setup: SeededGenerator(seed: seed),
             events: eventSeeds.map(SeededGenerator.init), step: step,
-            narration: narration))
+            narration: isNarrated || RunLog.isNarrating ? narration : nil))
       }
     } catch let thrown as RuleViolation {
       violation = thrown
@@ -148,7 +151,7 @@ private struct HistoryRun: Sendable {
       violation = .deadlock(in: context.call, violating: context.rule, at: time)
     }
     if let leak = simulation.leaks.first { throw leak }
-    violation?.facts.insert(contentsOf: narration?.value ?? [], at: 0)
+    violation?.facts.insert(contentsOf: narration.value, at: 0)
     return violation
   }
 

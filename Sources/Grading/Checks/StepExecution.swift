@@ -24,9 +24,11 @@ extension [Check] {
     Todo.onReached { heading, path, line in
       let step = steps.first { $0.id == StepID(prefixOf: heading) }
       report(.unimplemented(heading: step?.heading ?? heading, path: path, line: line))
+      fflush(nil)
       _exit(0)
     }
     for check in self {
+      RunLog.beginRun()
       if check.preparation != nil {
         report(.preparing)
         // If this throws, the check itself will report the violation.

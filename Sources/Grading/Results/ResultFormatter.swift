@@ -17,7 +17,7 @@ public enum ResultFormatter {
     guard let laterStep = result.unimplementedStepID?.description ?? result.unimplementedStep else {
       return result.coverage.isEmpty ? nil : result.coverage.joined(separator: ", ")
     }
-    return "so far (check it again after step \(laterStep))"
+    return "so far (the remaining checks need step \(laterStep))"
   }
 
   /// Formats a duration, such as "0 s", "250 ms" or "1.5 s".
@@ -45,10 +45,19 @@ public enum ResultFormatter {
         + result.notes.flatMap { style.wrapped("Note: \($0)", indent: 4) }
         + printedOutput(of: result, style: style)
     case .failed, .crashed, .timeout:
-      return [headline(for: result, style: style)]
-        + (result.violation.map { details(of: $0, for: result, style: style) } ?? [])
-        + printedOutput(of: result, style: style) + nextSteps(after: result)
+      return description(ofFailure: result, style: style) + printedOutput(of: result, style: style)
+        + nextSteps(after: result) + debugCommand(for: result, style: style)
     }
+  }
+
+  /// Returns a failure for display above its run's transcript, which has the code's output.
+  package static func failureLines(for result: StepResult, style: TextStyle) -> [String] {
+    description(ofFailure: result, style: style) + nextSteps(after: result)
+  }
+
+  private static func description(ofFailure result: StepResult, style: TextStyle) -> [String] {
+    [headline(for: result, style: style)]
+      + (result.violation.map { details(of: $0, for: result, style: style) } ?? [])
   }
 
   /// Returns a step's status and title on one line.
@@ -82,10 +91,13 @@ public enum ResultFormatter {
     case .failed, .crashed, .timeout:
       firstLine = "\(result.step.heading): \(result.violation?.summary ?? "no result")\(position)"
     }
-    guard let violation = result.violation else { return firstLine }
+    let printed = printedOutput(of: result, style: .plain)
+    guard let violation = result.violation else {
+      return ([firstLine] + printed).joined(separator: "\n")
+    }
     let rest =
-      details(of: violation, for: result, style: .plain, includingSummary: false)
-      + printedOutput(of: result, style: .plain) + nextSteps(after: result)
+      details(of: violation, for: result, style: .plain, includingSummary: false) + printed
+      + nextSteps(after: result) + debugCommand(for: result, style: .plain)
     return ([firstLine] + rest).joined(separator: "\n")
   }
 
@@ -127,7 +139,13 @@ public enum ResultFormatter {
   private static func printedOutput(of result: StepResult, style: TextStyle) -> [String] {
     guard !result.printedLines.isEmpty else { return [] }
     return ["         Your code printed:"]
-      + result.printedLines.map { "           \(style.dim($0))" }
+      + result.printedLines.map { "           \(style.dim($0.printable(maxLength: 200)))" }
+  }
+
+  private static func debugCommand(for result: StepResult, style: TextStyle) -> [String] {
+    guard let arguments = result.checkArguments else { return [] }
+    let learner = style.learner.map { " --of \($0)" } ?? ""
+    return ["         Debug: swift run workbook \(arguments)\(learner)"]
   }
 
   /// Returns the source position, the hint command and the ways to replay the failure.

@@ -16,6 +16,17 @@ public struct Rule: Hashable, Codable, Sendable {
     self.section = section
   }
 
+  /// The step that the ID starts with, or nil for a rule that applies to every step.
+  package var step: StepID? { StepID(prefixOf: id) }
+
+  /// The IDs that any step can report.
+  package static var generalIDs: [String] {
+    [
+      ForbiddenAPI.timeRule, ForbiddenAPI.randomnessRule, ForbiddenAPI.threadsRule,
+      ForbiddenAPI.isolationRule, ForbiddenAPI.terminationRule,
+    ].map(\.id) + ["grader.crashed"]
+  }
+
   /// Returns a violation of this rule.
   package func violation(
     _ summary: String, _ facts: [Fact] = [], expected: String, actual: String,
@@ -90,6 +101,8 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var pagePath: String?
   /// The command that repeats this exact run.
   public var replayCommand: String?
+  /// The number of the run that failed, or nil if the violation was found in the source code.
+  package var run: Int? = RunLog.currentRun
 
   // The remaining properties are used to draw the run, and aren't sent to the parent process.
   /// The trace of the whole run.
@@ -100,7 +113,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var showsClientOperations = false
 
   private enum CodingKeys: String, CodingKey {
-    case rule, summary, facts, mismatch, functions, trace, diagram, pagePath, replayCommand
+    case rule, summary, facts, mismatch, functions, trace, diagram, pagePath, replayCommand, run
   }
 
   public init(_ rule: Rule, _ summary: String, facts: [Fact] = [], expected: String, actual: String)
@@ -112,8 +125,9 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   }
 
   /// Creates a violation for a crash or hang that occurred while checking a rule.
-  init(interruptedRule rule: Rule, _ summary: String) {
+  init(interruptedRule rule: Rule, _ summary: String, run: Int? = RunLog.currentRun) {
     self.rule = rule
+    self.run = run
     self.summary = summary
     mismatch = nil
   }

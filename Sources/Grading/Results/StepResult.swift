@@ -30,13 +30,15 @@ public struct StepResult: Hashable, Sendable {
   ///
   /// If the status is `passed`, this names a later step that the remaining checks need.
   public let unimplementedStep: String?
-  /// The last lines that the learner's code printed.
+  /// The last lines that the learner's code printed in one run, which is the failing run if any.
   public let printedLines: [String]
   /// Summaries of what a passing step's checks covered. Not every check reports coverage.
   public let coverage: [String]
   public let notes: [String]
   /// The peak memory use of a passing step, in bytes.
   public let peakMemory: Int?
+  /// The number of additional clusters that the learner asked for.
+  package var extraRuns: Int = 0
 
   public init(
     step: Step, status: Status, violation: RuleViolation? = nil, position: SourcePosition? = nil,
@@ -56,6 +58,13 @@ public struct StepResult: Hashable, Sendable {
 
   /// Whether the step passed, or is optional and hasn't been started.
   public var isComplete: Bool { status == .passed || (step.isOptional && status == .todo) }
+
+  /// The workbook's arguments for rerunning only the failure, such as "check 4.4.stale-term".
+  package var checkArguments: String? {
+    guard let id = violation?.rule.id else { return nil }
+    return "check " + (StepID(prefixOf: id) == step.id ? id : "\(step.number) \(id)")
+      + (extraRuns > 0 ? " --runs \(extraRuns)" : "")
+  }
 
   package var unimplementedStepID: StepID? { unimplementedStep.flatMap { StepID(prefixOf: $0) } }
 

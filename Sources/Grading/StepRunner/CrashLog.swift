@@ -14,8 +14,6 @@ public struct CrashLog: Sendable {
   let graderPosition: SourcePosition?
   /// Why the watchdog or the step limit stopped the code, if either did.
   let hangReason: String?
-  /// The last lines that the code printed before the runtime's crash report.
-  let printedLines: [String]
 
   /// Parses a child's output. A `#fileID` in an error message is matched against `paths`.
   public init(_ text: String, signal: Int32?, paths: [String] = []) {
@@ -28,7 +26,6 @@ public struct CrashLog: Sendable {
     graderPosition = topFrame.flatMap { $0.file.hasPrefix("Sources/") ? $0 : nil }
     hangReason = Self.hangReason(in: text)
     reason = Self.reason(in: text, signal: signal)
-    printedLines = Self.printedLines(in: text)
   }
 
   private static func hangReason(in text: String) -> String? {
@@ -106,7 +103,8 @@ public struct CrashLog: Sendable {
   }
 
   /// Returns the last twelve lines before the runtime's own output begins.
-  private static func printedLines(in text: String) -> [String] {
+  static func printedLines(in output: Data) -> [String] {
+    let text = String(decoding: output.suffix(256 << 10), as: UTF8.self)
     let runtimePrefixes = [
       "*** ", "swift-runtime: ", "Thread ", "Fatal error", "watchdog: ", "Backtrace took", "💣",
       "SWIFT TASK", "_Concurrency/", "Swift/", "Crash: ", "Illegal instruction",

@@ -1,5 +1,6 @@
 internal import Foundation
 internal import Platform
+internal import Simulator
 internal import SwiftSource
 
 /// The structured results, console output, and exit status of a process that graded a step.
@@ -10,8 +11,17 @@ struct FinishedProcess {
   var timeout = StepRunner.timeout
   /// Whether the output exceeded `StepRunner.outputLimit`.
   var isOutputTruncated = false
+  /// All of the output, of which `output` may be only the end.
+  var wholeOutput: CapturedOutput?
 
-  private var printedLines: [String] { CrashLog(output, signal: nil).printedLines }
+  private var runs: CapturedOutput { wholeOutput ?? CapturedOutput(Data(output.utf8)) }
+  /// What the last run with any output printed.
+  private var latestLines: [String] { CrashLog.printedLines(in: runs.latestOutput) }
+
+  /// Returns what one run printed. The default is the run in which the process ended.
+  private func printedLines(inRun run: Int? = nil) -> [String] {
+    CrashLog.printedLines(in: runs.output(ofRun: run))
+  }
 
   /// Converts the process's report and exit status into the step's result.
   ///
@@ -45,7 +55,8 @@ struct FinishedProcess {
     else { return reported }
     let position = source.line(of: unimplemented).map { SourcePosition(file: file, line: $0) }
     return StepResult(
-      step: step, status: .todo, position: position, unimplementedStep: unimplemented.heading)
+      step: step, status: .todo, position: position, unimplementedStep: unimplemented.heading,
+      printedLines: reported.printedLines)
   }
 
   private func reportedResult(
@@ -71,13 +82,15 @@ struct FinishedProcess {
       case .note(let note): notes.append(note)
       case .passed(let memory):
         return StepResult(
-          step: step, status: .passed, printedLines: printedLines, coverage: coverage, notes: notes,
+          step: step, status: .passed, printedLines: latestLines, coverage: coverage, notes: notes,
           peakMemory: memory)
       case .unimplemented(let heading, _, _) where isPreparing: missingStep = heading
       case .unimplemented(let heading, let path, let line):
         let position =
           line > 0 ? SourcePosition(file: Self.relativePath(path), line: line) : stepPosition
-        return StepResult(step: step, status: .todo, position: position, unimplementedStep: heading)
+        return StepResult(
+          step: step, status: .todo, position: position, unimplementedStep: heading,
+          printedLines: printedLines())
       case .failed where line != lastFailure: break
       case .failed(let violation):
         let functions =
@@ -85,16 +98,17 @@ struct FinishedProcess {
         let line = source.line(of: step, calls: functions)
         return StepResult(
           step: step, status: .failed, violation: violation,
-          position: line.map { SourcePosition(file: file, line: $0) }, printedLines: printedLines)
+          position: line.map { SourcePosition(file: file, line: $0) },
+          printedLines: printedLines(inRun: violation.run))
       case .deadlocked(let violation):
         return StepResult(
           step: step, status: .timeout, violation: violation, position: awaitPosition,
-          printedLines: printedLines)
+          printedLines: printedLines(inRun: violation.run))
       }
     }
     if isPreparing {
       return StepResult(
-        step: step, status: .passed, unimplementedStep: missingStep, printedLines: printedLines)
+        step: step, status: .passed, unimplementedStep: missingStep, printedLines: latestLines)
     }
     guard let currentCheck else {
       return StepResult(step: step, status: .crashed, position: stepPosition)
@@ -114,9 +128,9 @@ struct FinishedProcess {
     func result(_ status: StepResult.Status, _ outcome: String) -> StepResult {
       StepResult(
         step: step, status: status,
-        violation: RuleViolation(interruptedRule: rule, "\(call) \(outcome)."),
+        violation: RuleViolation(interruptedRule: rule, "\(call) \(outcome).", run: runs.lastRun),
         position: log.position ?? (status == .timeout ? awaitPosition : stepPosition),
-        printedLines: log.printedLines)
+        printedLines: printedLines())
     }
     func hang(_ reason: String) -> StepResult { result(.timeout, "never returned: \(reason)") }
     if isOutputTruncated { return hang("it printed more than \(StepRunner.outputLimit >> 20) MB") }
@@ -134,10 +148,10 @@ struct FinishedProcess {
       let violation = RuleViolation(
         interruptedRule: Rule("grader.crashed", rule.statement, section: rule.section),
         "The grader crashed at \(position): \(log.reason). This is a bug in the workbook, not in "
-          + "your code.")
+          + "your code.", run: runs.lastRun)
       return StepResult(
         step: step, status: .crashed, violation: violation, position: position,
-        printedLines: log.printedLines
+        printedLines: printedLines()
       )
     }
   }

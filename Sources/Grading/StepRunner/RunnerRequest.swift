@@ -52,7 +52,9 @@ package struct RunOptions: Sendable, ExpressibleByDictionaryLiteral {
     // Options for any command.
     case subject, width
     // Options for `check`.
-    case report, runs, pictures, engines
+    case report, runs, pictures, engines, rule
+    // The number of the run that `check` should narrate, or stop in.
+    case replay, debug
     // What to run.
     case seed, servers, faults, keep, lose, part, tasks, model, seconds, depth
     case byHand = "by-hand"

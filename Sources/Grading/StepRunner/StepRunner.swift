@@ -1,5 +1,6 @@
 public import Foundation
 internal import Platform
+internal import Simulator
 internal import SwiftSource
 
 /// Grades each step in its own child process.
@@ -9,11 +10,14 @@ internal import SwiftSource
 public struct StepRunner: Sendable {
   public let program: ChapterProgram
   private let root: URL
-  private let writesPages: Bool
-  private let extraRuns: Int
+  /// Whether to write an HTML page when the learner's code fails.
+  package var writesPages: Bool
+  let extraRuns: Int
   private let files: [String: SourceFile]
   /// Whether to skip the scripted checks. See `Check.isEngine`.
   package var runsEnginesOnly: Bool = false
+  /// The ID of the only rule whose checks should run, or nil to run them all.
+  package var onlyRule: String?
 
   /// The directory for HTML pages of failed runs, relative to the workbook's root.
   public static let pagesDirectory = ".workbook/pictures"
@@ -46,6 +50,23 @@ public struct StepRunner: Sendable {
   public func grade(_ step: Step, of chapter: Chapter, target: GradingTarget) async throws
     -> StepResult
   {
+    var request = request(for: step, of: chapter, target: target)
+    request.options[.pictures] = preparePageFolder(for: step, target)?.path
+    let process = try await execute(request).process
+    let knownPaths = target == .solution ? chapter.solutionPaths : chapter.paths
+    let paths = knownPaths + files.keys.filter { !knownPaths.contains($0) }.sorted()
+    var result = process.result(
+      for: step, file: paths[0], source: sourceFile(paths[0]),
+      otherFiles: paths.dropFirst().map { ($0, sourceFile($0)) },
+      inheritedPaths: Array(knownPaths.dropFirst()), prerequisites: chapter.requiredSteps)
+    result.extraRuns = extraRuns
+    return result
+  }
+
+  /// Runs a `check` request in a child process.
+  func execute(_ request: RunnerRequest) async throws
+    -> (process: FinishedProcess, output: CapturedOutput)
+  {
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
@@ -53,29 +74,20 @@ public struct StepRunner: Sendable {
     let report = folder.appendingPathComponent("report")
     let log = folder.appendingPathComponent("log")
     _ = FileManager.default.createFile(atPath: log.path, contents: nil)
-    let request = RunnerRequest(
-      .check, chapter, step: step,
-      [
-        .subject: target.rawValue, .report: report.path, .runs: extraRuns,
-        .pictures: preparePageFolder(for: step, target)?.path,
-        .engines: runsEnginesOnly ? "only" : nil,
-      ])
+    var request = request
+    request.options[.report] = report.path
     let child = program.process(request.arguments, environment: Self.environment)
-    let output = try FileHandle(forWritingTo: log)
-    let status = try await child.run(output: output, timeout: timeout)
-    try? output.close()
+    let logFile = try FileHandle(forWritingTo: log)
+    let status = try await child.run(output: logFile, timeout: timeout)
+    try? logFile.close()
     let reportLines = ReportLine.read((try? Data(contentsOf: report)) ?? Data())
-    let printed = Self.tail(of: log)
-    let knownPaths = target == .solution ? chapter.solutionPaths : chapter.paths
-    let paths = knownPaths + files.keys.filter { !knownPaths.contains($0) }.sorted()
+    let data = (try? Data(contentsOf: log)) ?? Data()
+    guard !reportLines.isEmpty else { throw RunnerError(output: Self.tail(of: data)) }
+    let output = CapturedOutput(data)
     let process = FinishedProcess(
-      report: reportLines, output: printed.text, exitStatus: status, timeout: timeout,
-      isOutputTruncated: printed.size >= Self.outputLimit)
-    guard !reportLines.isEmpty else { throw RunnerError(output: printed.text) }
-    return process.result(
-      for: step, file: paths[0], source: sourceFile(paths[0]),
-      otherFiles: paths.dropFirst().map { ($0, sourceFile($0)) },
-      inheritedPaths: Array(knownPaths.dropFirst()), prerequisites: chapter.requiredSteps)
+      report: reportLines, output: Self.tail(of: data), exitStatus: status, timeout: timeout,
+      isOutputTruncated: data.count >= Self.outputLimit, wholeOutput: output)
+    return (process, output)
   }
 
   /// Deletes the step's old page and returns its folder. Returns nil if pages are turned off.
@@ -113,19 +125,18 @@ public struct StepRunner: Sendable {
     }
   }
 
-  /// Returns the output's total size and its tail, which contains the crash report, if any.
+  /// Returns the output's tail, which contains the crash report, if any.
   ///
   /// Code that prints in a loop can push the watchdog's message out of the tail. In that case, the
   /// message is prepended to the result.
-  static func tail(of log: URL) -> (text: String, size: Int) {
-    guard let data = try? Data(contentsOf: log) else { return ("", 0) }
+  static func tail(of data: Data) -> String {
     let end = data.suffix(256 << 10)
     var text = String(decoding: end, as: UTF8.self)
     if let found = data.range(of: Data("watchdog: ".utf8)), found.lowerBound < end.startIndex {
       let line = data[found.lowerBound...].prefix { $0 != UInt8(ascii: "\n") }
       text = String(decoding: line, as: UTF8.self) + "\n" + text
     }
-    return (text, data.count)
+    return text
   }
 
   private func sourceFile(_ path: String) -> SourceFile {

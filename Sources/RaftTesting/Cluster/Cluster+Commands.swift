@@ -53,7 +53,7 @@ extension SimulatedHost {
   func propose(_ command: Command) async -> Proposal? {
     guard let commands else { return nil }
     // This call bypasses `submit`, so a server that persists its own state must be told to save.
-    defer { if let storage { cluster.spawn { [server] in try? await storage.save(server) } } }
+    defer { if let storage { incarnation.spawn { [server] in try? await storage.save(server) } } }
     return await server.visit { server in
       guard !incarnation.hasEnded, !machine.isPaused else { return nil }
       machine.raiseFloodLimitForCommand()
@@ -69,7 +69,7 @@ extension SimulatedHost {
 
   func submit(_ command: Command, requestID: Int) -> Bool {
     guard let commands else { return false }
-    cluster.spawn { [self] in
+    incarnation.spawn { [self] in
       await server.submit(command, requestID: requestID, host: self, commands)
     }
     return true

@@ -26,6 +26,7 @@ public final class Cluster: @unchecked Sendable {
   var timeoutRNG: SeededGenerator
   var invariants: InvariantChecker
   private let recorder: ClusterRecorder?
+  private let narrator: EventNarrator? = RunLog.isNarrating ? EventNarrator() : nil
   private var waiters: [Waiter] = []
   private var waitCount = 0
   var submissionCount = 0
@@ -97,8 +98,10 @@ public final class Cluster: @unchecked Sendable {
   }
 
   func record(_ event: @autoclosure () -> Trace.Event?) {
+    guard recorder != nil || narrator != nil, let event = event() else { return }
+    narrator?.narrate(event)
     recorder?.time = simulation.nanoseconds
-    recorder?.add(event())
+    recorder?.add(event)
   }
 
   /// Calls `body` after `delay` virtual nanoseconds, unless the simulation ends first.
@@ -186,7 +189,11 @@ extension Cluster {
     body(&invariants)
     guard invariants.violations.count > previousCount else { return }
     for violation in invariants.violations[previousCount...] {
-      record(recorder?.event(for: violation))
+      record(
+        recorder?.event(for: violation)
+          ?? Trace.Event(.invariantViolated, violation.servers.first) {
+            $0.text = violation.summary
+          })
     }
     wakeWaiters()
   }

@@ -25,7 +25,7 @@ final class CommitConsumer: @unchecked Sendable {
   }
 
   func start(_ commits: AsyncStream<Commit>, incarnation: Incarnation) {
-    task = incarnation.cluster.spawn { [self] in
+    task = incarnation.spawn { [self] in
       for await commit in commits {
         while isBlocked(incarnation) { await suspend() }
         // The entry might have been committed since the host last observed the server.

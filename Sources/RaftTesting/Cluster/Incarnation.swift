@@ -69,6 +69,12 @@ final class Incarnation: @unchecked Sendable {
     kind == .election ? electionTimer : heartbeatTimer
   }
 
+  /// Starts a task on the server's behalf.
+  @discardableResult
+  func spawn(_ body: @escaping @Sendable () async -> Void) -> Task<Void, Never> {
+    RunLog.withLabel("\(id)") { cluster.simulation.spawn(body) }
+  }
+
   func end() {
     hasEnded = true
     if let folder { crashedTasks.adopt(folder) }

@@ -6,14 +6,15 @@ internal import Simulator
 extension SimulatedHost {
   func open(onReady: @escaping @Sendable () -> Void) {
     guard let storage else { return onReady() }
-    cluster.spawn { [self] in await server.open(host: self, storage: storage, onReady: onReady) }
+    incarnation.spawn { [self] in await server.open(host: self, storage: storage, onReady: onReady)
+    }
   }
 
   /// Tells the server to take a snapshot if enough entries have been applied.
   func takeSnapshot(using storage: Saving<Server>) {
     guard let takeSnapshot = storage.takeSnapshot, let interval = cluster.options.snapshotInterval
     else { return }
-    cluster.spawn { [self] in
+    incarnation.spawn { [self] in
       let report = await server.report
       guard !incarnation.hasEnded,
         report.lastApplied.number - report.log.baseIndex.number >= interval
@@ -28,7 +29,7 @@ extension SimulatedHost {
   /// Delivers a request, and sends the reply once the server has persisted its state.
   func handleAsync(_ envelope: Envelope, twice: Bool) {
     for _ in 0..<(twice ? 2 : 1) {
-      cluster.spawn { [self] in
+      incarnation.spawn { [self] in
         await server.handleAsync(envelope, host: self) { beginHandling(envelope, on: $0) }
       }
     }
@@ -36,7 +37,9 @@ extension SimulatedHost {
 
   /// Finishes handling a request that was already delivered but has no synchronous handler.
   func handleAsync(_ envelope: Envelope, stateBefore: ServerState) {
-    cluster.spawn { [self] in await server.handleAsync(envelope, host: self) { _ in stateBefore } }
+    incarnation.spawn { [self] in
+      await server.handleAsync(envelope, host: self) { _ in stateBefore }
+    }
   }
 
   /// Returns the server's state before it handles the request, or nil if it's down or paused.

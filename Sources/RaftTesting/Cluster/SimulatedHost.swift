@@ -61,16 +61,16 @@ final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Send
 
   func deliver(_ envelope: Envelope, twice: Bool) {
     if storage != nil { return handleAsync(envelope, twice: twice) }
-    cluster.spawn { [self] in await server.visit { receive(envelope, twice: twice, on: $0) } }
+    incarnation.spawn { [self] in await server.visit { receive(envelope, twice: twice, on: $0) } }
   }
 
   func fireTimer(_ kind: TimerKind, generation: Int) {
-    cluster.spawn { [self] in
+    incarnation.spawn { [self] in
       await server.elapse(kind) { isDue(kind, generation: generation, on: $0) }
     }
   }
 
-  func scheduleObservation() { cluster.spawn { [self] in await observeNow() } }
+  func scheduleObservation() { incarnation.spawn { [self] in await observeNow() } }
 
   func observeNow() async {
     await server.visit { server in

@@ -50,7 +50,10 @@ final class SimulatedMachine: @unchecked Sendable {
     let newIncarnation = Incarnation(self)
     incarnation = newIncarnation
     if persistentServerType != nil { newIncarnation.folder = makeFolder(for: newIncarnation) }
-    let host = newIncarnation.makeHost(serverType: serverType, saved: disk)
+    let host = RunLog.withLabel("\(id)") {
+      newIncarnation.makeHost(serverType: serverType, saved: disk)
+    }
+    RunLog.label(host.anyServer, as: "\(id)")
     newIncarnation.host = host
     host.open { [self] in joinCluster(newIncarnation, host: host) }
   }

@@ -1,17 +1,21 @@
 internal import Grading
 internal import Raft
+internal import Simulator
 
 /// A transition that no correct server would make, with the path that led to it.
 struct Divergence: Sendable {
   let path: EventPath
   let transitions: [AnyTransition]
   let failure: RuleFailure
+  /// The run in which the transition happened. Shrinking goes on to try others.
+  let run: Int? = RunLog.currentRun
 
   var violation: RuleViolation {
     var violation = RuleViolation(
       failure.rule, summary, facts: historyFacts + transitionFacts,
       expected: labeled(failure.expected), actual: labeled(failure.actual))
     violation.functions = lastTransition.functions
+    violation.run = run
     return violation
   }
 

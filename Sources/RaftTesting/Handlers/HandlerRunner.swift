@@ -22,7 +22,10 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     let timers = RecordedTimers()
     let server = makeServer(for: prefix, timers)
     let execution: ExecutionPrefix? = await server.visit { [extended] server in
-      for transition in prefix.transitions { replay(transition.call, on: server) }
+      for transition in prefix.transitions {
+        prefix.narrate(transition.call)
+        replay(transition.call, on: server)
+      }
       var execution = extended
       return server.report == prefix.report && perform(call, on: server, timers, in: &execution)
         ? execution : nil
@@ -64,11 +67,17 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     }
   }
 
+  /// Creates the server for a test case, which counts as a run of its own.
   private func makeServer(
     for prefix: ExecutionPrefix, _ timers: RecordedTimers, _ network: any Network = NoNetwork()
   ) -> Server {
-    Server(
-      timers.setup(prefix.history.serverID, prefix.history.peers, network, saved: prefix.saved))
+    let id = prefix.history.serverID
+    RunLog.beginRun()
+    RunLog.narrate("\(id)", "starts as \(ServerReport(persistent: prefix.saved).shortDescription)")
+    let setup = timers.setup(id, prefix.history.peers, network, saved: prefix.saved)
+    let server = RunLog.withLabel("\(id)") { Server(setup) }
+    RunLog.label(server, as: "\(id)")
+    return server
   }
 
   /// Makes a call and records the transition. Returns false if the chapter has no such handler.
@@ -78,6 +87,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
   ) -> Bool {
     guard let handler = specification.handler(for: call) else { return false }
     timers.clearEffects()
+    execution.narrate(call)
     let output = handler.invoke(call, server)
     execution.record(
       call, handler: handler, output: output, after: server.report,
@@ -128,6 +138,8 @@ extension HandlerRunner {
     -> Divergence?
   {
     guard let divergence = firstDivergence(in: execution, prefixLength: count) else { return nil }
+    // Tasks that earlier cases left behind shouldn't print in this run.
+    await Simulation.settle()
     let (timers, network) = (RecordedTimers(), SilentNetwork())
     var rerun = ExecutionPrefix(divergence.path.start)
     let server = makeServer(for: rerun, timers, network)
@@ -146,6 +158,7 @@ extension HandlerRunner {
   ) async {
     guard let handler = specification.handler(for: call) else { return }
     timers.clearEffects()
+    execution.narrate(call)
     let output = await server.visit { handler.invoke(call, $0) }
     // A task may start another task and wait for it.
     for _ in 1...10 { await Task.yield() }
@@ -162,6 +175,21 @@ extension HandlerRunner {
     execution.record(
       call, handler: handler, output: output, after: await server.report,
       election: timers.election.takeEffect(), heartbeat: heartbeat)
+    execution.narrateLastOutcome()
+  }
+}
+
+extension ExecutionPrefix {
+  fileprivate func narrate(_ call: some HandlerCall) {
+    RunLog.narrate("\(history.serverID)", "handles \(call.shortDescription)")
+  }
+
+  fileprivate func narrateLastOutcome() {
+    guard RunLog.isNarrating, let last = transitions.last else { return }
+    let lane = "\(history.serverID)"
+    if let output = last.outputDescription { RunLog.narrate(lane, "returns \(output)") }
+    let changes = last.after.describeChanges(since: last.before)
+    if !changes.isEmpty { RunLog.narrate(lane, "→ \(changes)") }
   }
 }
 

@@ -70,12 +70,14 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     peers = RaftTesting.peers(of: id, clusterSize: servers)
     simulation.clearAttachments()
     network = ScriptedPeers(sender: id, simulation, script)
-    server = State(
-      ServerSetup(
-        id: id, peers: peers, network: network, electionTimer: timers.election,
-        heartbeatTimer: timers.heartbeat, saved: saved, folder: folder,
-        lease: lease.map { Lease(duration: $0) { simulation.now } }, founders: founders,
-        clock: ServerClock { simulation.now }))
+    RunLog.narrate("\(id)", "starts")
+    let setup = ServerSetup(
+      id: id, peers: peers, network: network, electionTimer: timers.election,
+      heartbeatTimer: timers.heartbeat, saved: saved, folder: folder,
+      lease: lease.map { Lease(duration: $0) { simulation.now } }, founders: founders,
+      clock: ServerClock { simulation.now })
+    server = RunLog.withLabel("\(id)") { State(setup) }
+    RunLog.label(server, as: "\(id)")
     network.record(.started(id, ServerReport(persistent: saved)), for: id)
     for peer in peers {
       network.record(.started(peer, ServerReport(persistent: PersistentState())), for: peer)

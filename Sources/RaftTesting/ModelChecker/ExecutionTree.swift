@@ -118,6 +118,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
   func root(_ id: ServerID, from disk: PersistentState, restarts: Int) async -> ExecutionNode {
     let cached = roots[disk]?.first { $0.server == id && $0.restarts == restarts }
     if let cached { return cached }
+    RunLog.beginRun()
     let report = await makeServer(id, disk: disk, RecordedTimers()).visit { $0.report }
     let node = ExecutionNode(
       id, disk: disk, restarts: restarts, report: report, isElectionTimerRunning: true)
@@ -132,6 +133,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     if let cached = parent.children[move] { return cached }
     let earlierMoves = sequence(first: parent) { $0.parent }.compactMap { $0.move }.reversed()
     let timers = RecordedTimers()
+    RunLog.beginRun()
     let node = await makeServer(parent.server, disk: parent.disk, timers).visit { server in
       for move in earlierMoves { _ = perform(move, on: server, timers, restarts: parent.restarts) }
       let (sent, hostCall) = perform(move, on: server, timers, restarts: parent.restarts)
@@ -145,6 +147,25 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     node.callsHash = parent.callsHash &+ move.hashValue
     parent.children[move] = node
     return node
+  }
+
+  /// Makes a path's calls in order, as one run that a learner can debug.
+  ///
+  /// The search never does that, because it runs each server's calls separately.
+  func rerun(_ moves: [SearchMove], from roots: [ExecutionNode]) async {
+    guard RunLog.currentRun != nil else { return }
+    await Simulation.settle()
+    RunLog.beginRun()
+    let timers = RecordedTimers()
+    var servers = roots.map { makeServer($0.server, disk: $0.disk, timers) }
+    for move in moves {
+      let index = move.server.number - 1
+      if case .restart(let id) = move {
+        servers[index] = makeServer(id, disk: await servers[index].report.persistent, timers)
+      } else {
+        await servers[index].visit { _ = perform(move, on: $0, timers, restarts: 0) }
+      }
+    }
   }
 
   func envelope(_ number: Int) -> Envelope {
@@ -165,7 +186,22 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
   private func makeServer(_ id: ServerID, disk: PersistentState, _ timers: RecordedTimers)
     -> Server
   {
-    Server(timers.setup(id, peers(of: id, clusterSize: clusterSize), NoNetwork(), saved: disk))
+    RunLog.narrate("\(id)", "starts as \(ServerReport(persistent: disk).shortDescription)")
+    let setup = timers.setup(id, peers(of: id, clusterSize: clusterSize), NoNetwork(), saved: disk)
+    let server = RunLog.withLabel("\(id)") { Server(setup) }
+    RunLog.label(server, as: "\(id)")
+    return server
+  }
+
+  private func describe(_ move: SearchMove) -> String {
+    switch move {
+    case .timeout: "election timer fires"
+    case .heartbeat: "heartbeat timer fires"
+    case .propose(_, let command): "receives “\(command.text)” from a client"
+    case .receive(_, let number):
+      "receives from \(messages[number].from): \(messages[number].message.shortDescription)"
+    case .restart: "restarts"
+    }
   }
 
   /// Calls the handler for a move, and returns the messages that the server sends as a result.
@@ -173,6 +209,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     _ move: SearchMove, on server: isolated Server, _ timers: RecordedTimers, restarts: Int
   ) -> ([SentMessage], HostCall?) {
     let id = move.server
+    RunLog.narrate("\(id)", describe(move))
     func request(_ message: AnyMessage, to peer: ServerID) -> SentMessage {
       SentMessage(from: id, to: peer, message: message, restarts: restarts, requestNumber: nil)
     }

@@ -107,6 +107,7 @@ struct ModelChecker<Server: RaftServer>: Sendable {
   private func replay(_ moves: [SearchMove]) async -> Counterexample? {
     let recorder = ClusterRecorder()
     var state = await initialState(recorder)
+    await tree.rerun(moves, from: state.nodes)
     for move in moves {
       recorder.time += 1_000_000
       state = await apply(move, in: state, recorder) ?? state

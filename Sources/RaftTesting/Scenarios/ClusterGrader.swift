@@ -24,7 +24,7 @@ extension ClusterGrader {
         }
       }
       return nil
-    }
+    }.alsoChecking(Scenario.properties.rules.filter { $0.step == rule.step })
   }
 
   /// Returns a check that injects a power failure at every disk operation on every server.

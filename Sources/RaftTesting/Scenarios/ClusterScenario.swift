@@ -67,6 +67,11 @@ package struct ClusterProperties: Sendable {
       section: "chapter \(step.chapter), The cluster")
   }
 
+  /// Every rule that a run can cite, apart from its scenario's own.
+  var rules: [Rule] {
+    [election, agreement, recovery, linearizability, safety, quorum ?? safety, hostContract]
+  }
+
   /// Converts an invariant violation to a violation of the corresponding rule.
   func violation(for invariant: InvariantViolation, facts: [Fact] = []) -> RuleViolation {
     // If an Election Safety violation names only one server, that server won without a quorum.

@@ -141,6 +141,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     annotated.facts.insert(contentsOf: setup, at: 0)
     // The run is deterministic, so repeating it with tracing on produces the same events.
     let trace = trace(of: try execute(tracing: true), learnerID: learnerID)
+    annotated.run = RunLog.currentRun
     annotated.diagram = SequenceDiagram(
       violation.showsClientOperations ? trace.clientEventsOnly : trace
     )

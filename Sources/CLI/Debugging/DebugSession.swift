@@ -1,0 +1,83 @@
+internal import Foundation
+internal import Grading
+internal import Platform
+
+/// Sets up LLDB to stop only in one run of a step, either in the terminal or in an editor.
+///
+/// The debugged process repeats the runs that precede the failing one, with breakpoints disabled.
+/// `.vscode/launch.json` refers to the files that `prepare()` writes, so their paths are fixed.
+struct DebugSession {
+  private static let folder: String = ".workbook/debug"
+
+  /// The commands that let `RunLog` turn the learner's breakpoints on and off.
+  private static let commands: String = """
+    settings set target.env-vars SWIFT_DETERMINISTIC_HASHING=1
+    settings set target.disable-aslr false
+    command script import -c workbook_breakpoints.py
+    breakpoint name configure --allow-disable false --allow-delete false --allow-list false workbook
+    breakpoint set -n workbook_hide_from_debugger -N workbook
+    breakpoint command add -F workbook_breakpoints.pause
+    breakpoint set -n workbook_show_to_debugger -N workbook
+    breakpoint command add -F workbook_breakpoints.resume
+
+    """
+
+  /// The callbacks for those commands. Returning `False` lets the process continue.
+  ///
+  /// LLDB's own commands would print at every call, and enable what the learner has disabled.
+  private static let script: String = """
+    paused = []
+
+    def pause(frame, location, session):
+        for breakpoint in frame.GetThread().GetProcess().GetTarget().breakpoint_iter():
+            if breakpoint.IsEnabled() and not breakpoint.MatchesName("workbook"):
+                breakpoint.SetEnabled(False)
+                paused.append(breakpoint)
+        return False
+
+    def resume(frame, location, session):
+        while paused:
+            paused.pop().SetEnabled(True)
+        return False
+
+    """
+
+  let program: ChapterProgram
+  let request: RunnerRequest
+  let context: CommandContext
+
+  private func path(_ name: String) -> String { context.url("\(Self.folder)/\(name)").path }
+
+  /// Writes LLDB's commands, the runner's arguments, and a link to the runner.
+  func prepare() throws {
+    let arguments = program.process(request.arguments, environment: [:]).arguments
+    try context.write(try arguments.json, to: "\(Self.folder)/arguments.json")
+    try context.write(Self.commands, to: "\(Self.folder)/commands.lldb")
+    try context.write(Self.script, to: "\(Self.folder)/workbook_breakpoints.py")
+    try? FileManager.default.removeItem(atPath: path("runner"))
+    try FileManager.default.createSymbolicLink(
+      atPath: path("runner"), withDestinationPath: program.executable.path)
+  }
+
+  /// Replaces this process with LLDB, and runs to `position` in the failing run.
+  func startLLDB(breakingAt position: SourcePosition?) async throws -> Never {
+    let trial = try await context.program("lldb", ["--batch", "--one-line", "script import lldb"])
+      .output(timeout: .seconds(60))
+    guard trial.status == .exited(0) else {
+      throw WorkbookError(
+        "Can't start lldb. Chapters/Debugging.md explains what it needs.\n"
+          + trial.lines.suffix(5).map { "  \($0)" }.joined(separator: "\n"))
+    }
+    var arguments = ["lldb", "--source-quietly", "--source", path("commands.lldb")]
+    // The name becomes part of an LLDB command, so it must not contain quotes or backticks.
+    if let position, position.line > 0, position.file.wholeMatch(of: /[\w\/+.-]+/) != nil {
+      arguments += ["--one-line", "breakpoint set -f \(position.file) -l \(position.line)"]
+    }
+    arguments += ["--one-line", "run", "--", program.executable.path]
+    context.console.writeWrapped(
+      "Starting lldb. Breakpoints stop only in the failing run. Try `next`, `p self`, "
+        + "`b State.swift:LINE`, `continue`, `run` to start over, and `quit`.", indent: 0)
+    try CurrentProcess.exec(
+      URL(fileURLWithPath: "/usr/bin/env"), arguments + ["--arguments", path("arguments.json")])
+  }
+}
