@@ -172,10 +172,18 @@ package func hideFromDebugger() {
   let null = open("/dev/null", O_WRONLY)
   dup2(null, STDOUT_FILENO)
   close(null)
+  syncWithDebugger()
 }
 
 @_silgen_name("workbook_show_to_debugger") @inline(never) @_optimize(none)
 package func showToDebugger(console: Int32) {
   fflush(nil)
   dup2(console, STDOUT_FILENO)
+  syncWithDebugger()
 }
+
+/// A place for the debugger to stop and continue once more after it has toggled breakpoints.
+///
+/// Without that, lldb-dap in Swift 6.3 often shows the toggle's stack at the next real stop.
+@_silgen_name("workbook_sync_with_debugger") @inline(never) @_optimize(none)
+package func syncWithDebugger() { sched_yield() }

@@ -38,7 +38,7 @@ enum RuntimeHooks {
 
   /// Calls `hook` after each `print` and `debugPrint`, in the task that printed.
   ///
-  /// This is the hook that playgrounds use. Swift 6 code can't name it, since it's a mutable global.
+  /// This is the hook that playgrounds use. As a mutable global, it can't be named in Swift 6.
   static func afterEachPrint(_ hook: @escaping (String) -> Void) {
     typealias Setter = @convention(thin) (__owned ((String) -> Void)?) -> Void
     guard let setter = RuntimeSymbol.address(of: "$ss20_playgroundPrintHookySScSgvs") else {

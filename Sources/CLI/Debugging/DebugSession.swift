@@ -13,12 +13,14 @@ struct DebugSession {
   private static let commands: String = """
     settings set target.env-vars SWIFT_DETERMINISTIC_HASHING=1
     settings set target.disable-aslr false
+    settings set target.process.optimization-warnings false
     command script import -c workbook_breakpoints.py
     breakpoint name configure --allow-disable false --allow-delete false --allow-list false workbook
     breakpoint set -n workbook_hide_from_debugger -N workbook
     breakpoint command add -F workbook_breakpoints.pause
     breakpoint set -n workbook_show_to_debugger -N workbook
     breakpoint command add -F workbook_breakpoints.resume
+    breakpoint set -n workbook_sync_with_debugger -N workbook --auto-continue true
 
     """
 
