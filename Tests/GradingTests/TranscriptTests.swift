@@ -1,5 +1,7 @@
 import Curriculum
 import Foundation
+import Platform
+import SwiftSource
 import Testing
 
 @testable import Grading
@@ -17,7 +19,7 @@ import Testing
   private func result(_ report: [ReportLine], output: String) -> StepResult {
     FinishedProcess(
       report: [.checking(rule, call: "read()")] + report, output: output, exitStatus: .signaled(4)
-    ).result(for: step, file: "State.swift", source: .init(""))
+    ).result(for: step, file: "State.swift", source: SourceFile(""))
   }
 
   private func line(_ text: String, lane: String = "S1", isOutput: Bool = false) -> TranscriptLine {

@@ -1,4 +1,5 @@
 import Curriculum
+import Grading
 import Testing
 
 @testable import CLI
