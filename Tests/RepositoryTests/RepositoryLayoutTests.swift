@@ -158,6 +158,8 @@ import Testing
       "Sources/Curriculum/08-Reads/Graders/ReadHistory.swift": ["isolation.walls"],
       "Sources/Curriculum/08-Reads/Graders/ReadCall.swift": ["isolation.walls"],
       "Sources/Curriculum/10-Membership/Graders/MembershipHistory.swift": ["isolation.walls"],
+      // A process that replays one run exits when that run ends.
+      "Sources/Simulator/RunLog.swift": ["isolation.ending"],
       // This file refers to the scenario named `random`, but generates no random numbers.
       "Sources/Curriculum/03-Elections/Graders/ElectionScenario+Faults.swift": [
         "handed-in.chance"
