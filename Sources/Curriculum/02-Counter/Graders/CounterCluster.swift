@@ -37,6 +37,7 @@ final class CounterCluster<State: CounterChapter>: Sendable {
         id: id, peers: ids.filter { $0 != id }, network: Endpoint(from: id, cluster: self))
     }
     servers.value = Dictionary(uniqueKeysWithValues: zip(ids, states))
+    for (id, state) in zip(ids, states) { RunLog.label(state, as: "\(id)") }
     for id in ids { record(id, "starts at 0") }
     await runConcurrently(count) { number in
       { [self] in

@@ -57,7 +57,9 @@ extension CounterChecks {
     ) { check in
       for tasks in [1, 2, 3, 10] {
         let range = try predictedRange(tasks: tasks)
-        let runs = try interleavings(tasks: tasks).map(ReadWaitWriteCounter.replay)
+        let runs = try RunLog.withSideRun {
+          try interleavings(tasks: tasks).map(ReadWaitWriteCounter.replay)
+        }
         guard let extreme = mostExtreme(runs), bound(range) != extreme.value else { continue }
         let taskCount = tasks == 1 ? "1 task" : "\(tasks) tasks"
         let (expected, actual) = ("\(name) \(extreme.value)", "\(name) \(bound(range))")
@@ -106,7 +108,7 @@ extension CounterChecks {
     Check("2.1.loses", "An update is lost when two tasks read the same value and both write.") {
       check in
       let order = try losingSchedule()
-      let replay = try ReadWaitWriteCounter.replay(order)
+      let replay = try RunLog.withSideRun { try ReadWaitWriteCounter.replay(order) }
       if replay.value == order.count / 2 {
         var violation = check.violation(
           "This schedule doesn't lose an update.", [Fact("returned", describe(order))],

@@ -97,7 +97,9 @@ final class DiskHarness<State: DisksChapter>: Sendable {
     let files = contents.withSyncedDirectory.afterPowerFailure(survivingWrites: survivingWrites)
       .files
     return await reader.visit { reader in
-      try? reader.replay(files.flatMap { try reader.records(in: $0.bytes).changes })
+      RunLog.withSideRun {
+        try? reader.replay(files.flatMap { try reader.records(in: $0.bytes).changes })
+      }
     }
   }
 

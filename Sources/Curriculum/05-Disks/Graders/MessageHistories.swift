@@ -131,7 +131,9 @@ private final class MessageHistory<State: DisksChapter>: @unchecked Sendable {
   private func receive(_ request: any RaftRequest) async {
     let message = AnyMessage(request)
     history.record("S1 receives \(message.shortDescription)")
-    let vote = await twin?.deliver(message)?.base as? RequestVote.Reply
+    let vote = await twin?.visit { twin in
+      RunLog.withSideRun { twin.deliver(message)?.base as? RequestVote.Reply }
+    }
     history.simulation.spawn { [self] in
       noteDeparture(
         message, reply: await Result.awaiting { try await harness.server.answer(message) })

@@ -46,6 +46,7 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
       let limits = SimulationLimits(maxSteps: 1_000_000, trapsAtStepLimit: true, jobTimeout: 5)
       try Simulation(schedule: .inOrder, limits: limits).run { _ in
         for testCase in cases() {
+          RunLog.beginRun()
           do {
             try body(check, State(steps: steps), testCase)
           } catch is Undecided where !mayGiveUp {
@@ -57,6 +58,7 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
             var (smallestCase, index) = (testCase, 0)
             while let smallerCase = shrinking(smallestCase)(index) {
               await Task.yield()
+              RunLog.beginRun()
               do {
                 try body(check, State(steps: steps), smallerCase)
                 index += 1

@@ -11,7 +11,7 @@ extension ReadsChecks {
   }
 
   @Checks static var checkQuorumChecks: [Check] {
-    check(.stepsDown, [.noMajority], servers: 2...5, seeds: 3)
+    check(.stepsDown, [.noMajority], servers: 2...5, seeds: 3).alsoChecking([.startsNewElection])
     check(.staysLeader, [.minorityIsolated], servers: 1...5, seeds: 2)
   }
 

@@ -2,6 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
+internal import Simulator
 
 extension SnapshotsChapter {
   /// Returns every state that a server could recover from a disk.
@@ -10,8 +11,8 @@ extension SnapshotsChapter {
   /// its own and with every file that decodes as a snapshot.
   func recoverableStates(from contents: DiskContents) -> [PersistentState] {
     let files = contents.files.map(\.bytes)
-    let snapshots = files.compactMap { try? snapshot(in: $0) }
-    let logs = files.compactMap { try? records(in: $0).changes }
+    let snapshots = RunLog.withSideRun { files.compactMap { try? snapshot(in: $0) } }
+    let logs = RunLog.withSideRun { files.compactMap { try? records(in: $0).changes } }
     return ([nil] + snapshots).flatMap { snapshot in
       logs.compactMap { changes in
         try? changes.reduce(into: RecoveredState(snapshot: snapshot)) { try $0.apply($1) }.state
