@@ -136,8 +136,7 @@ extension CommandContext {
     guard fileExists(chapter.statePath) else {
       throw WorkbookError(ChapterProblem.missing(chapter.statePath).message(for: chapter))
     }
-    let added = swiftFiles(in: "Chapters/\(chapter.folder)").filter { !chapter.paths.contains($0) }
-    return try ([chapter.statePath] + added).map { path in
+    return try ([chapter.statePath] + addedFiles(in: chapter)).map { path in
       let text = try read(path)
       guard SourceFile(text).hasBalancedBraces else {
         throw WorkbookError(

@@ -53,7 +53,7 @@ private func addedSources(
   in chapter: Chapter, context: CommandContext
 ) throws -> [(name: String, source: SourceFile)] {
   let folder = "Chapters/\(chapter.folder)"
-  return try context.swiftFiles(in: folder).filter { !chapter.paths.contains($0) }.map { path in
+  return try context.addedFiles(in: chapter).map { path in
     (String(path.trimmingPrefix("\(folder)/")), SourceFile(try context.read(path)))
   }
 }

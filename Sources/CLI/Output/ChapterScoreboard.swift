@@ -178,14 +178,7 @@ struct ChapterScoreboard {
   /// Advice on what to do next, with the commands to run.
   var nextSteps: [String] {
     switch result {
-    case .problem(.doesNotCompile(let errors)):
-      let path = ChapterProblem.doesNotCompile(errors).path(in: chapter)
-      return style.advice("Next: make \(path) compile.", commands: [])
-    case .problem(.renamed(let path)):
-      return style.advice("Next: rename \(path.fileName) to State.swift.", commands: [])
-    case .problem(let problem):
-      let file = problem.path(in: chapter) == chapter.statePath ? "the skeleton" : "the file"
-      return style.advice("Next:", commands: [(problem.remedy(for: chapter), "restore \(file)")])
+    case .problem(let problem): return problem.nextSteps(for: chapter, style: style)
     case .graded:
       let unfinished = stepResults.first { isSingleStep ? $0.status != .passed : !$0.isComplete }
       return unfinished.map(advice(for:)) ?? chapterDoneAdvice

@@ -24,8 +24,7 @@ package actor LiveSimulation {
   package func serve(port: Int, opensBrowser: Bool) async throws {
     let page = try LivePage.serving(.simulation, port: port) { await self.execute($0) }
     self.page = page
-    let files = options.chapter.paths
-    let changes = FileWatcher(files.map(context.url)).changes
+    let changes = context.watcher(for: options.chapter).changes
     await rerun(
       options.target == .learner
         ? "Running your code. Save your file to run it again." : "Running the reference solution.")
@@ -33,7 +32,7 @@ package actor LiveSimulation {
     if opensBrowser, let address = URL(string: page.address) { _ = await context.open(address) }
     if options.target == .learner {
       context.console.write(
-        "Save \(files.joined(separator: " or ")) to run it again. Press Ctrl-C to stop.")
+        "Save a file in Chapters/\(options.chapter.folder) to run it again. Press Ctrl-C to stop.")
     }
     for await _ in changes where options.target == .learner {
       await rerun("Your code changed, so the simulation ran again.")

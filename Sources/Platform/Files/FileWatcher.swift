@@ -10,8 +10,6 @@ public struct FileWatcher: Sendable {
   /// - Parameter files: Lists the files to watch. It's called for every poll.
   public init(listing files: @escaping @Sendable () -> [URL]) { self.files = files }
 
-  public init(_ files: [URL]) { self.init { files } }
-
   /// A stream with one element per save. Saves in quick succession are coalesced.
   public var changes: AsyncStream<Void> {
     let (changes, continuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
