@@ -64,7 +64,8 @@ final class SimulatedMachine: @unchecked Sendable {
     let state = host.initialState
     incarnation.state = state
     incarnation.consumer.recordSnapshot(state.persistent.snapshot, lastApplied: 0)
-    cluster.record(.started(id, state.report))
+    let founders = cluster.options.initialMemberCount == nil ? nil : cluster.initialMembers
+    cluster.record(.started(id, state.report, founders: founders))
     cluster.checkInvariants { $0.checkStart(id, state, ownsDisk: persistentServerType != nil) }
     cluster.updateAgreement()
     incarnation.electionTimer.restart()

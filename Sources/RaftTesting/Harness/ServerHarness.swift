@@ -78,7 +78,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
       clock: ServerClock { simulation.now })
     server = RunLog.withLabel("\(id)") { State(setup) }
     RunLog.label(server, as: "\(id)")
-    network.record(.started(id, ServerReport(persistent: saved)), for: id)
+    network.record(.started(id, ServerReport(persistent: saved), founders: founders), for: id)
     for peer in peers {
       network.record(.started(peer, ServerReport(persistent: PersistentState())), for: peer)
     }
