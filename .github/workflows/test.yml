@@ -1,0 +1,128 @@
+# Runs the README's commands and `doctor --all` on one platform. Other workflows call this one.
+name: Test
+
+on:
+  workflow_call:
+    inputs:
+      report:
+        description: The name of the artifact that holds the doctor's report.
+        type: string
+        required: true
+      runner:
+        description: The runner's label.
+        type: string
+        required: true
+      image:
+        description: The Debian or Ubuntu image that provides Swift. Omit it on macOS.
+        type: string
+      packages:
+        description: Additional packages to install in the image, separated by spaces.
+        type: string
+      xcode:
+        description: The path of the Xcode to use instead of the runner's default.
+        type: string
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    # This enables pipefail. In a container, the default would be sh.
+    shell: bash
+
+jobs:
+  test:
+    name: Test
+    runs-on: ${{ inputs.runner }}
+    timeout-minutes: 120
+    container:
+      # If this is empty, the job runs directly on the runner.
+      image: ${{ inputs.image }}
+      # Tests kill process trees, so the container needs an init process to reap the orphans.
+      # Chromium needs more shared memory than Docker's default of 64 MB.
+      options: --init --shm-size 1g
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+
+      - name: Prepare the container
+        if: inputs.image != ''
+        env:
+          DEBIAN_FRONTEND: noninteractive
+          PACKAGES: ${{ inputs.packages }}
+        run: |
+          # The checkout belongs to the runner's user, but the container runs as root.
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          read -ra packages <<<"$PACKAGES"
+          apt-get update -q
+          # The tests need /bin/kill, which is in procps.
+          apt-get install -qy --no-install-recommends \
+            curl procps python3-pip redis-tools "${packages[@]}"
+          python3 -m pip install -q --break-system-packages redis
+
+      # DEVELOPER_DIR wouldn't be enough, because some tests run the compiler with only PATH set.
+      - name: Select Xcode
+        if: inputs.xcode != ''
+        env:
+          XCODE: ${{ inputs.xcode }}
+        run: sudo xcode-select --switch "$XCODE"
+
+      - name: Show the Swift version
+        id: swift
+        run: swift --version
+
+      # A failed build also exits with 1, so this step and the next check the message too.
+      - name: Grade the first step, which isn't implemented yet
+        timeout-minutes: 15
+        run: |
+          status=0
+          swift run workbook check 1.1 2>&1 | tee "$RUNNER_TEMP/check.log" || status=$?
+          test "$status" = 1
+          grep -F '1.1  Sequential awaits: not implemented yet' "$RUNNER_TEMP/check.log"
+
+      # Each of the remaining steps runs even if another has failed, so one run shows every problem.
+      - name: Test the first chapter, which isn't implemented yet
+        if: ${{ !cancelled() && steps.swift.outcome == 'success' }}
+        timeout-minutes: 15
+        run: |
+          status=0
+          CHAPTER=1 swift test 2>&1 | tee "$RUNNER_TEMP/chapter.log" || status=$?
+          test "$status" = 1
+          grep -F '1.1 Sequential awaits: not implemented yet' "$RUNNER_TEMP/chapter.log"
+
+      - name: Check the machine
+        id: doctor
+        if: ${{ !cancelled() && steps.swift.outcome == 'success' }}
+        timeout-minutes: 30
+        run: swift run workbook doctor --all
+
+      - name: Upload the doctor's report
+        if: ${{ !cancelled() && steps.doctor.outcome != 'skipped' }}
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: ${{ inputs.report }}
+          path: .workbook/doctor.txt
+          include-hidden-files: true
+          if-no-files-found: error
+
+      - name: Serve the website
+        if: ${{ !cancelled() && steps.swift.outcome == 'success' }}
+        timeout-minutes: 20
+        run: |
+          log=$RUNNER_TEMP/book.log
+          touch "$log"
+          swift run workbook book >"$log" 2>&1 &
+          server=$!
+          trap 'cat "$log"; kill "$server" || true' EXIT
+          until url=$(grep -Eom 1 'http://127\.0\.0\.1:[0-9]+/' "$log"); do
+            # Fail if the server has exited.
+            kill -0 "$server"
+            sleep 1
+          done
+          curl --fail --location --silent --show-error --output /dev/null "$url"
+
+      - name: Run the workbook's own tests
+        if: ${{ !cancelled() && steps.swift.outcome == 'success' }}
+        timeout-minutes: 40
+        run: OWN_TESTS=1 swift test
