@@ -33,7 +33,8 @@ import Testing
     for name in subfolders.split(separator: " ") {
       try workbook.write("", to: "\(folder)/\(name)/File.swift")
     }
-    for name in ["Upper.SWIFT", "swift", "a.C", "a.h", "two words.swift", "#a.swift", "a.b.swift"] {
+    // These names must differ from the folders above even on a case-insensitive file system.
+    for name in ["Upper.SWIFT", "swift", "b.C", "a.h", "two words.swift", "#a.swift", "a.b.swift"] {
       try workbook.write("", to: "\(folder)/\(name)")
     }
     try workbook.link("\(folder)/Dangling.swift", to: "nowhere")
