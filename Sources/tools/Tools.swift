@@ -3,7 +3,7 @@ internal import CLI
 internal import ClusterTools
 internal import MutationTesting
 
-/// The commands that need real servers, or that test the workbook itself.
+/// The commands that need real servers, build the website, or test the workbook itself.
 ///
 /// These commands are in a separate executable to keep a learner's first build short. `workbook`
 /// builds this executable on first use, and then runs it with `exec`.
@@ -12,6 +12,6 @@ internal import MutationTesting
 
   /// All commands, including those that `workbook` implements.
   static let commands = ClusterCommands.all.implementing([
-    "bench": BenchCommand.run, "certify": CertifyCommand.run,
+    "bench": BenchCommand.run, "book": BookCommand.run, "certify": CertifyCommand.run,
   ])
 }

@@ -49,7 +49,7 @@ package struct Subcommand: Sendable {
 extension Subcommand {
   /// The subcommands, grouped and ordered as the help lists them.
   static let groups: [(title: String, commands: [Subcommand])] = [
-    ("LEARNER", [status, check, watch, hint, rules, diff, reset, carry, update]),
+    ("LEARNER", [status, check, watch, hint, rules, diff, reset, carry, update, book]),
     ("SIMULATION AND CLUSTER", [explore, simulate, search, cluster, finale, soak, records]),
     ("MENTOR", [doctor, board, compose]),
     ("MAINTAINER", [certify, bench]),

@@ -1,0 +1,86 @@
+internal import CLI
+internal import Curriculum
+internal import Foundation
+internal import Grading
+
+/// Assembles the DocC catalog from the workbook's Markdown pages and figures.
+struct BookCatalog {
+  /// Each chapter's interactive run: what it shows, and its options for `simulate`.
+  static let runs: [Int: (summary: String, options: String)] = [
+    3: ("an election after the leader crashes", "--faults leader-killed"),
+    4: ("the repair of an isolated leader's log", "--faults isolated-leader"),
+    5: ("recovery from a power failure", "--faults power-cut --seed 31"),
+    6: ("a client history and its verdicts", "--seed 2"),
+    7: ("a retry after a lost response", "--faults lost-answer"),
+    8: ("a read at a deposed leader", "--faults old-leader"),
+    9: ("a follower that catches up from a snapshot", "--faults follower-away"),
+    10: ("the replacement of every server", "--faults replaced --servers 6"),
+  ]
+  private static let guides: [String] = ["Setup", "Debugging", "Clusters", "Updating", "Glossary"]
+  private static let directives: String = """
+    @Metadata {
+      @TechnologyRoot
+    }
+    @Options(scope: global) {
+      @AutomaticArticleSubheading(disabled)
+      @AutomaticSeeAlso(disabled)
+      @AutomaticTitleHeading(disabled)
+      @TopicsVisualStyle(hidden)
+    }
+    """
+
+  let context: CommandContext
+  let basePath: String
+
+  /// Returns the catalog's files, keyed by name.
+  func files() throws -> [String: String] {
+    var chapters = [try page("Chapters/00-Introduction/README.md", named: "Introduction")]
+    var hints: [BookPage] = []
+    for chapter in Curriculum.chapters {
+      let name = String(chapter.folder.dropFirst(3))
+      var text = try page("Chapters/\(chapter.folder)/README.md", named: name)
+      try text.insert("Every step has [three hints](Hints.md).", below: "## The steps")
+      if let link = runLink(for: chapter) {
+        let invitation = "**In your browser:** watch the reference solution handle \(link)."
+        try text.insert(invitation, below: "## Watch it run")
+      }
+      chapters.append(text)
+      hints.append(try page("Chapters/\(chapter.folder)/Hints.md", named: "\(name)-Hints"))
+    }
+    let guides = try Self.guides.map { try page("Chapters/\($0).md", named: $0) }
+    let home = try homePage(topics: ["Chapters": chapters, "Guides": guides, "Hints": hints])
+    let pages = [home] + chapters + hints + guides
+    var files: [String: String] = [:]
+    for page in pages { files["\(page.name).md"] = try page.translated(among: pages) }
+    for chapter in chapters {
+      let figures = context.url(chapter.path).deletingLastPathComponent().appending(path: "figures")
+      files.merge(try Site(contentsOf: figures).filter { $0.key.hasSuffix(".svg") }) { $1 }
+    }
+    return files
+  }
+
+  /// Returns the README, with links to the runs and the API, and the outline of the sidebar.
+  private func homePage(topics: KeyValuePairs<String, [BookPage]>) throws -> BookPage {
+    var home = try page("README.md", named: "Workbook")
+    var lines = ["## Interactive runs\n", "These pages need nothing but your browser.\n"]
+    lines += Curriculum.chapters.compactMap { chapter in
+      runLink(for: chapter).map { "- Chapter \(chapter.number) shows \($0)." }
+    }
+    let modules = SiteBuilder.modules.map { "[`\($0)`](/documentation/\($0.lowercased()))" }
+    lines += ["\n## API reference\n", "Your code imports \(modules.joined(separator: " and "))."]
+    lines += ["\n## Topics"]
+    for (title, pages) in topics {
+      lines += ["\n### \(title)\n"] + pages.map { "- <doc:\($0.name)>" }
+    }
+    home.text += "\n" + (lines + ["", Self.directives]).joined(separator: "\n")
+    return home
+  }
+
+  private func runLink(for chapter: Chapter) -> String? {
+    Self.runs[chapter.number].map { "[\($0.summary)](\(basePath)/runs/\(chapter.number).html)" }
+  }
+
+  private func page(_ path: String, named name: String) throws -> BookPage {
+    BookPage(path: path, name: name, text: try context.read(path))
+  }
+}

@@ -1,0 +1,140 @@
+internal import CLI
+internal import Foundation
+internal import Platform
+
+/// Builds the website: DocC renders the book and the API, and `simulate` writes the runs.
+struct SiteBuilder {
+  /// The modules in the API reference. Each may import those before it.
+  static let modules: [String] = ["Raft", "Contracts"]
+  private static let indexPath: String = "index/index.json"
+
+  let context: CommandContext
+  /// The path that the site is served under, without a trailing slash.
+  let basePath: String
+  private let scratch: URL = URL.temporaryDirectory.appending(path: "workbook-\(UUID())")
+
+  func build() async throws -> Site {
+    defer { try? FileManager.default.removeItem(at: scratch) }
+    let catalog = try BookCatalog(context: context, basePath: basePath).files()
+    try catalog.write(to: scratch.appending(path: "Workbook.docc"))
+    var archives = [try await convert("Workbook", ["Workbook.docc"])]
+    for module in Self.modules { archives.append(try await reference(for: module)) }
+    var site = try merge(archives)
+    for chapter in BookCatalog.runs.keys.sorted() {
+      site["runs/\(chapter).html"] = try await simulate(chapter)
+    }
+    return site
+  }
+
+  /// Returns the archive of a module's API reference.
+  private func reference(for module: String) async throws -> Site {
+    let folder = context.url("Sources/\(module)")
+    let sources = TargetFiles(in: folder, path: folder.path).swiftFiles
+    let symbols = "\(module).symbols"
+    let options = [
+      "-emit-module", "-module-name", module, "-package-name", "workbook", "-swift-version", "6",
+      "-I", ".", "-emit-symbol-graph", "-emit-symbol-graph-dir", symbols,
+      "-emit-extension-block-symbols",
+    ]
+    try FileManager.default.createDirectory(
+      at: scratch.appending(path: symbols), withIntermediateDirectories: true)
+    try await run("swiftc", options + sources, activity: "reading the API of \(module)")
+    let imports = Self.modules.prefix { $0 != module }.flatMap {
+      ["--dependency", "\($0).doccarchive"]
+    }
+    let linking = ["--enable-experimental-external-link-support"] + imports
+    return try await convert(module, ["--additional-symbol-graph-dir", symbols] + linking)
+  }
+
+  private func convert(_ name: String, _ inputs: [String]) async throws -> Site {
+    let archive = "\(name).doccarchive"
+    var options = ["--warnings-as-errors", "--output-path", archive]
+    options += ["--fallback-display-name", name, "--fallback-bundle-identifier", name]
+    if !basePath.isEmpty { options += ["--hosting-base-path", basePath] }
+    try await run("docc", ["convert"] + inputs + options, activity: "rendering \(name)")
+    return try Site(contentsOf: scratch.appending(path: archive))
+  }
+
+  /// Combines the archives, with the book as the home page and the root of the sidebar.
+  ///
+  /// `docc merge` would put a landing page of its own above the book.
+  private func merge(_ archives: [Site]) throws -> Site {
+    var site = archives.reduce(Site()) { $0.merging($1) { first, _ in first } }
+      .filter { $0.key.contains("/") || $0.key == "favicon.svg" }
+    let roots = try archives.map { archive in
+      let index = try JSONSerialization.jsonObject(with: Data((archive[Self.indexPath] ?? "").utf8))
+      let languages = (index as? [String: Any])?["interfaceLanguages"] as? [String: [[String: Any]]]
+      guard let root = languages?["swift"]?.first else {
+        throw WorkbookError("This version of DocC writes an index that the workbook can't read.")
+      }
+      return root
+    }
+    var book = roots[0]
+    let heading: [String: Any] = ["title": "API reference", "type": "groupMarker"]
+    // A node of type "module" would replace the whole sidebar while one of its pages is open.
+    let modules = roots.dropFirst().map { $0.merging(["type": "collection"]) { $1 } }
+    book["children"] = (book["children"] as? [[String: Any]] ?? []) + [heading] + modules
+    let index = try JSONSerialization.data(
+      withJSONObject: ["interfaceLanguages": ["swift": [book]]], options: .sortedKeys)
+    site[Self.indexPath] = String(decoding: index, as: UTF8.self)
+    for (path, text) in site where path.hasSuffix(".html") {
+      site[path] = text.replacingOccurrences(of: "favicon.ico", with: "favicon.svg")
+        .replacingOccurrences(of: "</head>", with: "<style>\(Self.styles)</style></head>")
+    }
+    site["theme-settings.json"] = "{}"
+    // Without this file, GitHub Pages skips operators' pages, whose names start with "_".
+    site[".nojekyll"] = ""
+    site["index.html"] = """
+      <!doctype html><html lang="en"><title>A Raft workbook in Swift</title>
+      <link rel="icon" href="favicon.svg">
+      <meta http-equiv="refresh" content="0; url=documentation/workbook/">
+      <a href="documentation/workbook/">Read the workbook</a></html>
+      """
+    return site
+  }
+
+  /// Returns the page that `simulate` writes for a run of the chapter's reference solution.
+  private func simulate(_ chapter: Int) async throws -> String {
+    let progress = ProgressIndicator("simulating chapter \(chapter) …", console: context.console)
+    defer { progress.end() }
+    let page = scratch.appending(path: "\(chapter).html")
+    let options = BookCatalog.runs[chapter]?.options.components(separatedBy: " ") ?? []
+    let output = Locked("")
+    var quiet = context
+    quiet.console = .capturing { text in output.withLock { $0 += text } }
+    let code = await CommandDispatcher(commands: Subcommand.all, console: quiet.console)
+      .run(["simulate", "\(chapter)", "--solution", "--html", page.path] + options) { [quiet] in
+        quiet
+      }
+    guard code == 0 else {
+      throw WorkbookError("Can't simulate chapter \(chapter).\n\(output.value)")
+    }
+    return try String(contentsOf: page, encoding: .utf8)
+  }
+
+  /// Runs one of the toolchain's programs in the scratch folder.
+  private func run(_ tool: String, _ arguments: [String], activity: String) async throws {
+    let progress = ProgressIndicator("\(activity) …", console: context.console)
+    defer { progress.end() }
+    #if os(macOS)
+      let process = context.program("xcrun", [tool] + arguments, in: scratch)
+    #else
+      let process = context.program(tool, arguments, in: scratch)
+    #endif
+    let (lines, status) = try await process.output()
+    guard status != .exited(0) else { return }
+    let advice = status == .exited(127) ? ["Add your Swift toolchain's usr/bin to the PATH."] : []
+    throw WorkbookError(
+      (["\(tool) failed while \(activity):"] + lines + advice).joined(separator: "\n"))
+  }
+
+  /// Adapts DocC's theme to the book. It fits wide transcripts into the column, and hides the icon
+  /// behind a page's first paragraph, the label on block quotes, and a link to the hidden outline.
+  private static let styles: String = """
+    #app pre, #app pre code { font-size: 13px }
+    #app :is(p, li, td) > code { font-size: 0.9em }
+    #app .documentation-hero > .icon, #app aside.note > .label,
+    #app a[href$="/workbook/#topics"], #app a[href$="/workbook#topics"] { display: none }
+    #app aside.note > .label + * { margin-top: 0 }
+    """
+}
