@@ -24,11 +24,12 @@ import Testing
     ("[a](../Other.md#ab)", "[a](doc:Other#A-B)"),
     ("[`a`](../Other.md#32-whats-await-optional)", "[`a`](doc:Other#32-Whats-await-optional)"),
     ("## Here\n[a](#here)", "## Here\n[a](doc:Tasks#Here)"),
+    ("a\n#### With `open`\n`b`", "a\n#### With open\n`b`"),
     ("![A\nfigure](figures/a.svg)", "![A figure](a.svg)"),
     ("[your code](State.swift)", "your code (`Chapters/01-Tasks/State.swift`)"),
     ("[`Tests/a.md`](../../Tests/a.md)", "`Tests/a.md`"),
   ])
-  func `relative links are translated`(link: String, expected: String) throws {
+  func `links and headings are translated`(link: String, expected: String) throws {
     #expect(try translated(link) == expected)
   }
 

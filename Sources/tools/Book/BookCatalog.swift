@@ -8,9 +8,9 @@ struct BookCatalog {
   /// Each chapter's interactive run: what it shows, and its options for `simulate`.
   static let runs: [Int: (summary: String, options: String)] = [
     3: ("an election after the leader crashes", "--faults leader-killed"),
-    4: ("the repair of an isolated leader's log", "--faults isolated-leader"),
-    5: ("recovery from a power failure", "--faults power-cut --seed 31"),
-    6: ("a client history and its verdicts", "--seed 2"),
+    4: ("an isolated leader that rejoins", "--faults isolated-leader"),
+    5: ("a power failure", "--faults power-cut --seed 31"),
+    6: ("a history that isn't linearizable", "--seed 2"),
     7: ("a retry after a lost response", "--faults lost-answer"),
     8: ("a read at a deposed leader", "--faults old-leader"),
     9: ("a follower that catches up from a snapshot", "--faults follower-away"),

@@ -16,6 +16,8 @@ struct BookPage {
   func translated(among pages: [BookPage]) throws -> String {
     // Code is matched too, so that anything in it that looks like a link is skipped.
     let syntax = /(?s)```.*?```|`[^`]*`|(<[A-Za-z]+[ >])|(!?)\[([^\[\]]*)\]\(([^)\s:]+)\)/
+    // DocC would show the backticks of code in a heading.
+    let text = text.replacing(/\n##+ [^\n]+/) { $0.0.filter { $0 != "`" } }
     return try text.replacing(syntax) { match in
       if let tag = match.1 { throw WorkbookError("\(path): The site can't show HTML: \(tag)") }
       guard let label = match.3?.replacing("\n", with: " "), let link = match.4,

@@ -132,7 +132,7 @@ struct SiteBuilder {
   /// behind a page's first paragraph, the label on block quotes, and a link to the hidden outline.
   private static let styles: String = """
     #app pre, #app pre code { font-size: 13px }
-    #app :is(p, li, td) > code { font-size: 0.9em }
+    #app :is(p, li, td, strong) > code { font-size: 0.9em }
     #app .documentation-hero > .icon, #app aside.note > .label,
     #app a[href$="/workbook/#topics"], #app a[href$="/workbook#topics"] { display: none }
     #app aside.note > .label + * { margin-top: 0 }
