@@ -117,10 +117,12 @@ struct SiteBuilder {
     let progress = ProgressIndicator("\(activity) …", console: context.console)
     defer { progress.end() }
     #if os(macOS)
-      let process = context.program("xcrun", [tool] + arguments, in: scratch)
+      // Xcode doesn't put DocC on the PATH.
+      let command = tool == "docc" ? ["xcrun", tool] : [tool]
     #else
-      let process = context.program(tool, arguments, in: scratch)
+      let command = [tool]
     #endif
+    let process = context.program(command[0], command.dropFirst() + arguments, in: scratch)
     let (lines, status) = try await process.output()
     guard status != .exited(0) else { return }
     let advice = status == .exited(127) ? ["Add your Swift toolchain's usr/bin to the PATH."] : []
