@@ -130,13 +130,14 @@ struct SiteBuilder {
       (["\(tool) failed while \(activity):"] + lines + advice).joined(separator: "\n"))
   }
 
-  /// Adapts DocC's theme to the book. It fits wide transcripts into the column, and hides the icon
-  /// behind a page's first paragraph, the label on block quotes, and a link to the hidden outline.
+  /// Adapts DocC's theme to the book. It fits code and transcripts into the column, and hides the
+  /// icon behind a page's opening, the label on block quotes, and a link to the hidden outline.
   private static let styles: String = """
     #app pre, #app pre code { font-size: 13px }
     #app :is(p, li, td, strong) > code { font-size: 0.9em }
     #app .documentation-hero > .icon, #app aside.note > .label,
     #app a[href$="/workbook/#topics"], #app a[href$="/workbook#topics"] { display: none }
+    @media (max-width: 735px) { #app [data-syntax="swift"] pre * { white-space: pre-wrap } }
     #app aside.note > .label + * { margin-top: 0 }
     """
 }
