@@ -6,7 +6,7 @@ internal import SwiftSource
 /// The plan for bringing one chapter over from an older copy of the workbook.
 struct ChapterUpdate {
   /// The folder with the starter files of chapters that an earlier update couldn't merge.
-  static let basesFolder = ".workbook/merge-bases"
+  static let basesFolder: String = ".workbook/merge-bases"
 
   /// The learner's files in the older copy.
   let original: Submission

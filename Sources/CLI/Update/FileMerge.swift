@@ -21,7 +21,7 @@ struct FileMerge {
     case file
   }
 
-  private(set) var text = ""
+  private(set) var text: String = ""
   /// The provided declarations that the learner changed or removed.
   private(set) var edited: [String] = []
   /// The edited declarations whose upstream changes were left out.

@@ -52,7 +52,7 @@ private struct Splitter {
   let lines: [String]
   var chunks: [SourceChunk] = []
   /// The zero-based number of the first line that isn't in a chunk yet.
-  var nextLine = 0
+  var nextLine: Int = 0
   var keyCounts: [String: Int] = [:]
 
   /// Groups tokens by declaration. Declarations that share a line stay together.

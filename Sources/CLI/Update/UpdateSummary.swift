@@ -16,7 +16,7 @@ struct UpdateSummary {
   var backupFolder: String?
   /// The files that the learner had added to both copies.
   var replacedFiles: [String] = []
-  var hasCopiedData = false
+  var hasCopiedData: Bool = false
   /// The entries of `.workbook` that differ between the copies.
   var skippedData: [String] = []
 
