@@ -31,6 +31,13 @@ import Testing
     #expect(unscheduled.isEmpty, "Use @Suite(.concurrent) or @Suite(.exclusive).")
   }
 
+  @Test func `no test has a time limit that counts its wait for a slot`() {
+    let limited = Repository.swiftFiles(in: "Tests").filter { file in
+      file.lines.contains { $0.contains(".timeLimit" + "(") }
+    }
+    #expect(limited.map(\.path) == [], "Use waitUntil(_:), which has its own limit.")
+  }
+
   /// The name of the top-level type that a line declares or extends.
   private static func typeName(in line: Substring) -> Substring? {
     guard !line.hasPrefix(" "), !line.hasPrefix("/") else { return nil }

@@ -2,6 +2,7 @@ import Curriculum
 import Foundation
 import Grading
 import Platform
+import TestSupport
 import Testing
 
 @testable import CLI
@@ -96,8 +97,7 @@ import Testing
     #expect(workbook.list(".build/copy/\(folder)") == ["README.md", "State.swift"])
   }
 
-  @Test(.timeLimit(.minutes(5)))
-  func `watch regrades when a file is added, saved, renamed, or removed`() async throws {
+  @Test func `watch regrades when a file is added, saved, renamed, or removed`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     // Each of these states has its own message, and none needs a build.
@@ -107,9 +107,9 @@ import Testing
     func expect(_ text: String, after change: () throws -> Void) async throws {
       let start = workbook.output.text.count
       try change()
-      try await workbook.wait { workbook.output.text.dropFirst(start).contains(text) }
+      try await waitUntil { workbook.output.text.dropFirst(start).contains(text) }
     }
-    try await workbook.wait { workbook.output.text.contains("Watching \(folder).") }
+    try await waitUntil { workbook.output.text.contains("Watching \(folder).") }
     try await expect("old/main.swift") { try workbook.write("", to: "\(folder)/old/main.swift") }
     try await expect("old/main.swift") { try workbook.write(" ", to: "\(folder)/old/main.swift") }
     try await expect("new/main.swift") { try workbook.move("\(folder)/old", to: "\(folder)/new") }

@@ -1,10 +1,11 @@
 import Foundation
 import Platform
+import TestSupport
 import Testing
 
 @testable import CLI
 
-@Suite(.concurrent, .timeLimit(.minutes(5))) struct OpenInBrowserTests {
+@Suite(.concurrent) struct OpenInBrowserTests {
   /// The fake browser runs until the test creates `quit`, and then creates `survived`.
   @Test(arguments: ["browser", "browser &"])
   func `the browser is neither killed nor waited for`(_ launch: String) async throws {
@@ -29,7 +30,7 @@ import Testing
     await context.show(context.url("page.html"), openInBrowser: true)
     try #require(workbook.output.text == "\npage.html is open in your browser.\n")
     try workbook.write("", to: "quit")
-    try await workbook.wait { workbook.exists("survived") }
+    try await waitUntil { workbook.exists("survived") }
   }
 
   @Test(arguments: [("true", true), ("false", false), ("no-such-opener", false)])

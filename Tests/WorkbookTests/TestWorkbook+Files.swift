@@ -35,9 +35,4 @@ extension TestWorkbook {
     try FileManager.default.moveItem(
       atPath: "\(url.path)/\(path)", toPath: "\(url.path)/\(destination)")
   }
-
-  /// Waits until the condition holds. The test's time limit ends the wait if it never does.
-  func wait(until condition: () -> Bool) async throws {
-    while !condition() { try await Task.sleep(for: .milliseconds(20)) }
-  }
 }

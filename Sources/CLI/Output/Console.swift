@@ -13,6 +13,9 @@ package final class Console: Sendable {
   package let isInteractive: Bool
   /// Whether progress can be shown on a single line that updates in place.
   let hasStatusLine: Bool
+  /// Whether to print an activity that takes a while. Captured output leaves these lines out, so
+  /// that it doesn't depend on the machine's speed.
+  let printsSlowActivities: Bool
   private let output: Sink
   private let errors: Sink
   private let progress = Mutex("")
@@ -23,13 +26,15 @@ package final class Console: Sendable {
 
   init(
     style: TextStyle, errorStyle: TextStyle = .plain, isInteractive: Bool = false,
-    hasStatusLine: Bool = false, height: @escaping @Sendable () -> Int? = { nil },
+    hasStatusLine: Bool = false, printsSlowActivities: Bool = false,
+    height: @escaping @Sendable () -> Int? = { nil },
     output: @escaping Sink, errors: @escaping Sink
   ) {
     self.style = style
     self.errorStyle = errorStyle
     self.isInteractive = isInteractive
     self.hasStatusLine = hasStatusLine
+    self.printsSlowActivities = printsSlowActivities
     self.height = height
     self.output = output
     self.errors = errors
@@ -46,7 +51,8 @@ package final class Console: Sendable {
     style.learner = folder
     return Console(
       style: style, errorStyle: errorStyle, isInteractive: isInteractive,
-      hasStatusLine: hasStatusLine, height: height, output: output, errors: errors)
+      hasStatusLine: hasStatusLine, printsSlowActivities: printsSlowActivities, height: height,
+      output: output, errors: errors)
   }
 
   /// Returns a console for standard output and standard error that respects `TERM` and `NO_COLOR`.
@@ -61,7 +67,7 @@ package final class Console: Sendable {
     return Console(
       style: style(.standardOutput), errorStyle: style(.standardError),
       isInteractive: Terminal.standardOutput.isInteractive && !isDumb,
-      hasStatusLine: Terminal.standardError.isInteractive && !isDumb,
+      hasStatusLine: Terminal.standardError.isInteractive && !isDumb, printsSlowActivities: true,
       height: { Terminal.standardOutput.height },
       output: { Terminal.standardOutput.write($0) }, errors: { Terminal.standardError.write($0) })
   }
@@ -173,8 +179,9 @@ package struct ProgressIndicator: Sendable {
     self.console = console
     if console.hasStatusLine { console.showProgress(text, isMilestone: true) }
     delayedMessage = Task {
+      guard console.printsSlowActivities, !console.hasStatusLine else { return }
       try await Task.sleep(for: .seconds(1))
-      if !console.hasStatusLine { console.showProgress(text, isMilestone: true) }
+      console.showProgress(text, isMilestone: true)
     }
   }
 
