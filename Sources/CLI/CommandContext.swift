@@ -130,13 +130,8 @@ extension CommandContext {
   /// Finds the workbook's root by searching upward from `current`, and then from `executable`.
   static func findRoot(from current: URL, executable: URL?) throws -> URL {
     for start in [current, executable?.deletingLastPathComponent()].compactMap(\.self) {
-      var folder = start.realPath
-      while true {
-        if isRoot(folder) { return folder }
-        let parent = folder.deletingLastPathComponent()
-        if parent.path == folder.path { break }
-        folder = parent
-      }
+      let folders = sequence(first: start.realPath) { $0.parent }
+      if let root = folders.first(where: isRoot) { return root }
     }
     throw WorkbookError(
       "Can't find the workbook: neither \(current.path) nor any folder above it contains "

@@ -116,9 +116,9 @@ public final class DurableFile: Sendable {
   ///
   /// Without that fsync, a crash could lose the new directory and everything in it.
   public static func createDirectory(_ directory: URL) throws(SystemError) {
-    let parent = directory.deletingLastPathComponent()
+    guard let parent = directory.parent else { return }
     var isCreated = mkdir(directory.path, 0o755) == 0
-    if !isCreated, errno == ENOENT, directory.pathComponents.count > 1 {
+    if !isCreated, errno == ENOENT {
       try createDirectory(parent)
       isCreated = mkdir(directory.path, 0o755) == 0
     }
