@@ -15,15 +15,25 @@ let allChapters = [
 ]
 // Chapter 4's graders reuse some of chapter 3's.
 let reusedGraders = ["04-Replication": "03-Elections"]
-// The chapters whose runners can host Raft servers and generate HTML pages.
-let raftChapters = [
-  "03-Elections", "04-Replication", "05-Disks", "06-Consistency", "07-Clients", "08-Reads",
-  "09-Snapshots", "10-Membership",
-]
+// The chapters that simulate Raft clusters and generate HTML pages.
+let raftChapters = Array(allChapters.dropFirst(2))
+// The chapters whose runners can also host real servers. A server takes a while to build, so each
+// has a second runner without one: GradingRunner03, from GradingRunner.swift.
+let serverChapters = raftChapters.filter { $0 != "06-Consistency" }
+// The chapters whose graders use ServerHistories.
+let historyChapters = ["04-Replication", "05-Disks", "09-Snapshots", "10-Membership"]
 
 func module(_ prefix: String, _ chapter: String) -> String { prefix + chapter.prefix(2) }
 func dependencies(on prefix: String, of chapters: [String]) -> [Target.Dependency] {
   chapters.map { .byName(name: module(prefix, $0)) }
+}
+@MainActor func runnerFiles(of chapter: String) -> [String] {
+  ["Runner.swift"] + (serverChapters.contains(chapter) ? ["GradingRunner.swift"] : [])
+}
+@MainActor func gradingRunners(of chapters: [String]) -> [Target.Dependency] {
+  chapters.map {
+    .byName(name: module(serverChapters.contains($0) ? "GradingRunner" : "Runner", $0))
+  }
 }
 func target(_ name: String, _ dependencies: Target.Dependency...) -> Target {
   .target(name: name, dependencies: dependencies)
@@ -48,24 +58,30 @@ let support: [Target] = [
   target("Networking", "Platform"),
   target("SwiftSource", "Platform"),
   target("Simulator", "Platform", "Contracts"),
-  target("Tracing", "Simulator"),
-  target("Grading", "Tracing", "SwiftSource"),
-  target("RaftTesting", "Grading"),
+  target("Tracing", "Platform", "Contracts"),
+  target("Grading", "Simulator", "Tracing", "SwiftSource"),
+  target("Linearizability", "Grading"),
+  target("RaftTesting", "Linearizability"),
+  target("ServerHistories", "RaftTesting"),
   .target(
     name: "Curriculum", dependencies: ["Grading"], path: "Sources/Curriculum",
-    exclude: allChapters.flatMap { ["\($0)/Graders", "\($0)/Runner.swift"] }),
+    exclude: allChapters.flatMap { chapter in
+      (["Graders"] + runnerFiles(of: chapter)).map { "\(chapter)/\($0)" }
+    }),
   target("RunnerCore", "Curriculum"),
-  target("Server", "Networking", "Grading"),
+  target("Server", "Networking", "Tracing"),
   .target(
-    name: "Dashboard", dependencies: ["Server"],
+    name: "Dashboard", dependencies: ["Tracing"],
     resources: ["Shared", "Trace", "Live", "History"].map { .embedInCode("Resources/\($0)") }),
-  target("ServerRunner", "RunnerCore", "Dashboard"),
+  target("ServerRunner", "RunnerCore", "Server", "Dashboard"),
   target("CLI", "Curriculum", "Networking"),
-  target("ClusterTools", "CLI", "Dashboard", "RaftTesting"),
-  target("MutationTesting", "ClusterTools"),
-  target("Benchmarks", "MutationTesting"),
+  target("ClusterTools", "CLI", "Server", "Dashboard", "Linearizability"),
+  target("MutationTesting", "CLI"),
+  target("Benchmarks", "ClusterTools"),
+  target("Book", "CLI", "Server"),
   .executableTarget(name: "workbook", dependencies: ["CLI"]),
-  .executableTarget(name: "tools", dependencies: ["Benchmarks"]),
+  .executableTarget(
+    name: "tools", dependencies: ["CLI", "ClusterTools", "MutationTesting", "Benchmarks", "Book"]),
 ]
 
 // The graders don't depend on the learner's code, so an error there can't break them.
@@ -74,6 +90,7 @@ let curriculum = allChapters.map { chapter in
     name: module("Curriculum", chapter),
     dependencies: ["Curriculum"]
       + (raftChapters.contains(chapter) ? ["RaftTesting"] : [])
+      + (historyChapters.contains(chapter) ? ["ServerHistories"] : [])
       + dependencies(on: "Curriculum", of: reusedGraders[chapter].map { [$0] } ?? []),
     path: "Sources/Curriculum/\(chapter)/Graders")
 }
@@ -87,57 +104,110 @@ let chapters = allChapters.filter { onlyChapter == nil || Int($0.prefix(2)) == o
 // the modules' names in mangled symbols.
 let exports = ["4Raft", "9Contracts"].flatMap { ["-Xlinker", "--export-dynamic-symbol=*\($0)*"] }
 
-let runners = chapters.map { chapter in
-  Target.executableTarget(
-    name: module("Runner", chapter),
-    dependencies: ["RunnerCore"] + (raftChapters.contains(chapter) ? ["ServerRunner"] : [])
+@MainActor func runner(_ name: String, of chapter: String, using base: [Target.Dependency])
+  -> Target
+{
+  .executableTarget(
+    name: module(name, chapter),
+    dependencies: base
       + ["Chapter", "Curriculum", "Solution"].flatMap { dependencies(on: $0, of: [chapter]) },
-    path: "Sources/Curriculum/\(chapter)", exclude: ["Graders", "Outline"],
+    path: "Sources/Curriculum/\(chapter)",
+    exclude: ["Graders", "Outline"] + runnerFiles(of: chapter).filter { $0 != "\(name).swift" },
     linkerSettings: [.unsafeFlags(exports, .when(platforms: [.linux]))])
+}
+
+let runners = chapters.flatMap { chapter -> [Target] in
+  let base: [Target.Dependency] =
+    raftChapters.contains(chapter) ? ["RunnerCore", "Dashboard"] : ["RunnerCore"]
+  guard serverChapters.contains(chapter) else {
+    return [runner("Runner", of: chapter, using: base)]
+  }
+  return [
+    runner("GradingRunner", of: chapter, using: base),
+    runner("Runner", of: chapter, using: ["ServerRunner"]),
+  ]
 }
 
 let chapterTests = Target.testTarget(
   name: "ChapterTests",
-  dependencies: ["Curriculum"] + dependencies(on: "Runner", of: chapters),
+  dependencies: ["Curriculum", "GradingSupport"] + gradingRunners(of: chapters),
   exclude: allChapters.filter { !chapters.contains($0) }
     .compactMap { Int($0.prefix(2)) }.map { "Chapter\($0).swift" }
     + (onlyChapter == nil ? [] : ["Summary.swift"]))
 
+let testSupport: [Target] = [
+  .target(name: "TestSupport", path: "Tests/TestSupport"),
+  .target(name: "GradingSupport", dependencies: ["Grading"], path: "Tests/GradingSupport"),
+  .target(
+    name: "CommandSupport", dependencies: ["CLI", "GradingSupport", "TestSupport"],
+    path: "Tests/CommandSupport"),
+  .target(name: "ModelVariants", dependencies: ["RaftTesting"], path: "Tests/ModelVariants"),
+]
+
+/// Returns the test target for a module.
+func tests(of module: String, using others: [Target.Dependency] = []) -> Target {
+  .testTarget(name: "\(module)Tests", dependencies: [.byName(name: module)] + others)
+}
+
 // The workbook's own tests. `swift test` builds every test target, even those it won't run, so
 // these exist only with OWN_TESTS=1, and then they replace ChapterTests. To build a single target,
-// name it: OWN_TESTS=NodeTests.
+// name it: OWN_TESTS=ServerTests.
+let serverRunners = dependencies(on: "Runner", of: serverChapters)
 let ownTests: [Target] = [
-  .target(name: "TestSupport", path: "Tests/TestSupport"),
-  // Correct and buggy model servers, shared by two test targets.
-  .target(name: "ModelVariants", dependencies: ["RaftTesting"], path: "Tests/ModelVariants"),
-  .testTarget(name: "SolutionTests", dependencies: dependencies(on: "Runner", of: allChapters)),
-  .testTarget(name: "RaftTests", dependencies: ["Raft"]),
-  .testTarget(name: "ContractTests", dependencies: ["RaftTesting"]),
-  .testTarget(name: "TraceTests", dependencies: ["Tracing"]),
-  .testTarget(name: "SimulatorTests", dependencies: ["ModelVariants"]),
-  .testTarget(
-    name: "GradingTests",
-    dependencies: ["ModelVariants"]
+  tests(of: "Raft"),
+  tests(of: "Contracts", using: ["RaftTesting"]),
+  tests(of: "Platform"),
+  tests(of: "Simulator"),
+  tests(of: "Tracing"),
+  tests(of: "Grading", using: ["Curriculum"]),
+  tests(of: "Linearizability"),
+  tests(of: "RaftTesting", using: ["ModelVariants", "GradingSupport"]),
+  tests(
+    of: "Curriculum",
+    using: ["ModelVariants", "GradingSupport"]
       + ["Curriculum", "Solution"].flatMap { dependencies(on: $0, of: allChapters) }),
-  .testTarget(name: "NodeTests", dependencies: dependencies(on: "Runner", of: raftChapters)),
+  tests(of: "Server", using: serverRunners),
+  tests(
+    of: "Dashboard",
+    using: ["ClusterTools", "GradingSupport"] + serverRunners + gradingRunners(of: raftChapters)),
+  tests(of: "CLI", using: ["CommandSupport", "Runner01", "Runner02", "GradingRunner03"]),
+  tests(of: "ClusterTools", using: ["CommandSupport"] + serverRunners),
+  tests(of: "MutationTesting", using: ["CommandSupport", "Runner01"]),
+  tests(of: "Benchmarks", using: ["CommandSupport"] + gradingRunners(of: allChapters)),
+  tests(of: "Book", using: ["CommandSupport"]),
+  .testTarget(name: "ToolsTests", dependencies: ["tools", "CommandSupport"]),
   .testTarget(
-    name: "DashboardTests", dependencies: ["tools"] + dependencies(on: "Runner", of: raftChapters)),
-  .testTarget(
-    name: "WorkbookTests", dependencies: ["tools"] + dependencies(on: "Runner", of: allChapters)),
-  .testTarget(name: "RepositoryTests", dependencies: ["Curriculum"]),
+    name: "SolutionTests", dependencies: ["GradingSupport"] + gradingRunners(of: allChapters)),
+  .testTarget(name: "RepositoryTests", dependencies: ["Curriculum", "GradingSupport"]),
 ]
-for target in ownTests where target.type == .test { target.dependencies.append("TestSupport") }
-let wanted = onlyChapter == nil ? Context.environment["OWN_TESTS"] : nil
-let isOneWanted = ownTests.contains { $0.name == wanted }
-let wantedTests = ownTests.filter {
-  wanted != nil && (!isOneWanted || $0.name == wanted || $0.type != .test)
+for target in ownTests { target.dependencies.append("TestSupport") }
+
+// Other names that OWN_TESTS accepts.
+let testAliases: [String: [String]] = [
+  "ContractTests": ["ContractsTests"], "NodeTests": ["ServerTests"], "TraceTests": ["TracingTests"],
+  "WorkbookTests": [
+    "PlatformTests", "CLITests", "ClusterToolsTests", "MutationTestingTests", "BenchmarksTests",
+    "BookTests", "ToolsTests",
+  ],
+]
+
+/// Returns the test targets that a value of OWN_TESTS selects.
+@MainActor func ownTests(named value: String) -> [Target] {
+  if ["", "1", "true", "yes", "on", "all"].contains(value.lowercased()) { return ownTests }
+  let selected = ownTests.filter { testAliases[value, default: [value]].contains($0.name) }
+  guard selected.isEmpty else { return selected }
+  print("OWN_TESTS must be 1 or one of: \(ownTests.map(\.name).joined(separator: ", ")).")
+  // A manifest can't throw, but SwiftPM stops at a target that has no folder.
+  return [.testTarget(name: value)]
 }
+
+let wantedTests = onlyChapter == nil ? Context.environment["OWN_TESTS"] : nil
+let testTargets = wantedTests.map(ownTests(named:)) ?? [chapterTests]
 
 // Indexing the standard library adds ten seconds to the first build, and editors index it anyway.
 let index = SwiftSetting.unsafeFlags(["-index-ignore-system-modules"])
 
-let infrastructure =
-  support + curriculum + runners + (wanted == nil ? [chapterTests] : wantedTests)
+let infrastructure = support + curriculum + runners + testSupport + testTargets
 for target in infrastructure {
   target.swiftSettings = [
     .enableUpcomingFeature("ExistentialAny"),
@@ -147,7 +217,9 @@ for target in infrastructure {
 }
 
 // The hot paths of graders and servers are optimized even in debug builds.
-let optimized = ["Raft", "Contracts", "Simulator", "RaftTesting", "Server"]
+let optimized = [
+  "Raft", "Contracts", "Simulator", "Linearizability", "RaftTesting", "ServerHistories", "Server",
+]
 for target in support + curriculum where optimized.contains(target.name) {
   target.swiftSettings?.append(.unsafeFlags(["-O"]))
 }
@@ -192,11 +264,15 @@ func needed(by names: [String], among targets: [Target]) -> [Target] {
   return targets.filter { found.contains($0.name) }
 }
 
-let all = infrastructure + learners
+// `swift test` builds the whole package, so leave out what the selected tests don't need.
+let executables = infrastructure.filter { $0.type == .executable }.map(\.name)
+let isWholePackage =
+  onlyChapter == nil && (wantedTests == nil || testTargets.count == ownTests.count)
+let roots = testTargets.map(\.name) + (isWholePackage ? executables : ["workbook"])
 
 let package = Package(
   name: "raft-workbook",
   platforms: [.macOS(.v15)],
-  targets: onlyChapter == nil ? all : needed(by: ["ChapterTests", "workbook"], among: all),
+  targets: needed(by: roots, among: infrastructure + learners),
   swiftLanguageModes: [.v6]
 )

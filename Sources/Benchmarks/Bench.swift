@@ -2,7 +2,6 @@ package import CLI
 internal import Curriculum
 internal import Foundation
 internal import Grading
-internal import MutationTesting
 internal import Platform
 internal import Synchronization
 
@@ -17,7 +16,8 @@ final class Bench: Sendable {
   /// Returns the chapter's runner, building it on first use.
   func runner(for chapter: Chapter) async throws -> URL {
     if let runner = runners.withLock({ $0[chapter.number] }) { return runner }
-    let program = try await Grader(context).runner(for: chapter, target: .solution).get()
+    let program = try await Grader(context, hostsServers: true)
+      .runner(for: chapter, target: .solution).get()
     runners.withLock { $0[chapter.number] = program.executable }
     return program.executable
   }

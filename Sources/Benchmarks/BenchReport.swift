@@ -1,5 +1,5 @@
+internal import CLI
 internal import Grading
-internal import MutationTesting
 internal import Platform
 
 /// Benchmark results, with the machine and build that produced them.

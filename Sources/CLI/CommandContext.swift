@@ -18,6 +18,8 @@ package struct CommandContext: Sendable {
   var learnerRoot: URL?
   /// The folder that contains `.workbook`, if it isn't `root`.
   var outputRoot: URL?
+  /// The running executable's commands, for a command that runs others.
+  package var commands: [Subcommand] = []
 
   /// Whether every submission should be built by `swift build`, without the fast path.
   var wantsFullBuild: Bool { !["", "0"].contains(environment["WORKBOOK_FULL_BUILD", default: ""]) }

@@ -16,10 +16,3 @@ package enum ClusterCommands {
     }
   }
 }
-
-extension [Subcommand] {
-  /// Replaces the action of each command whose name is a key in `actions`.
-  package func implementing(_ actions: [String: Subcommand.Action]) -> [Subcommand] {
-    map { command in actions[command.name].map(command.implemented) ?? command }
-  }
-}

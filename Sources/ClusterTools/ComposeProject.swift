@@ -30,7 +30,7 @@ struct ComposeProject {
   }
 
   var dockerfile: String {
-    let runner = chapter.runnerName
+    let runner = chapter.serverRunnerName
     return """
       # Written by `swift run workbook compose`.
       FROM swift:6.3 AS build

@@ -27,13 +27,14 @@ struct ChangedSteps {
         guard let steps = Self.steps(of: chapter, affectedBy: change, graderRoots: roots)
         else { continue }
         directSteps.formUnion(steps)
-        if steps.isEmpty { indirectSteps.formUnion(chapter.steps) }
+        // A file can affect steps that it never names. Only a catalog entry stands alone.
+        if change.path != Catalog.path(for: chapter) { indirectSteps.formUnion(chapter.steps) }
       }
     }
     indirectSteps.subtract(directSteps)
   }
 
-  /// Returns the affected steps, [] if any step might be affected, or nil if no step is.
+  /// Returns the steps that a change names, or nil if it can't affect the chapter.
   private static func steps(
     of chapter: Chapter, affectedBy change: Change, graderRoots: [String]
   ) -> [Step]? {
@@ -48,7 +49,7 @@ struct ChangedSteps {
       return chapter.steps.filter { oldBodies[$0.number] != newBodies[$0.number] }
     }
     if path.hasPrefix("Sources/Curriculum/\(chapter.folder)/Graders/") {
-      // Rule IDs start with the step number, so they tell us which steps this file grades.
+      // Rule IDs start with the step number, so they tell us which steps to certify first.
       return chapter.steps.filter { (change.oldText + change.newText).contains("\"\($0.number).") }
     }
     let isReplacementFile =

@@ -1,5 +1,4 @@
 internal import CLI
-internal import ClusterTools
 internal import Foundation
 internal import Grading
 internal import Platform
@@ -97,7 +96,7 @@ struct ExperimentRunner {
         try sandbox.write(experiment.input.joined(separator: "\n") + "\n", to: script)
         arguments += ["--script", sandbox.url(script).path]
       }
-      return await CommandDispatcher(commands: ClusterCommands.all, console: console)
+      return await CommandDispatcher(commands: context.commands, console: console)
         .run(arguments) { sandbox }
     }
     return (exitCode, output.withLock { $0 })

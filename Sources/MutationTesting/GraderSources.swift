@@ -46,7 +46,9 @@ struct GraderSources {
       $0 != chapter && code.contains("import Curriculum\($0.folder.prefix(2))\n")
     }
     let modules =
-      Self.sharedModules + (code.contains("import RaftTesting\n") ? ["RaftTesting"] : [])
+      Self.sharedModules
+      + (code.contains("import RaftTesting\n") ? ["RaftTesting", "Linearizability"] : [])
+      + (code.contains("import ServerHistories\n") ? ["ServerHistories"] : [])
     return ["Package.swift", "Sources/Curriculum/Curriculum.swift", folder]
       + imported.map { "Sources/Curriculum/\($0.folder)" } + modules.map { "Sources/\($0)" }
   }

@@ -1,6 +1,6 @@
-package import Contracts
+internal import Contracts
 internal import Curriculum
-package import Foundation
+internal import Foundation
 internal import Grading
 internal import Platform
 internal import Simulator
@@ -12,19 +12,15 @@ package import Tracing
 package protocol ChapterRunner {
   static var chapter: LinkedChapter { get }
 
-  /// Returns the HTML page for a trace, or nil if the chapter has no servers.
-  static func page(of trace: Trace) -> Data?
-
-  /// Returns the HTML page for a client history, or nil if the chapter has no servers.
-  static func page(of history: [ClientOperation]) throws -> Data?
+  /// The renderer for HTML pages, or nil if the chapter has none.
+  static var renderer: (any PageRenderer)? { get }
 
   /// If the command is `node` or `records`, runs it and exits. Otherwise, does nothing.
   static func runServerCommand(_ arguments: [String])
 }
 
 extension ChapterRunner {
-  package static func page(of trace: Trace) -> Data? { nil }
-  package static func page(of history: [ClientOperation]) throws -> Data? { nil }
+  package static var renderer: (any PageRenderer)? { nil }
   package static func runServerCommand(_ arguments: [String]) {}
 
   /// Runs a `RunnerRequest`. A leading `--load LIBRARY` loads the learner's code from a library.
@@ -57,7 +53,7 @@ extension ChapterRunner {
       guard let output = try run(request, with: chapter.grader(request.target)) else {
         fail("Chapter \(request.chapter) doesn't support this command.", code: 69)
       }
-      for line in try output.writeFiles(request.options, using: Self.self) { print(line) }
+      for line in try output.writeFiles(request.options, using: renderer) { print(line) }
       exit(0)
     } catch {
       fail("\(error)", code: 70)
@@ -108,7 +104,9 @@ extension ChapterRunner {
       try? FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
       let file = folder.appendingPathComponent("\(step).html")
       // Failing to write the page doesn't affect the result.
-      guard (try? page(of: trace)?.write(to: file, options: .atomic)) != nil else { return nil }
+      guard (try? renderer?.page(of: trace).write(to: file, options: .atomic)) != nil else {
+        return nil
+      }
       return "\(StepRunner.pagesDirectory)/\(file.lastPathComponent)"
     }
   }

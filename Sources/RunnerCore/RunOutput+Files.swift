@@ -4,17 +4,17 @@ internal import Tracing
 
 extension RunOutput {
   /// Writes the files that the options request, and returns the lines to print.
-  func writeFiles(_ options: RunOptions, using runner: any ChapterRunner.Type) throws -> [String] {
+  func writeFiles(_ options: RunOptions, using renderer: (any PageRenderer)?) throws -> [String] {
     switch self {
     case .lines(let lines): return lines
     case .history(let lines, let history):
-      if let path = options[.html] { try runner.page(of: history)?.write(toPath: path) }
+      if let path = options[.html] { try renderer?.page(of: history).write(toPath: path) }
       return lines
     case .trace(let trace):
-      trace.write(options, page: runner.page(of:))
+      trace.write(options, using: renderer)
       return []
     case .cluster(let lines, let trace, let clients):
-      trace.write(options, page: runner.page(of:))
+      trace.write(options, using: renderer)
       if let path = options[.history] { try JSONEncoder().encode(clients).write(toPath: path) }
       return lines
     }
@@ -22,9 +22,9 @@ extension RunOutput {
 }
 
 extension Trace {
-  fileprivate func write(_ options: RunOptions, page: (Trace) -> Data?) {
+  fileprivate func write(_ options: RunOptions, using renderer: (any PageRenderer)?) {
     if let path = options[.trace] { jsonLines.write(toPath: path) }
-    if let path = options[.html] { page(self)?.write(toPath: path) }
+    if let path = options[.html] { renderer?.page(of: self).write(toPath: path) }
     if let path = options[.svg] {
       let millisecond: Int64 = 1_000_000
       let start = options.number(.from, default: Int64(0)) * millisecond

@@ -3,7 +3,6 @@ internal import Foundation
 internal import Grading
 internal import Networking
 internal import RunnerCore
-internal import Server
 
 extension ClusterRunner {
   /// Lists the records in a server's files, as parsed by the chapter's own code.

@@ -1,6 +1,4 @@
-package import Contracts
 internal import Dashboard
-package import Foundation
 package import RunnerCore
 package import Tracing
 
@@ -13,10 +11,7 @@ package protocol ClusterRunner: ChapterRunner {
 extension ClusterRunner {
   package static func serverType(for state: Any) -> Any { state }
 
-  package static func page(of trace: Trace) -> Data? { TracePage(trace: trace).html }
-  package static func page(of history: [ClientOperation]) throws -> Data? {
-    try HistoryPage(history).html
-  }
+  package static var renderer: (any PageRenderer)? { DashboardRenderer() }
 
   package static func runServerCommand(_ arguments: [String]) {
     switch arguments.first {

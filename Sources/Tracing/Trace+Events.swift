@@ -1,6 +1,5 @@
 public import Contracts
 public import Raft
-package import Simulator
 
 /// Event factories for simulated clusters, test harnesses and real servers. The time is filled in
 /// when an event is recorded.
@@ -99,12 +98,6 @@ extension Trace.Event {
   }
 }
 
-extension Simulation {
-  package var events: [Trace.Event] { attachments.compactMap { $0 as? Trace.Event } }
-
-  package func recordEvent(_ event: Trace.Event) { attach(event.at(nanoseconds)) }
-}
-
 /// Why a message was lost or arrived too late.
 public enum LossReason: String, Hashable, Sendable {
   /// The network dropped the message, or a queue was full.
@@ -129,7 +122,7 @@ extension Trace {
   ) {
     let cause = events.first { $0.kind == .invariantViolated || $0.kind == .misuse }
     // The model checker has no clock, so make sure that this event sorts last.
-    let end = max(time.nanoseconds, events.last?.time ?? 0)
+    let end = max(Int64(clamping: time.attoseconds / 1_000_000_000), events.last?.time ?? 0)
     events.append(
       Event(time: end, .failed, cause?.server ?? server, peer: cause?.peer, number: cause?.number) {
         ($0.detail, $0.text) = (rule, sentence)

@@ -1,4 +1,5 @@
 internal import Benchmarks
+internal import Book
 internal import CLI
 internal import ClusterTools
 internal import MutationTesting

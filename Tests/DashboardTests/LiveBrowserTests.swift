@@ -1,6 +1,7 @@
 import Curriculum
 import Foundation
 import Grading
+import GradingSupport
 import Testing
 
 @testable import ClusterTools
@@ -90,5 +91,6 @@ final class BuildProducts {
   static func runner(ofChapter number: Substring) -> URL {
     let chapter = Int(number).flatMap(Curriculum.chapter) ?? Curriculum.chapters[0]
     return StepRunner.forTests(chapter: chapter, anchor: BuildProducts.self).executableURL
+      .deletingLastPathComponent().appendingPathComponent(chapter.serverRunnerName)
   }
 }

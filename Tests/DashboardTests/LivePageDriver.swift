@@ -1,5 +1,6 @@
 import Testing
 
+@testable import ClusterTools
 @testable import Dashboard
 
 /// Drives a live page by injecting a script and opening the page in a browser. To report what it
@@ -32,7 +33,7 @@ struct LivePageDriver {
     """
 
   init(
-    _ mode: LivePage.Mode, _ script: String,
+    _ mode: LivePageMode, _ script: String,
     command: @escaping LivePage.CommandHandler = { _ in
       LivePage.CommandResult(succeeded: true, lines: [])
     }

@@ -4,12 +4,13 @@ import Platform
 import Simulator
 import Testing
 
+@testable import ClusterTools
 @testable import Dashboard
 
 /// Tests the dashboard's HTTP server and its access control.
 @Suite(.concurrent) struct LivePageTests {
   private func withPage(
-    _ mode: LivePage.Mode = .cluster, _ body: (LivePage, Int) async throws -> Void
+    _ mode: LivePageMode = .cluster, _ body: (LivePage, Int) async throws -> Void
   ) async throws {
     // Other tests can keep the thread pool busy for a long time, so use a generous timeout.
     let page = try LivePage(
@@ -59,9 +60,9 @@ import Testing
     return String(rest.prefix { $0 != "\"" })
   }
 
-  @Test(arguments: [LivePage.Mode.cluster, .simulation])
+  @Test(arguments: [LivePageMode.cluster, .simulation])
   func `the page runs only its own script and can't be framed`(
-    _ mode: LivePage.Mode
+    _ mode: LivePageMode
   ) async throws {
     try await withPage(mode) { _, port in
       let page = try await request("GET /", port: port)

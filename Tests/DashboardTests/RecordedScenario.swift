@@ -1,6 +1,7 @@
 import Curriculum
 import Foundation
 import Grading
+import GradingSupport
 import Testing
 import Tracing
 

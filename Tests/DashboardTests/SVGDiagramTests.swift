@@ -1,5 +1,6 @@
 import Foundation
 import Grading
+import GradingSupport
 import Platform
 import Raft
 import Testing

@@ -1,3 +1,4 @@
+import ClusterTools
 import Curriculum
 import Dashboard
 import Foundation

@@ -3,6 +3,7 @@ import Simulator
 import Synchronization
 import Testing
 
+@testable import ClusterTools
 @testable import Dashboard
 @testable import Grading
 @testable import RaftTesting

@@ -1,3 +1,4 @@
+import ClusterTools
 import Raft
 import Testing
 import Tracing

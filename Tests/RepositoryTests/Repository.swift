@@ -1,5 +1,6 @@
 import Foundation
 import Grading
+import GradingSupport
 import Testing
 
 /// The repository's source files.
@@ -18,7 +19,7 @@ enum Repository {
       guard parts[1] == "Curriculum", parts.count > 3, parts[3] != "Outline" else {
         return parts[1]
       }
-      if parts[3] == "Runner.swift" { return "Runner" }
+      if parts[3].hasSuffix("Runner.swift") { return "Runner" }
       return "Curriculum" + parts[2].prefix(2)
     }
 

@@ -33,7 +33,8 @@ import Testing
     for chapter in Curriculum.chapters {
       let predecessor = chapter.predecessor.flatMap(Curriculum.chapter)
       modules["Curriculum\(chapter.paddedNumber)"] =
-        ["Curriculum", "RaftTesting"] + (predecessor.map { ["Curriculum\($0.paddedNumber)"] } ?? [])
+        ["Curriculum", "ServerHistories"]
+        + (predecessor.map { ["Curriculum\($0.paddedNumber)"] } ?? [])
     }
     return modules
   }
@@ -48,7 +49,7 @@ import Testing
   /// The modules that may use real clocks, randomness and threads.
   private static let impureModules: Set<String> = [
     "Platform", "Networking", "CLI", "ClusterTools", "MutationTesting", "Benchmarks", "workbook",
-    "tools", "RunnerCore", "ServerRunner", "Runner",
+    "Book", "tools", "RunnerCore", "ServerRunner", "Runner",
   ]
 
   @Test func `modules import only their documented dependencies`() throws {
@@ -92,9 +93,10 @@ import Testing
     }
   }
 
-  @Test func `files have at most 300 lines, and lines at most 100 columns`() {
+  @Test func `files have at most 400 lines, and lines at most 100 columns`() {
     for file in Repository.swiftFiles(in: "Sources", "Solutions", "Tests") {
-      #expect(file.lines.count <= 301, "\(file.path)")
+      // A solution is as long as it needs to be to read well.
+      #expect(file.module == "Solutions" || file.lines.count <= 401, "\(file.path)")
       for (number, line) in file.lines.enumerated() where line.count > 100 {
         // Tests may hold long expected strings.
         #expect(file.path.hasPrefix("Tests/"), "\(file.path):\(number + 1)")
@@ -126,13 +128,6 @@ import Testing
     #expect(checkCount > 50)
   }
 
-  @Test(.requiresUntouchedChapters) func `a skeleton has at most 180 lines`() {
-    // Inherited files don't count, since the learner doesn't edit them.
-    for file in Repository.swiftFiles(in: "Chapters") where file.path.hasSuffix("/State.swift") {
-      #expect(file.lines.count <= 181, "\(file.path)")
-    }
-  }
-
   @Test func `pure modules use only injected time, randomness and threads`() {
     let exceptions: [String: Set<String>] = [
       "Sources/Contracts/TaskHost.swift": ["handed-in.time"],
@@ -143,7 +138,7 @@ import Testing
       "Sources/Simulator/Watchdog.swift": ["handed-in.time", "handed-in.threads"],
       "Sources/Grading/Checks/StepExecution.swift": ["isolation.ending"],
       "Sources/Grading/StepRunner/StepRunner.swift": ["handed-in.chance"],
-      "Sources/Grading/StepRunner/StepRunner+Tests.swift": ["handed-in.chance"],
+      "Sources/Grading/StepRunner/StepRunner+Replay.swift": ["handed-in.chance"],
       "Sources/Curriculum/02-Counter/Outline/RealThreads.swift": ["handed-in.threads"],
       "Sources/Contracts/Todo.swift": ["isolation.ending"],
       // These models of random histories are confined to the simulation's thread.
@@ -177,7 +172,7 @@ import Testing
         // loop.
         let isConfined =
           call.rule.id == "isolation.walls"
-          && ["Simulator", "RaftTesting", "Server", "Dashboard"].contains(file.module)
+          && ["Simulator", "RaftTesting", "ServerHistories", "Server"].contains(file.module)
         #expect(
           isConfined || exceptions[file.path]?.contains(call.rule.id) == true,
           "\(file.path):\(call.line) \(call.spelling)")

@@ -1,6 +1,7 @@
 import Contracts
 import Foundation
 import Grading
+import GradingSupport
 import Raft
 import Simulator
 import Solution07

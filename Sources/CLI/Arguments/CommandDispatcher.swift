@@ -42,7 +42,8 @@ package struct CommandDispatcher {
       topic = command.name
       let arguments = try Arguments(
         Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), command: command)
-      let context = try makeContext()
+      var context = try makeContext()
+      context.commands = commands
       do {
         let learnerFolder = arguments.values[Subcommand.HelpEntry.learnerFolder.name]
         return try await command.run(arguments, learnerFolder.map(context.forLearner) ?? context)

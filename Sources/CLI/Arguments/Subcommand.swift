@@ -62,3 +62,10 @@ extension Subcommand {
 ///
 /// Building `tools` only when it's needed keeps a learner's first build short.
 struct ToolsRequired: Error {}
+
+extension [Subcommand] {
+  /// Replaces the action of each command whose name is a key in `actions`.
+  package func implementing(_ actions: [String: Subcommand.Action]) -> [Subcommand] {
+    map { command in actions[command.name].map(command.implemented) ?? command }
+  }
+}

@@ -9,9 +9,12 @@ internal import Platform
 package struct ChapterBuilder: Sendable {
   private let context: CommandContext
   private let builder: PackageBuilder
+  private let hostsServers: Bool
 
-  package init(_ context: CommandContext) {
+  /// - Parameter hostsServers: Whether the program must be able to run as a real server.
+  package init(_ context: CommandContext, hostsServers: Bool = false) {
     self.context = context
+    self.hostsServers = hostsServers
     builder = PackageBuilder(
       root: context.root, console: context.console, environment: context.environment,
       executable: context.executable)
@@ -45,7 +48,7 @@ package struct ChapterBuilder: Sendable {
   package func buildInCopy(_ submission: Submission) async throws -> Result<URL, BuildLog> {
     let copy = try ScratchCopy.shared(root: context.root)
     try copy.install(submission)
-    return try await ChapterBuilder(context.withRoot(copy.folder))
+    return try await ChapterBuilder(context.withRoot(copy.folder), hostsServers: hostsServers)
       .buildRunner(for: submission.chapter)
   }
 
@@ -78,10 +81,14 @@ package struct ChapterBuilder: Sendable {
   }
 
   private func buildRunner(for chapter: Chapter) async throws -> Result<URL, BuildLog> {
-    try await build(chapter.runnerName, activity: "building chapter \(chapter.number)")
+    try await build(runnerName(for: chapter), activity: "building chapter \(chapter.number)")
   }
 
-  func upToDateRunner(for chapter: Chapter) -> URL? { upToDateProduct(chapter.runnerName) }
+  func upToDateRunner(for chapter: Chapter) -> URL? { upToDateProduct(runnerName(for: chapter)) }
+
+  private func runnerName(for chapter: Chapter) -> String {
+    hostsServers ? chapter.serverRunnerName : chapter.runnerName
+  }
 
   // MARK: - Skipping `swift build`
 

@@ -28,15 +28,16 @@ package struct Grader: Sendable {
 
   /// - Parameters:
   ///   - drawsDiagrams: Whether to write a trace page for each violation that has a trace.
+  ///   - hostsServers: Whether the runner must be able to run as a real server.
   ///   - onResult: Called with each step's result as it arrives, when grading a whole chapter.
   package init(
-    _ context: CommandContext, drawsDiagrams: Bool = true,
+    _ context: CommandContext, drawsDiagrams: Bool = true, hostsServers: Bool = false,
     onResult: @escaping @Sendable (Chapter, StepResult) -> Void = { _, _ in }
   ) {
     self.context = context
     self.drawsDiagrams = drawsDiagrams
     self.onResult = onResult
-    builder = ChapterBuilder(context)
+    builder = ChapterBuilder(context, hostsServers: hostsServers)
   }
 
   /// Grades a chapter or one of its steps.

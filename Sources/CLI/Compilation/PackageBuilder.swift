@@ -106,9 +106,9 @@ package struct PackageBuilder: Sendable {
   private func swiftBuild(_ arguments: [String]) throws -> ChildProcess {
     var environment = environment
     // Keep the environment of the `swift run` that started us, because SwiftPM replans the build
-    // whenever the environment changes. The exception is `CHAPTER`, which would make the package
-    // omit the other chapters.
+    // whenever the environment changes. The exceptions would make the package omit some products.
     environment["CHAPTER"] = nil
+    environment["OWN_TESTS"] = nil
     for folder in environment["PATH", default: ""].split(separator: ":") {
       let file = URL(fileURLWithPath: String(folder)).appendingPathComponent("swift")
       guard FileManager.default.isExecutableFile(atPath: file.path) else { continue }

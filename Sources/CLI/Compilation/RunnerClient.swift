@@ -60,7 +60,8 @@ package struct RunnerClient: Sendable {
     for request: RunnerRequest, target: GradingTarget
   ) async throws -> ChapterProgram {
     guard let chapter = Curriculum.chapter(request.chapter) else { fatalError("unknown chapter") }
-    return try await Grader(context).runner(for: chapter, target: target).get()
+    let grader = Grader(context, hostsServers: request.command == .records)
+    return try await grader.runner(for: chapter, target: target).get()
   }
 
   private func run(

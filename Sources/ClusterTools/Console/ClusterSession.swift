@@ -1,6 +1,6 @@
 internal import CLI
 internal import Contracts
-package import Dashboard
+internal import Dashboard
 internal import Foundation
 package import Grading
 internal import Platform

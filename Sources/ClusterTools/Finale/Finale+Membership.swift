@@ -2,7 +2,7 @@ internal import CLI
 internal import Grading
 internal import Platform
 internal import Raft
-internal import RaftTesting
+internal import Tracing
 
 /// Chapter 10's finale, which replaces every server while clients increment a counter.
 extension Finale {

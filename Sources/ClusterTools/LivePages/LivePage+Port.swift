@@ -5,7 +5,9 @@ extension LivePage {
   /// Serves a page on `port`, or on any free port if `port` is 0.
   ///
   /// - Throws: `WorkbookError` if the port is unavailable.
-  static func serving(_ mode: Mode, port: Int, run: @escaping CommandHandler) throws -> LivePage {
+  static func serving(_ mode: LivePageMode, port: Int, run: @escaping CommandHandler) throws
+    -> LivePage
+  {
     do {
       return try LivePage(mode, port: port, rng: SystemRandomNumberGenerator(), command: run)
     } catch let error where error.isAddressInUse {

@@ -1,4 +1,4 @@
-package import Dashboard
+internal import Dashboard
 internal import Foundation
 internal import Platform
 internal import Synchronization

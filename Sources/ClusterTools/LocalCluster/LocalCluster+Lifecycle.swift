@@ -39,7 +39,8 @@ extension LocalCluster {
     _ plan: Plan, context: CommandContext, keepingData: Bool = false,
     onExit: @escaping @Sendable (ServerExit) -> Void = { _ in }
   ) async throws {
-    let program = try await Grader(context).runner(for: plan.chapter, target: plan.target).get()
+    let program = try await Grader(context, hostsServers: true)
+      .runner(for: plan.chapter, target: plan.target).get()
     try self.init(
       plan, runner: program.executable, plugin: program.plugin, keepingData: keepingData,
       onExit: onExit)

@@ -2,9 +2,9 @@ internal import CLI
 internal import Contracts
 internal import Foundation
 internal import Grading
+internal import Linearizability
 internal import Platform
 internal import Raft
-internal import RaftTesting
 
 /// A soak test, which injects random faults while clients run and then checks the client history.
 struct Soak: Sendable {

@@ -1,11 +1,13 @@
 internal import Chapter06
 internal import Contracts
 internal import Curriculum06
+internal import Dashboard
 internal import RunnerCore
-internal import ServerRunner
 internal import Solution06
+internal import Tracing
 
-@main struct Runner: ClusterRunner {
+@main struct Runner: ChapterRunner {
+  static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter06.State.self, Solution06.State.self) {
     (state: any ConsistencyChapter.Type) in state.grader
   }

@@ -21,8 +21,12 @@ public struct Chapter: Hashable, Sendable {
   public var statePath: String { "Chapters/\(folder)/State.swift" }
   public var solutionPath: String { "Solutions/\(folder)/State.swift" }
   public var hintsPath: String { "Chapters/\(folder)/Hints.md" }
-  /// The executable that links, grades and runs the chapter's code.
-  public var runnerName: String { "Runner\(folder.prefix(2))" }
+  /// The executable that links the chapter's code and can also host it as a real server.
+  public var serverRunnerName: String { "Runner\(folder.prefix(2))" }
+  /// The executable that grades the chapter's code. It omits the real server, to build faster.
+  public var runnerName: String {
+    (features.contains(.cluster) ? "Grading" : "") + serverRunnerName
+  }
   /// The protocol in `Contracts` that the chapter's `State` conforms to.
   public var contractName: String { "\(folder.dropFirst(3))Chapter" }
   /// All of the learner's files, starting with `State.swift`.

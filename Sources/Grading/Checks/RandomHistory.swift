@@ -80,6 +80,9 @@ extension RandomHistory {
 }
 
 extension Check {
+  /// What a crash or hang is blamed on if a history calls many of the server's functions.
+  package static let wholeServer: String = "A server in a random history"
+
   /// Returns a check that runs `body` on many random histories, and shrinks the first that fails.
   ///
   /// Its rule ID is the step's number followed by `.history`. Put it last among the step's checks,

@@ -17,6 +17,19 @@ extension StepRunner {
       ])
   }
 
+  /// Starts the runner with the given arguments, and returns what it prints.
+  public func output(for arguments: [String]) async throws -> String {
+    let file = FileManager.default.temporaryDirectory
+      .appendingPathComponent("workbook-\(UUID().uuidString)")
+    _ = FileManager.default.createFile(atPath: file.path, contents: nil)
+    defer { try? FileManager.default.removeItem(at: file) }
+    let child = program.process(arguments, environment: Self.environment)
+    let status = try await child.run(output: FileHandle(forWritingTo: file), timeout: Self.timeout)
+    let text = try String(contentsOf: file, encoding: .utf8)
+    guard status == .exited(0) else { throw RunnerError(output: text) }
+    return text
+  }
+
   /// Grades a step again up to the end of one run, and returns that run's transcript.
   ///
   /// Returns nil if the run is never reached, which means that the code isn't deterministic.

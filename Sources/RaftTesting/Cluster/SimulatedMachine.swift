@@ -177,7 +177,7 @@ extension SimulatedMachine {
     let latencies = cluster.options.syncLatencies
     if !latencies.isEmpty { folder.syncLatency = latencies[id.number - 1] }
     folder.onOperation = { [weak cluster, id] operation, isDone in
-      if !isDone, operation.hasPrefix("syncing") { cluster?.onSyncStart?(id) }
+      if !isDone, operation.isFsync { cluster?.onSyncStart?(id) }
     }
     folder.onSync = { [unowned self] in updateDurableState(of: owner) }
     folder.onFault = { [unowned self] fault in

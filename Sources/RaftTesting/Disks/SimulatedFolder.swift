@@ -29,7 +29,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
   public var onSync: () -> Void = {}
   public var onFault: (OperationFault) -> Void = { _ in }
   /// Called when a write or sync starts, and again when it succeeds.
-  public var onOperation: (_ operation: String, _ isDone: Bool) -> Void = { _, _ in }
+  public var onOperation: (_ operation: DiskOperation, _ isDone: Bool) -> Void = { _, _ in }
   /// Returns false to make `read` throw for the given file.
   public var isReadable: (_ file: String) -> Bool = { _ in true }
   /// The range of sync latencies, in microseconds.
@@ -55,6 +55,22 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
     suspendedOperations = []
   }
 
+  /// The disk, including the page cache, just after an operation.
+  public typealias CrashPoint = (operation: DiskOperation, disk: DiskContents)
+
+  /// Runs `work`, and returns the state of the disk after each of its operations.
+  nonisolated(nonsending) public func crashPoints(
+    during work: nonisolated(nonsending) () async throws -> Void
+  ) async rethrows -> [CrashPoint] {
+    var points: [CrashPoint] = []
+    onOperation = { [unowned self] operation, isDone in
+      if isDone { points.append((operation, contents)) }
+    }
+    defer { onOperation = { _, _ in } }
+    try await work()
+    return points
+  }
+
   // MARK: - Operations
 
   nonisolated(nonsending) public func read(_ file: String) async throws -> [UInt8]? {
@@ -71,12 +87,12 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
       contents.append(Array(bytes.prefix(rng.nextIndex(below: bytes.count + 1))), to: file)
     case .powerFailure: break
     }
-    try await finishOperation("writing \(file)", latency: 5...50)
+    try await finishOperation(.write(file: file), latency: 5...50)
   }
 
   nonisolated(nonsending) public func cut(_ file: String, to length: Int) async throws {
     if beginOperation() == nil { contents.truncate(file, to: length) }
-    try await finishOperation("truncating \(file)", latency: 5...50)
+    try await finishOperation(.truncate(file: file), latency: 5...50)
   }
 
   nonisolated(nonsending) public func sync(_ file: String) async throws {
@@ -84,7 +100,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
     let fault = beginOperation()
     let checkpoint = contents.checkpoint(for: file)
     if fault == .ioError, let checkpoint { contents.loseWrites(upTo: checkpoint) }
-    try await finishOperation("syncing \(file)", latency: syncLatency) {
+    try await finishOperation(.fsync(file: file), latency: syncLatency) {
       guard let checkpoint, fault == nil else { return }
       self.contents.sync(upTo: checkpoint)
       self.onSync()
@@ -93,14 +109,14 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
 
   nonisolated(nonsending) public func replace(_ file: String, with source: String) async throws {
     let didRename = beginOperation() == nil && contents.replace(file, with: source)
-    try await finishOperation("renaming \(source)", latency: 5...50)
+    try await finishOperation(.rename(source: source), latency: 5...50)
     if !didRename { throw Failure(operation: "renaming \(source), which doesn't exist") }
   }
 
   nonisolated(nonsending) public func syncFolder() async throws {
     let fault = beginOperation()
     let names = contents.names
-    try await finishOperation("syncing the folder", latency: syncLatency) {
+    try await finishOperation(.fsyncFolder, latency: syncLatency) {
       guard fault == nil else { return }
       self.contents.syncNames(names)
       self.onSync()
@@ -121,14 +137,14 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
 
   /// Waits for the operation's latency, and then applies its effect.
   nonisolated(nonsending) private func finishOperation(
-    _ operation: String, latency microseconds: ClosedRange<Int>, then effect: () -> Void = {}
+    _ operation: DiskOperation, latency microseconds: ClosedRange<Int>, then effect: () -> Void = {}
   ) async throws {
     let fault = currentFault
     currentFault = nil
     onOperation(operation, false)
     if let fault { onFault(fault) }
     try await wait(microseconds)
-    if fault == .ioError { throw Failure(operation: operation) }
+    if fault == .ioError { throw Failure(operation: operation.description) }
     effect()
     onOperation(operation, true)
   }

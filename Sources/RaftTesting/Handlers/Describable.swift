@@ -1,6 +1,7 @@
 package import Contracts
 internal import Platform
 package import Raft
+internal import Tracing
 
 /// A value that can be shown concisely in a failure message.
 package protocol Describable {
@@ -122,9 +123,9 @@ extension LogEntry {
 
 extension [LogEntry] {
   /// The entries' terms. The limit is high enough to show the logs of Figure 7 in full.
-  var shortDescription: String { describe(maxCount: 24) { "\($0.term)" } }
+  package var shortDescription: String { describe(maxCount: 24) { "\($0.term)" } }
   /// The terms and commands, as in `[1:a 2:b]`.
-  var fullDescription: String { describe(maxCount: 6, \.termAndCommand) }
+  package var fullDescription: String { describe(maxCount: 6, \.termAndCommand) }
 
   private func describe(maxCount: Int, _ entry: (LogEntry) -> String) -> String {
     let isShort = count <= maxCount
@@ -205,14 +206,5 @@ extension Proposal: Describable {
     case .accepted(let index, let term): "accepted at index \(index), term \(term)"
     case .refused(let leader): "refused, leader \(leader.shortDescription)"
     }
-  }
-}
-
-extension Collection<ServerID> {
-  /// The servers as a list in prose, such as "S1, S2 and S3".
-  package var listed: String {
-    var names = sorted().map(\.description)
-    if names.count > 9 { names[8...] = ["\(names.count - 8) more"] }
-    return names.isEmpty ? "no server" : names.joined(conjunction: "and")
   }
 }

@@ -2,6 +2,7 @@ package import Contracts
 package import Grading
 internal import Raft
 internal import Simulator
+internal import Tracing
 
 /// The heartbeat checks that chapters share: who sends heartbeats, to whom, and when.
 ///

@@ -1,7 +1,7 @@
 internal import Contracts
 internal import Grading
 package import Raft
-internal import Simulator
+package import Simulator
 internal import Synchronization
 internal import Tracing
 
@@ -81,7 +81,7 @@ package final class ScriptedPeers: Network {
   private let messageCount = Atomic(0)
   private let states = Mutex<[ServerID: Trace.State]>([:])
 
-  init(sender: ServerID, _ simulation: Simulation, _ script: @escaping Script) {
+  package init(sender: ServerID, _ simulation: Simulation, _ script: @escaping Script) {
     self.sender = sender
     self.simulation = simulation
     self.script = script

@@ -177,8 +177,7 @@ extension [LogHistory.Configuration] {
   /// A leader may count replicas using the configuration in effect at that index, or a later one.
   fileprivate func quorumIndex(of stored: [LogIndex]) -> LogIndex? {
     indices.map { position in
-      let lastIndices = self[position].servers.map { stored[$0.number - 1] }
-      let replicated = Quorum(of: lastIndices.count).quorumIndex(of: lastIndices)
+      let replicated = self[position].servers.map { stored[$0.number - 1] }.quorumValue
       return position + 1 < count
         ? Swift.min(replicated, self[position + 1].from.previous) : replicated
     }.max()

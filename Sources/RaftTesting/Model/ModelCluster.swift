@@ -141,7 +141,7 @@ extension ModelCluster {
   /// Commits the highest index that a quorum has, if that entry is from `term` (§5.4.2).
   private mutating func commit(_ term: Term) {
     guard let leaderTerm = leaderTerms[term] else { return }
-    let replicated = quorum.quorumIndex(of: members.map { leaderTerm.matchIndex[$0.id] ?? 0 })
+    let replicated = members.map { leaderTerm.matchIndex[$0.id] ?? 0 }.quorumValue
     let committed = leaderTerm.commitIndices.last ?? 0
     guard replicated > committed, leaderTerm.log.term(at: replicated) == term else { return }
     leaderTerms[term]?.commitIndices.append(replicated)

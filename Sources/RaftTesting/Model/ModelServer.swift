@@ -228,11 +228,6 @@ extension ModelServer {
   }
 }
 
-extension Quorum {
-  /// Returns the highest index stored on a quorum, given the highest index on each server.
-  func quorumIndex(of indices: [LogIndex]) -> LogIndex { indices.sorted(by: >)[size - 1] }
-}
-
 extension AppendEntries {
   /// The index of the request's last entry, or `prevLogIndex` if it has no entries.
   public var lastIndex: LogIndex { LogIndex(prevLogIndex.number + entries.count) }

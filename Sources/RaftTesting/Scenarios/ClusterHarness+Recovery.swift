@@ -1,7 +1,9 @@
 internal import Contracts
 package import Grading
+internal import Linearizability
 package import Raft
 internal import Simulator
+internal import Tracing
 
 extension ClusterHarness {
   /// Restarts every server and heals the network, and then expects the cluster to converge.

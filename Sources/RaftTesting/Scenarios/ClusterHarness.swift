@@ -2,6 +2,7 @@ internal import Contracts
 package import Grading
 package import Raft
 internal import Simulator
+internal import Tracing
 
 /// The actions and liveness assertions that cluster scenarios have in common.
 ///

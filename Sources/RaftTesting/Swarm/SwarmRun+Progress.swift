@@ -1,6 +1,7 @@
 internal import Contracts
 internal import Grading
 internal import Raft
+internal import Tracing
 
 // The liveness checks. A correct leader may send one entry at a time, so they never require speed.
 // They require only that the cluster keeps getting closer to a fixed goal.

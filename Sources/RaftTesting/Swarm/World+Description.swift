@@ -1,6 +1,7 @@
 internal import Grading
 internal import Platform
 internal import Raft
+internal import Tracing
 
 extension World {
   /// The world in plain English: its lasting conditions, and then its temporary faults.

@@ -1,5 +1,4 @@
 internal import Contracts
-internal import Grading
 internal import Raft
 
 /// The result of parsing a write-ahead log file.

@@ -1,6 +1,7 @@
 internal import Grading
 internal import Raft
 package import RaftTesting
+internal import Tracing
 
 extension ElectionTransitions {
   // MARK: - 3.4 Starting an election

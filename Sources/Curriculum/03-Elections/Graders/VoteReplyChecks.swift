@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// Step 3.6: lost, late, and stale replies, and terms that change while RPCs are in flight.
 extension ElectionsChecks {

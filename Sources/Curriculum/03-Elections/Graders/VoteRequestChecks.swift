@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// Step 3.6: sending vote requests and passing each reply to its handler.
 extension ElectionsChecks {

@@ -2,6 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
+internal import Tracing
 
 // Scenarios with network partitions and pauses.
 extension ClusterHarness {

@@ -2,6 +2,7 @@ internal import Contracts
 internal import Curriculum
 internal import Grading
 internal import RaftTesting
+internal import ServerHistories
 
 /// The grader for chapter 4.
 enum ReplicationChecks<State: ReplicationChapter>: ClusterGrader {

@@ -31,7 +31,7 @@ final class DiskHarness<State: DisksChapter>: Sendable {
     base = ServerHarness(simulation, servers: servers, folder: folder, script)
     folder.onOperation = { operation, isDone in
       if !isDone { simulation.record("disk", "starts \(operation)") }
-      if isDone, operation.hasPrefix("syncing") {
+      if isDone, operation.isFsync {
         simulation.record("disk", "finishes \(operation)")
       }
     }

@@ -2,6 +2,7 @@ package import Contracts
 internal import Curriculum
 package import Grading
 internal import RaftTesting
+internal import ServerHistories
 
 extension DisksChapter {
   package static var grader: any ChapterGrader.Type { DisksChecks<Self>.self }

@@ -63,7 +63,7 @@ private final class MessageHistory<State: DisksChapter>: @unchecked Sendable {
     harness.folder.onSync = {}
     harness.folder.onFault = { _ in history.record("the disk reports an error") }
     harness.folder.onOperation = { operation, isDone in
-      if isDone, operation.hasPrefix("syncing") { history.record("the disk finishes \(operation)") }
+      if isDone, operation.isFsync { history.record("the disk finishes \(operation)") }
     }
   }
 

@@ -92,12 +92,15 @@ final class RecoveryHistory<State: DisksChapter>: @unchecked Sendable {
     _ name: String, faultOdds: Int, using rng: inout SeededGenerator,
     _ body: @escaping @Sendable (State) async throws -> Void
   ) async throws -> Bool {
-    let (operation, fault) = (SharedVariable(""), SharedVariable<String?>(nil))
-    folder.onOperation = { name, _ in operation.value = name }
+    let latestOperation = SharedVariable<DiskOperation?>(nil)
+    let fault = SharedVariable<String?>(nil)
+    folder.onOperation = { operation, _ in latestOperation.value = operation }
     folder.onFault = { [weak self] kind in
+      guard let operation = latestOperation.value else { return }
       fault.value =
-        (kind == .ioError ? "the disk fails while " : "is interrupted before ") + operation.value
-      if kind == .ioError, operation.value.hasPrefix("syncing") { self?.hasLostWrites = true }
+        (kind == .ioError ? "the disk fails while " : "is interrupted before ")
+        + operation.description
+      if kind == .ioError, operation.isFsync { self?.hasLostWrites = true }
     }
     let number =
       name == "save()"

@@ -1,5 +1,6 @@
 package import Contracts
 package import Grading
+internal import Linearizability
 internal import Platform
 internal import RaftTesting
 internal import Tracing

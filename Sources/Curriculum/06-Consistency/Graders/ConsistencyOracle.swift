@@ -1,4 +1,5 @@
 package import Contracts
+internal import Linearizability
 internal import RaftTesting
 
 /// Computes chapter 6's expected results independently of the reference solution's algorithms.

@@ -1,4 +1,5 @@
 package import Contracts
+internal import Linearizability
 internal import RaftTesting
 internal import Simulator
 

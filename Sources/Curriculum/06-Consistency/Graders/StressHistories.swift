@@ -1,4 +1,5 @@
 package import Contracts
+internal import Linearizability
 internal import RaftTesting
 
 /// Long histories. Some are random, and others make a naive search take exponential time.

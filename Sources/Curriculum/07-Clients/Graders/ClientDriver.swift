@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// Plays the learner's callers and a cluster in which any attempt can have any outcome.
 struct ClientDriver<State: ClientsChapter> {

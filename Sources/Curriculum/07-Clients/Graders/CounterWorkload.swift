@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Grading
+internal import Linearizability
 internal import Raft
 internal import RaftTesting
 internal import Simulator

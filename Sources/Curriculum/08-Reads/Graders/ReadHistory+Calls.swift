@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 extension ReadHistory {
   /// Starts one of the calls that this step and stage allow, if any.

@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 private enum ReadEvent: CaseIterable {
   case read, write, heartbeat, replies, delay, loss, election, reelection, rivalElection

@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// Conditions that last for many rounds, under which the pending calls must finish.
 extension ReadHistory {

@@ -67,7 +67,7 @@ final class ReadHistory<State: ReadsChapter>: @unchecked Sendable {
   var now: Duration { history.simulation.now }
   var isLeader: Bool { report.role == .leader }
   var lastAnsweredRound: Int {
-    (peers.map { answered[$0] ?? 0 } + [round]).sorted(by: >)[quorum.size - 1]
+    (peers.map { answered[$0] ?? 0 } + [round]).quorumValue
   }
 
   init(_ history: RandomHistory, step: Int, stage: ReadStage) {

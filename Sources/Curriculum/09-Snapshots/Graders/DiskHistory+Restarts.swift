@@ -8,9 +8,10 @@ internal import Simulator
 extension DiskHistory {
   /// Crashes S1 at a moment of its last save, and continues with the restarted server.
   mutating func crash(
-    during moments: [Moment], needing needed: PersistentState, using rng: inout SeededGenerator
+    during moments: [SimulatedFolder.CrashPoint], needing needed: PersistentState,
+    using rng: inout SeededGenerator
   ) async throws {
-    let renames = moments.filter { $0.operation.hasPrefix("renaming") }
+    let renames = moments.filter { $0.operation.isRename }
     let (operation, disk) = rng.pick(from: renames.isEmpty || rng.oneIn(2) ? moments : renames)
     let writes: DiskContents.SurvivingWrites = rng.pick(.nothing, .everything, .partial(rng.next()))
     let (losesPower, term) = (rng.oneIn(2), saved.currentTerm)
@@ -19,7 +20,7 @@ extension DiskHistory {
     let remains = rng.pick(disk, disk.withSyncedDirectory).afterPowerFailure(
       survivingWrites: writes)
     let startup = try await start(on: losesPower ? remains : disk, needing: needed, .everyMoment)
-    for (operation, disk) in startup where operation.hasPrefix("renaming") || rng.oneIn(4) {
+    for (operation, disk) in startup where operation.isRename || rng.oneIn(4) {
       let failure = "during startup, after \(operation)"
       try await probe(
         disk.afterPowerFailure(survivingWrites: writes), needed, .everyMoment, failure)
@@ -35,10 +36,10 @@ extension DiskHistory {
   /// Replaces S1 with a server that starts on `disk`, and returns the moments of its startup.
   @discardableResult private mutating func start(
     on disk: DiskContents, needing needed: PersistentState, _ property: RandomHistory.Property
-  ) async throws -> [Moment] {
+  ) async throws -> [SimulatedFolder.CrashPoint] {
     folder = SimulatedFolder(disk, simulation: history.simulation)
     var restarted: ServerHarness<State>?
-    let startup = await moments(on: folder) {
+    let startup = await folder.crashPoints {
       restarted = try? await harness.restarted(folder: folder)
     }
     try await expect(restarted?.persistentState, includes: needed, property, [])

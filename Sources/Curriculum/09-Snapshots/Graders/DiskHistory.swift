@@ -6,8 +6,6 @@ internal import Simulator
 
 /// Histories in which a follower saves and compacts while its disk fails or corrupts its files.
 struct DiskHistory<State: SnapshotsChapter> {
-  /// The disk, including the page cache, just after an operation.
-  typealias Moment = (operation: String, disk: DiskContents)
 
   private enum Event: CaseIterable { case vote, put, get, overwrite, apply, applyOne, compact }
 
@@ -93,10 +91,12 @@ struct DiskHistory<State: SnapshotsChapter> {
   }
 
   /// Saves, and inspects the disk both during the save and after it.
-  private mutating func save(using rng: inout SeededGenerator) async throws -> [Moment] {
+  private mutating func save(using rng: inout SeededGenerator) async throws -> [SimulatedFolder
+    .CrashPoint]
+  {
     history.record("S1 saves")
     let state = await harness.persistentState
-    let moments = try await moments(on: folder) { try await harness.server.save() }
+    let moments = try await folder.crashPoints { try await harness.server.save() }
     let disk = folder.contents.withSyncedDirectory.afterPowerFailure()
     let states = await harness.server.recoverableStates(from: disk)
     let isDurable = states.contains(where: state.isEquivalent)
@@ -109,24 +109,14 @@ struct DiskHistory<State: SnapshotsChapter> {
     for (operation, disk) in moments.shuffled(using: &rng).prefix(2) where !hasRestarted {
       try await expectNothingLost(on: disk, .order, "the power fails after \(operation)", &rng)
     }
-    let rewrite = moments.first { $0.operation.hasPrefix("writing snapshot") }?.operation
+    let rewrite = moments.map(\.operation).first { operation in
+      if case .write(let file) = operation { file.hasPrefix("snapshot") } else { false }
+    }
     try history.expect(
       rewrite == nil || state.snapshot != saved.snapshot, .writesOnce,
-      "S1 rewrote its unchanged snapshot.", expected: "writing only the log", actual: rewrite ?? "")
+      "S1 rewrote its unchanged snapshot.", expected: "writing only the log",
+      actual: rewrite?.description ?? "")
     saved = state
-    return moments
-  }
-
-  /// Runs `work`, and returns the state of the disk after each of its operations.
-  func moments(on folder: SimulatedFolder, _ work: () async throws -> Void) async rethrows
-    -> [Moment]
-  {
-    var moments: [Moment] = []
-    folder.onOperation = { [unowned folder] name, isDone in
-      if isDone { moments.append((name, folder.contents)) }
-    }
-    defer { folder.onOperation = { _, _ in } }
-    try await work()
     return moments
   }
 

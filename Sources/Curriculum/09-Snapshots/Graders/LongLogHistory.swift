@@ -121,13 +121,11 @@ struct LongLogHistory<State: SnapshotsChapter> {
     await receive(rng.int(in: 1_100...1_150), uncommitted: 1_090)
     try await harness.server.save()
     await harness.takeSnapshot()
-    var disks: [DiskContents] = []
-    harness.folder?.onOperation = { [unowned folder = harness.folder] name, isDone in
-      if isDone, name == "syncing the folder", let folder { disks.append(folder.contents) }
-    }
-    try await harness.server.save()
+    let server = harness.server
+    let points = try await harness.folder?.crashPoints { try await server.save() }
+    let disk = points?.first { $0.operation == .fsyncFolder }?.disk
     history.record("S1 saves, takes a snapshot, loses power while saving it, and restarts")
-    harness = try await harness.restarted(disk: disks.first?.afterPowerFailure() ?? harness.disk())
+    harness = try await harness.restarted(disk: disk?.afterPowerFailure() ?? harness.disk())
     try await expectEntries(after: applied, "S1 lost entries that continue the snapshot.")
   }
 

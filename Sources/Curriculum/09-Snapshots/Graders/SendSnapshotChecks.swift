@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// Step 9.7: what a leader sends after it has compacted entries that a peer needs.
 extension SnapshotsChecks {

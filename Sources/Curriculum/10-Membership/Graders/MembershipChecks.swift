@@ -3,6 +3,7 @@ internal import Curriculum
 package import Grading
 internal import Raft
 internal import RaftTesting
+internal import ServerHistories
 internal import Simulator
 
 extension MembershipChapter {

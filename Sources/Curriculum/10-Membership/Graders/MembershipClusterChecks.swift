@@ -4,6 +4,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// Step 10.9: clusters whose servers are replaced while clients write.
 extension MembershipChecks {

@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// The events in which the leader sends heartbeats, and its peers reply or stay silent.
 extension MembershipHistory {

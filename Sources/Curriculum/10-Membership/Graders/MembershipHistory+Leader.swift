@@ -3,9 +3,10 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// What's true of S1's peers during its current term as leader.
-struct Leadership {
+struct MembershipLeaderModel {
   /// The highest index that each peer has acknowledged.
   var stored: [ServerID: Int] = [:]
   /// The part of `stored` that S1 must remember. It may start over when a server joins.
@@ -50,7 +51,7 @@ extension MembershipHistory {
   /// Updates the model if S1 has just won an election.
   func beginTerm() async throws {
     guard isLeader else { return }
-    leadership = Leadership()
+    leadership = MembershipLeaderModel()
     try await observe()
   }
 
@@ -150,7 +151,7 @@ extension MembershipHistory {
   /// Returns the highest index from S1's term that a quorum has, or 0.
   private func committable(_ indexes: [ServerID: Int], in configuration: Configuration) -> Int {
     let medians = [configuration.old, configuration.new].filter { !$0.isEmpty }.map { servers in
-      servers.map { $0 == 1 ? durableCount : indexes[$0] ?? 0 }.sorted(by: >)[servers.count / 2]
+      servers.map { $0 == 1 ? durableCount : indexes[$0] ?? 0 }.quorumValue
     }
     guard let index = medians.min(), index > 0 else { return 0 }
     return terms[index - 1] == report.currentTerm ? index : 0

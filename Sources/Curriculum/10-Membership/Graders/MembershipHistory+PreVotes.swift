@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// The events in which S1 runs a pre-vote.
 extension MembershipHistory {

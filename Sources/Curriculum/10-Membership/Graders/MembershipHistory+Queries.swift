@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// The questions that are asked after every event. Joint consensus changes most of the answers.
 extension MembershipHistory {

@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// The model's view of a configuration. `new` is empty unless it's a joint configuration.
 struct Configuration: Equatable {
@@ -73,7 +74,7 @@ final class MembershipHistory<State: MembershipChapter>: @unchecked Sendable {
   /// The last leader that S1 heard from, and when. S1's election timeout clears the time.
   var contact: (leader: ServerID, term: Term, time: Duration?)?
   var candidacy: RequestVote?
-  var leadership: Leadership = Leadership()
+  var leadership: MembershipLeaderModel = MembershipLeaderModel()
   /// How many more times an event may add over a thousand entries.
   var longBursts: Int
 

@@ -4,6 +4,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// The checks that the random histories can't make: those that need a later step's code, those
 /// that only print a note, and those whose situation is too rare.

@@ -2,6 +2,7 @@ internal import Contracts
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// Setup for chapter 10's checks. S2 starts as the leader of term 9, with entries from term 8.
 extension ServerHarness where State: MembershipChapter {

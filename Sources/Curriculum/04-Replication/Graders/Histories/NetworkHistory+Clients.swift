@@ -5,7 +5,7 @@ internal import RaftTesting
 internal import Simulator
 
 /// The clients that haven't been checked yet, and the results that they should get.
-struct ClientModel {
+struct SubmittedCommands {
   struct Client {
     let command: Command
     let outcome: SharedVariable<Contracts.Outcome?>
@@ -73,7 +73,7 @@ extension NetworkHistory {
       let task = history.simulation.spawn { [harness] in
         outcome.value = await harness.submit(command, to: harness.server)
       }
-      return ClientModel.Client(
+      return SubmittedCommands.Client(
         command: command, outcome: outcome, task: task, property: property, isRacing: isRacing)
     }
     if isRacing {
@@ -87,7 +87,7 @@ extension NetworkHistory {
   }
 
   /// Finds each new client's entry, or verifies that the client was turned away.
-  private func register(_ newClients: [ClientModel.Client], before: ServerReport, oldLog: Log)
+  private func register(_ newClients: [SubmittedCommands.Client], before: ServerReport, oldLog: Log)
     throws
   {
     let added = zip(log.suffix(from: oldLog.lastIndex.next), oldLog.lastIndex.next.number...)
@@ -137,7 +137,7 @@ extension NetworkHistory {
     for entry in log.entries.prefix(report.commitIndex.number).dropFirst(clients.answers.count) {
       clients.answers.append(clients.store.apply(entry.command))
     }
-    var stillPending: [ClientModel.Client] = []
+    var stillPending: [SubmittedCommands.Client] = []
     for client in clients.pending where try !isFinished(client) { stillPending.append(client) }
     clients.pending = stillPending
     var store = await harness.server.store
@@ -151,7 +151,7 @@ extension NetworkHistory {
   }
 
   /// Verifies a client's outcome so far, and returns whether it has one.
-  private func isFinished(_ client: ClientModel.Client) throws -> Bool {
+  private func isFinished(_ client: SubmittedCommands.Client) throws -> Bool {
     let (outcome, isDecided) = (client.outcome.value, client.index <= report.commitIndex)
     let isDeposed = !isLeader || report.currentTerm != client.term
     let isKept = log.term(at: client.index) == client.term

@@ -71,7 +71,7 @@ final class NetworkHistory<State: ReplicationChapter>: @unchecked Sendable {
   var checkedCommitIndex: LogIndex = 0
   var checkedRequestCount: Int = 0
   var consumer: CommitConsumerModel = CommitConsumerModel()
-  var clients: ClientModel = ClientModel()
+  var clients: SubmittedCommands = SubmittedCommands()
 
   init(_ history: RandomHistory, stage: NetworkStage, kind: NetworkHistoryKind) {
     var setup = history.setup
@@ -277,8 +277,7 @@ final class NetworkHistory<State: ReplicationChapter>: @unchecked Sendable {
   }
 
   func quorumIndex(_ index: (ServerID) -> LogIndex) -> LogIndex {
-    let indexes = (harness.peers.map(index) + [log.lastIndex]).sorted(by: >)
-    return indexes[indexes.count / 2]
+    (harness.peers.map(index) + [log.lastIndex]).quorumValue
   }
 
   private func runTimers(for milliseconds: Int) async {

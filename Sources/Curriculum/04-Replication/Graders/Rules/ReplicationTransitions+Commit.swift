@@ -150,7 +150,7 @@ extension Transition {
   }
 
   /// The highest index stored on a quorum.
-  fileprivate var quorumIndex: LogIndex { sortedMatchIndexes[clusterSize / 2] }
+  fileprivate var quorumIndex: LogIndex { sortedMatchIndexes.quorumValue }
 
   /// The highest index stored on at least half of the servers.
   fileprivate var halfClusterIndex: LogIndex { sortedMatchIndexes[(clusterSize - 1) / 2] }

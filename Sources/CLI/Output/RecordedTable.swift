@@ -1,0 +1,48 @@
+internal import Foundation
+internal import Platform
+
+/// A generated table between two markers in Tests/Measurements.md.
+package struct RecordedTable {
+  package static let path = "Tests/Measurements.md"
+  /// The table that `certify --record` writes.
+  package static let mutationResults = RecordedTable(name: "certify")
+  /// The table that `bench --record` writes.
+  package static let benchmarkResults = RecordedTable(name: "bench")
+
+  let name: String
+
+  private var startMarker: String { "<!-- \(name) --record -->" }
+  private var endMarker: String { "<!-- end of \(name) --record -->" }
+
+  package static func row(_ cells: [String]) -> String { "| \(cells.joined(separator: " | ")) |" }
+
+  /// Returns the table's current lines. Throws a `WorkbookError` if its markers are missing.
+  package func lines(in context: CommandContext) throws -> [String] {
+    let (lines, range) = try locate(in: context)
+    return lines[range].filter { !$0.isEmpty }
+  }
+
+  /// Replaces the table, and prints whether the file changed.
+  package func write(_ newLines: [String], in context: CommandContext) throws {
+    var (lines, range) = try locate(in: context)
+    let oldLines = lines
+    lines.replaceSubrange(range, with: [""] + newLines + [""])
+    guard lines != oldLines else {
+      return context.console.writeError("\(Self.path) is already up to date.")
+    }
+    try context.write(lines.joined(separator: "\n"), to: Self.path)
+    context.console.writeError("Updated \(Self.path).")
+  }
+
+  private func locate(in context: CommandContext) throws -> ([String], Range<Int>) {
+    let lines = try context.read(Self.path)
+      .split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+    guard let first = lines.firstIndex(of: startMarker), let last = lines.firstIndex(of: endMarker),
+      first < last
+    else {
+      throw WorkbookError(
+        "\(Self.path) needs the line '\(startMarker)', followed later by '\(endMarker)'.")
+    }
+    return (lines, first + 1..<last)
+  }
+}

@@ -1,0 +1,14 @@
+internal import Chapter03
+internal import Contracts
+internal import Curriculum03
+internal import Dashboard
+internal import RunnerCore
+internal import Solution03
+internal import Tracing
+
+@main struct GradingRunner: ChapterRunner {
+  static let renderer: (any PageRenderer)? = DashboardRenderer()
+  static let chapter = LinkedChapter(Chapter03.State.self, Solution03.State.self) {
+    (state: any ElectionsChapter.Type) in state.grader
+  }
+}

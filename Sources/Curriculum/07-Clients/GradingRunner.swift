@@ -1,0 +1,14 @@
+internal import Chapter07
+internal import Contracts
+internal import Curriculum07
+internal import Dashboard
+internal import RunnerCore
+internal import Solution07
+internal import Tracing
+
+@main struct GradingRunner: ChapterRunner {
+  static let renderer: (any PageRenderer)? = DashboardRenderer()
+  static let chapter = LinkedChapter(Chapter07.State.self, Solution07.State.self) {
+    (state: any ClientsChapter.Type) in state.grader
+  }
+}

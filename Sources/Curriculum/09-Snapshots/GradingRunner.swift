@@ -1,0 +1,14 @@
+internal import Chapter09
+internal import Contracts
+internal import Curriculum09
+internal import Dashboard
+internal import RunnerCore
+internal import Solution09
+internal import Tracing
+
+@main struct GradingRunner: ChapterRunner {
+  static let renderer: (any PageRenderer)? = DashboardRenderer()
+  static let chapter = LinkedChapter(Chapter09.State.self, Solution09.State.self) {
+    (state: any SnapshotsChapter.Type) in state.grader
+  }
+}

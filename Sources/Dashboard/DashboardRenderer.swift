@@ -1,0 +1,12 @@
+package import Contracts
+package import Foundation
+package import Tracing
+
+/// Renders the self-contained pages for traces and client histories.
+package struct DashboardRenderer: PageRenderer {
+  package init() {}
+
+  package func page(of trace: Trace) -> Data { TracePage(trace: trace).html }
+
+  package func page(of history: [ClientOperation]) throws -> Data { try HistoryPage(history).html }
+}

@@ -1,0 +1,132 @@
+internal import Contracts
+package import Foundation
+internal import Platform
+internal import Raft
+internal import Tracing
+
+extension DisksChapter {
+  /// Describes each record in a server's files, using the learner's code to parse them.
+  ///
+  /// - Returns: Whether every file could be read to the end.
+  package static func listFiles(in folder: URL, _ output: @Sendable (String) -> Void) async throws
+    -> Bool
+  {
+    let readOnlyFolder = ReadOnlyFolder(folder: folder)
+    // The server only reads, so it needs no peers or timers.
+    let server = Self(
+      ServerSetup(
+        id: 1, peers: [], network: NoNetwork(), electionTimer: NoTimer(), heartbeatTimer: NoTimer(),
+        folder: readOnlyFolder))
+    var isIntact = true
+    let names = try FileManager.default.contentsOfDirectory(atPath: folder.path)
+    let snapshotServer = server as? any SnapshotsChapter
+    // A compacted log needs its snapshot, which `open` loads. Any error resurfaces in the listing.
+    if snapshotServer != nil { try? await server.open() }
+    for name in names.sorted() where !name.hasPrefix(".") {
+      let bytes = try await readOnlyFolder.read(name) ?? []
+      output("\(name), \(bytes.count) bytes")
+      if snapshotServer != nil, name.hasSuffix(".new") {
+        output("  An unfinished temporary file. The server ignores it.")
+      } else if let snapshot = try? await snapshotServer?.snapshot(in: bytes) {
+        output(snapshot.summary)
+      } else {
+        isIntact = await server.visit { $0.listRecords(bytes, output) } && isIntact
+      }
+    }
+    return isIntact
+  }
+}
+
+/// A folder that ignores all writes.
+private struct ReadOnlyFolder: DataFolder {
+  let folder: URL
+
+  func read(_ file: String) async throws -> [UInt8]? {
+    try DurableFile(existing: folder.appendingPathComponent(file))?.contents()
+  }
+
+  func append(_ bytes: [UInt8], to file: String) async throws {}
+  func cut(_ file: String, to length: Int) async throws {}
+  func sync(_ file: String) async throws {}
+  func replace(_ file: String, with temporary: String) async throws {}
+  func syncFolder() async throws {}
+}
+
+private struct NoTimer: RestartableTimer {
+  func restart() {}
+  func stop() {}
+  func fire() {}
+}
+
+extension DisksChapter {
+  /// Outputs one line per record, and returns whether the bytes could be read to the end.
+  fileprivate func listRecords(_ bytes: [UInt8], _ output: (String) -> Void) -> Bool {
+    func show(at offset: Int, _ text: String) {
+      output("\(offset)".rightAligned(to: 10) + "  " + text)
+    }
+    func showAll(_ changes: [Change]) {
+      var offset = 0
+      for change in changes {
+        show(at: offset, change.summary)
+        offset += record(of: change).count
+      }
+    }
+    do {
+      let (changes, length) = try records(in: bytes)
+      showAll(changes)
+      if length < bytes.count {
+        show(at: length, "a torn write of \(bytes.count - length) bytes, which `open` truncates")
+      }
+      let state = try replay(changes)
+      output("  Recovered state: \(state.summary).")
+      return true
+    } catch let damage as Damage {
+      // The records before the corruption are still readable.
+      if let (changes, _) = try? records(in: Array(bytes.prefix(max(0, damage.offset)))) {
+        showAll(changes)
+      }
+      show(at: damage.offset, "corrupt: \(damage.reason)")
+      output("  A power failure can't cause this, so the server won't start with this file.")
+    } catch {
+      output("  The server won't start with this file: \(error).")
+    }
+    return false
+  }
+}
+
+extension Change {
+  fileprivate var summary: String {
+    switch self {
+    case .promise(let term, let votedFor): PersistentState.summary(term, votedFor)
+    case .entries(let entries, let index): "after \(index): \(entries.summary)"
+    }
+  }
+}
+
+extension [LogEntry] {
+  fileprivate var summary: String {
+    guard let first else { return "no entries" }
+    let text = "\(Trace.abbreviated(first.command).escapingControlCharacters) (term \(first.term))"
+    return text + (count > 1 ? ", and \(count - 1) more" : "")
+  }
+}
+
+extension PersistentState {
+  fileprivate static func summary(_ term: Term, _ votedFor: ServerID?) -> String {
+    "term \(term), " + (votedFor.map { "voted for \($0)" } ?? "no vote")
+  }
+
+  fileprivate var summary: String {
+    let count = log.lastIndex.number - log.baseIndex.number
+    let entries = count == 1 ? "1 entry" : "\(count) entries"
+    return Self.summary(currentTerm, votedFor) + ", " + entries
+      + (log.baseIndex == 0 ? "" : " after the snapshot")
+  }
+}
+
+extension Snapshot {
+  fileprivate var summary: String {
+    "  A snapshot through index \(lastIncludedIndex) (term \(lastIncludedTerm)): "
+      + "\(contents.count) bytes."
+  }
+}

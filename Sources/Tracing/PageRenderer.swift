@@ -1,0 +1,8 @@
+package import Contracts
+package import Foundation
+
+/// Renders runs as HTML. It's a protocol so that chapters without pages needn't build `Dashboard`.
+package protocol PageRenderer: Sendable {
+  func page(of trace: Trace) -> Data
+  func page(of history: [ClientOperation]) throws -> Data
+}

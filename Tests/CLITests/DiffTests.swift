@@ -1,0 +1,159 @@
+import Curriculum
+import Foundation
+import Grading
+import SwiftSource
+import Testing
+
+@testable import CLI
+@testable import CommandSupport
+
+@Suite(.concurrent) struct DiffTests {
+  private let tasks = Curriculum.chapters[0]
+
+  private func editedSolution(_ changes: [(String, String)]) throws -> String {
+    var text = try MarkedSource(try TestWorkbook.solution(of: tasks)).withoutMarkers
+    for (old, new) in changes {
+      #expect(text.contains(old))
+      text = text.replacingOccurrences(of: old, with: new)
+    }
+    return text
+  }
+
+  @Test func `the solution itself has no differences`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    for chapter in Curriculum.chapters {
+      try workbook.write(
+        try MarkedSource(try TestWorkbook.solution(of: chapter)).withoutMarkers,
+        to: chapter.statePath)
+      #expect(await workbook.run("diff \(chapter.number)") == 0)
+    }
+    let lines = Curriculum.chapters.flatMap { chapter in
+      chapter.steps.map { "\($0.heading): same" }
+        + chapter.inheritedFiles.map { "\($0.name): same" } + [
+          "Elsewhere: same", "",
+          "Different doesn't mean wrong. To find out whether your code is correct:",
+          "  swift run workbook check \(chapter.number)   grade it",
+        ]
+    }
+    #expect(workbook.output.text == lines.map { $0 + "\n" }.joined())
+  }
+
+  @Test func `every step of a skeleton is unimplemented`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(await workbook.run("diff 1") == 0)
+    for step in tasks.steps {
+      #expect(workbook.output.text.contains("\(step.heading): not implemented yet\n"))
+    }
+    #expect(workbook.output.text.contains("\nElsewhere: same\n"))
+  }
+
+  @Test func `a changed line is shown in its step`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write(
+      try editedSolution([("contents.append(try await files.read(name))", "contents += []")]),
+      to: tasks.statePath)
+    #expect(await workbook.run("diff 1.1") == 0)
+    #expect(
+      workbook.output.text == """
+        - Chapters/01-Tasks/State.swift   + Solutions/01-Tasks/State.swift
+
+        1.1 Sequential awaits: differs
+          readInTurn(_:)
+              var contents: [String] = []
+              for name in names {
+            -   contents += []
+            +   contents.append(try await files.read(name))
+              }
+              return contents
+
+
+        Different doesn't mean wrong. To find out whether your code is correct:
+          swift run workbook check 1.1   grade it
+
+        """)
+  }
+
+  @Test func `a change outside the steps is listed under Elsewhere`() throws {
+    let text = try editedSolution([
+      ("  let clock: any Clock<Duration>\n", "  let clock: any Clock<Duration>\n  var mine = 0\n")
+    ])
+    let diff = ChapterDiff(
+      chapter: tasks, learner: text,
+      solution: try MarkedSource(try TestWorkbook.solution(of: tasks)))
+    #expect(diff.steps.allSatisfy { $0.state == .same })
+    #expect(
+      diff.lines(for: nil, style: .plain).suffix(9) == [
+        "1.10 Amdahl's law: same", "Elsewhere: differs", "      …",
+        "      public actor State: TasksChapter {", "        let clock: any Clock<Duration>",
+        "    -   var mine = 0", "        let files: any Files", "        let disk: any Disk",
+        "      …",
+      ])
+  }
+
+  @Test func `files that don't compile can be compared`() throws {
+    let solution = try MarkedSource(try TestWorkbook.solution(of: tasks))
+    let text = try editedSolution([("public func readAll(_ names", "public func readAl(_ names")])
+    let renamed = ChapterDiff(chapter: tasks, learner: text, solution: solution)
+    #expect(renamed.report(for: nil).steps.filter(\.differs).map(\.step) == ["1.3"])
+    #expect(renamed.report(for: nil).elsewhere)
+    for broken in ["", "}}}}", "func readInTurn(", "public actor State { func sum() { if"] {
+      let diff = ChapterDiff(chapter: tasks, learner: broken, solution: solution)
+      #expect(!diff.report(for: nil).steps.contains { !$0.differs })
+    }
+  }
+
+  @Test func `indentation and one-line bodies don't count as differences`() throws {
+    let text = try editedSolution([
+      (
+        "    let disk = disk\n    return try",
+        "          let disk = disk\n          return try"
+      ),
+      (
+        "-> Double {\n    1 / ((1 - fraction) + fraction / Double(workers))\n  }",
+        "-> Double { 1 / ((1 - fraction) + fraction / Double(workers)) }"
+      ),
+    ])
+    let diff = ChapterDiff(
+      chapter: tasks, learner: text,
+      solution: try MarkedSource(try TestWorkbook.solution(of: tasks)))
+    #expect(diff.steps.allSatisfy { $0.state == .same })
+    #expect(diff.elsewhere.isEmpty)
+  }
+
+  @Test func `the JSON covers every step and the rest of the file`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write(
+      try editedSolution([("try Task.checkCancellation()", "// on and on")]), to: tasks.statePath)
+    #expect(await workbook.run("diff 1 --json") == 0)
+    let steps = tasks.steps.map { "{\"differs\":\($0.number == "1.5"),\"step\":\"\($0.number)\"}" }
+    #expect(
+      workbook.output.text
+        == "{\"chapter\":1,\"elsewhere\":false,\"steps\":[\(steps.joined(separator: ","))]}\n")
+  }
+
+  @Test(arguments: [(1, "missing"), (2, "empty")])
+  func `a missing or empty file is reported with a way to restore it`(
+    _ chapter: Int, _ state: String
+  )
+    async throws
+  {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let path = try #require(Curriculum.chapter(chapter)).statePath
+    if state == "empty" {
+      try workbook.write("\n", to: path)
+    } else {
+      try FileManager.default.removeItem(at: workbook.url.appendingPathComponent(path))
+    }
+    #expect(await workbook.run("diff \(chapter)") == 1)
+    #expect(
+      workbook.errors.text.replacingOccurrences(of: "\n", with: " ")
+        == "\(path) is \(state). Run `swift run workbook reset \(chapter)` to restore the "
+        + "skeleton. "
+    )
+  }
+}

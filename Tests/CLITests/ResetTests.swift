@@ -1,0 +1,212 @@
+import Curriculum
+import Foundation
+import Grading
+import Platform
+import SwiftSource
+import Testing
+
+@testable import CommandSupport
+
+@Suite(.concurrent) struct ResetTests {
+  private let tasks = Curriculum.chapters[0]
+  private let backups = ".workbook/backups/01-Tasks"
+
+  @Test func `a reset backs up the file and explains how to restore it`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let skeleton = try workbook.read(tasks.statePath)
+    try workbook.write("my own work", to: tasks.statePath)
+    #expect(await workbook.run("reset 1") == 0)
+    let backup = "\(backups)/State.2026-11-20T21-15-07.swift"
+    #expect(try workbook.read(tasks.statePath) == skeleton)
+    #expect(try workbook.read(backup) == "my own work")
+    #expect(
+      workbook.output.text == """
+        Reset Chapters/01-Tasks/State.swift to the skeleton.
+        Your file is backed up in \(backup). To restore it:
+          cp \(backup) Chapters/01-Tasks/State.swift
+        Otherwise, continue with:
+          swift run workbook check 1   check your work
+
+        """)
+  }
+
+  @Test func `no backup is ever overwritten`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    for work in ["first", "second", "third"] {
+      try workbook.write(work, to: tasks.statePath)
+      #expect(await workbook.run("reset 1 --yes") == 0)
+    }
+    let names = workbook.list(backups)
+    #expect(
+      names == [
+        "State.2026-11-20T21-15-07-2.swift", "State.2026-11-20T21-15-07-3.swift",
+        "State.2026-11-20T21-15-07.swift",
+      ])
+    #expect(try Set(names.map { try workbook.read("\(backups)/\($0)") }).count == 3)
+  }
+
+  @Test func `a skeleton is left alone`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(await workbook.run("reset 1") == 0)
+    #expect(
+      workbook.output.text == """
+        Chapters/01-Tasks/State.swift already matches the skeleton. Nothing was changed.
+        Next:
+          swift run workbook check 1   check your work
+
+        """)
+    #expect(!workbook.exists(".workbook"))
+  }
+
+  @Test func `a missing or empty file is restored without a backup`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let skeleton = try workbook.read(tasks.statePath)
+    try FileManager.default.removeItem(at: workbook.url.appendingPathComponent("Chapters/01-Tasks"))
+    #expect(await workbook.run("reset 1") == 0)
+    #expect(try workbook.read(tasks.statePath) == skeleton)
+    try workbook.write("", to: tasks.statePath)
+    #expect(await workbook.run("reset 1") == 0)
+    #expect(try workbook.read(tasks.statePath) == skeleton)
+    #expect(!workbook.exists(".workbook"))
+  }
+
+  @Test func `resetting one step leaves the others alone`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let solution = try MarkedSource(try TestWorkbook.solution(of: tasks)).withoutMarkers
+    try workbook.write(solution, to: tasks.statePath)
+    #expect(await workbook.run("reset 1.6") == 0)
+    let text = try workbook.read(tasks.statePath)
+    #expect(text.components(separatedBy: "    todo(\"1.6 Continuations\")\n").count == 3)
+    #expect(text.components(separatedBy: "todo(").count == 3)
+    #expect(text.contains("contents.append(try await files.read(name))"))
+    #expect(try workbook.read("\(backups)/State.2026-11-20T21-15-07.swift") == solution)
+    #expect(
+      workbook.output.text.hasPrefix(
+        "Reset 1.6 Continuations in Chapters/01-Tasks/State.swift.\n"))
+  }
+
+  @Test func `resetting every step produces the skeleton`() async throws {
+    for chapter in Curriculum.chapters {
+      let workbook = try TestWorkbook()
+      defer { workbook.remove() }
+      let skeleton = try workbook.read(chapter.statePath)
+      try workbook.write(
+        try MarkedSource(try TestWorkbook.solution(of: chapter)).withoutMarkers,
+        to: chapter.statePath)
+      for step in chapter.steps { #expect(await workbook.run("reset \(step.number)") == 0) }
+      #expect(try workbook.read(chapter.statePath) == skeleton)
+    }
+  }
+
+  @Test func `a step can't be reset if its function is missing`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write("public actor State {", to: tasks.statePath)
+    #expect(await workbook.run("reset 1.1") == 1)
+    #expect(
+      workbook.errors.text.split(separator: "\n").joined(separator: " ")
+        == "Can't find the function readInTurn(_:) in Chapters/01-Tasks/State.swift. Run `swift "
+        + "run workbook reset 1` to back up your file and restore the whole skeleton."
+    )
+    #expect(try workbook.read(tasks.statePath) == "public actor State {")
+  }
+
+  @Test func `mismatched markers in a solution are reported by line number`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write("a\n// BEGIN 1.1 Sequential awaits\n// END 1.2\n", to: tasks.solutionPath)
+    #expect(await workbook.run("reset 1") == 1)
+    #expect(
+      workbook.errors.text
+        == "Solutions/01-Tasks/State.swift, line 3: END 1.2 doesn't match BEGIN 1.1 on line 2\n")
+  }
+}
+
+@Suite(.concurrent) struct SkeletonTests {
+  private let solution = """
+    func one() -> Int {
+      // BEGIN 1.1 Sequential awaits
+      let a = 1
+      return a
+      // END 1.1
+    }
+
+    func two() {
+        // BEGIN 1.2 Concurrent reads
+        // END 1.2
+    }
+
+    """
+
+  @Test func `a marked body becomes one todo`() throws {
+    #expect(
+      try MarkedSource(solution).skeleton == """
+        func one() -> Int {
+          todo("1.1 Sequential awaits")
+        }
+
+        func two() {
+            todo("1.2 Concurrent reads")
+        }
+
+        """)
+  }
+
+  @Test func `stripping removes only the markers`() throws {
+    #expect(
+      try MarkedSource(solution).withoutMarkers == """
+        func one() -> Int {
+          let a = 1
+          return a
+        }
+
+        func two() {
+        }
+
+        """)
+  }
+
+  @Test(arguments: [
+    ("x\n// BEGIN 1.1 A\n", "line 2: BEGIN 1.1 A has no END"),
+    ("// END 1.1\n", "line 1: END 1.1 has no BEGIN"),
+    ("// BEGIN 1.1 A\n// END 1.2\n", "line 2: END 1.2 doesn't match BEGIN 1.1 on line 1"),
+    (
+      "// BEGIN 1.1 A\n// BEGIN 1.2 B\n",
+      "line 2: BEGIN 1.2 B is nested inside 1.1 A, which starts on line 1"
+    ),
+  ])
+  func `invalid markers are reported by line number`(_ text: String, _ problem: String) {
+    let error = #expect(throws: WorkbookError.self) { try MarkedSource(text).skeleton }
+    #expect(error?.description == problem)
+  }
+
+  @Test func `markers appear only in functions, and every coding step is marked`() throws {
+    for chapter in Curriculum.chapters {
+      let text = try TestWorkbook.solution(of: chapter)
+      let source = try MarkedSource(text)
+      let file = SourceFile(text)
+      for region in source.regions { #expect(region.function != nil) }
+      // Skip steps that only extend an earlier step's function, since they have no markers.
+      let codingSteps = chapter.steps.filter { step in
+        step.functions.first.map { chapter.step(implementing: $0) == step } ?? false
+      }
+      #expect(Set(source.regions.map(\.heading)) == Set(codingSteps.map(\.heading)))
+      for step in codingSteps {
+        let marked = source.regions.filter { $0.step == step.number }
+          .compactMap(\.function)
+        // After its first function, a step may list functions from earlier steps, and names that
+        // only alternative designs use.
+        for (index, name) in step.functions.enumerated() {
+          if index > 0, chapter.step(implementing: name) != step { continue }
+          let line = file.line(of: name)
+          #expect(line == nil ? index > 0 : marked.contains { file.line(of: $0) == line })
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,122 @@
+import Contracts
+import Curriculum
+import Curriculum01
+import Curriculum02
+import Curriculum03
+import Curriculum04
+import Curriculum05
+import Curriculum06
+import Curriculum07
+import Curriculum08
+import Curriculum09
+import Curriculum10
+import Foundation
+import GradingSupport
+import Solution01
+import Solution02
+import Solution03
+import Solution04
+import Solution05
+import Solution06
+import Solution07
+import Solution08
+import Solution09
+import Solution10
+import Testing
+
+@testable import Grading
+
+/// Tests that every graded rule has a mutant, which proves that the grader can catch a violation.
+@Suite(.concurrent) struct RuleCoverageTests {
+  /// The rules that no submission can violate, with the reason for each exemption.
+  private static let exemptRules = [
+    "grader.crashed": "It reports a crash in the grader itself.",
+    "7.6.safe": "The workbook provides chapter 7's servers, so a submission can't touch a log.",
+    "7.6.manners": "Only a server can violate it, and the workbook provides chapter 7's servers.",
+  ]
+
+  /// The rule IDs that the graders can report.
+  ///
+  /// The IDs come from both the checks and the source code, because neither list is complete. The
+  /// checks' own IDs omit other rules that they can report, such as cluster invariants. The source
+  /// code omits the IDs that shared checks build from the step number.
+  private let rules: Set<String>
+  /// The entries under `## Mutants` in all catalogs.
+  private let mutants: [(location: String, rule: String)]
+
+  init() throws {
+    rules = try Self.rulesInChecks().union(Self.rulesInSources())
+    mutants = try Curriculum.chapters.flatMap(Self.mutants(in:))
+  }
+
+  @Test func `every rule has a mutant`() {
+    let expected = rules.subtracting(Self.exemptRules.keys)
+    // A chapter's random histories are one check that runs again at each step.
+    func family(_ rule: String) -> String { rule.replacing(/\.\d+\.history$/, with: ".history") }
+    for rule in Set(expected.map(family)).subtracting(mutants.map { family($0.rule) }).sorted() {
+      Issue.record("Rule \(rule) has no mutant. Add one to its chapter's catalog in Tests/Mutants.")
+    }
+  }
+
+  @Test func `every mutant names a rule that exists`() {
+    for mutant in mutants where !rules.contains(mutant.rule) {
+      Issue.record("\(mutant.location): No grader reports a rule named \(mutant.rule).")
+    }
+  }
+
+  @Test func `every exempt rule exists and has no mutant`() {
+    for (rule, reason) in Self.exemptRules
+    where !rules.contains(rule) || mutants.contains(where: { $0.rule == rule }) {
+      Issue.record("Remove the outdated exemption for \(rule): \(reason)")
+    }
+  }
+
+  /// Returns the ID of each check in each step, without running the checks.
+  private static func rulesInChecks() throws -> Set<String> {
+    let graders = [
+      Solution01.State.grader, Solution02.State.grader, Solution03.State.grader,
+      Solution04.State.grader, Solution05.State.grader, Solution06.State.grader,
+      Solution07.State.grader, Solution08.State.grader, Solution09.State.grader,
+      Solution10.State.grader,
+    ]
+    try #require(graders.count == Curriculum.chapters.count, "Add the new chapter's grader here.")
+    let checks = zip(Curriculum.chapters, graders).flatMap { chapter, grader in
+      chapter.steps.flatMap { grader.checks(for: $0.id, extraRuns: 1) }
+    }
+    return Set(checks.flatMap(\.rules).map(\.id))
+  }
+
+  /// Returns the IDs that appear in the grading modules: any string literal that looks like a
+  /// step's rule ID, and any literal passed to `Rule` as its ID.
+  private static func rulesInSources() throws -> Set<String> {
+    let pattern = #/"(\d+\.\d+\.[a-z][a-z0-9-]*)"|\bRule\(\s*"([^"\\]+)"/#
+    var rules: Set<String> = []
+    for module in ["Curriculum", "Grading", "RaftTesting", "ServerHistories"] {
+      let folder = StepRunner.root().appending(path: "Sources/\(module)")
+      for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path)
+      where path.hasSuffix(".swift") {
+        let source = try String(contentsOf: folder.appending(path: path), encoding: .utf8)
+        let code = source.split(separator: "\n")
+          .filter { !$0.drop(while: \.isWhitespace).hasPrefix("//") }.joined(separator: "\n")
+        rules.formUnion(code.matches(of: pattern).compactMap { $0.1 ?? $0.2 }.map(String.init))
+        let clusterSteps = code.matches(of: /ClusterProperties\(\s*step: "([\d.]+)"/)
+        rules.formUnion(clusterSteps.map { "\($0.1).manners" })
+      }
+    }
+    return rules
+  }
+
+  /// Reads the headings of a chapter's mutants: `### name: RULE` or `### name: STEP RULE`.
+  private static func mutants(in chapter: Chapter) throws -> [(location: String, rule: String)] {
+    let path = "Tests/Mutants/\(chapter.folder).md"
+    let catalog = try String(contentsOf: StepRunner.root().appending(path: path), encoding: .utf8)
+    var section = ""
+    var mutants: [(location: String, rule: String)] = []
+    for (index, line) in catalog.components(separatedBy: "\n").enumerated() {
+      if line.hasPrefix("## ") { section = line }
+      guard section == "## Mutants", line.hasPrefix("### ") else { continue }
+      mutants.append(("\(path):\(index + 1)", String(line.split(separator: " ").last ?? "")))
+    }
+    return mutants
+  }
+}

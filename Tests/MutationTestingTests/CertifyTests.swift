@@ -1,0 +1,68 @@
+import Curriculum
+import Foundation
+import Grading
+import Testing
+
+@testable import CommandSupport
+
+/// End-to-end tests of `certify` on small catalogs.
+@Suite(.concurrent, .fastPath) struct CertifyTests {
+  private let catalogPath = "Tests/Mutants/01-Tasks.md"
+  private let librariesPath = ".build/platform/debug/Submissions"
+
+  private func mutant(_ heading: String, function: String, _ lines: String...) -> String {
+    let (attributes, body) = (lines.dropLast(), lines[lines.count - 1])
+    return (["### \(heading)"] + attributes + ["```diff \(function)", "+ \(body)", "```", ""])
+      .joined(separator: "\n")
+  }
+
+  @Test func `mutants are recompiled only when a grader's code changes`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context = try workbook.withProducts()
+    try workbook.write(
+      "## Mutants\n" + mutant("empty: 1.1.contents", function: "readInTurn", "return []")
+        + mutant("elsewhere: 1.2.contents", function: "readAtOnce", "does not compile"),
+      to: catalogPath)
+    func librariesNeeded(withGrader code: String) async throws -> Int {
+      try workbook.write(code, to: "Sources/Grading/Grader.swift")
+      try? FileManager.default.removeItem(at: workbook.url.appendingPathComponent(librariesPath))
+      #expect(await workbook.run("certify 1.1", in: context) == 0, "\(workbook.output.text)")
+      return workbook.list(librariesPath).count { $0.hasSuffix(".so") }
+    }
+    // The reference is always compiled, to see whether the fast path works.
+    #expect(try await librariesNeeded(withGrader: "let a = 1") == 2)
+    #expect(workbook.output.text.hasSuffix("2 passed, 0 failed\n"))
+    #expect(try await librariesNeeded(withGrader: "/// A comment.\n\nlet a = 1") == 1)
+    #expect(try await librariesNeeded(withGrader: "let a = 2") == 2)
+  }
+
+  @Test func `an earlier step still catches a bug when mutants share a stub`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context = try workbook.withProducts()
+    let entries = (1...3).map {
+      mutant("m\($0): 1.2.contents", function: "readInTurn", "[\"\($0)\"]")
+    }
+    try workbook.write("## Mutants\n" + entries.joined(), to: catalogPath)
+    #expect(await workbook.run("certify 1 --sample 3", in: context) == 1)
+    #expect(workbook.output.text.components(separatedBy: "failed 1.1 (").count == 4)
+  }
+
+  @Test func `an experiment fails if its command doesn't print the expected text`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context = try workbook.withProducts()
+    let originalSource = try workbook.read(Curriculum.chapters[0].statePath)
+    for (phrase, code) in [("each file exactly once.", 0), ("each file twice.", 1)] {
+      let entry = mutant(
+        "empty: 1.1.contents", function: "readInTurn", "- run: check 1.1", "- exit: 1",
+        "- says: \(phrase)", "return []")
+      try workbook.write("## Mutants\n" + entry, to: catalogPath)
+      #expect(await workbook.run("certify 1 --only empty", in: context) == code)
+    }
+    #expect(workbook.output.text.contains("twice.'"))
+    #expect(try workbook.read(Curriculum.chapters[0].statePath) == originalSource)
+    #expect(!workbook.exists(".workbook"))
+  }
+}
