@@ -41,12 +41,14 @@ struct FeedbackLoop {
     _ = try await timeBaseline()
     let baseline = try await median(runs: 5, timeBaseline)
     let coldStart = try await timeFirstResult()
+    let firstChapterTest = try await measureFirstChapterTest(relativeTo: coldStart)
     let (tasks, replication) = (Curriculum.chapters[0], Bench.replicationChapter)
     return [
       Metric("baseline: `\(Self.baselineCommand)`", .seconds(baseline), isRecorded: true),
       Metric(
         "clone to first result", .ratio(coldStart / baseline, digits: 0), .seconds(coldStart),
         isRecorded: true),
+      firstChapterTest,
       try await compare("`swift run workbook check 1.1`", rounds: 5, target: 6) {
         try edit(step: "1.1", chapter: tasks)
         return try await timeWorkbook("check", "1.1")
@@ -57,6 +59,7 @@ struct FeedbackLoop {
       // Chapter 10 is the slowest to grade.
       try await measureCheck(of: Curriculum.chapters[9], editing: "10.3", target: 35),
       try await measureCertify(),
+      try await measureOwnTests(relativeTo: coldStart),
     ]
   }
 
@@ -67,6 +70,26 @@ struct FeedbackLoop {
     let cloneTime = try await time("git", arguments, in: folder)
     try edit(step: "1.1", chapter: Curriculum.chapters[0])
     return try await cloneTime + timeWorkbook("check", "1.1")
+  }
+
+  private func measureFirstChapterTest(relativeTo coldStart: Duration) async throws -> Metric {
+    try edit(step: "3.1", chapter: Curriculum.chapters[2])
+    let time = try await time("env", ["CHAPTER=3", "swift", "test"], in: cloneFolder)
+    return Metric(
+      "first `CHAPTER=3 swift test` vs. first result", .ratio(time / coldStart, digits: 2),
+      .seconds(time), target: .atMost(1.3), isRecorded: true)
+  }
+
+  /// Times the workbook's own tests, not counting their build.
+  private func measureOwnTests(relativeTo coldStart: Duration) async throws -> Metric {
+    // Undo the edits, or the tests of the skeletons would be skipped.
+    try await bench.run("git", ["checkout", "--quiet", "."], in: cloneFolder)
+    let swift = ["OWN_TESTS=1", "swift"]
+    try await bench.run("env", swift + ["build", "--build-tests"], in: cloneFolder)
+    let time = try await time("env", swift + ["test", "--skip-build"], in: cloneFolder)
+    return Metric(
+      "own tests, once built, vs. first result", .ratio(time / coldStart), .seconds(time),
+      target: .atMost(3), isRecorded: true)
   }
 
   /// Warms up, then alternates between the baseline and `measure` and compares their medians.

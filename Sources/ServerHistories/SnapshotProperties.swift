@@ -56,19 +56,23 @@ extension RandomHistory.Property {
     ids: ["9.8.unreadable"], in: "receive(_: InstallSnapshot)")
   static let whatWasSent: Self = Self(
     "A reply acknowledges the snapshot that was sent, not the latest one.", section: "§7",
-    ids: ["9.9.what-was-sent"], in: "receive(_: InstallSnapshot.Reply)")
+    ids: ["9.9.what-was-sent"],
+    in: "receive(_: InstallSnapshot.Reply, from: ServerID, to: InstallSnapshot)")
   static let resumes: Self = Self(
     "After a snapshot, the leader sends the entries that follow it.", section: "§7",
-    ids: ["9.9.goes-on"], in: "receive(_: InstallSnapshot.Reply)")
+    ids: ["9.9.goes-on"],
+    in: "receive(_: InstallSnapshot.Reply, from: ServerID, to: InstallSnapshot)")
   static let higherReplyTerm: Self = Self(
     "A reply with a higher term makes the leader step down.", section: "§7",
-    ids: ["9.9.later-term"], in: "receive(_: InstallSnapshot.Reply)")
+    ids: ["9.9.later-term"],
+    in: "receive(_: InstallSnapshot.Reply, from: ServerID, to: InstallSnapshot)")
   static let staleReply: Self = Self(
     "A leader ignores replies to requests from an earlier term.", section: "§7",
-    ids: ["9.9.earlier-term"], in: "receive(_: InstallSnapshot.Reply)")
+    ids: ["9.9.earlier-term"],
+    in: "receive(_: InstallSnapshot.Reply, from: ServerID, to: InstallSnapshot)")
   static let lateReply: Self = Self(
     "A late reply never lowers matchIndex or nextIndex.", section: "§7", ids: ["9.9.never-back"],
-    in: "receive(_: InstallSnapshot.Reply)")
+    in: "receive(_: InstallSnapshot.Reply, from: ServerID, to: InstallSnapshot)")
 
   static let snapshotRules: [Self] = [
     .appliedState, .snapshotServers, .keepsUnapplied, .compactsAgain, .overlap, .oldRequest,

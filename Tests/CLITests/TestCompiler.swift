@@ -44,7 +44,13 @@ struct TestCompiler {
     let child = ChildProcess(
       executable: compiler, arguments: arguments + files.map(\.path),
       directory: folder)
-    _ = try await child.run(timeout: .seconds(300)) { line in lines.withLock { $0.append(line) } }
-    return lines.withLock { $0 }
+    let status = try await child.run(timeout: .seconds(300)) { line in
+      lines.withLock { $0.append(line) }
+    }
+    let output = lines.withLock { $0 }
+    // Without this, a compiler that crashed or timed out would seem to have accepted the code.
+    let hasErrors = output.contains { $0.contains("error:") }
+    try #require(status == .exited(hasErrors ? 1 : 0), "\(output.suffix(10))")
+    return output
   }
 }

@@ -44,8 +44,12 @@ import Testing
   /// The entries under `## Mutants` in all catalogs.
   private let mutants: [(location: String, rule: String)]
 
+  private static let allRules: Result<Set<String>, any Error> = Result {
+    try rulesInChecks().union(rulesInSources())
+  }
+
   init() throws {
-    rules = try Self.rulesInChecks().union(Self.rulesInSources())
+    rules = try Self.allRules.get()
     mutants = try Curriculum.chapters.flatMap(Self.mutants(in:))
   }
 
@@ -89,18 +93,18 @@ import Testing
   /// Returns the IDs that appear in the grading modules: any string literal that looks like a
   /// step's rule ID, and any literal passed to `Rule` as its ID.
   private static func rulesInSources() throws -> Set<String> {
-    let pattern = #/"(\d+\.\d+\.[a-z][a-z0-9-]*)"|\bRule\(\s*"([^"\\]+)"/#
+    let pattern = #""(\d+\.\d+\.[a-z][a-z0-9-]*)"|\bRule\(\s*"([^"\\]+)""#
     var rules: Set<String> = []
     for module in ["Curriculum", "Grading", "RaftTesting", "ServerHistories"] {
       let folder = StepRunner.root().appending(path: "Sources/\(module)")
       for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path)
       where path.hasSuffix(".swift") {
         let source = try String(contentsOf: folder.appending(path: path), encoding: .utf8)
-        let code = source.split(separator: "\n")
+        let code = source.utf8.split(separator: UInt8(ascii: "\n")).map(Substring.init)
           .filter { !$0.drop(while: \.isWhitespace).hasPrefix("//") }.joined(separator: "\n")
-        rules.formUnion(code.matches(of: pattern).compactMap { $0.1 ?? $0.2 }.map(String.init))
-        let clusterSteps = code.matches(of: /ClusterProperties\(\s*step: "([\d.]+)"/)
-        rules.formUnion(clusterSteps.map { "\($0.1).manners" })
+        rules.formUnion(try code.captures(of: pattern))
+        let clusterSteps = try code.captures(of: #"ClusterProperties\(\s*step: "([\d.]+)""#)
+        rules.formUnion(clusterSteps.map { "\($0).manners" })
       }
     }
     return rules

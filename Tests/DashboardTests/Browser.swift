@@ -38,6 +38,8 @@ enum Browser {
     let file = folder.appendingPathComponent("run.html")
     let driver = """
       <script>
+      // Keep this script, which may hold megabytes of data, out of the browser's output.
+      document.currentScript.remove();
       const note = (line) => document.body.append("\\nnoted: " + line + "\\n");
       const press = (key) => document.dispatchEvent(new KeyboardEvent("keydown", { key }));
       window.addEventListener("error", (event) => note("error " + event.message));
@@ -52,10 +54,12 @@ enum Browser {
       window.requestAnimationFrame = (draw) => setTimeout(() => draw(performance.now()), 16);
       </script>
       """
-    let page = String(decoding: html, as: UTF8.self)
-    try page.replacingOccurrences(of: "<head>", with: animationShim)
-      .replacingOccurrences(of: "</body>", with: driver)
-      .write(to: file, atomically: true, encoding: .utf8)
+    var page = html
+    for (tag, replacement) in [("<head>", animationShim), ("</body>", driver)] {
+      page.replaceSubrange(
+        try #require(page.range(of: Data(tag.utf8))), with: Data(replacement.utf8))
+    }
+    try page.write(to: file)
     return try await dumpDOM(url: file.absoluteString + fragment, folder: folder, dark: dark)
       .filter { $0.hasPrefix("noted: ") }.map { String($0.dropFirst(7)) }
   }

@@ -7,6 +7,13 @@ import Tracing
 
 /// Returns the trace of `simulate --faults` for the reference solution, with seed 1.
 func recordedTrace(chapter number: Int, faults: String, servers: Int? = nil) async throws -> Trace {
+  try await Trace(jsonLines: recordedTraceFile(chapter: number, faults: faults, servers: servers))
+}
+
+/// Returns the same trace without decoding it.
+func recordedTraceFile(chapter number: Int, faults: String, servers: Int? = nil) async throws
+  -> Data
+{
   let chapter = try #require(Curriculum.chapter(number))
   let scenario = try #require(chapter.scenarios.first { $0.name == faults })
   let file = FileManager.default.temporaryDirectory
@@ -18,5 +25,5 @@ func recordedTrace(chapter number: Int, faults: String, servers: Int? = nil) asy
       "\(servers ?? max(3, scenario.servers.lowerBound))", "--subject", "solution", "--trace",
       file.path,
     ])
-  return try Trace(jsonLines: Data(contentsOf: file))
+  return try Data(contentsOf: file)
 }

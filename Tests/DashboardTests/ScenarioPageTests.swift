@@ -13,14 +13,14 @@ import Tracing
   func `every scenario has a summary, and its key event happens`(_ number: Int) async throws {
     var traces: [String] = []
     for scenario in try #require(Curriculum.chapter(number)).scenarios {
-      let trace = try await recordedTrace(chapter: number, faults: scenario.name)
-      traces.append(String(decoding: trace.jsonLines, as: UTF8.self))
+      let file = try await recordedTraceFile(chapter: number, faults: scenario.name)
+      traces.append(file.base64EncodedString())
     }
-    let list = String(decoding: try JSONEncoder().encode(traces), as: UTF8.self)
     let notes = try await Browser.run(
       in: trace(),
       """
-      for (const run of \(list.replacing("<", with: "\\u003c")).map((text) => readTrace(text))) {
+      for (const file of "\(traces.joined(separator: " "))".split(" ")) {
+        const run = readTrace(decodeURIComponent(escape(atob(file))));
         const [finder, summary] = scenarioOf(run.header);
         if (!summary || finder(run) !== findFocus(run).index) note(run.header.scenario);
       }

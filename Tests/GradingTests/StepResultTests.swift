@@ -112,7 +112,7 @@ import Testing
     (3, "3.5", "receive(_: AppendEntries.Reply, from: ServerID, to: AppendEntries)"),
     (4, "4.1", "requestForVotes"), (4, "4.3", "leadershipWon"), (4, "4.9", "leadershipLost"),
   ])
-  func `every function that a grader refers to exists in the solution`(
+  func `a failure points at the function that it names, not at the step's first`(
     _ number: Int, _ step: String, _ function: String
   ) throws {
     let chapter = try #require(Curriculum.chapter(number))

@@ -8,33 +8,28 @@ import Testing
 @Suite(.concurrent) struct DocumentationTests {
   @Test func `every command in the docs is run by CI`() throws {
     let ciCommands = try contents(under: ".ci")
-      .matches(of: /(?m)^ *(?:expect \d+|interrupt '[^']*'|start|open_cluster) '([^']+)'/)
-      .map { String($0.1) }
+      .captures(of: #"(?m)^ *(?:expect \d+|interrupt '[^']*'|start|open_cluster) '([^']+)'"#)
     // `certify` runs these commands on the mutants.
     let mutantCommands = try contents(under: "Tests/Mutants")
-      .matches(of: /(?m)^- run: (.+)$/)
-      .map { "swift run workbook \($0.1)" }
+      .captures(of: "(?m)^- run: (.+)$")
+      .map { "swift run workbook \($0)" }
     #expect(ciCommands.count > 10)
     let testedCommands = Set((ciCommands + mutantCommands).map(normalized))
     for document in try Page.all() {
-      for command in commands(in: document.text) {
+      for command in try commands(in: document.text) {
         #expect(testedCommands.contains(normalized(command)), "\(document.path): \(command)")
       }
     }
   }
 
   @Test func `every rule ID in the docs exists`() throws {
-    // Splitting at quotes yields every string literal in the graders, along with other text.
-    let literals = Set(
-      Repository.swiftFiles(in: "Sources/Curriculum", "Sources/RaftTesting").flatMap { file in
-        file.text.utf8.split(separator: UInt8(ascii: "\"")).compactMap(String.init)
-      })
+    // `RuleCoverageTests` shows that the mutants name every rule, and only rules that exist.
+    let rules = try Curriculum.chapters.flatMap { chapter in
+      try Page("Tests/Mutants/\(chapter.folder).md").text.captures(of: #"(?m)^### .* (\S+)$"#)
+    }
     for document in try Page.all() {
-      for match in document.text.matches(of: /`(\d+\.\d+)\.([a-z-]+)`/) {
-        // A rule that's shared by several steps is declared without the step number.
-        let ids = ["\(match.1).\(match.2)", "\\(step).\(match.2)", "\(match.2)"]
-        #expect(ids.contains(where: literals.contains), "\(document.path): \(match.0)")
-      }
+      let ids = try document.text.captures(of: #"(?:`|check )(\d+\.\d+\.[a-z][a-z0-9-]*)"#)
+      #expect(Set(ids).subtracting(rules) == [], "\(document.path)")
     }
   }
 
@@ -111,13 +106,13 @@ import Testing
   }
 
   /// Returns the code spans and lines that look like shell commands.
-  private func commands(in document: String) -> [String] {
-    let spans = document.matches(of: /`((?:swift (?:run|test|build)|[A-Z_]+=\S+ swift )[^`]*)`/)
-      .map { String($0.1).replacing("\n", with: " ") }
-    let lines = document.split(separator: "\n").map { String($0.drop { $0 == " " }) }
-      .filter {
-        $0.prefixMatch(of: /(?:[A-Z_]+=\S+ )?swift (?:run|test) ?|redis-cli\b/) != nil
-      }
+  private func commands(in document: String) throws -> [String] {
+    let spans = try document.captures(
+      of: #"`((?:swift (?:run|test|build)|[A-Z_]+=\S+ swift )[^`]*)`"#
+    )
+    .map { $0.replacing("\n", with: " ") }
+    let lines = try document.captures(
+      of: #"(?m)^ *((?:(?:[A-Z_]+=\S+ )?swift (?:run|test)|redis-cli\b).*)"#)
     return spans + lines
   }
 

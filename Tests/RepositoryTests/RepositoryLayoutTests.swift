@@ -163,9 +163,9 @@ import Testing
     let files = Repository.swiftFiles(in: "Sources", "Solutions")
       .filter { !Self.impureModules.contains($0.module) }
     let sources = files.map { SourceFile($0.text) }
-    let declared = Set(sources.flatMap { $0.functions.map(\.name) })
     var callCount = 0
     for (file, source) in zip(files, sources) {
+      let declared = Set(source.functions.map(\.name))
       for call in ForbiddenAPI.calls(in: source.tokens, declared: declared) {
         callCount += 1
         // In these modules, unchecked state is confined to the simulation's thread or to an event

@@ -88,6 +88,20 @@ extension Chapter {
     }
   }
 
+  /// A step with a `todo` in its source counts as unimplemented however its grader ends. Showing
+  /// the runner the solution's source instead reveals what really happened.
+  @Test("never crash or hang a grader", arguments: Curriculum.chapters.map(\.number))
+  func areGradedSafely(_ number: Int) async throws {
+    let chapter = try #require(Curriculum.chapter(number))
+    let runner = StepRunner(
+      program: chapter.stepRunner.program, root: StepRunner.root(), writesPages: false,
+      files: [chapter.statePath: try text(chapter.solutionPath)])
+    for result in try await runner.grade(chapter, target: .learner) {
+      #expect(
+        [.todo, .failed].contains(result.status), "\(ResultFormatter.testOutput(for: result))")
+    }
+  }
+
   @Test("leave every step unimplemented", arguments: Curriculum.chapters.map(\.number))
   func areUnsolved(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))

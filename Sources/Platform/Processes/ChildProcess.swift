@@ -62,13 +62,15 @@ public struct ChildProcess: Sendable {
     from file: FileHandle, _ onPartialLine: (String) -> Void, _ onLine: (String) -> Void
   ) {
     var buffer = Data()
-    while case let data = file.availableData, !data.isEmpty {
-      buffer.append(data)
-      while let end = buffer.firstIndex(of: UInt8(ascii: "\n")) {
-        onLine(String(decoding: buffer[buffer.startIndex..<end], as: UTF8.self))
-        buffer = Data(buffer[(end + 1)...])
+    while case var data = file.availableData, !data.isEmpty {
+      // Look at each byte only once, because a line may be megabytes long.
+      while let newline = data.firstIndex(of: UInt8(ascii: "\n")) {
+        onLine(String(decoding: buffer + data[..<newline], as: UTF8.self))
+        buffer = Data()
+        data = data[(newline + 1)...]
       }
-      if !buffer.isEmpty { onPartialLine(String(decoding: buffer, as: UTF8.self)) }
+      buffer.append(data)
+      if !buffer.isEmpty { onPartialLine(String(decoding: buffer.prefix(4096), as: UTF8.self)) }
     }
     if !buffer.isEmpty { onLine(String(decoding: buffer, as: UTF8.self)) }
   }
