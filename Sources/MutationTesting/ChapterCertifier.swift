@@ -62,7 +62,7 @@ final class ChapterCertifier: Sendable {
     if case .success = try await fastCompiler?.compile(Submission(solutionFiles, chapter: chapter))
     {
       // Run one extra job, because a mutant that blocks leaves its core idle for seconds.
-      (compiler, maxConcurrency) = (fastCompiler, ProcessInfo.processInfo.activeProcessorCount + 1)
+      (compiler, maxConcurrency) = (fastCompiler, MachineInfo.usableCores + 1)
     } else {
       (compiler, maxConcurrency) = (nil, 1)
       context.console.writeError("Each entry needs a full build here, so this will be slow.")
@@ -160,7 +160,8 @@ final class ChapterCertifier: Sendable {
     violation?.diagram = nil
     let outcome = Outcome.graded(
       result.status, violation: violation, unimplementedStep: result.unimplementedStep)
-    // A busy machine can cause a crash or a timeout, so cache those only if they're expected.
+    // The system can kill a process, and CPU time varies a little from run to run, so cache a
+    // crash or a timeout only if it's expected.
     if ![.crashed, .timeout].contains(result.status)
       || job.expectedRule != nil && result.violation?.rule.id == job.expectedRule
     {

@@ -28,8 +28,24 @@ public struct MachineInfo: Hashable, Codable, Sendable, CustomStringConvertible 
       let system = process.operatingSystemVersionString
     #endif
     return MachineInfo(
-      processor: processorName ?? architecture, cores: process.activeProcessorCount,
+      processor: processorName ?? architecture, cores: usableCores,
       memory: process.physicalMemory, system: system)
+  }
+
+  /// The number of cores that this process may run on.
+  public static let usableCores: Int = {
+    // On Linux, Foundation's count ignores the CPU affinity that `taskset` or a container sets.
+    let status = (try? String(contentsOfFile: "/proc/self/status", encoding: .utf8)) ?? ""
+    return min(ProcessInfo.processInfo.activeProcessorCount, allowedCores(inStatus: status) ?? .max)
+  }()
+
+  /// Counts the cores in the affinity mask of a Linux process's status, if it has one.
+  static func allowedCores(inStatus status: String) -> Int? {
+    let label = "Cpus_allowed:"
+    let line = status.split(separator: "\n").first { $0.hasPrefix(label) } ?? ""
+    let digits = line.dropFirst(label.count).compactMap(\.hexDigitValue)
+    let count = digits.map(\.nonzeroBitCount).reduce(0, +)
+    return count > 0 ? count : nil
   }
 
   private static var processorName: String? {

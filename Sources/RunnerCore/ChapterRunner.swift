@@ -42,8 +42,10 @@ extension ChapterRunner {
       if arguments.isEmpty { exit(0) }
     }
     GraderCache.enable(besideExecutable: CommandLine.arguments.first)
+    let request = RunnerRequest(arguments)
+    if let request, request.options[.debug] == nil { Watchdog.start(cpuLimit: request.cpuLimit) }
     runServerCommand(arguments)
-    guard let request = RunnerRequest(arguments) else { fail(usage, code: 64) }
+    guard let request else { fail(usage, code: 64) }
     // A debugger owns the process's standard input, and ends the process itself.
     if request.options[.debug] == nil { ProcessGuard.exitWhenStdinCloses() }
     let isReplay = request.options[.replay] != nil

@@ -53,9 +53,6 @@ package final class RunLog {
   /// Whether the current run is the one being examined.
   package static var isNarrating: Bool { threadLog.value?.isNarrating ?? false }
 
-  /// Whether a debugger may pause the process for any length of time.
-  static var isDebugging: Bool { threadLog.value?.isDebugging ?? false }
-
   /// Ends the current run and starts the next. `Simulation.run` calls this.
   package static func beginRun() { threadLog.value?.beginRun() }
 

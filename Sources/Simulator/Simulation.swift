@@ -133,12 +133,12 @@ extension Simulation {
     let root = Task(executorPreference: taskExecutor) {
       do { box.result = .success(try await body(self)) } catch { box.result = .failure(error) }
     }
-    let timeout = RunLog.isDebugging ? nil : limits.jobTimeout
-    let watchdog = timeout.map { Watchdog(simulation: self, timeout: $0) }
+    let monitor = JobMonitor.installed.value
+    if let limit = limits.jobTimeout { monitor?.begin(self, cpuLimit: limit) }
     defer {
-      // Canceled tasks still run the learner's code, so the watchdog has to outlast them.
+      // Canceled tasks still run the learner's code, so they have to be monitored too.
       shutDown(root)
-      watchdog?.stop()
+      monitor?.end(self)
     }
     try withExtendedLifetime(box) { while box.result == nil { try step() } }
     if let result = box.result { return try result.get() }

@@ -9,7 +9,9 @@ public struct SimulationLimits: Hashable, Sendable {
   /// process that's dedicated to the run.
   public var trapsAtStepLimit: Bool
 
-  /// The number of seconds that one job may run before the process traps, or nil for no limit.
+  /// The number of seconds of CPU time that one job may use, or nil for no limit.
+  ///
+  /// A simulation can't interrupt a job, so this applies only in a process that has a watchdog.
   public var jobTimeout: Double?
 
   public init(maxSteps: Int = 1_000_000, trapsAtStepLimit: Bool = false, jobTimeout: Double? = nil)

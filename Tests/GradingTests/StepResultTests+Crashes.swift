@@ -84,13 +84,13 @@ extension StepResultTests {
     #expect(result.violation?.summary == "first() terminated the process with exit code 0.")
   }
 
-  @Test func `a process that's killed at the time limit is reported as a timeout`() {
-    let result = makeResult([checkingLine], exitStatus: .timedOut)
+  @Test func `a process that uses up its CPU time is reported as a timeout`() {
+    let output = HangDetector.Hang.outOfCPUTime.rawValue + "\n"
+    let result = makeResult([checkingLine], output: output, exitStatus: .signaled(9))
     #expect(result.status == .timeout)
     #expect(
       result.violation?.summary
-        == "first() never returned: the check was still running after 60 s."
-    )
+        == "first() was still running when the step reached its limit on CPU time.")
   }
 
   @Test func `unbounded output is reported as a timeout`() {

@@ -135,7 +135,6 @@ import Testing
       // These files use hashes only to deduplicate states within one process.
       "Sources/RaftTesting/ModelChecker/ModelChecker.swift": ["handed-in.chance"],
       "Sources/RaftTesting/ModelChecker/ExecutionTree.swift": ["handed-in.chance"],
-      "Sources/Simulator/Watchdog.swift": ["handed-in.time", "handed-in.threads"],
       "Sources/Grading/Checks/StepExecution.swift": ["isolation.ending"],
       "Sources/Grading/StepRunner/StepRunner.swift": ["handed-in.chance"],
       "Sources/Grading/StepRunner/StepRunner+Replay.swift": ["handed-in.chance"],

@@ -1,4 +1,5 @@
 import Contracts
+import Platform
 import Testing
 
 @testable import Simulator
@@ -45,25 +46,25 @@ import Testing
     }
   }
 
-  @Test func `a busy loop is distinguished from a blocked thread`() throws {
-    /// Simulates a job with the given CPU utilization. Returns the hang and when it was detected.
-    func diagnose(_ utilization: Double) -> (sample: Int, hang: HangDetector.Hang)? {
-      var detector = HangDetector(cpuLimit: 1)
-      for sample in 0...99 {
-        // The thread had already used five seconds of CPU time before this job started.
-        let cpuTime = 5 + Double(sample) * detector.sampleInterval * utilization
-        if let hang = detector.sample(step: 7, cpuSeconds: cpuTime) { return (sample, hang) }
+  @Test func `a monitor tells apart the jobs of simulations that have a limit`() throws {
+    let monitor = JobMonitor()
+    JobMonitor.installed.value = monitor
+    defer { JobMonitor.installed.value = nil }
+    func jobs(limit: Double?) throws -> [JobMonitor.Job?] {
+      try Simulation(schedule: .inOrder, limits: SimulationLimits(jobTimeout: limit)).run { _ in
+        let first = monitor.job
+        try Simulation(schedule: .inOrder).run { _ in }
+        let afterNestedRun = monitor.job
+        await Task.yield()
+        return [first, afterNestedRun, monitor.job]
       }
-      return nil
     }
-    #expect(try #require(diagnose(1)) == (4, .loop))
-    #expect(try #require(diagnose(0.1)) == (16, .loop))
-    #expect(try #require(diagnose(0)) == (16, .blocked))
-    // Jobs that finish are never reported as hung, however long they take in total.
-    var detector = HangDetector(cpuLimit: 1)
-    for sample in 0...99 {
-      #expect(detector.sample(step: sample / 4, cpuSeconds: Double(sample) / 4) == nil)
-    }
+    let seen = try jobs(limit: 2)
+    #expect(seen.map { $0?.cpuLimit } == [2, 2, 2])
+    #expect(seen[0] == seen[1] && seen[1] != seen[2])
+    #expect(try jobs(limit: 2)[0] != seen[0])
+    #expect(try jobs(limit: nil) == [nil, nil, nil])
+    #expect(monitor.job == nil)
   }
 
   @Test func `an error thrown by the body is propagated`() throws {

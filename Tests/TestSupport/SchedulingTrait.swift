@@ -1,4 +1,5 @@
 import Foundation
+import Platform
 public import Testing
 
 /// Controls which other tests may run at the same time as a test.
@@ -13,7 +14,7 @@ public import Testing
 public struct SchedulingTrait: SuiteTrait, TestTrait, TestScoping {
   fileprivate let access: Scheduler.Access
 
-  private static let scheduler = Scheduler(slots: ProcessInfo.processInfo.activeProcessorCount)
+  private static let scheduler = Scheduler(slots: MachineInfo.usableCores)
   private static let showsTimes = ProcessInfo.processInfo.environment["SHOW_TIMES"] != nil
 
   /// Whether the current test case already holds a slot. A test can declare this trait and also

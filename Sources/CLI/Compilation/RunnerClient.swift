@@ -75,7 +75,9 @@ package struct RunnerClient: Sendable {
     var request = request
     request.options.merge([.subject: target.rawValue, .width: context.console.style.width])
     let child = runner.process(request.arguments, environment: environment)
-    return try await child.output(timeout: StepRunner.timeout)
+    let output = try await child.output(timeout: StepRunner.timeout)
+    if output.status == .timedOut { throw StepRunner.timeoutError }
+    return output
   }
 
   /// Returns the runner's output, with an explanation if it didn't finish.
@@ -92,7 +94,10 @@ package struct RunnerClient: Sendable {
       let position = (lines.last ?? "").shorteningPaths(relativeTo: context.root)
       return lines.dropLast() + style.wrapped(position, indent: 0)
     case .exited, .signaled, .timedOut:
-      let reason = status == .timedOut ? "timed out" : "crashed"
+      let isHang = HangDetector.Hang.allCases.contains { hang in
+        lines.contains { $0.hasSuffix(hang.rawValue) }
+      }
+      let reason = isHang ? "timed out" : "crashed"
       let command = ("check \(request.selection)", "find out why and where")
       return lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") }
         + style.advice("Your code \(reason) in this run.", commands: [command])

@@ -64,7 +64,7 @@ struct DebugSession {
   /// Replaces this process with LLDB, and runs to `position` in the failing run.
   func startLLDB(breakingAt position: SourcePosition?) async throws -> Never {
     let trial = try await context.program("lldb", ["--batch", "--one-line", "script import lldb"])
-      .output(timeout: .seconds(60))
+      .output(timeout: .seconds(600))
     guard trial.status == .exited(0) else {
       throw WorkbookError(
         "Can't start lldb. Chapters/Debugging.md explains what it needs.\n"

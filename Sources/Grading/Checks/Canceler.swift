@@ -10,14 +10,11 @@ extension CheckContext {
     seeds: UInt64, onDeadlock: DeadlockPolicy = .violatesRule,
     _ body: @escaping @Sendable (Simulation, Canceler) async throws -> Void
   ) throws {
-    var limits = SimulationLimits.grading
     for seed in 0..<seeds {
-      // Starting a watchdog thread is slow, so only the first seed's runs get one.
-      if seed > 0 { limits.jobTimeout = nil }
       // In a very long run, trying every point would take quadratic time.
       for point in sequence(first: 0, next: { $0 + 1 + $0 / 100 }) {
         let simulation = Simulation(
-          schedule: seed == 0 ? .inOrder : .seeded(seed), seed: seed, limits: limits)
+          schedule: seed == 0 ? .inOrder : .seeded(seed), seed: seed, limits: .grading)
         let canceler = Canceler(simulation: simulation, point: point)
         let result = Result { try simulation.run { try await body($0, canceler) } }
         try grade(simulation, result, onDeadlock: onDeadlock)

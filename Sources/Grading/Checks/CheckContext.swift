@@ -53,12 +53,8 @@ package struct CheckContext: Sendable {
     onDeadlock: DeadlockPolicy = .violatesRule,
     _ body: @escaping @Sendable (Simulation) async throws -> Void
   ) throws {
-    // Starting a watchdog thread is slow, and watching one run is enough to catch an infinite loop.
-    try runOnce(onDeadlock: onDeadlock, body)
-    var limits = SimulationLimits.grading
-    limits.jobTimeout = nil
     var exploredCount = 0.0
-    let coverage = try Simulation.explore(maxSchedules: 5_000, limits: limits, body) {
+    let coverage = try Simulation.explore(maxSchedules: 5_000, limits: .grading, body) {
       run, result in
       try grade(run, result, onDeadlock: onDeadlock)
       exploredCount += 1

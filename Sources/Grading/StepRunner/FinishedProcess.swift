@@ -8,7 +8,6 @@ struct FinishedProcess {
   let report: [ReportLine]
   let output: String
   let exitStatus: ProcessExit
-  var timeout = StepRunner.timeout
   /// Whether the output exceeded `StepRunner.outputLimit`.
   var isOutputTruncated = false
   /// All of the output, of which `output` may be only the end.
@@ -135,12 +134,13 @@ struct FinishedProcess {
     func hang(_ reason: String) -> StepResult { result(.timeout, "never returned: \(reason)") }
     if isOutputTruncated { return hang("it printed more than \(StepRunner.outputLimit >> 20) MB") }
     if let reason = log.hangReason { return hang(reason) }
+    if output.contains(HangDetector.Hang.outOfCPUTime.rawValue) {
+      return result(.timeout, "was still running when the step reached its limit on CPU time")
+    }
     switch exitStatus {
-    case .timedOut:
-      return hang("the check was still running after \(ResultFormatter.describe(timeout))")
     case .exited(let code):
       return result(.crashed, "terminated the process with exit code \(code)")
-    case .signaled:
+    case .signaled, .timedOut:
       guard let position = log.graderPosition, log.reason != CrashLog.outOfMemory else {
         return result(.crashed, "crashed: \(log.reason)")
       }

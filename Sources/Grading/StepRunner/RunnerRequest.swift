@@ -41,6 +41,12 @@ package struct RunnerRequest: Sendable {
   /// The number of the step, or of the chapter if there's no step.
   package var selection: String { step?.description ?? "\(chapter)" }
 
+  /// The CPU time that the runner may use, or nil for a benchmark.
+  package var cpuLimit: Duration? {
+    guard command != .pace else { return nil }
+    return StepRunner.cpuLimit + .seconds(2) * options.number(.runs, default: 0)
+  }
+
   package var arguments: [String] {
     [command.rawValue, selection]
       + RunOptions.Key.allCases.flatMap { key in options[key].map { [key.flag, $0] } ?? [] }

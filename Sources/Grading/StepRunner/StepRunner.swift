@@ -22,11 +22,21 @@ public struct StepRunner: Sendable {
   /// The directory for HTML pages of failed runs, relative to the workbook's root.
   public static let pagesDirectory = ".workbook/pictures"
 
-  /// The wall-clock limit for one step.
-  public static let timeout = Duration.seconds(60)
+  /// The CPU time for one step without extra runs. The runner's watchdog enforces it.
+  static let cpuLimit: Duration = .seconds(120)
 
-  /// The time limit, plus one second for each extra run.
-  private var timeout: Duration { Self.timeout + .seconds(extraRuns) }
+  /// The wall-clock limit for a runner. It's only a backstop, and says nothing about the code.
+  public static let timeout: Duration = .seconds(900)
+
+  /// The error for a runner that reaches `timeout`.
+  package static var timeoutError: any Error {
+    WorkbookError(
+      "The run was stopped without a result, because it got too little CPU time. Your machine may "
+        + "be busy. Close other programs and try again.")
+  }
+
+  /// The wall-clock limit, including the time for extra runs.
+  var timeout: Duration
 
   /// The maximum size of a child's output. Anything beyond it is lost, even a crash report.
   public static let outputLimit = 16 << 20
@@ -44,9 +54,13 @@ public struct StepRunner: Sendable {
     self.writesPages = writesPages
     self.extraRuns = extraRuns
     self.files = files.mapValues(SourceFile.init)
+    timeout = Self.timeout + .seconds(15) * extraRuns
   }
 
-  /// Grades one step, or throws if the runner can't be started or doesn't have this chapter.
+  /// Grades one step.
+  ///
+  /// - Throws: An error if the runner can't be started, doesn't have this chapter, or reaches the
+  ///   wall-clock limit.
   public func grade(_ step: Step, of chapter: Chapter, target: GradingTarget) async throws
     -> StepResult
   {
@@ -80,12 +94,13 @@ public struct StepRunner: Sendable {
     let logFile = try FileHandle(forWritingTo: log)
     let status = try await child.run(output: logFile, timeout: timeout)
     try? logFile.close()
+    if status == .timedOut { throw Self.timeoutError }
     let reportLines = ReportLine.read((try? Data(contentsOf: report)) ?? Data())
     let data = (try? Data(contentsOf: log)) ?? Data()
     guard !reportLines.isEmpty else { throw RunnerError(output: Self.tail(of: data)) }
     let output = CapturedOutput(data)
     let process = FinishedProcess(
-      report: reportLines, output: Self.tail(of: data), exitStatus: status, timeout: timeout,
+      report: reportLines, output: Self.tail(of: data), exitStatus: status,
       isOutputTruncated: data.count >= Self.outputLimit, wholeOutput: output)
     return (process, output)
   }
@@ -109,7 +124,7 @@ public struct StepRunner: Sendable {
       let steps = chapter.steps
       let clusterIndex = steps.firstIndex(where: \.functions.isEmpty) ?? 0
       let ordered = steps[clusterIndex...] + steps[..<clusterIndex]
-      let cores = ProcessInfo.processInfo.activeProcessorCount
+      let cores = MachineInfo.usableCores
       for (startedCount, step) in ordered.enumerated() {
         if startedCount >= cores, let result = try await group.next() {
           results[result.step] = result

@@ -96,7 +96,13 @@ public struct ChildProcess: Sendable {
     onStart(RunningChild(pid: child))
     let timeoutTask = timeout.map { timeout in
       Task {
-        try await Task.sleep(for: timeout)
+        // Sleep in short steps, so that the time for which this process or the whole machine is
+        // suspended counts as only one of them.
+        var remaining = timeout
+        while remaining > .zero {
+          try await Task.sleep(for: min(remaining, .seconds(1)))
+          remaining -= .seconds(1)
+        }
         timedOut.withLock { $0 = true }
         ChildRegistry.killTree(root: child)
       }

@@ -17,8 +17,7 @@ public enum ProcessGuard {
     let thread = WatchedThread.current
     Thread {
       while peakMemory <= memory { usleep(50_000) }
-      FileHandle.standardError.write(Data((memoryLimitMessage + "\n").utf8))
-      thread.trap()
+      thread.trap(memoryLimitMessage)
     }.start()
     limit(RLIMIT_CORE, to: 0)
     limit(RLIMIT_FSIZE, to: fileSize)
@@ -79,7 +78,7 @@ public enum ProcessGuard {
     setrlimit(id(RLIMIT_NOFILE), &limit)
   }
 
-  /// The process's peak resident memory in bytes.
+  /// The process's peak memory use in bytes.
   public static var peakMemory: Int {
     #if os(Linux)
       // On Linux, `getrusage` may report the parent process's peak instead.
@@ -88,9 +87,14 @@ public enum ProcessGuard {
       let kilobytes = peak?.split(whereSeparator: \.isWhitespace).dropFirst().first
       return kilobytes.flatMap { Int($0) }.map { $0 * 1024 } ?? 0
     #else
-      var usage = rusage()
-      getrusage(RUSAGE_SELF, &usage)
-      return usage.ru_maxrss
+      // Unlike the resident size, the footprint includes the pages that macOS has compressed.
+      var usage = rusage_info_v4()
+      let result = withUnsafeMutablePointer(to: &usage) {
+        $0.withMemoryRebound(to: rusage_info_t?.self, capacity: 1) {
+          proc_pid_rusage(getpid(), RUSAGE_INFO_V4, $0)
+        }
+      }
+      return result == 0 ? Int(usage.ri_lifetime_max_phys_footprint) : 0
     #endif
   }
 }

@@ -1,0 +1,82 @@
+import Curriculum
+import Foundation
+import Testing
+
+@testable import Grading
+@testable import Platform
+@testable import Simulator
+
+/// Tests that the limits on a learner's code don't depend on how busy the machine is.
+@Suite(.concurrent) struct TimeLimitTests {
+  /// Samples a thread for up to an hour, and returns its hang and the time of detection.
+  ///
+  /// `share` is the fraction of a core that the thread gets.
+  private func diagnose(share: Double, isBlocked: Bool = false, samplesPerJob: Int = .max)
+    -> String?
+  {
+    var detector = HangDetector(cpuLimit: .seconds(65))
+    let times = stride(from: 0, to: 3_600, by: HangDetector.sampleInterval)
+    for (index, time) in times.enumerated() {
+      let job = JobMonitor.Job(run: 1, step: index / samplesPerJob, cpuLimit: 1)
+      // The thread had already used five seconds of CPU time before the first job started.
+      if let hang = detector.sample(job: job, cpuSeconds: 5 + time * share, isBlocked: isBlocked) {
+        return "\(hang) after \(Int(time.rounded())) s"
+      }
+    }
+    return nil
+  }
+
+  @Test func `a job gets the same CPU time under any load`() {
+    #expect(diagnose(share: 1) == "loop after 1 s")
+    #expect(diagnose(share: 1 / 128) == "loop after 128 s")
+  }
+
+  @Test func `a step gets the same CPU time under any load`() {
+    #expect(diagnose(share: 1, samplesPerJob: 4) == "outOfCPUTime after 60 s")
+    #expect(diagnose(share: 1 / 16, samplesPerJob: 4) == "outOfCPUTime after 960 s")
+  }
+
+  @Test func `a starved thread isn't mistaken for a blocked one`() {
+    #expect(diagnose(share: 0) == nil)
+    #expect(diagnose(share: 0, isBlocked: true) == "blocked after 4 s")
+    #expect(diagnose(share: 0, isBlocked: true, samplesPerJob: 4) == "blocked after 30 s")
+  }
+
+  @Test func `a waiting thread is blocked, and a running one isn't`() async throws {
+    #expect(!WatchedThread.current.isBlocked)
+    let gate = DispatchSemaphore(value: 0)
+    defer { gate.signal() }
+    let waiter: WatchedThread = await withCheckedContinuation { continuation in
+      Thread {
+        continuation.resume(returning: .current)
+        gate.wait()
+      }.start()
+    }
+    try await waitUntil { waiter.isBlocked }
+  }
+
+  @Test func `the wall-clock limit gives no verdict`() async throws {
+    let script = URL.temporaryDirectory.appendingPathComponent("workbook-runner-\(UUID())")
+    defer { try? FileManager.default.removeItem(at: script) }
+    // Another test's child could inherit a file that this process is writing, and Linux refuses to
+    // run a file that's open for writing. Let a shell write it instead.
+    let writer = ChildProcess(
+      executable: URL(fileURLWithPath: "/bin/sh"),
+      arguments: ["-c", #"printf '#!/bin/sh\nread line\n' >"$0" && chmod +x "$0""#, script.path])
+    _ = try await writer.run(onLine: { _ in })
+    let program = ChapterProgram(executable: script)
+    var runner = StepRunner(program: program, root: URL.temporaryDirectory, writesPages: false)
+    runner.timeout = .milliseconds(10)
+    let chapter = Curriculum.chapters[0]
+    let error = await #expect(throws: WorkbookError.self) {
+      try await runner.grade(chapter.steps[0], of: chapter, target: .learner)
+    }
+    #expect(error?.description.contains("Your machine may be busy.") == true)
+  }
+
+  @Test(arguments: [("1", 1), ("00000003,f0000000", 6), ("", nil)] as [(String, Int?)])
+  func `only the cores in the affinity mask count`(_ mask: String, _ count: Int?) {
+    let status = "Name:\tabc\nCpus_allowed:\t\(mask)\nCpus_allowed_list:\t0-7\n"
+    #expect(MachineInfo.allowedCores(inStatus: status) == count)
+  }
+}
