@@ -2,7 +2,6 @@ import Curriculum
 import Foundation
 import Grading
 import Platform
-import TestSupport
 import Testing
 
 @testable import CLI

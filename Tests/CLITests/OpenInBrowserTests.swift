@@ -1,6 +1,5 @@
 import Foundation
 import Platform
-import TestSupport
 import Testing
 
 @testable import CLI

@@ -9,7 +9,7 @@ import Testing
 @testable import ClusterTools
 
 /// Membership changes on chapter 10's real servers.
-@Suite(.exclusive) struct ClusterMembershipTests {
+@Suite(.concurrent) struct ClusterMembershipTests {
   private let helper = LocalClusterTests()
 
   private func run(_ servers: Int, _ body: (LocalCluster) async throws -> Void) async throws {
@@ -27,7 +27,7 @@ import Testing
     var reader = RedisReader()
     let request = RedisValue.command(arguments.map { Array($0.utf8) }).bytes
     return try ConnectionPool().send(
-      request, port: cluster.clientPorts[server - 1], timeout: .seconds(30)
+      request, port: cluster.clientPorts[server - 1], timeout: LocalClusterTests.timeout
     ) { bytes in
       reader.add(bytes)
       return try reader.next()
@@ -39,14 +39,10 @@ import Testing
     async throws
   {
     let ports = targets.map { cluster.clientPorts[$0 - 1] }
-    let deadline = ContinuousClock.now + .seconds(60)
-    var response: RedisValue
-    repeat {
-      try await Task.sleep(for: .milliseconds(50))
-      response = try send("GET", "x", to: server, in: cluster)
-      if StoreClient.redirectPort(in: response).map(ports.contains) == true { return }
-    } while ContinuousClock.now < deadline
-    Issue.record("S\(server) keeps responding with \(response).")
+    try await waitUntil {
+      let response = try send("GET", "x", to: server, in: cluster)
+      return StoreClient.redirectPort(in: response).map(ports.contains) == true
+    }
   }
 
   @Test func `removed servers don't count toward a quorum, and redirect their clients`()
@@ -62,6 +58,7 @@ import Testing
       try await waitForRedirect(from: followers[1], to: [leader, followers[3]], in: cluster)
       try await cluster.kill(followers[1])
       let client = StoreClient(ports: cluster.clientPorts)
+      // Keep writing for longer than it takes a leader to decide that it has lost its quorum.
       let end = ContinuousClock.now + .milliseconds(1_500)
       repeat { helper.put("1", forKey: "x", client) } while ContinuousClock.now < end
       helper.put("2", forKey: "x", client)
@@ -89,12 +86,13 @@ import Testing
     }
   }
 
-  @Test func `a high-latency server can join while clients keep writing`() async throws {
+  /// This runs alone because a round of catching up has to finish within an election timeout.
+  @Test(.exclusive) func `a high-latency server can join while clients keep writing`() async throws {
     try await run(3) { cluster in
       let counter = SoakCounter(ports: cluster.clientPorts, readsWithoutSession: true)
       counter.start()
       defer { counter.stop() }
-      try #require(try await counter.longestPause(timeout: .seconds(60), during: {}) != nil)
+      try #require(try await counter.longestPause(timeout: .seconds(600), during: {}) != nil)
       let server = try await cluster.startSpare()
       try cluster.slow(server, milliseconds: 100)
       try await cluster.addToConfiguration(server)

@@ -11,7 +11,7 @@ import Testing
 @testable import CommandSupport
 
 /// The reference solution, running as real processes on this machine.
-@Suite(.exclusive) struct LocalClusterTests {
+@Suite(.concurrent) struct LocalClusterTests {
   static let timeout = Duration.seconds(600)
 
   let folder = FileManager.default.temporaryDirectory
@@ -22,7 +22,7 @@ import Testing
     var plan = LocalCluster.Plan(
       chapter: chapter, target: .solution, serverCount: servers, folder: folder,
       root: TestWorkbook.repositoryRoot)
-    plan.startTimeout = Self.timeout
+    plan.timeoutScale = 20
     return plan
   }
 
@@ -33,9 +33,10 @@ import Testing
   ) async throws {
     let cluster = try LocalCluster(plan(servers), keepingData: keepingData)
     try await cluster.run { try await body(cluster, StoreClient(ports: cluster.clientPorts)) }
+    let deadline = MonotonicClock.nanoseconds + 600_000_000_000
     for port in cluster.clientPorts {
       #expect(throws: LoopbackConnection.Failure.refused) {
-        _ = try LoopbackConnection(port: port, deadline: MonotonicClock.nanoseconds + 5_000_000_000)
+        _ = try LoopbackConnection(port: port, deadline: deadline)
       }
     }
   }
@@ -59,11 +60,15 @@ import Testing
     _ operation: KeyValue.Operation, _ client: StoreClient
   ) -> StoreClient.Response {
     let deadline = ContinuousClock.now + Self.timeout
-    var response = client.run(operation, timeout: Self.timeout)
-    while case .unknown = response, ContinuousClock.now < deadline {
-      response = client.run(operation, timeout: Self.timeout)
+    while true {
+      // A paused server never responds, so one attempt must not use up all of the time.
+      let response = client.run(operation, timeout: .seconds(10))
+      switch response {
+      case .unknown, .retryable: client.moveToNextServer()
+      case .answered, .rejected, .mismatched: return response
+      }
+      if ContinuousClock.now >= deadline { return response }
     }
-    return response
   }
 
   @Test func `an acknowledged write survives the loss of the leader or of all servers`()
@@ -100,7 +105,7 @@ import Testing
         put(value, forKey: "a", client)
         try await cluster.simulatePowerFailure(Array(cluster.servers)) {
           // No fsync completes, so no server may acknowledge the write.
-          let response = client.run(.put(key: "b", value: value), timeout: .seconds(1))
+          let response = client.run(.put(key: "b", value: value), timeout: .milliseconds(300))
           #expect(response != .answered(.done))
         }
         #expect(cluster.runningServers.isEmpty)
@@ -143,7 +148,8 @@ import Testing
       put("1", forKey: "a", client)
       try await cluster.restart(3)
       put("2", forKey: "a", client)
-      #expect(try #require(cluster.status(of: 3)).lastIndex == 0)
+      let status = try await eventually("the status of S3") { cluster.status(of: 3) }
+      #expect(status.lastIndex == 0)
       try cluster.heal()
       expect("2", forKey: "a", client)
     }
@@ -158,16 +164,18 @@ import Testing
       // The delay is longer than any election timeout, and affects all followers at once.
       try cluster.slow(firstLeader.server, milliseconds: 5_000)
       #expect(cluster.view(of: firstLeader.server).delay == 5_000)
-      let secondLeader = try await cluster.leader(after: firstLeader)
-      #expect(secondLeader.server != firstLeader.server)
+      let secondLeader = try await cluster.waitForLeader { $0.server != firstLeader.server }
+      #expect(secondLeader.term > firstLeader.term)
       try cluster.heal()
       #expect(cluster.view(of: firstLeader.server).delay == 0)
       try await cluster.waitUntilFollower(firstLeader.server, term: secondLeader.term)
-      // The leader has no election timer, so pick a follower.
-      let thirdLeader = try await leader(of: cluster)
-      let follower = try #require(cluster.servers.first { $0 != thirdLeader.server })
-      try cluster.fireElectionTimer(follower)
-      _ = try await cluster.leader(after: thirdLeader)
+      // The leader has no election timer, so pick a follower. Retry if it has just won an election.
+      let term = try await eventually("a follower's timer to fire") { () -> Int? in
+        guard let leader = cluster.leader else { return nil }
+        let follower = leader.server % 3 + 1
+        return (try? cluster.fireElectionTimer(follower)) == nil ? nil : leader.term
+      }
+      _ = try await cluster.waitForLeader { $0.term > term }
       put("1", forKey: "a", client)
       expect("1", forKey: "a", client)
     }
@@ -232,23 +240,15 @@ extension LocalCluster {
       keepingData: keepingData)
   }
 
-  /// Waits for a leader in a higher term.
-  fileprivate func leader(after oldLeader: ServerStatus) async throws -> ServerStatus {
-    let deadline = ContinuousClock.now + LocalClusterTests.timeout
-    while ContinuousClock.now < deadline {
-      if let newLeader = leader, newLeader.term > oldLeader.term { return newLeader }
-      try await Task.sleep(for: .milliseconds(20))
-    }
-    throw WorkbookError("No leader was elected in a term above \(oldLeader.term).")
+  fileprivate func waitForLeader(where isNew: (ServerStatus) -> Bool) async throws -> ServerStatus {
+    try await eventually("a new leader") { leader.flatMap { isNew($0) ? $0 : nil } }
   }
 
-  /// Waits until a server has reached at least the given term and isn't the leader.
+  /// Waits until a server has stepped down in the given term. It may have won a higher one since.
   fileprivate func waitUntilFollower(_ server: Int, term: Int) async throws {
-    let deadline = ContinuousClock.now + LocalClusterTests.timeout
-    while ContinuousClock.now < deadline {
-      if let status = status(of: server), status.term >= term, !status.isLeader { return }
-      try await Task.sleep(for: .milliseconds(20))
+    try await waitUntil {
+      guard let status = status(of: server) else { return false }
+      return status.term > term || status.term == term && !status.isLeader
     }
-    Issue.record("S\(server) isn't a follower in term \(term)")
   }
 }

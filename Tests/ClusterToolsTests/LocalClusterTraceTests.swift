@@ -132,7 +132,7 @@ extension LocalClusterTests {
       try cluster.heal()
       try cluster.pause(follower)
       try cluster.resume(follower)
-      try await cluster.waitForLog(of: follower, toReach: 3)
+      try await waitUntil { cluster.status(of: follower)?.lastIndex ?? 0 >= 3 }
     }
     let header = Trace.Header(chapter: 4, servers: 3, seed: nil, scenario: "test")
     let trace = try #require(cluster.trace).merged(header)
@@ -144,7 +144,8 @@ extension LocalClusterTests {
     #expect(String(decoding: page, as: UTF8.self).contains("\"scenario\":\"test\""))
   }
 
-  @Test func `Ctrl-C stops the servers and still writes the trace`() async throws {
+  /// This runs alone because the whole process shares one interceptor.
+  @Test(.exclusive) func `Ctrl-C stops the servers and still writes the trace`() async throws {
     defer { try? FileManager.default.removeItem(at: folder) }
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
@@ -193,17 +194,5 @@ extension LocalClusterTests {
     let deliveryCount = trace.events.count { $0.kind == .delivered }
     let callCount = trace.events.count { $0.kind == .called }
     #expect(deliveryCount > callCount && callCount > 10)
-  }
-}
-
-extension LocalCluster {
-  /// Waits until a server's log has at least `count` entries.
-  fileprivate func waitForLog(of server: Int, toReach count: Int) async throws {
-    let deadline = ContinuousClock.now + LocalClusterTests.timeout
-    while ContinuousClock.now < deadline {
-      if let last = status(of: server)?.lastIndex, last >= count { return }
-      try await Task.sleep(for: .milliseconds(20))
-    }
-    Issue.record("S\(server) doesn't have \(count) entries")
   }
 }

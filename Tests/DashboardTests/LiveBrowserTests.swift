@@ -62,7 +62,7 @@ import Testing
     var plan = LocalCluster.Plan(
       chapter: try #require(Curriculum.chapter(4)), target: .solution,
       serverCount: 5, folder: folder, root: StepRunner.root())
-    plan.startTimeout = .seconds(600)
+    plan.timeoutScale = 20
     let cluster = try LocalCluster(plan, runner: BuildProducts.runner)
     let session = ClusterSession(cluster: cluster, style: .plain)
     let driver = try LivePageDriver(.cluster, Self.script) { await session.handle($0) }

@@ -198,8 +198,7 @@ import Testing
       #expect(viewers.allSatisfy { $0.1.hasPrefix("HTTP/1.1 200 OK\r\n") })
       #expect(try listen().1.contains("16 pages are already open. Close one and retry."))
       viewers.removeAll()
-      let deadline = Self.deadline
-      while page.hasViewers, MonotonicClock.nanoseconds < deadline { await Task.yield() }
+      try await waitUntil { !page.hasViewers }
       #expect(try listen().1.hasPrefix("HTTP/1.1 200 OK\r\n"))
     }
   }

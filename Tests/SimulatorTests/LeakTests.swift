@@ -62,11 +62,19 @@ import Testing
   }
 
   @Test func `a wake-up by a real thread is reported`() throws {
+    @Sendable func resumeOnAnotherThread(_ continuation: CheckedContinuation<Void, Never>) {
+      let done = DispatchSemaphore(value: 0)
+      Thread {
+        continuation.resume()
+        done.signal()
+      }.start()
+      done.wait()
+    }
     let leaks = try leaks { simulation in
-      // Keep the body runnable, so that the simulation is still running when the gate opens.
-      let gate = Gate()
-      Thread { gate.open() }.start()
-      await gate.wait(simulation: simulation)
+      await withCheckedContinuation { continuation in
+        // A separate job runs only after this task has suspended.
+        simulation.spawn { resumeOnAnotherThread(continuation) }
+      }
     }
     #expect(leaks == [.realThread])
   }
@@ -80,37 +88,5 @@ import Testing
     #expect(ContinuousClock.now - start >= .milliseconds(2))
     #expect(await Task { 1 }.value + Task.detached { 2 }.value == 3)
     await MainActor.run { MainActor.assertIsolated() }
-  }
-}
-
-/// A gate that a real thread opens for a simulated task. `lock` guards its state.
-private final class Gate: @unchecked Sendable {
-  private let lock = NSLock()
-  private var waiter: CheckedContinuation<Void, Never>?
-  private var isOpen = false
-  private var hasResumed = false
-
-  func open() {
-    let waiter = lock.withLock {
-      isOpen = true
-      return self.waiter
-    }
-    waiter?.resume()
-  }
-
-  func wait(simulation: Simulation) async {
-    async let waiting: Void = {
-      await withCheckedContinuation { continuation in
-        let isOpen = lock.withLock {
-          waiter = continuation
-          return self.isOpen
-        }
-        // If the gate opened before the waiter was set, resume the waiter from a new thread.
-        if isOpen { Thread { continuation.resume() }.start() }
-      }
-      lock.withLock { hasResumed = true }
-    }()
-    while !lock.withLock({ hasResumed }) { await Task.yield() }
-    await waiting
   }
 }

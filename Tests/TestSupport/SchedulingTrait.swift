@@ -57,6 +57,9 @@ extension Trait where Self == SchedulingTrait {
   /// Runs a test alongside others, at most one per core.
   public static var concurrent: Self { Self(access: .shared) }
 
-  /// Runs a test while no other test is running. Use it only if the test depends on real time.
+  /// Runs a test while no other test is running.
+  ///
+  /// Use it only if the test changes process-wide state, or if its servers need spare CPU time to
+  /// make progress.
   public static var exclusive: Self { Self(access: .exclusive) }
 }

@@ -82,7 +82,7 @@ extension Finale {
         + (crashedServer.map { "S\($0) was killed during the change, then restarted. " } ?? "")
     }
     guard let pause else {
-      throw cluster.violation(
+      throw cluster.missedDeadline(
         summary + "Since then, no client has been able to increment the counter.",
         "A quorum of the current configuration is enough to make progress.", "dissertation, §4.1",
         expected: "an increment within \(Self.timeoutDescription)", actual: "no increment")

@@ -74,7 +74,7 @@ extension Finale {
       if let snapshot = cluster.status(of: server)?.snapshot { return snapshot }
       try await Task.sleep(for: .milliseconds(20))
     }
-    throw cluster.violation(
+    throw cluster.missedDeadline(
       "S\(server) needs entries that every other server has compacted, but it received no snapshot "
         + "within \(Self.timeoutDescription).",
       "A leader sends its snapshot to a follower that needs entries the leader has compacted.",
@@ -96,7 +96,7 @@ extension Finale {
     let deadline = ContinuousClock.now + Self.timeout
     while case let currentLeader = try await leader().server, currentLeader != server {
       guard ContinuousClock.now < deadline else {
-        throw cluster.violation(
+        throw cluster.missedDeadline(
           "S\(server) started many elections but never won, although all servers are running.",
           "A server votes for a candidate whose log is at least as up to date as its own.",
           "§5.4.1", expected: "S\(server) is the leader", actual: "S\(currentLeader) is the leader")

@@ -40,7 +40,7 @@ extension Finale {
   mutating func writeOnce(keyCount: Int = .max) throws {
     let (key, value) = nextKeyValuePair(keyCount: keyCount)
     if let reason = try send(.put(key: key, value: value)).reason {
-      throw cluster.violation(
+      throw cluster.missedDeadline(
         "A write wasn't acknowledged, although a quorum is running. \(reason)",
         "A connected quorum is enough to commit an entry and respond to its client.", "§5.3",
         expected: "write acknowledged", actual: "no acknowledgment")
@@ -65,11 +65,16 @@ extension Finale {
     for (key, value) in acknowledgedValues.sorted(by: { $0.key < $1.key }) {
       let response = try send(.get(key: key))
       guard response != .answered(.value(value)) else { continue }
+      guard case .answered(let answer) = response else {
+        throw cluster.missedDeadline(
+          preface + "A read of \"\(key)\" wasn't answered. \(response.reason ?? "")",
+          "A connected quorum is enough to make progress.", "§5.3", facts(),
+          expected: "\"\(value)\"", actual: "no response")
+      }
       let actual =
-        switch response {
-        case .answered(.value(let other)): other.map { "\"\($0)\"" } ?? "no value"
-        case .answered(let answer): "\(answer)"
-        default: "no response: \(response.reason?.dropLast() ?? "")"
+        switch answer {
+        case .value(let other): other.map { "\"\($0)\"" } ?? "no value"
+        default: "\(answer)"
         }
       throw cluster.violation(
         preface + "An acknowledged write to \"\(key)\" can't be read back.", rule, section, facts(),
@@ -109,7 +114,7 @@ extension Finale {
       let newTerm = cluster.statuses.map(\.term).max()
     else { return }
     guard newTerm > oldTerm else {
-      throw cluster.violation(
+      throw cluster.missedDeadline(
         "There was no leader for \(duration), but no server started an election.",
         "If a candidate's election timer fires, it starts a new election in a higher term.", "§5.2",
         expected: "a term above \(oldTerm)", actual: "term \(newTerm)")
@@ -153,7 +158,7 @@ extension Finale {
       }
       try await Task.sleep(for: .milliseconds(100))
     } while ContinuousClock.now < deadline
-    throw cluster.violation(
+    throw cluster.missedDeadline(
       "The logs didn't converge within \(Self.timeoutDescription), with all servers running.",
       "The leader sends each follower its missing entries until their logs match.", "§5.3",
       expected: "\(serverCount) identical logs",

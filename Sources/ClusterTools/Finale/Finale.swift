@@ -87,7 +87,7 @@ struct Finale {
     let progress = ProgressIndicator("waiting for a leader …", console: console)
     defer { progress.end() }
     if let leader = try await cluster.expectLeader(timeout: Self.timeout) { return leader }
-    throw cluster.violation(
+    throw cluster.missedDeadline(
       "No \(isFirst ? "" : "new ")leader was elected within \(Self.timeoutDescription), although a "
         + "quorum is running.",
       "A follower starts an election when its election timer fires, and a candidate that gets "
@@ -121,7 +121,7 @@ struct Finale {
       }
       terms.append(newLeader.term)
     }
-    throw cluster.violation(
+    throw cluster.missedDeadline(
       "The term kept rising, although there were no faults.",
       "A follower doesn't start an election as long as it hears from the leader in time.", "§5.2",
       expected: "a stable term", actual: "terms " + terms.map(String.init).joined(separator: ", "))
@@ -171,6 +171,16 @@ struct Finale {
 }
 
 extension LocalCluster {
+  /// Returns the violation for progress that didn't happen in time, which doesn't prove a bug.
+  func missedDeadline(
+    _ summary: String, _ rule: String, _ section: String, _ facts: [Fact] = [], expected: String,
+    actual: String
+  ) -> RuleViolation {
+    violation(
+      summary + " These servers run in real time, so a busy machine can also cause this.",
+      rule, section, facts, expected: expected, actual: actual)
+  }
+
   /// Returns a rule violation that lists the given facts, followed by each server's state.
   func violation(
     _ summary: String, _ rule: String, _ section: String, _ facts: [Fact] = [], expected: String,

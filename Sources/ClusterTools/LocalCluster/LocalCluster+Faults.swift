@@ -147,7 +147,7 @@ extension LocalCluster {
   ///
   /// A server that's down or paused gets these settings when it comes back. Until then, its peers
   /// enforce the partition.
-  private func applyNetworkFaults(to server: Int, timeout: Duration = .seconds(5)) throws {
+  private func applyNetworkFaults(to server: Int, timeout: Duration? = nil) throws {
     let (peers, delay) = networkFaults(of: server)
     let peerList = peers.sorted().map(String.init).joined(separator: ",")
     let message = "Can't change the network faults of S\(server)"
@@ -157,11 +157,11 @@ extension LocalCluster {
   }
 
   private func injectFault(
-    _ name: String, _ body: String, server: Int, timeout: Duration = .seconds(5)
+    _ name: String, _ body: String, server: Int, timeout: Duration? = nil
   ) -> ServerResponse? {
     ConnectionPool().request(
       "POST", "/faults/\(name)", body: body, headers: ["X-Workbook: cut"],
-      port: clientPorts[server - 1], timeout: timeout)
+      port: clientPorts[server - 1], timeout: timeout ?? .seconds(5) * plan.timeoutScale)
   }
 
   private func requireSuccess(_ response: ServerResponse?, _ message: String) throws {

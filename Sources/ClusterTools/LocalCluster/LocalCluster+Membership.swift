@@ -12,7 +12,7 @@ extension LocalCluster {
   func isRemoved(_ server: Int) -> Bool { processes.withLock { $0[server - 1].isRemoved } }
 
   /// The time limit for a membership change, including copying the log to a new server.
-  private static let changeTimeout = Duration.seconds(20)
+  private var changeTimeout: Duration { .seconds(20) * plan.timeoutScale }
 
   private static let barrier = KeyValue.Operation.compareAndSet(key: "", expected: "", value: "")
 
@@ -89,7 +89,7 @@ extension LocalCluster {
   /// - Parameter transform: Maps the current configuration to the desired configuration.
   private func changeConfiguration(_ transform: ([Int]) -> [Int]) async throws {
     let client = StoreClient(ports: clientPorts)
-    let deadline = ContinuousClock.now + Self.changeTimeout
+    let deadline = ContinuousClock.now + changeTimeout
     var reason = "There is no leader."
     while ContinuousClock.now < deadline {
       try checkForUnexpectedExit()
@@ -107,7 +107,7 @@ extension LocalCluster {
     }
     throw WorkbookError(
       "The membership change didn't finish within "
-        + "\(ResultFormatter.describe(Self.changeTimeout)). \(reason)")
+        + "\(ResultFormatter.describe(changeTimeout)). \(reason)")
   }
 }
 

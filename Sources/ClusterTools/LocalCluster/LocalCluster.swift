@@ -23,8 +23,8 @@ package final class LocalCluster: Sendable {
     var simulatesPowerFailure = false
     /// Whether the last server stays down when the others start.
     package var startsLastServerLate = false
-    /// The time limit for a server to start, including reading its whole log.
-    var startTimeout = Duration.seconds(30)
+    /// A factor for the time limits on starting a server, injecting a fault, and changing members.
+    var timeoutScale: Int = 1
 
     package init(
       chapter: Chapter, target: GradingTarget, serverCount: Int, folder: URL, root: URL,
@@ -38,6 +38,9 @@ package final class LocalCluster: Sendable {
       self.isTraced = isTraced
       self.startsLastServerLate = startsLastServerLate
     }
+
+    /// The time limit for a server to start, including reading its whole log.
+    var startTimeout: Duration { .seconds(30) * timeoutScale }
 
     /// The number of servers that can join later, in chapters with membership changes.
     var spareCount: Int { chapter.features.contains(.membership) ? 20 - serverCount : 0 }
@@ -260,6 +263,7 @@ package final class LocalCluster: Sendable {
       }
     }
     throw WorkbookError(
-      "S\(server) didn't start within \(ResultFormatter.describe(plan.startTimeout)).")
+      "S\(server) didn't start within \(ResultFormatter.describe(plan.startTimeout)). "
+        + "Your machine may be busy.")
   }
 }

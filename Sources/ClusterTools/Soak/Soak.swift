@@ -47,7 +47,7 @@ struct Soak: Sendable {
     let readProgress = ProgressIndicator("reading every key one last time …", console: console)
     defer { readProgress.end() }
     if let (key, reason) = clients.readAllKeys() {
-      throw cluster.violation(
+      throw cluster.missedDeadline(
         "All servers are running again, but key \"\(key)\" can't be read. \(reason)",
         "A connected quorum is enough to make progress.", "§5.3",
         expected: "a successful read", actual: "a failed read")
@@ -122,7 +122,7 @@ struct Soak: Sendable {
 
   private func expectLeader() async throws {
     if try await cluster.expectLeader(timeout: Self.timeout) != nil { return }
-    throw cluster.violation(
+    throw cluster.missedDeadline(
       "No leader was elected within \(ResultFormatter.describe(Self.timeout)), although all "
         + "servers are running and connected.",
       "Servers that don't hear from a leader elect a new leader.", "§5.2",

@@ -79,8 +79,9 @@ package final class SoakCounter: Sendable {
     let response = StoreClient(ports: cluster.clientPorts).run(
       .get(key: Self.key), timeout: .seconds(30))
     guard case .answered(.value(let value)) = response else {
-      throw failure(
+      throw cluster.missedDeadline(
         "All servers are running again, but the counter can't be read.",
+        "A connected quorum is enough to make progress.", "§5.3",
         expected: "counter \(tally.increments)", actual: "a failed read")
     }
     guard Int(value ?? "0") == tally.increments else {
@@ -140,6 +141,7 @@ package final class SoakCounter: Sendable {
       Thread.sleep(forTimeInterval: 0.02)
     }
     throw WorkbookError(
-      "A client got no response within \(ResultFormatter.describe(Self.retryTimeout)).")
+      "A client got no response within \(ResultFormatter.describe(Self.retryTimeout)). "
+        + "Your machine may be busy.")
   }
 }

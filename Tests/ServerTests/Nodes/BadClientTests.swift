@@ -107,8 +107,8 @@ import Testing
 
   @Test func `an idle connection is closed`() async throws {
     var limits = NodeLimits.relaxed
-    // Long enough for the initial write of "x" to finish on a busy machine.
-    limits.idleTimeout = 3_000_000_000
+    // If this interrupts the write or the read of "x", they're retried.
+    limits.idleTimeout = 500_000_000
     let cluster = try await singleServerCluster(limits)
     let idleClient = try await RawClient(cluster.address(1))
     #expect(await idleClient.readToEnd().isEmpty)
@@ -117,7 +117,7 @@ import Testing
 
   @Test func `a client that doesn't read its responses is disconnected`() async throws {
     var limits = NodeLimits.relaxed
-    limits.stallTimeout = 3_000_000_000
+    limits.stallTimeout = 500_000_000
     let cluster = try await singleServerCluster(limits)
     try await cluster.put("large", String(repeating: "x", count: 1 << 20))
     let client = try await RawClient(cluster.address(1))

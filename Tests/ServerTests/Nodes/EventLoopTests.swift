@@ -18,16 +18,26 @@ import Testing
     loop.stop()
   }
 
-  @Test(.exclusive)
-  func `timers fire in deadline order, and ties fire in scheduling order`() async throws {
+  @Test func `timers fire in deadline order, and ties fire in scheduling order`() async throws {
     let order = Mutex<[Int]>([])
+    // The thread can be preempted while it sets a timer, so each deadline is known only as a range.
+    let deadlines = Mutex<[ClosedRange<Int64>]>([])
+    let delays: [Int64] = [40, 10, 30, 10, 20, 0, 40].map { $0 * 1_000_000 }
     try await run { loop, done in
-      for (number, delay) in [40, 10, 30, 10, 20, 0, 40].enumerated() {
-        loop.after(Int64(delay) * 1_000_000) { order.withLock { $0.append(number) } }
+      for (number, delay) in delays.enumerated() {
+        let earliest = MonotonicClock.nanoseconds + delay
+        loop.after(delay) { order.withLock { $0.append(number) } }
+        deadlines.withLock { $0.append(earliest...MonotonicClock.nanoseconds + delay) }
       }
       loop.after(50_000_000, done)
     }
-    #expect(order.withLock { $0 } == [5, 1, 3, 4, 2, 0, 6])
+    let fired = order.withLock { $0 }
+    let ranges = deadlines.withLock { $0 }
+    #expect(fired.sorted() == Array(delays.indices))
+    for (first, second) in zip(fired, fired.dropFirst()) {
+      #expect(ranges[first].lowerBound <= ranges[second].upperBound)
+      if delays[first] == delays[second] { #expect(first < second) }
+    }
   }
 
   @Test func `work from another thread wakes the loop and runs in order`() async throws {
@@ -57,12 +67,14 @@ import Testing
   @Test func `end-of-turn callbacks run after all ready work`() async throws {
     let order = Mutex<[String]>([])
     try await run { loop, done in
-      loop.atEndOfTurn { order.withLock { $0.append("end") } }
+      loop.atEndOfTurn {
+        order.withLock { $0.append("end") }
+        done()
+      }
       loop.execute {
         order.withLock { $0.append("ready") }
         loop.execute { order.withLock { $0.append("then") } }
       }
-      loop.after(1_000_000, done)
     }
     #expect(order.withLock { $0 } == ["ready", "then", "end"])
   }

@@ -55,7 +55,7 @@ import Testing
     try await eventually("the server to regain its quorum") {
       try await cluster.execute(1, "SET", "x", "after") == .ok ? true : nil
     }
-    #expect(try await clusterState(cluster, reportedBy: 1) == "cluster_state:ok")
+    try await waitUntil { try await clusterState(cluster, reportedBy: 1) == "cluster_state:ok" }
   }
 
   @Test func `redirects eventually stop if no side of a partition has a quorum`()
@@ -87,7 +87,7 @@ import Testing
   {
     // Give both commands time to enter the log before the leader notices the partition.
     var limits = NodeLimits.relaxed
-    limits.unreachableTimeout = 2_000_000_000
+    limits.unreachableTimeout = 1_000_000_000
     limits.isolatedResponseTimeout = 1_000_000
     let cluster = try await TestCluster.withStableLeader(3, limits)
     try await eventually("both responses") { () async throws -> Bool? in

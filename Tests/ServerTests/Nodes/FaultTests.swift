@@ -100,8 +100,7 @@ import Testing
     try await cluster.put("x", "1")
   }
 
-  @Test(.exclusive)
-  func `delayed messages arrive in order and none are lost`() async throws {
+  @Test func `delayed messages arrive in order and none are lost`() async throws {
     let cluster = try await TestCluster.withStableLeader(2)
     let leader = try await cluster.leader()
     func delayMessages(_ milliseconds: Int) async throws {
@@ -110,7 +109,8 @@ import Testing
       #expect(response.status == 200)
     }
     let follower = cluster.ids.first { $0 != leader }!
-    // The delay is so long that no message arrives until `heal` flushes the delayed messages.
+    // Unless the test stalls for this long, no message arrives until `heal` flushes them all.
+    let firstArrival = ContinuousClock.now + .seconds(10)
     try await delayMessages(10_000)
     let pendingWrite = Task { [address = cluster.address(leader)] in
       try await RawClient(address).execute("SET", "x", "late")
@@ -118,7 +118,8 @@ import Testing
     try await eventually("a pending write") {
       try await cluster.status(leader)["lastIndex"] as? Int == 1 ? true : nil
     }
-    #expect(try await cluster.status(follower)["lastIndex"] as? Int == 0)
+    let lastIndex = try await cluster.status(follower)["lastIndex"] as? Int
+    #expect(lastIndex == 0 || ContinuousClock.now >= firstArrival)
     let response = try await cluster.request(leader, "POST /faults/heal\r\nX-Workbook: cut")
     #expect(response.status == 200)
     #expect(try await pendingWrite.value == .ok)

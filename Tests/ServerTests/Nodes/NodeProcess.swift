@@ -66,10 +66,8 @@ final class NodeProcess: Sendable {
 
   /// Sends SIGTERM and waits for the process to exit.
   func terminate() async throws -> ProcessExit {
-    let pid = child.withLock { $0 }?.pid ?? 0
-    _ = try await ChildProcess(
-      executable: URL(fileURLWithPath: "/bin/kill"), arguments: ["-TERM", "\(pid)"]
-    ).run { _ in }
+    let pid = try #require(child.value).pid
+    _ = Foundation.kill(pid, SIGTERM)
     return try await runTask.value
   }
 
@@ -85,10 +83,13 @@ extension TestCluster {
       let addresses = settings[id]!.servers[id]!
       return "\(id.number)=\(addresses.peer)/\(addresses.client!)"
     }
+    // From chapter 5 on, even a single server's election may have to wait for the disk.
+    let timing =
+      ids.count == 1 && chapter == 4 ? ["--election-timeout", "40-50", "--heartbeat", "30"] : []
     return [
       "node", "\(chapter)", "--subject", "solution", "--id", "\(id.number)",
       "--data", settings[id]!.folder.path, "--peers", peers.joined(separator: ","),
       "--client", "\(address(id))",
-    ]
+    ] + timing
   }
 }

@@ -48,10 +48,8 @@ import Testing
     let settings = NodeSettings(
       id: 1, servers: [1: .init(peer: address), 2: .init(peer: address)],
       client: address, folder: scratch.folder)
-    var limits = NodeLimits.relaxed
-    limits.replyTimeout = 300_000_000_000
     let environment = try HostEnvironment(
-      settings, limits, loop: loop, chapter: 9, rng: SeededGenerator(seed: 1), log: { _ in },
+      settings, .relaxed, loop: loop, chapter: 9, rng: SeededGenerator(seed: 1), log: { _ in },
       onFailure: { _ in })
     return OutgoingLink(peer: 2, address: address, environment: environment)
   }

@@ -6,7 +6,7 @@ import Testing
 @testable import Server
 
 /// Tests servers that run as processes and can be killed.
-@Suite(.exclusive) struct ProcessTests {
+@Suite(.concurrent) struct ProcessTests {
   /// Covers three cases: the host persists the state, the server persists it, and the server
   /// persists it under simulated power failures.
   @Test(arguments: [(4, []), (5, []), (5, ["--power-cuts"])])
@@ -47,7 +47,9 @@ import Testing
     }
   }
 
-  @Test func `a server that starts late gets compacted entries in a snapshot`() async throws {
+  /// This runs alone because a large entry has to be replicated within an election timeout.
+  @Test(.exclusive)
+  func `a server that starts late gets compacted entries in a snapshot`() async throws {
     let cluster = try TestCluster.replication(3)
     func start(_ id: ServerID) async throws -> NodeProcess {
       let node = NodeProcess(cluster.arguments(for: id, chapter: 9) + ["--faults"])
@@ -66,7 +68,9 @@ import Testing
         #expect(response.status == 200)
       }
     }
-    for id in cluster.ids.prefix(2) { #expect(try await cluster.status(id)["snapshot"] != nil) }
+    for id in cluster.ids.prefix(2) {
+      try await eventually("\(id) to take a snapshot") { try await cluster.status(id)["snapshot"] }
+    }
     try await delayMessages(by: 100)
     let lateNode = try await start(3)
     try await eventually("S3 to install a snapshot") { try await cluster.status(3)["snapshot"] }

@@ -9,28 +9,11 @@ import Testing
 
 @testable import Server
 
-/// An error that fails a test, such as a timeout.
-struct TestFailure: Error, CustomStringConvertible {
-  let description: String
-}
-
-/// Polls until `condition` returns a value. The five-minute timeout allows for a very busy machine.
-@discardableResult
-func eventually<Value>(
-  _ description: String, _ condition: () async throws -> Value?
-) async throws -> Value {
-  let deadline = ContinuousClock.now + .seconds(300)
-  while ContinuousClock.now < deadline {
-    if let value = try await condition() { return value }
-    try await Task.sleep(for: .milliseconds(5))
-  }
-  throw TestFailure(description: "timed out waiting for \(description)")
-}
-
 extension NodeLimits {
   /// Limits with timeouts so long that they never fire by accident on a busy machine.
   static let relaxed: NodeLimits = {
     var limits = NodeLimits()
+    limits.replyTimeout = 300_000_000_000
     limits.handshakeTimeout = 300_000_000_000
     limits.stallTimeout = 300_000_000_000
     limits.requestTimeout = 300_000_000_000
@@ -98,6 +81,8 @@ final class TestCluster {
         id: id, servers: addresses, client: addresses[id]!.client!,
         folder: scratch.folder.appendingPathComponent("\(id)"))
       nodeSettings.heartbeatInterval = 30
+      // A single server can't be deposed, so there's no reason to wait for its election.
+      if servers == 1 { nodeSettings.electionTimeout = 40...50 }
       nodeSettings.allowsFaultInjection = true
       settings[id] = nodeSettings
     }

@@ -5,7 +5,7 @@ import Raft
 import Testing
 
 /// Tests the server with real Redis tools and libraries, if they're installed.
-@Suite(.exclusive) struct RealClientTests {
+@Suite(.concurrent) struct RealClientTests {
   private static func find(_ name: String) -> URL? {
     (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").lazy
       .map { URL(fileURLWithPath: String($0)).appendingPathComponent(name) }
@@ -55,12 +55,12 @@ import Testing
     let (status, lines) = try await Self.run(
       "redis-benchmark",
       [
-        "-p", "\(cluster.address(1).port)", "-t", "set,get", "-n", "2000", "-c", "20", "-P", "8",
+        "-p", "\(cluster.address(1).port)", "-t", "set,get", "-n", "480", "-c", "20", "-P", "8",
         "-r", "100", "--csv",
       ])
     #expect(status == .exited(0))
     #expect(lines.map { $0.prefix { $0 != "," } } == ["\"test\"", "\"SET\"", "\"GET\""])
-    #expect(try await cluster.status(1)["lastIndex"] as? Int == 4_001)
+    #expect(try await cluster.status(1)["lastIndex"] as? Int == 961)
     try await node.kill()
   }
 

@@ -228,9 +228,7 @@ import Testing
   }
 
   @Test func `a 1 MB value is stored regardless of its contents`() async throws {
-    var limits = NodeLimits.relaxed
-    limits.replyTimeout = 30_000_000_000
-    let cluster = try await TestCluster.withStableLeader(3, limits)
+    let cluster = try await TestCluster.withStableLeader(3)
     let client = try await RawClient(cluster.address(1))
     // In a log entry, each space takes three bytes and each non-UTF-8 byte takes four.
     for byte in [32, 255] as [UInt8] {
