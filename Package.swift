@@ -136,7 +136,7 @@ let chapterTests = Target.testTarget(
     + (onlyChapter == nil ? [] : ["Summary.swift"]))
 
 let testSupport: [Target] = [
-  .target(name: "TestSupport", path: "Tests/TestSupport"),
+  .target(name: "TestSupport", dependencies: ["Platform"], path: "Tests/TestSupport"),
   .target(name: "GradingSupport", dependencies: ["Grading"], path: "Tests/GradingSupport"),
   .target(
     name: "CommandSupport", dependencies: ["CLI", "GradingSupport", "TestSupport"],

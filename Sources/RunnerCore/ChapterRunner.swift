@@ -80,9 +80,11 @@ extension ChapterRunner {
       return .lines(try checker.checkLinearizability(history, width: options.width))
     case .search:
       guard let checker = grader as? any ModelCheckProvider.Type else { return nil }
+      // With CPU time as its clock, the search goes just as deep on a busy machine.
+      let thread = WatchedThread.current
       // Model checking is slow, so print each line as soon as it's ready.
       let isSafe = try checker.modelCheck(
-        options, clock: { MonotonicClock.nanoseconds }, report: { print($0) })
+        options, clock: { Int64(thread.cpuSeconds * 1e9) }, report: { print($0) })
       exit(isSafe ? 0 : 1)
     case .records: return nil
     }

@@ -7,7 +7,7 @@ extension Subcommand {
     usage: ["<chapter> [--seconds <n>] [--depth <n>] [--solution]"],
     arguments: [.init("<chapter>", "3 to check leader election, or 4 to check log replication.")],
     options: [
-      .init("--seconds <n>", "The time limit in seconds, from 1 to 50. (default: 20)"),
+      .init("--seconds <n>", "The CPU time in seconds, from 1 to 50. (default: 20)"),
       .init("--depth <n>", "The maximum number of steps, from 1 to 50. (default: as time allows)"),
       .solution,
     ],

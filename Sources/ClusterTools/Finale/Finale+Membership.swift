@@ -93,7 +93,7 @@ extension Finale {
 
 extension LocalCluster {
   func membershipViolation(_ error: WorkbookError) -> RuleViolation {
-    violation(
+    missedDeadline(
       "\(error)", "A membership change must eventually complete if it's retried.", "§6",
       expected: "change completed", actual: "change not completed")
   }
