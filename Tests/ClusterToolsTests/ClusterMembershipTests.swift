@@ -87,7 +87,8 @@ import Testing
   }
 
   /// This runs alone because a round of catching up has to finish within an election timeout.
-  @Test(.exclusive) func `a high-latency server can join while clients keep writing`() async throws {
+  @Test(.exclusive) func `a high-latency server can join while clients keep writing`() async throws
+  {
     try await run(3) { cluster in
       let counter = SoakCounter(ports: cluster.clientPorts, readsWithoutSession: true)
       counter.start()
