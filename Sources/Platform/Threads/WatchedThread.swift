@@ -64,7 +64,7 @@ public struct WatchedThread: @unchecked Sendable {
   /// that the backtrace shows what it was running.
   ///
   /// The runtime's signal handler suspends the other threads, prints the backtrace, and then lets
-  /// every thread continue. The process is killed once this one has run or been blocked for a while.
+  /// every thread continue. The process is killed after this one has run or waited for a while.
   public func trap(_ message: String) {
     Terminal.standardError.write(message + "\n")
     let initialCPUSeconds = cpuSeconds
