@@ -43,4 +43,34 @@ import Testing
       CrashLog(loopMessage + memoryMessage, signal: 5).hangReason?.contains("an infinite loop")
         == true)
   }
+
+  @Test(arguments: [
+    "  3 [ra] 0x00007f helper(_:) + 152 in chapter.so",
+    "  3 [ra] 0x00007f <unknown> in chapter.so",
+    "  3 [ra] 0x000055 State.first() + 152 in Runner01",
+    "  3 [ra] 0x000055 closure #1 in State.first() + 9 in Runner01 at /<compiler-generated>",
+    "LoadedChapter/Helpers.swift:3: Fatal error: no", "...",
+  ])
+  func `the grader isn't blamed for a learner's frame that has no line number`(_ line: String) {
+    let trap = "  0 0x00007f _assertionFailure(_:) + 623 in libswiftCore.so"
+    let grader = "  9 [async] 0x000055 run() in Runner01 at /w/Sources/Grading/Check.swift:11"
+    func blamedLine(_ lines: String...) -> Int? {
+      let paths = ["Chapters/01-Tasks/Mine/Helpers.swift"]
+      return CrashLog(lines.joined(separator: "\n"), signal: 4, paths: paths).graderPosition?.line
+    }
+    #expect(blamedLine(trap, grader) == 11)
+    #expect(blamedLine(trap, line, grader) == nil)
+  }
+
+  @Test(arguments: ["/Zoë's Raft", "/me/Sources/raft", "/Solutions/raft", "/Chapters", "/at 9:30"])
+  func `the clone's location doesn't affect who is blamed`(_ root: String) {
+    func log(_ paths: String...) -> CrashLog {
+      let frames = paths.map { "  0 0x0 f() + 1 in Runner01 at \(root)/\($0):7:1" }
+      return CrashLog(frames.joined(separator: "\n"), signal: 4)
+    }
+    let (helper, grader) = ("Chapters/01-Tasks/Sources/Mine.swift", "Sources/Grading/Check.swift")
+    #expect(log("Sources/Raft/Log.swift", helper, grader).position?.file == helper)
+    #expect(log("Sources/Raft/Log.swift", helper, grader).graderPosition == nil)
+    #expect(log("Sources/Raft/Log.swift", grader).graderPosition?.file == grader)
+  }
 }

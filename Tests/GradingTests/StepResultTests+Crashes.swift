@@ -34,7 +34,7 @@ extension StepResultTests {
       return makeResult(
         [checkingLine], output: text + lines.joined(separator: "\n"), exitStatus: .signaled(4))
     }
-    let graderCrash = crash(in: "Sources/Grading/Checks/X.swift", "Chapters/01-Tasks/State.swift")
+    let graderCrash = crash(in: "Sources/Grading/Checks/X.swift", "Sources/Simulator/Y.swift")
     #expect(graderCrash.status == .crashed)
     #expect(
       graderCrash.position == SourcePosition(file: "Sources/Grading/Checks/X.swift", line: 12))
@@ -42,8 +42,10 @@ extension StepResultTests {
     #expect(
       graderCrash.violation?.summary.hasPrefix(
         "The grader crashed at Sources/Grading/Checks/X.swift:12: Range") == true)
-    // If a learner's code passes a bad value to a Raft type, the bug is in the learner's code.
-    for topFrame in ["Chapters/01-Tasks/State.swift", "Sources/Raft/Log.swift"] {
+    // If a learner's code passes a bad value to the workbook, the bug is in the learner's code.
+    for topFrame in [
+      "Chapters/01-Tasks/State.swift", "Sources/Raft/Log.swift", "Sources/A/B.swift",
+    ] {
       let learnerCrash = crash(
         in: topFrame, "Chapters/01-Tasks/State.swift", "Sources/Grading/X.swift")
       #expect(learnerCrash.violation?.rule == rule)

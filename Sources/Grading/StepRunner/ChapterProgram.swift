@@ -5,6 +5,8 @@ public import Platform
 public struct ChapterProgram: Hashable, Sendable {
   /// The module name that a submission gets when it's compiled into a library.
   public static let pluginModule = "LoadedChapter"
+  /// The name of that library's file.
+  package static let pluginFile: String = "chapter.so"
   /// The class that the runner looks up to find that library's `State`.
   public static let holderClass = "LoadedStateHolder"
 

@@ -1,6 +1,5 @@
 internal import Foundation
 internal import Platform
-internal import RegexBuilder
 
 /// The cause and location of a crash, parsed from a child process's output.
 public struct CrashLog: Sendable {
@@ -10,20 +9,16 @@ public struct CrashLog: Sendable {
   ///
   /// If there is no such frame, as in macOS release builds, the error message's position is used.
   public let position: SourcePosition?
-  /// The innermost frame, if the crash was in the grader's own code.
+  /// The innermost frame, if the crash was in the grader and no graded code was on the stack.
   let graderPosition: SourcePosition?
   /// Why the watchdog or the step limit stopped the code, if either did.
   let hangReason: String?
 
   /// Parses a child's output. A `#fileID` in an error message is matched against `paths`.
   public init(_ text: String, signal: Int32?, paths: [String] = []) {
-    position =
-      Self.firstPosition(in: text, matching: /(?:Chapters|Solutions)\/[^\n:]*\.swift/)
-      ?? Self.positionInErrorMessage(in: text, among: paths)
-    // Skip frames in `Raft` and `Contracts`, so that a trap there is blamed on the caller.
-    let topFrame = Self.firstPosition(
-      in: text, matching: /(?:Chapters|Solutions|Sources\/(?!Raft\/|Contracts\/))[^\n:]*\.swift/)
-    graderPosition = topFrame.flatMap { $0.file.hasPrefix("Sources/") ? $0 : nil }
+    let backtrace = Backtrace(text)
+    position = backtrace.chapterPosition ?? Self.positionInErrorMessage(in: text, among: paths)
+    graderPosition = position == nil && !backtrace.includesChapter ? backtrace.graderPosition : nil
     hangReason = Self.hangReason(in: text)
     reason = Self.reason(in: text, signal: signal)
   }
@@ -64,21 +59,6 @@ public struct CrashLog: Sendable {
     return trimmed.isEmpty ? "a fatal error without a message" : trimmed
   }
 
-  /// Returns the first backtrace frame whose path, relative to the root, matches `files`.
-  private static func firstPosition(in text: String, matching files: Regex<Substring>)
-    -> SourcePosition?
-  {
-    let frame = Regex {
-      // The files of a loaded submission have relative paths.
-      /(?:at | in )(?:\/[^\n:]*\/)?/
-      Capture { files }
-      ":"
-      Capture { /\d+/ }
-    }
-    guard let match = text.firstMatch(of: frame), let line = Int(match.2) else { return nil }
-    return SourcePosition(file: String(match.1), line: line)
-  }
-
   /// Returns the position from the first error message that refers to one of `paths`.
   private static func positionInErrorMessage(in text: String, among paths: [String])
     -> SourcePosition?
@@ -96,9 +76,9 @@ public struct CrashLog: Sendable {
   /// Returns the possible `#fileID` values for a file, such as `Chapter01/State.swift`.
   private static func fileIDs(of path: String) -> [String] {
     let parts = path.split(separator: "/")
-    guard parts.count == 3 else { return [path] }
-    let linked = "\(parts[0].dropLast())\(parts[1].prefix(2))/\(parts[2])"
-    let loaded = "\(ChapterProgram.pluginModule)/\(parts[2])"
+    guard parts.count >= 3, let name = parts.last else { return [path] }
+    let linked = "\(parts[0].dropLast())\(parts[1].prefix(2))/\(name)"
+    let loaded = "\(ChapterProgram.pluginModule)/\(name)"
     return parts[0] == "Chapters" ? [linked, loaded] : [linked]
   }
 

@@ -158,11 +158,6 @@ struct FinishedProcess {
 
   /// Converts a compiler-reported path to a path relative to the workbook root.
   private static func relativePath(_ path: String) -> String {
-    for folder in ["Chapters/", "Solutions/"] {
-      if let range = path.range(of: folder, options: .backwards) {
-        return String(path[range.lowerBound...])
-      }
-    }
-    return path
+    path.wholeMatch(of: /.*\/((?:Chapters|Solutions)\/\d\d-\w+\/.*)/).map { String($0.1) } ?? path
   }
 }

@@ -1,0 +1,48 @@
+/// The stack frames that the Swift runtime printed for a crash.
+///
+/// The clone itself may be inside a folder named Sources or Solutions, so each pattern matches as
+/// late in a frame's path as it can.
+struct Backtrace {
+  /// One line per frame, innermost first.
+  private let frames: [Substring]
+  /// The frames above the "..." that replaces the middle of a deep stack.
+  private let topFrames: [Substring]
+
+  init(_ output: String) {
+    let frame = /\s*\d+\s.*?(?:0x|\.swift:)/
+    let omission = /\s*\.\.\./
+    let lines = output.split(separator: "\n").drop { !$0.starts(with: frame) }
+    frames = lines.filter { $0.starts(with: frame) }
+    topFrames = lines.prefix { !$0.starts(with: omission) }.filter { $0.starts(with: frame) }
+  }
+
+  /// The innermost position in a chapter or solution.
+  var chapterPosition: SourcePosition? {
+    // The files of a loaded submission have relative paths.
+    let pattern = /.*[ \/]((?:Chapters|Solutions)\/\d\d-\w+\/.*\.swift):(\d+)/
+    return positions(in: frames, matching: pattern).first
+  }
+
+  /// The innermost position in the workbook. A trap in `Raft` or `Contracts` is its caller's fault.
+  var graderPosition: SourcePosition? {
+    positions(in: topFrames, matching: /.*[ \/](Sources\/.*\.swift):(\d+)/)
+      .first { !$0.file.hasPrefix("Sources/Raft/") && !$0.file.hasPrefix("Sources/Contracts/") }
+  }
+
+  /// Whether a frame belongs to the code being graded, judging by its library or its symbol.
+  var includesChapter: Bool {
+    frames.contains { frame in
+      frame.contains(" in \(ChapterProgram.pluginFile)")
+        || frame.contains(/\sState[. ]/) && !frame.contains(".swift:")
+    }
+  }
+
+  private func positions(
+    in frames: [Substring], matching pattern: Regex<(Substring, Substring, Substring)>
+  ) -> [SourcePosition] {
+    frames.compactMap { frame in
+      guard let match = frame.prefixMatch(of: pattern), let line = Int(match.2) else { return nil }
+      return SourcePosition(file: String(match.1), line: line)
+    }
+  }
+}
