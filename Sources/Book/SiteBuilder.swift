@@ -12,11 +12,15 @@ struct SiteBuilder {
   /// The path that the site is served under, without a trailing slash.
   let basePath: String
   private let scratch: URL = URL.temporaryDirectory.appending(path: "workbook-\(UUID())")
+  private var template: URL { scratch.appending(path: "template") }
 
   func build() async throws -> Site {
     defer { try? FileManager.default.removeItem(at: scratch) }
     let catalog = try BookCatalog(context: context, basePath: basePath).files()
     try catalog.write(to: scratch.appending(path: "Workbook.docc"))
+    #if os(Linux)
+      try await copyTemplate()
+    #endif
     var archives = [try await convert("Workbook", ["Workbook.docc"])]
     for module in Self.modules { archives.append(try await reference(for: module)) }
     var site = try merge(archives)
@@ -26,19 +30,32 @@ struct SiteBuilder {
     return site
   }
 
+  /// Makes a copy of DocC's HTML template that belongs to the current user.
+  ///
+  /// DocC copies the template along with its owner, which fails if root installed the toolchain.
+  private func copyTemplate() async throws {
+    let lines = try await run("swiftc", ["-print-target-info"], activity: "locating DocC")
+    let resources = lines.joined().firstMatch(of: /"runtimeResourcePath": *"([^"]+)"/)?.1
+    let standardPath = resources.map { "\($0)/../../share/docc/render" }
+    guard let path = context.environment["DOCC_HTML_DIR"] ?? standardPath,
+      FileManager.default.fileExists(atPath: path)
+    else { return }
+    try FileManager.default.copyAsCurrentUser(URL(fileURLWithPath: path).realPath, to: template)
+  }
+
   /// Returns the archive of a module's API reference.
   private func reference(for module: String) async throws -> Site {
     let folder = context.url("Sources/\(module)")
     let sources = TargetFiles(in: folder, path: folder.path).swiftFiles
     let symbols = "\(module).symbols"
     let options = [
-      "-emit-module", "-module-name", module, "-package-name", "workbook", "-swift-version", "6",
-      "-I", ".", "-emit-symbol-graph", "-emit-symbol-graph-dir", symbols,
+      "-emit-module", "-I", ".", "-emit-symbol-graph", "-emit-symbol-graph-dir", symbols,
       "-emit-extension-block-symbols",
     ]
+    let flags = CommandContext.compilerFlags(module: module, products: context.products)
     try FileManager.default.createDirectory(
       at: scratch.appending(path: symbols), withIntermediateDirectories: true)
-    try await run("swiftc", options + sources, activity: "reading the API of \(module)")
+    try await run("swiftc", options + flags + sources, activity: "reading the API of \(module)")
     let imports = Self.modules.prefix { $0 != module }.flatMap {
       ["--dependency", "\($0).doccarchive"]
     }
@@ -48,10 +65,15 @@ struct SiteBuilder {
 
   private func convert(_ name: String, _ inputs: [String]) async throws -> Site {
     let archive = "\(name).doccarchive"
-    var options = ["--warnings-as-errors", "--output-path", archive]
+    var options = ["--output-path", archive]
+    // A newer DocC may have new warnings, which mustn't keep a learner from reading the book.
+    if context.environment["CI"] != nil { options.append("--warnings-as-errors") }
     options += ["--fallback-display-name", name, "--fallback-bundle-identifier", name]
     if !basePath.isEmpty { options += ["--hosting-base-path", basePath] }
-    try await run("docc", ["convert"] + inputs + options, activity: "rendering \(name)")
+    let lines = try await run("docc", ["convert"] + inputs + options, activity: "rendering \(name)")
+    if lines.contains(where: { $0.contains("warning:") }) {
+      for line in lines { context.console.writeError(line.escapingControlCharacters) }
+    }
     return try Site(contentsOf: scratch.appending(path: archive))
   }
 
@@ -112,8 +134,10 @@ struct SiteBuilder {
     return try String(contentsOf: page, encoding: .utf8)
   }
 
-  /// Runs one of the toolchain's programs in the scratch folder.
-  private func run(_ tool: String, _ arguments: [String], activity: String) async throws {
+  /// Runs one of the toolchain's programs in the scratch folder, and returns its output.
+  @discardableResult
+  private func run(_ tool: String, _ arguments: [String], activity: String) async throws -> [String]
+  {
     let progress = ProgressIndicator("\(activity) …", console: context.console)
     defer { progress.end() }
     #if os(macOS)
@@ -122,9 +146,14 @@ struct SiteBuilder {
     #else
       let command = [tool]
     #endif
-    let process = context.program(command[0], command.dropFirst() + arguments, in: scratch)
-    let (lines, status) = try await process.output()
-    guard status != .exited(0) else { return }
+    let (lines, status) = try await context.withCompilerEnvironment { context in
+      var process = context.program(command[0], command.dropFirst() + arguments, in: scratch)
+      if FileManager.default.fileExists(atPath: template.path) {
+        process.environment["DOCC_HTML_DIR"] = template.path
+      }
+      return try await process.output()
+    }
+    guard status != .exited(0) else { return lines }
     let advice = status == .exited(127) ? ["Add your Swift toolchain's usr/bin to the PATH."] : []
     throw WorkbookError(
       (["\(tool) failed while \(activity):"] + lines + advice).joined(separator: "\n"))

@@ -107,8 +107,10 @@ struct ComposeProject {
     chapter.number == 4 ? "data\(server)" : "chapter\(chapter.number)-data\(server)"
   }
 
+  /// Returns a YAML string in which Compose doesn't expand variables.
   private static func quoted(_ text: String) -> String {
-    "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
+    let escaped = text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"")
+    return "\"\(escaped.replacing("$", with: "$$"))\""
   }
 
   /// Returns the commands that replace the first server with a spare, if there are spares.
@@ -159,7 +161,7 @@ extension ClusterCommands {
     let paths = try compose.write()
     let console = context.console
     console.write(paths.map { "wrote \($0)" })
-    let file = paths.last ?? ""
+    let file = paths.last?.shellQuoted ?? ""
     let firstPort = ComposeProject.firstClientPort
     let profile = compose.allServers.count > servers ? " --profile spare" : ""
     console.write(

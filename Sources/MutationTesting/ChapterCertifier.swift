@@ -46,7 +46,7 @@ final class ChapterCertifier: Sendable {
     let copy = context.url("\(Certifier.folder)/\(chapter.runnerName)")
     if !FileManager.default.contentsEqual(atPath: runner.path, andPath: copy.path) {
       try? FileManager.default.removeItem(at: copy)
-      try FileManager.default.copyItem(at: runner, to: copy)
+      try FileManager.default.copyAsCurrentUser(runner, to: copy)
     }
     let graderDigest = try await digest
     guard sources.stamps(of: roots) == stamps else {

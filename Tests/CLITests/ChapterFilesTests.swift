@@ -77,8 +77,8 @@ import Testing
   @Test func `the only leftovers that Git shows are copies that break the build`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    try FileManager.default.copyItem(
-      at: TestWorkbook.repositoryRoot.appendingPathComponent(".gitignore"),
+    try FileManager.default.copyAsCurrentUser(
+      TestWorkbook.repositoryRoot.appendingPathComponent(".gitignore"),
       to: workbook.url.appendingPathComponent(".gitignore"))
     try workbook.addLeftovers(to: folder)
     try workbook.write("", to: "\(folder)/State 2.swift")

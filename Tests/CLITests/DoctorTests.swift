@@ -1,9 +1,10 @@
 import Foundation
-import Grading
 import Platform
 import Testing
 
 @testable import CLI
+@testable import CommandSupport
+@testable import Grading
 
 /// The diagnoses that `doctor` gives for simulated machines.
 @Suite(.concurrent) struct DoctorTests {
@@ -110,5 +111,32 @@ import Testing
     #expect(state(.crashed, 30) == .warning)
     #expect(state(.crashed, nil) == .warning)
     #expect(state(.timeout, 32) == .error)
+  }
+
+  @Test func `blaming the workbook for a learner's crash is an error`() {
+    let position = SourcePosition(file: "Chapters/01-Tasks/State.swift", line: 32)
+    let rule = Rule("grader.crashed", "The files are read in order.", section: "Tasks")
+    let result = StepResult(
+      step: Step("1.1", "Sequential awaits", []), status: .crashed,
+      violation: RuleViolation(interruptedRule: rule, "The grader crashed.", run: 1))
+    let diagnosis = SelfTest.diagnose("crash", result, expectedStatus: .crashed, position: position)
+    #expect(diagnosis.status == .error)
+  }
+
+  @Test(.fastPath) func `the build path is reported, with a warning if the fast path fails`()
+    async throws
+  {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    var context = try workbook.withProducts()
+    func diagnosis() async throws -> Diagnosis {
+      await SelfTest(context: context).checkBuildPath(for: try workbook.chapter(1))
+    }
+    #expect(try await diagnosis().message.hasPrefix("Fast path"))
+    try workbook.write("import Missing\n", to: "Solutions/01-Tasks/State.swift")
+    let failure = try await diagnosis()
+    #expect(failure.status == .warning && failure.details.joined().contains("'Missing'"))
+    context.environment["WORKBOOK_FULL_BUILD"] = "1"
+    #expect(try await diagnosis().message.hasSuffix("because WORKBOOK_FULL_BUILD is set."))
   }
 }

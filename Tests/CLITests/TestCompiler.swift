@@ -1,7 +1,9 @@
 import Foundation
 import Platform
-import Synchronization
 import Testing
+
+@testable import CLI
+@testable import CommandSupport
 
 /// Runs the real compiler, to test how its errors are reported.
 struct TestCompiler {
@@ -25,30 +27,21 @@ struct TestCompiler {
   func diagnostics(
     for files: [URL], module: String, style: String = "swift"
   ) async throws -> [String] {
-    let path = ProcessInfo.processInfo.environment["PATH", default: ""]
-    let compiler = try #require(
-      path.split(separator: ":").map { URL(fileURLWithPath: "\($0)/swiftc") }
-        .first { FileManager.default.isExecutableFile(atPath: $0.path) })
-    let products = Self.products
     let folder = FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-compiler-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
     let arguments = [
       "-diagnostic-style", style, "-enable-batch-mode", "-c", "-emit-module",
-      "-emit-module-path", "Chapter.swiftmodule", "-swift-version", "6", "-parse-as-library",
-      "-module-name", module, "-I", products.path, "-I",
-      products.appendingPathComponent("Modules").path,
+      "-emit-module-path", "Chapter.swiftmodule",
     ]
-    let lines = Mutex<[String]>([])
-    let child = ChildProcess(
-      executable: compiler, arguments: arguments + files.map(\.path),
-      directory: folder)
-    let status = try await child.run(timeout: .seconds(300)) { line in
-      lines.withLock { $0.append(line) }
+    let flags = CommandContext.compilerFlags(module: module, products: Self.products)
+    let context = CommandContext(
+      root: folder, console: .silent, environment: ProcessInfo.processInfo.environment)
+    let (output, status) = try await context.withCompilerEnvironment {
+      try await $0.program("swiftc", arguments + flags + files.map(\.path)).output()
     }
-    let output = lines.withLock { $0 }
-    // Without this, a compiler that crashed or timed out would seem to have accepted the code.
+    // Without this, a compiler that crashed would seem to have accepted the code.
     let hasErrors = output.contains { $0.contains("error:") }
     try #require(status == .exited(hasErrors ? 1 : 0), "\(output.suffix(10))")
     return output

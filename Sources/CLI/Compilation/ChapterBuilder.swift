@@ -24,10 +24,11 @@ package struct ChapterBuilder: Sendable {
   func build(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
     let chapter = submission.chapter
     let isLocal = context.learnerRoot == nil
+    let isFullBuild =
+      SubmissionCompiler.reasonForFullBuild(in: context, products: context.products) != nil
     // Don't rebuild a stale runner for local code: the full build below does that anyway.
     let runner =
-      isLocal || context.wantsFullBuild
-      ? upToDateRunner(for: chapter) : try? await runner(for: chapter).get()
+      isLocal || isFullBuild ? upToDateRunner(for: chapter) : try? await runner(for: chapter).get()
     // Ignore errors here, such as a full disk, because the full build reports them properly.
     if let runner, let result = try? await load(submission, into: runner) { return result }
     let built = isLocal ? try await buildRunner(for: chapter) : try await buildInCopy(submission)

@@ -27,8 +27,7 @@ package struct SubmissionCompiler: Sendable {
     context: CommandContext
   ) {
     products = runner.deletingLastPathComponent()
-    // The fast path doesn't optimize, so skip it in a release build.
-    guard !context.wantsFullBuild, products.lastPathComponent.lowercased().hasPrefix("debug"),
+    guard Self.reasonForFullBuild(in: context, products: products) == nil,
       let toolchain = Toolchain()
     else { return nil }
     self.runner = copy ?? runner
@@ -39,15 +38,23 @@ package struct SubmissionCompiler: Sendable {
     capacity = cache.capacity
   }
 
+  /// Returns why the fast path is off, as a phrase that fits after "because", or nil if it's on.
+  static func reasonForFullBuild(in context: CommandContext, products: URL) -> String? {
+    if context.wantsFullBuild { return "WORKBOOK_FULL_BUILD is set" }
+    if Toolchain() == nil { return "the fast path needs a standard Linux toolchain" }
+    // The fast path doesn't optimize.
+    let isDebug = products.lastPathComponent.lowercased().hasPrefix("debug")
+    return isDebug ? nil : "this isn't a debug build"
+  }
+
   /// Compiles a submission, or finds it in the cache.
   ///
   /// A compiler, linker, or loader failure isn't necessarily the submission's fault.
   package func compile(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
-    let inputs =
-      moduleFingerprint + Self.flags(for: submission.chapter).joined()
-      + (isForDebugger ? sourceRoot.path : "")
+    let arguments = arguments(for: submission)
+    let inputs = moduleFingerprint + arguments.joined(separator: " ")
     let folder = cache.appendingPathComponent(submission.digest(context: inputs))
-    let library = folder.appendingPathComponent("chapter.so")
+    let library = folder.appendingPathComponent(ChapterProgram.pluginFile)
     let program = ChapterProgram(executable: runner, plugin: library)
     let manager = FileManager.default
     if manager.fileExists(atPath: library.path) {
@@ -62,20 +69,8 @@ package struct SubmissionCompiler: Sendable {
     try Data(Self.holderSource(for: submission.chapter).utf8)
       .write(to: workFolder.appendingPathComponent(Self.holderFile))
     let builtLibrary = workFolder.appendingPathComponent(library.lastPathComponent)
-    let commands = toolchain.commands(
-      compiling: arguments(for: submission), into: builtLibrary, isForDebugger: isForDebugger)
-    // The compiler driver leaves a temporary directory behind each time.
-    let environment = context.environment.merging(["TMPDIR": workFolder.path]) { $1 }
-    let children = commands.map {
-      ChildProcess(
-        executable: URL(fileURLWithPath: $0[0]), arguments: Array($0.dropFirst()),
-        environment: environment, directory: workFolder)
-    }
-    let loadTest = ChapterProgram(executable: runner, plugin: builtLibrary)
-      .process([], environment: environment)
-    for child in children + [loadTest] {
-      let (lines, status) = try await child.output()
-      guard status == .exited(0) else { return .failure(BuildLog(lines: lines, root: workFolder)) }
+    if let output = try await buildAndLoad(builtLibrary, arguments, in: workFolder) {
+      return .failure(BuildLog(lines: output, root: workFolder))
     }
     guard rename(builtLibrary.path, library.path) == 0 else {
       throw WorkbookError("Can't write \(library.path).")
@@ -83,28 +78,43 @@ package struct SubmissionCompiler: Sendable {
     return .success(program)
   }
 
-  /// Returns the same compiler arguments that SwiftPM uses for a chapter in a debug build.
+  /// Builds a library and has the runner load it. If a command fails, returns its output.
+  private func buildAndLoad(_ library: URL, _ arguments: [String], in folder: URL) async throws
+    -> [String]?
+  {
+    let commands = toolchain.commands(
+      compiling: arguments, into: library, isForDebugger: isForDebugger)
+    return try await context.withCompilerEnvironment { context in
+      let children = commands.map {
+        ChildProcess(
+          executable: URL(fileURLWithPath: $0[0]), arguments: Array($0.dropFirst()),
+          environment: context.environment, directory: folder)
+      }
+      let loadTest = ChapterProgram(executable: runner, plugin: library)
+        .process([], environment: context.environment)
+      for child in children + [loadTest] {
+        let (lines, status) = try await child.output()
+        guard status == .exited(0) else { return lines }
+      }
+      return nil
+    }
+  }
+
+  /// Returns the compiler's arguments.
   ///
   /// The paths are relative, so that messages and backtraces name the learner's own files.
   private func arguments(for submission: Submission) -> [String] {
-    [
-      "-module-name", ChapterProgram.pluginModule, "-package-name", "submission",
-      "-swift-version", "6", "-parse-as-library", "-whole-module-optimization", "-Onone",
-      isForDebugger ? "-g" : "-gline-tables-only", "-file-compilation-dir", sourceRoot.path,
-      "-DSWIFT_PACKAGE",
-      "-DDEBUG", "-Xcc", "-fPIC", "-Xcc", "-g", "-Xcc", "-fno-omit-frame-pointer",
-      "-module-cache-path", products.appendingPathComponent("ModuleCache").realPath.path,
-    ] + Self.moduleFolders(in: products.path).flatMap { ["-I", $0] }
-      + Self.flags(for: submission.chapter) + submission.files.keys.sorted() + [Self.holderFile]
+    let flags = CommandContext.compilerFlags(
+      module: ChapterProgram.pluginModule, chapter: submission.chapter.number, products: products)
+    let options = [
+      "-whole-module-optimization", isForDebugger ? "-g" : "-gline-tables-only",
+      "-file-compilation-dir", sourceRoot.path,
+    ]
+    return flags + options + submission.files.keys.sorted() + [Self.holderFile]
   }
 
   /// The folder that the debug information's paths are relative to.
   private var sourceRoot: URL { isForDebugger ? context.learnerRoot ?? context.root : context.root }
-
-  /// Returns a chapter's own compiler flags. `Package.swift` has the same ones, and explains them.
-  private static func flags(for chapter: Chapter) -> [String] {
-    chapter.number == 8 ? ["-Xllvm", "-sil-disable-pass=optimize-hop-to-executor"] : []
-  }
 
   /// A fingerprint of the modules that a submission depends on. The graders aren't among them.
   private var moduleFingerprint: String {
@@ -113,13 +123,8 @@ package struct SubmissionCompiler: Sendable {
 
   /// Returns a `FileStamp` for each file of a built module. A module can be a file or a folder.
   static func stamps(of module: String, in products: String) -> [String] {
-    moduleFolders(in: products).map { "\($0)/\(module).swiftmodule" }
+    CommandContext.moduleFolders(in: products).map { "\($0)/\(module).swiftmodule" }
       .flatMap { FileStamp.stamp(forFile: $0).map { [$0] } ?? FileStamp.stamps(inDirectory: $0) }
-  }
-
-  /// Returns where the native build system and Swift Build put their modules.
-  private static func moduleFolders(in products: String) -> [String] {
-    ["\(products)/Modules", products]
   }
 
   private static let holderFile = "\(ChapterProgram.holderClass).swift"

@@ -41,7 +41,7 @@ package struct BuildLog: Error, Hashable {
     // The file and line number of the last source line that the compiler quoted.
     var current: SourcePosition?
     for line in lines {
-      if let headline = Self.parseHeadline(line, rootPrefix: prefix) {
+      if let headline = Self.parseHeadline(Self.inCompilerFormat(line), rootPrefix: prefix) {
         current = headline.position
         if headline.kind == .note, !found.isEmpty {
           found[found.count - 1].notes.append(headline)
@@ -73,9 +73,18 @@ package struct BuildLog: Error, Hashable {
     return unique
   }
 
+  /// Rewrites `error: FILE:5:1 message` as `FILE:5:1: error: message`.
+  ///
+  /// Swift Build uses the first form for the dependency scanner, which finds bad imports and some
+  /// syntax errors before the compiler runs.
+  private static func inCompilerFormat(_ line: String) -> String {
+    let pattern = /(error|warning|note): (\/.+?\.swift:\d+:\d+):? (.*?)(?:: FixIt\(.*)?/
+    return line.wholeMatch(of: pattern).map { "\($0.2): \($0.1): \($0.3)" } ?? line
+  }
+
   /// Parses a diagnostic's first line, dropping any trailing diagnostic group or whitespace.
   private static func parseHeadline(_ line: String, rootPrefix prefix: String) -> Diagnostic? {
-    let pattern = /([^|]+?):(\d+):(\d+): (error|warning|note): (.*?)(?: \[#[-\w:]+\])?\s*/
+    let pattern = /(\/.+?|[^|]+?):(\d+):(\d+): (error|warning|note): (.*?)(?: \[#[-\w:]+\])?\s*/
     guard let match = line.wholeMatch(of: pattern), let line = Int(match.2),
       let column = Int(match.3), let kind = Diagnostic.Kind(rawValue: String(match.4)),
       // A note can refer to the standard library, which has no file path.

@@ -39,6 +39,29 @@ struct SelfTest {
     }
   }
 
+  /// Reports how edits are built. `check` falls back silently, so a broken fast path is only slow.
+  func checkBuildPath(for chapter: Chapter) async -> Diagnosis {
+    if let reason = SubmissionCompiler.reasonForFullBuild(in: context, products: context.products) {
+      return Diagnosis("build", .ok, "Full build with `swift build`, because \(reason).")
+    }
+    do {
+      let runner = try await ChapterBuilder(context).runner(for: chapter).get()
+      // The unique comment keeps an earlier success in the cache from hiding a failure.
+      var sources = try chapter.solvedSources(in: context)
+      sources[chapter.statePath]?.append("// \(UUID())\n")
+      guard let compiler = SubmissionCompiler(runner: runner, context: context) else {
+        throw WorkbookError("\(runner.path) can't load a chapter.")
+      }
+      _ = try await compiler.compile(Submission(sources, chapter: chapter)).get()
+      return Diagnosis("build", .ok, "Fast path: each check compiles only your chapter.")
+    } catch {
+      return Diagnosis(
+        "build", .warning, "Full build with `swift build`, because the fast path failed.",
+        remedy: "Checks give the same results, but take longer. Please send the report.",
+        details: (error as? BuildLog)?.lines ?? ["\(error)"])
+    }
+  }
+
   private static func details(of result: StepResult) -> [String] {
     let position = result.position?.description ?? "unknown position"
     return ["\(result.step.heading): \(result.status.rawValue), \(position)"]
@@ -90,6 +113,7 @@ struct SelfTest {
     let solution = try await checkSolution(of: chapter)
     report(solution)
     guard solution.status == .ok else { return }
+    report(await checkBuildPath(for: chapter))
     for (step, bug) in zip(steps, bugs) {
       let position = SourcePosition(
         file: chapter.statePath, line: Self.line(of: bug.code, in: text))
@@ -116,6 +140,12 @@ struct SelfTest {
       return Diagnosis(
         topic, .error, "Misreported as “\(result.status.rawValue)”.",
         remedy: "Please send the report.", details: details(of: result))
+    }
+    guard result.violation?.rule.id != "grader.crashed" else {
+      return Diagnosis(
+        topic, .error, "Blamed on the workbook, although the bug is in the chapter's code.",
+        remedy: "Try again with WORKBOOK_FULL_BUILD=1, and please send the report.",
+        details: details(of: result))
     }
     // A loop can be interrupted at an instruction with no line number. The result then points to
     // the start of the enclosing function.

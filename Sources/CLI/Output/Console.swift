@@ -48,7 +48,7 @@ package final class Console: Sendable {
   /// Returns a console whose suggested commands refer to the given learner's folder.
   func forLearner(_ folder: String) -> Console {
     var style = style
-    style.learner = folder
+    style.learner = folder.shellQuoted.escapingControlCharacters
     return Console(
       style: style, errorStyle: errorStyle, isInteractive: isInteractive,
       hasStatusLine: hasStatusLine, printsSlowActivities: printsSlowActivities, height: height,

@@ -119,19 +119,13 @@ extension CommandContext {
     let folder = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID())").realPath
     defer { try? FileManager.default.removeItem(at: folder) }
     try submission.write(to: folder)
-    let products = executable?.deletingLastPathComponent() ?? url(".build/debug")
     // Type checking alone would miss uninitialized properties and data races.
-    let arguments = [
-      "-emit-sil", "-o", "chapter.sil", "-whole-module-optimization", "-parse-as-library",
-      "-swift-version", "6", "-module-name", "Chapter", "-package-name", "submission",
-      "-DSWIFT_PACKAGE", "-DDEBUG", "-I", products.path, "-I", products.path + "/Modules",
-      "-module-cache-path", products.appendingPathComponent("ModuleCache").realPath.path,
-    ]
-    var context = self
-    // The compiler driver leaves a temporary directory behind each time.
-    context.environment["TMPDIR"] = folder.path
-    let compiler = context.program("swiftc", arguments + submission.files.keys.sorted(), in: folder)
-    let (lines, status) = try await compiler.output()
+    let arguments =
+      ["-emit-sil", "-o", "chapter.sil", "-whole-module-optimization"]
+      + Self.compilerFlags(module: "Chapter", products: products) + submission.files.keys.sorted()
+    let (lines, status) = try await withCompilerEnvironment {
+      try await $0.program("swiftc", arguments, in: folder).output()
+    }
     return status == .exited(0) ? nil : BuildLog(lines: lines, root: folder)
   }
 }

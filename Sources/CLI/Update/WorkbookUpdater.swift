@@ -100,7 +100,7 @@ struct WorkbookUpdater {
         let temporary = new.url(".workbook/.incomplete")
         try manager.createDirectory(at: new.url(folder), withIntermediateDirectories: true)
         try? manager.removeItem(at: temporary)
-        try manager.copyItem(at: source, to: temporary)
+        try manager.copyAsCurrentUser(source, to: temporary)
         try manager.moveItem(at: temporary, to: destination)
         summary.hasCopiedData = true
       } else if path.hasPrefix(".workbook/backups"),

@@ -43,7 +43,8 @@ struct WorkshopScoreboard {
   /// Returns the learner's first problem and how to inspect it, or their next step if all is well.
   private func firstProblem(of learner: LearnerProgress) -> [String] {
     func lines(_ summary: String, diffing selection: String) -> [String] {
-      let invocation = Subcommand.invocation("diff \(selection) --of \(learner.name)")
+      let folder = learner.name.shellQuoted.escapingControlCharacters
+      let invocation = Subcommand.invocation("diff \(selection) --of \(folder)")
       return style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
         + style.wrapped(style.dim(invocation), indent: 4, hanging: 6)
     }

@@ -2,7 +2,7 @@
 public struct TextStyle: Hashable, Sendable {
   public let width: Int
   public let usesColor: Bool
-  /// The directory passed to `--of`, as it was typed; nil for the user's own code.
+  /// The directory passed to `--of`, quoted for a shell; nil for the user's own code.
   public var learner: String?
 
   /// Creates a style that's at least 40 columns wide, since anything narrower is unreadable.

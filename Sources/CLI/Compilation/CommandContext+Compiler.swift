@@ -1,0 +1,60 @@
+package import Foundation
+internal import Platform
+
+/// Support for running `swiftc` directly, without SwiftPM.
+extension CommandContext {
+  /// The folder with the modules that were built along with the running executable.
+  package var products: URL { executable?.parent ?? url(".build/debug") }
+
+  /// Returns the flags that make `swiftc` treat a module as SwiftPM does in a debug build.
+  ///
+  /// - Parameters:
+  ///   - chapter: The number of the chapter that the module implements, if any.
+  ///   - products: The folder with the built modules that it may import.
+  package static func compilerFlags(module: String, chapter: Int? = nil, products: URL) -> [String]
+  {
+    var flags = [
+      "-module-name", module, "-package-name", "submission", "-swift-version", "6",
+      "-parse-as-library", "-Onone", "-DSWIFT_PACKAGE", "-DDEBUG",
+      "-Xcc", "-fPIC", "-Xcc", "-g", "-Xcc", "-fno-omit-frame-pointer",
+      "-module-cache-path", products.appendingPathComponent("ModuleCache").realPath.path,
+    ]
+    flags += moduleFolders(in: products.path).flatMap { ["-I", $0] }
+    // `Package.swift` has the same flags, and explains them.
+    if chapter == 8 { flags += ["-Xllvm", "-sil-disable-pass=optimize-hop-to-executor"] }
+    // The default target is the host's macOS, which would allow APIs that the package can't use.
+    #if os(macOS) && arch(arm64)
+      flags += ["-target", "arm64-apple-macosx15.0"]
+    #elseif os(macOS)
+      flags += ["-target", "x86_64-apple-macosx15.0"]
+    #endif
+    return flags
+  }
+
+  /// Returns where the native build system and Swift Build put their modules.
+  static func moduleFolders(in products: String) -> [String] { ["\(products)/Modules", products] }
+
+  /// Runs `body` in a context whose environment is set up for the compiler.
+  package func withCompilerEnvironment<Result>(
+    _ body: (CommandContext) async throws -> Result
+  ) async throws -> Result {
+    var context = self
+    #if os(macOS)
+      // Xcode and swiftly set SDKROOT, but a toolchain that was added to the PATH by hand doesn't.
+      // TMPDIR stays as it is, because xcrun keeps its cache there.
+      if environment["SDKROOT"] == nil {
+        let sdk = try await program("xcrun", ["--sdk", "macosx", "--show-sdk-path"]).output()
+        context.environment["SDKROOT"] = sdk.lines.last { $0.hasPrefix("/") }
+      }
+    #else
+      // The compiler driver leaves a directory in TMPDIR each time, and crashes unless that path
+      // is ASCII.
+      let system = URL.temporaryDirectory.path
+      let folder = "\(system.allSatisfy(\.isASCII) ? system : "/tmp")/workbook-\(UUID())"
+      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+      defer { try? FileManager.default.removeItem(atPath: folder) }
+      context.environment["TMPDIR"] = folder
+    #endif
+    return try await body(context)
+  }
+}
