@@ -26,6 +26,16 @@ jobs:
       # Ubuntu's Chromium is a snap, which doesn't run in a container, so this job uses Debian.
       packages: chromium
 
+  arm:
+    name: Linux on Arm
+    if: ${{ !github.event.repository.fork || github.event_name != 'push' }}
+    uses: ./.github/workflows/test.yml
+    with:
+      report: doctor-arm
+      # This is what the dev container runs on Apple silicon.
+      runner: ubuntu-24.04-arm
+      image: swift:6.3-noble
+
   macos:
     name: macOS
     if: ${{ !github.event.repository.fork || github.event_name != 'push' }}

@@ -52,14 +52,27 @@ jobs:
           DEBIAN_FRONTEND: noninteractive
           PACKAGES: ${{ inputs.packages }}
         run: |
-          # The checkout belongs to the runner's user, but the container runs as root.
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
           read -ra packages <<<"$PACKAGES"
           apt-get update -q
           # The tests need /bin/kill, which is in procps.
           apt-get install -qy --no-install-recommends \
             curl procps python3-pip redis-tools "${packages[@]}"
           python3 -m pip install -q --break-system-packages redis
+
+      # The container runs as root, which never sees a permission error.
+      - name: Run Swift as an ordinary user
+        if: inputs.image != ''
+        run: |
+          useradd --create-home learner
+          chown -R learner: "$GITHUB_WORKSPACE"
+          mkdir /opt/as-learner
+          cat >/opt/as-learner/swift <<SCRIPT
+          #!/bin/sh
+          export HOME=/home/learner PATH="$PATH"
+          exec setpriv --reuid learner --regid learner --init-groups swift "\$@"
+          SCRIPT
+          chmod +x /opt/as-learner/swift
+          echo /opt/as-learner >>"$GITHUB_PATH"
 
       # DEVELOPER_DIR wouldn't be enough, because some tests run the compiler with only PATH set.
       - name: Select Xcode
