@@ -70,7 +70,12 @@ struct DebugSession {
         "Can't start lldb. Chapters/Debugging.md explains what it needs.\n"
           + trial.lines.suffix(5).map { "  \($0)" }.joined(separator: "\n"))
     }
-    var arguments = ["lldb", "--source-quietly", "--source", path("commands.lldb")]
+    // LLDB doesn't escape the path after --source, so keep the clone's name out of it.
+    let root = (context.outputRoot ?? context.root).path
+    guard FileManager.default.changeCurrentDirectoryPath(root) else {
+      throw WorkbookError("Can't start lldb in \(root).")
+    }
+    var arguments = ["lldb", "--source-quietly", "--source", "\(Self.folder)/commands.lldb"]
     // The name becomes part of an LLDB command, so it must not contain quotes or backticks.
     if let position, position.line > 0, position.file.wholeMatch(of: /[\w\/+.-]+/) != nil {
       arguments += ["--one-line", "breakpoint set -f \(position.file) -l \(position.line)"]
