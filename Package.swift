@@ -218,7 +218,8 @@ for target in infrastructure {
 
 // The hot paths of graders and servers are optimized even in debug builds.
 let optimized = [
-  "Raft", "Contracts", "Simulator", "Linearizability", "RaftTesting", "ServerHistories", "Server",
+  "Raft", "Contracts", "SwiftSource", "Simulator", "Linearizability", "RaftTesting",
+  "ServerHistories", "Server",
 ]
 for target in support + curriculum where optimized.contains(target.name) {
   target.swiftSettings?.append(.unsafeFlags(["-O"]))

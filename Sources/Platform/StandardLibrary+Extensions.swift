@@ -1,6 +1,6 @@
 extension StringProtocol {
   /// The string without leading or trailing whitespace.
-  package var trimmed: String { String(trimmingTrailingWhitespace.drop(while: \.isWhitespace)) }
+  package var trimmed: String { String(trimmingTrailingWhitespace.drop { $0.isWhitespace }) }
 
   package var trimmingTrailingWhitespace: String {
     var text = self[...]

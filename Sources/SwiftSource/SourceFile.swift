@@ -32,8 +32,7 @@ public struct SourceFile: Sendable {
 
   public init(_ text: String) {
     // Accept every kind of line ending, as the lexer does.
-    lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-      .map(String.init)
+    lines = text.split(omittingEmptySubsequences: false) { $0.isNewline }.map(String.init)
     tokens = Lexer.tokens(of: text)
     functions = Self.findFunctions(in: tokens)
   }

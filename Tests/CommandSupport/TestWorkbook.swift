@@ -26,12 +26,16 @@ struct TestWorkbook {
       .appendingPathComponent("workbook-test-\(UUID().uuidString)")
       .realPath
     let files = try Self.initialFiles.get()
-    for folder in Set(files.keys.map { url.appendingPathComponent($0).deletingLastPathComponent() })
-    {
-      try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    for chapter in Curriculum.chapters {
+      for parent in ["Chapters", "Solutions"] {
+        try FileManager.default.createDirectory(
+          atPath: "\(url.path)/\(parent)/\(chapter.folder)", withIntermediateDirectories: true)
+      }
     }
     // Nothing is reading these files yet, so skip the atomic write and its fsync.
-    for (path, text) in files { try Data(text.utf8).write(to: url.appendingPathComponent(path)) }
+    for (path, text) in files {
+      try Data(text.utf8).write(to: url.appendingPathComponent(path, isDirectory: false))
+    }
   }
 
   /// The files of a new workbook, by path. They're cached because generating skeletons is slow.

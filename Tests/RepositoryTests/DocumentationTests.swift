@@ -34,6 +34,7 @@ import Testing
   }
 
   @Test func `every link points to a file, and every anchor to a heading`() throws {
+    var anchors: [String: Set<String>] = [:]
     for page in try Page.all() {
       for link in page.links {
         let parts = link.split(separator: "#", omittingEmptySubsequences: false)
@@ -41,7 +42,8 @@ import Testing
         let exists = FileManager.default.fileExists(atPath: "\(Repository.root.path)/\(target)")
         #expect(exists, "\(page.path): \(link)")
         guard exists, parts.count > 1 else { continue }
-        #expect(try Page(target).anchors.contains(String(parts[1])), "\(page.path): \(link)")
+        if anchors[target] == nil { anchors[target] = try Page(target).anchors }
+        #expect(anchors[target, default: []].contains(String(parts[1])), "\(page.path): \(link)")
       }
     }
   }

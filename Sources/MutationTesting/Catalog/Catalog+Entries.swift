@@ -61,7 +61,8 @@ extension Catalog {
       let paths = solutionFiles.keys.sorted()
       let solution = SourceFile(
         paths.compactMap { solutionFiles[$0] }.joined(separator: fileSeparator))
-      var namesByCode = [normalized(solutionFiles): "the solution"]
+      let solutionCode = normalized(solutionFiles)
+      var namesByCode = [solutionCode: "the solution"]
       for mutant in selected {
         do {
           let files: [String: String]
@@ -72,8 +73,10 @@ extension Catalog {
             files = Dictionary(uniqueKeysWithValues: zip(paths, texts))
           }
           let steps = try mutant.stepsToGrade(in: chapter)
+          let changedFiles = files.filter { $0.value != solutionFiles[$0.key] }
+          let code = solutionCode.merging(normalized(changedFiles)) { $1 }
           if mutant.kind != .reference,
-            let duplicate = namesByCode.updateValue(mutant.name, forKey: normalized(files))
+            let duplicate = namesByCode.updateValue(mutant.name, forKey: code)
           {
             throw mutant.position.error("\(mutant.name) has the same code as \(duplicate)")
           }
@@ -109,6 +112,6 @@ extension Catalog {
 
   /// Returns the code without indentation or blank lines, for detecting duplicate mutants.
   private static func normalized(_ files: [String: String]) -> [String: [String]] {
-    files.mapValues { $0.split(separator: "\n").map(\.trimmed).filter { !$0.isEmpty } }
+    files.mapValues { $0.split(separator: "\n").map { $0.trimmed }.filter { !$0.isEmpty } }
   }
 }

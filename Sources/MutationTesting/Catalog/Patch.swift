@@ -89,7 +89,7 @@ extension Patch.Hunk {
     let code = lines.enumerated().map { (index: $0.offset, text: $0.element.trimmed) }
       .filter { !$0.text.isEmpty && !$0.text.hasPrefix("//") }
     let pattern = oldLines.map(\.trimmed)
-    let matches = code.indices.filter { code[$0...].prefix(pattern.count).map(\.text) == pattern }
+    let matches = code.indices.filter { code[$0...].starts(with: pattern) { $0.text == $1 } }
     guard !matches.isEmpty else { throw position.error("these lines aren't in the solution") }
     guard matches.count == 1 else {
       throw position.error(
