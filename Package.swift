@@ -237,13 +237,19 @@ for target in support where ["Platform", "Networking", "Server"].contains(target
 let suspendAtEveryAwait = SwiftSetting.unsafeFlags(
   ["-Xllvm", "-sil-disable-pass=optimize-hop-to-executor"], .when(configuration: .debug))
 
+// The simulator controls `Task.yield` only in files that import Contracts, and the compiler would
+// never ask for that import in a learner's helper file.
+let importContracts = SwiftSetting.unsafeFlags([
+  "-Xfrontend", "-import-module", "-Xfrontend", "Contracts",
+])
+
 let learners = chapters.flatMap { chapter -> [Target] in
   let settings = chapter == "08-Reads" ? [index, suspendAtEveryAwait] : [index]
   return [
     .target(
       name: module("Chapter", chapter), dependencies: ["Contracts", "Raft"],
       path: "Chapters/\(chapter)", exclude: ["README.md", "Hints.md", "figures"],
-      swiftSettings: settings),
+      swiftSettings: settings + [importContracts]),
     .target(
       name: module("Solution", chapter), dependencies: ["Contracts", "Raft"],
       path: "Solutions/\(chapter)", swiftSettings: settings),

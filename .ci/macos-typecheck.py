@@ -27,7 +27,7 @@ sys/resource sys/socket sys/stat sys/sysctl sys/time sys/wait termios time unist
 uuid/uuid""".split()
 MODULES = """Swift _Concurrency _StringProcessing RegexBuilder Glibc Synchronization Dispatch
 FoundationEssentials FoundationInternationalization Foundation Testing""".split()
-CALLS_C = ["Platform", "Networking", "Simulator"]
+CALLS_C = ["Platform", "Networking", "RunnerCore", "Simulator"]
 # What Apple's overlay has and Glibc's doesn't.
 DARWIN = """
 public var stdout: UnsafeMutablePointer<FILE> { get set }

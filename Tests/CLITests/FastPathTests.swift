@@ -92,6 +92,52 @@ import Testing
     }
   }
 
+  @Test func `an edit that keeps the file's date is still rebuilt`() async throws {
+    try await withBuiltWorkbook { workbook, context in
+      var context = context
+      context.environment["WORKBOOK_FULL_BUILD"] = "1"
+      let path = context.url(tasks.statePath).path
+      let date = Date(timeIntervalSince1970: 1_000)
+      var wasTouched: [Bool] = []
+      for code in ["[\"a\"]", "[\"a\"]", "[\"b\"]"] {
+        try implementFirstStep(code, in: workbook)
+        try FileManager.default.setAttributes([.modificationDate: date], ofItemAtPath: path)
+        _ = try await build(context)
+        let attributes = try FileManager.default.attributesOfItem(atPath: path)
+        wasTouched.append(attributes[.modificationDate] as? Date != date)
+      }
+      #expect(wasTouched == [false, false, true])
+    }
+  }
+
+  @Test(.fastPath) func `a corrupt library in the cache is compiled again`() async throws {
+    try await withBuiltWorkbook { _, context in
+      let library = try #require(try await build(context).plugin)
+      try Data(count: Data(contentsOf: library).count).write(to: library)
+      #expect(try await grade(context).stepResults.map(\.status) == [.todo])
+    }
+  }
+
+  @Test(.fastPath) func `a helper file needs no imports, and may name its module`() async throws {
+    try await withBuiltWorkbook { workbook, context in
+      let solution = try context.solution(of: tasks).withoutMarkers
+      try #require(solution.contains("Task.yield()"))
+      try workbook.write(
+        solution.replacing("Task.yield()", with: "Chapter01.breathe()"), to: tasks.statePath)
+      try workbook.write(
+        "func breathe() async { await Task.yield() }", to: "Chapters/01-Tasks/Helpers.swift")
+      #expect(await workbook.run("check 1.5", in: context) == 0, "\(workbook.output.text)")
+    }
+  }
+
+  @Test(.fastPath) func `simulate shortens the output of a run that fails`() async throws {
+    try await withBuiltWorkbook { workbook, context in
+      try implementFirstStep("for line in 1...5_000 { print(line) }; fatalError()", in: workbook)
+      _ = await workbook.run("simulate 1", in: context)
+      #expect(workbook.output.text.contains("\n20\n… 4960 more lines …\n4981\n"))
+    }
+  }
+
   @Test(.fastPath) func `each edit is graded without a full build, and compiled once`() async throws
   {
     try await withBuiltWorkbook { workbook, context in

@@ -27,12 +27,23 @@ import Testing
     ("put color dark  blue ", .store(.put(key: "color", value: "dark  blue"))),
     ("put größe 12 µm", .store(.put(key: "größe", value: "12 µm"))),
     ("get color", .store(.get(key: "color"))),
+    (" get  color ", .store(.get(key: "color"))),
+    ("delete \t a", .store(.delete(key: "a"))),
+    ("put  a \u{A0}b", .store(.put(key: "a", value: "b"))),
     ("delete color", .store(.delete(key: "color"))),
     ("log leader", .log(.leader)), ("status", .status), ("wait leader", .waitForLeader),
     ("help", .help), ("quit", .quit),
   ])
   func `a valid line is parsed`(_ line: String, _ command: ClusterCommand) throws {
     #expect(try ClusterCommand(line, servers: 1...5) == command)
+  }
+
+  @Test(arguments: ["\n", "\r\n", "\r"])
+  func `a script may have any line endings`(_ ending: String) {
+    let lines = ["# a comment", "", "get a"]
+    #expect(
+      ClusterScript(name: "play", text: "\u{FEFF}" + lines.joined(separator: ending)).lines == lines
+    )
   }
 
   @Test(arguments: ["", "   ", "# a comment", "  # another"])
@@ -57,6 +68,8 @@ import Testing
     ("elect", "`elect` needs a server, such as `elect 5`."),
     ("elect leader", "Unknown server 'leader'. Servers are numbered from 1 to 5."),
     ("put color", "`put` needs a key and a value, as in `put color blue`."),
+    ("put color  ", "`put` needs a key and a value, as in `put color blue`."),
+    ("get a # note", "`get` takes only a key, as in `get color`."),
     ("get", "`get` needs a key, as in `get color`."),
     ("wait", "The only form of `wait` is `wait leader`."),
     ("status 3", "`status` takes no arguments."),

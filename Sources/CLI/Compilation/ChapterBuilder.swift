@@ -82,7 +82,33 @@ package struct ChapterBuilder: Sendable {
   }
 
   private func buildRunner(for chapter: Chapter) async throws -> Result<URL, BuildLog> {
-    try await build(runnerName(for: chapter), activity: "building chapter \(chapter.number)")
+    try? touchFilesWithHiddenEdits(in: chapter)
+    return try await build(runnerName(for: chapter), activity: "building chapter \(chapter.number)")
+  }
+
+  /// Updates the modification date of each file that has changed without getting a new date.
+  ///
+  /// SwiftPM goes by the date, so it would keep the old code.
+  private func touchFilesWithHiddenEdits(in chapter: Chapter) throws {
+    struct Version: Codable {
+      let date: Date?
+      let contents: Data
+    }
+    let workbook = context.withRoot(context.root)
+    let record = workbook.url(".build/chapters/\(chapter.folder).json")
+    let built = try? JSONDecoder().decode([String: Version].self, from: Data(contentsOf: record))
+    var versions: [String: Version] = [:]
+    for (path, contents) in Submission(chapter: chapter, context: workbook).files {
+      let file = workbook.url(path).realPath.path
+      func date() throws -> Date? {
+        try FileManager.default.attributesOfItem(atPath: file)[.modificationDate] as? Date
+      }
+      if let old = built?[path], old.contents != contents, try old.date == date() {
+        utimes(file, nil)
+      }
+      versions[path] = Version(date: try date(), contents: contents)
+    }
+    try JSONEncoder().encode(versions).writeIfChanged(to: record)
   }
 
   func upToDateRunner(for chapter: Chapter) -> URL? { upToDateProduct(runnerName(for: chapter)) }

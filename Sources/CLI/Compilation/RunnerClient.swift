@@ -95,13 +95,21 @@ package struct RunnerClient: Sendable {
       return lines.dropLast() + style.wrapped(position, indent: 0)
     case .exited, .signaled, .timedOut:
       let isHang = HangDetector.Hang.allCases.contains { hang in
-        lines.contains { $0.hasSuffix(hang.rawValue) }
+        lines.reversed().contains { $0.hasSuffix(hang.rawValue) }
       }
       let reason = isHang ? "timed out" : "crashed"
       let command = ("check \(request.selection)", "find out why and where")
-      return lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") }
+      return Self.abbreviated(lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") })
         + style.advice("Your code \(reason) in this run.", commands: [command])
     }
+  }
+
+  /// Keeps only both ends of a long output, such as that of a `print` in an infinite loop.
+  private static func abbreviated(_ lines: [String]) -> [String] {
+    let keptAtEachEnd = 20
+    let omitted = lines.count - 2 * keptAtEachEnd
+    guard omitted > 1 else { return lines }
+    return lines.prefix(keptAtEachEnd) + ["… \(omitted) more lines …"] + lines.suffix(keptAtEachEnd)
   }
 }
 

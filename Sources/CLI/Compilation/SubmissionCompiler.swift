@@ -1,3 +1,4 @@
+internal import Contracts
 package import Foundation
 package import Grading
 internal import Platform
@@ -57,7 +58,11 @@ package struct SubmissionCompiler: Sendable {
     let library = folder.appendingPathComponent(ChapterProgram.pluginFile)
     let program = ChapterProgram(executable: runner, plugin: library)
     let manager = FileManager.default
-    if manager.fileExists(atPath: library.path) {
+    // A power failure or a full disk can leave a cached library incomplete.
+    let checksumFile = folder.appendingPathComponent("checksum")
+    if let recorded = try? Data(contentsOf: checksumFile),
+      recorded == (try? Self.fileChecksum(of: library))
+    {
       try? manager.setAttributes([.modificationDate: context.clock.now], ofItemAtPath: folder.path)
       return .success(program)
     }
@@ -72,10 +77,15 @@ package struct SubmissionCompiler: Sendable {
     if let output = try await buildAndLoad(builtLibrary, arguments, in: workFolder) {
       return .failure(BuildLog(lines: output, root: workFolder))
     }
+    try Self.fileChecksum(of: builtLibrary).write(to: checksumFile)
     guard rename(builtLibrary.path, library.path) == 0 else {
       throw WorkbookError("Can't write \(library.path).")
     }
     return .success(program)
+  }
+
+  private static func fileChecksum(of file: URL) throws -> Data {
+    Data(checksum(Array(try Data(contentsOf: file))).bytes)
   }
 
   /// Builds a library and has the runner load it. If a command fails, returns its output.
@@ -109,6 +119,9 @@ package struct SubmissionCompiler: Sendable {
     let options = [
       "-whole-module-optimization", isForDebugger ? "-g" : "-gline-tables-only",
       "-file-compilation-dir", sourceRoot.path,
+      // Let the code refer to its module by the name that SwiftPM gives it.
+      "-module-alias",
+      "Chapter\(submission.chapter.folder.prefix(2))=\(ChapterProgram.pluginModule)",
     ]
     return flags + options + submission.files.keys.sorted() + [Self.holderFile]
   }

@@ -143,12 +143,13 @@ enum ClusterCommand: Hashable {
   }
 
   private static func parseOperation(_ name: String, _ line: String) throws -> KeyValue.Operation {
-    let parts = line.split(maxSplits: name == "put" ? 2 : 1, whereSeparator: \.isWhitespace)
-    func text(_ index: Int) -> String { parts[index].trimmingTrailingWhitespace }
-    switch (name, parts.count) {
-    case ("put", 3): return .put(key: text(1), value: text(2))
-    case ("get", 2): return .get(key: text(1))
-    case ("delete", 2): return .delete(key: text(1))
+    let words = line.split(whereSeparator: \.isWhitespace)
+    switch (name, words.count) {
+    case ("put", 3...):
+      return .put(key: String(words[1]), value: line[words[2].startIndex...].trimmed)
+    case ("get", 2): return .get(key: String(words[1]))
+    case ("delete", 2): return .delete(key: String(words[1]))
+    case (_, 3...): throw WorkbookError("`\(name)` takes only a key, as in `\(name) color`.")
     case ("put", _): throw WorkbookError("`put` needs a key and a value, as in `put color blue`.")
     default: throw WorkbookError("`\(name)` needs a key, as in `\(name) color`.")
     }

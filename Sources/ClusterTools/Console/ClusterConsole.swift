@@ -12,12 +12,22 @@ struct ClusterScript {
 
   init(name: String, text: String) {
     self.name = name
-    lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+    lines = Self.lines(in: text)
+  }
+
+  /// Splits text at the line endings of any system, and drops a byte order mark.
+  static func lines(in text: String) -> [String] {
+    text.trimmingPrefix("\u{FEFF}")
+      .split(omittingEmptySubsequences: false) { ["\n", "\r\n", "\r"].contains($0) }
+      .map(String.init)
   }
 
   init(file: String) throws {
-    guard let text = try? String(normalizingContentsOf: URL(fileURLWithPath: file)) else {
-      throw WorkbookError("Can't read \(file). It may be missing, or it may not be a text file.")
+    guard let text = try? String(normalizingContentsOf: URL(fileURLWithPath: file)),
+      !text.utf8.contains(0)
+    else {
+      throw WorkbookError(
+        "Can't read \(file). It may be missing, or it may not be a text file in UTF-8.")
     }
     self.init(name: file, text: text)
   }
@@ -134,7 +144,9 @@ struct ClusterConsole: Sendable {
   private static func inputLines() -> AsyncStream<String> {
     AsyncStream { continuation in
       Thread {
-        while let line = readLine() { continuation.yield(line) }
+        while let text = readLine() {
+          for line in ClusterScript.lines(in: text) { continuation.yield(line) }
+        }
         continuation.finish()
       }.start()
     }

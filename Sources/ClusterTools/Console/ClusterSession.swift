@@ -4,6 +4,7 @@ internal import Dashboard
 internal import Foundation
 package import Grading
 internal import Platform
+internal import Server
 internal import Synchronization
 
 /// Executes commands on a running cluster, from either the terminal or the live page.
@@ -55,6 +56,7 @@ package struct ClusterSession: Sendable {
       return ["Killed: \(names(servers))."]
     case .restart(let target):
       return try await forEachServer(target, "Restarted from disk", cluster.restart)
+        + snapshotWarning
     case .pause(let target): return try await forEachServer(target, "Paused", cluster.pause)
     case .resume(let target): return try await forEachServer(target, "Resumed", cluster.resume)
     case .partition(let groups): return try await partition(groups)
@@ -67,7 +69,7 @@ package struct ClusterSession: Sendable {
       return try await forEachServer(target, "Election timer fired", cluster.fireElectionTimer)
     case .heal:
       try cluster.heal()
-      return ["The network has healed."]
+      return ["The network has healed."] + snapshotWarning
     case .add:
       return ["S\(try await cluster.addServer()) has caught up and is joining the cluster."]
     case .remove(let target):
@@ -76,7 +78,7 @@ package struct ClusterSession: Sendable {
     case .log(let target): return try await serverNumbers(for: target).flatMap { try log(of: $0) }
     case .status:
       let configuration = cluster.leader?.servers.map { ["  Configuration: \(names($0))."] }
-      return cluster.views.table(style: style) + (configuration ?? [])
+      return cluster.views.table(style: style) + (configuration ?? []) + snapshotWarning
     case .waitForLeader:
       let leader = try await leader()
       return ["S\(leader.server) leads term \(leader.term)."]
@@ -92,6 +94,15 @@ package struct ClusterSession: Sendable {
     let servers = try await serverNumbers(for: target)
     for server in servers { try await change(server) }
     return ["\(confirmation): \(names(servers))."]
+  }
+
+  /// A warning if the leader's snapshot is too large to send to a server that has fallen behind.
+  private var snapshotWarning: [String] {
+    guard cluster.plan.chapter.features.contains(.snapshots),
+      let size = cluster.leader?.snapshot?.bytes,
+      let warning = NodeLimits().warning(forSnapshotOfSize: size)
+    else { return [] }
+    return style.wrapped(warning, indent: 2)
   }
 
   private var helpText: [String] {

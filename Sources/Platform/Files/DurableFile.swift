@@ -71,7 +71,12 @@ public final class DurableFile: Sendable {
         write(descriptor, $0.baseAddress! + count, $0.count - count)
       }
       if written < 0, errno == EINTR { continue }
-      guard written > 0 else { throw .last("writing \(path)") }
+      guard written > 0 else {
+        let error = SystemError.last("writing \(path)")
+        // Remove the partial write, which would keep a full disk full.
+        try? truncate(to: size - count)
+        throw error
+      }
       count += written
     }
   }
@@ -142,10 +147,13 @@ public final class DurableFile: Sendable {
   ) throws -> DurableFile {
     let temporary = folder.appendingPathComponent(name + ".new")
     let file = try DurableFile(temporary, truncating: true)
-    try write(file)
+    do { try write(file) } catch {
+      unlink(temporary.path)
+      throw error
+    }
     try file.sync()
     try rename(temporary, to: folder.appendingPathComponent(name))
     try sync(directory: folder)
-    return file
+    return try DurableFile(folder.appendingPathComponent(name))
   }
 }

@@ -58,6 +58,10 @@ package struct NodeLimits: Sendable {
   /// How long an RPC waits for its reply. This exceeds the election timeout so that the server
   /// still sees late replies from earlier elections.
   var replyTimeout: Int64 = 1_000_000_000
+  /// The extra time that a snapshot gets, or a large one would time out and be resent forever.
+  var timeoutPerSnapshotByte: Int64 = 100
+  /// A snapshot is sent as one message, which also needs room for its metadata.
+  var maxSnapshotSize: Int = PeerMessage.maxSize - (64 << 10)
   /// The initial and maximum delay before reconnecting.
   var backoff: ClosedRange<Int64> = 10_000_000...1_000_000_000
   /// The time limit for opening a connection and exchanging the hello message.
@@ -99,4 +103,14 @@ package struct NodeLimits: Sendable {
   package var maxBodySize = HTTPParser.maxBodySize
 
   package init() {}
+}
+
+extension NodeLimits {
+  /// Explains that a snapshot of this many bytes is too large to send, or returns nil if it isn't.
+  package func warning(forSnapshotOfSize size: Int) -> String? {
+    guard size > maxSnapshotSize else { return nil }
+    return "The leader's snapshot is \(size >> 20) MB, which doesn't fit in a message of at most "
+      + "\(PeerMessage.maxSize >> 20) MB. A server that needs it can't catch up until you delete "
+      + "some keys and the leader compacts its log again."
+  }
 }

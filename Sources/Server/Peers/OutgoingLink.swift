@@ -66,13 +66,15 @@ final class OutgoingLink: @unchecked Sendable {
     let requestID = environment.traffic.nextRequestID()
     pendingRPCs[requestID] = rpc
     if unreachableSince == nil { unreachableSince = MonotonicClock.nanoseconds }
-    environment.loop.after(limits.replyTimeout) { [weak self] in self?.timeOut(requestID) }
-    let isDuplicateSnapshot = snapshotInFlight != nil && rpc.request.base is InstallSnapshot
     let loss = transmit(rpc.request, requestID: requestID)
     environment.traffic.recordSent(rpc.request, requestID, to: peer, loss)
-    // Send an empty heartbeat in place of the dropped copy, or the follower's election timer could
-    // fire while it installs the first copy. This heartbeat passes any consistency check.
-    if isDuplicateSnapshot, let leader = rpc.request.sender {
+    let snapshot = (rpc.request.base as? InstallSnapshot)?.snapshot
+    let sentBytes = loss == nil ? snapshot?.contents.count ?? 0 : 0
+    let timeout = limits.replyTimeout + Int64(sentBytes) * limits.timeoutPerSnapshotByte
+    environment.loop.after(timeout) { [weak self] in self?.timeOut(requestID) }
+    // Send an empty heartbeat in place of a dropped snapshot, or the follower's election timer
+    // would fire. This heartbeat passes any consistency check.
+    if snapshot != nil, loss == .dropped, let leader = rpc.request.sender {
       let heartbeat = AppendEntries(term: rpc.request.term, leaderID: leader)
       sendRPC(PendingRPC(AnyMessage(heartbeat), peer: peer))
     }
@@ -81,12 +83,18 @@ final class OutgoingLink: @unchecked Sendable {
   /// Sends a request. Returns the reason if the request is lost, or nil otherwise.
   private func transmit(_ request: AnyMessage, requestID: Int) -> LossReason? {
     guard isEstablished, let queue else { return isPartitioned ? .cut : .down }
-    let isSnapshot = request.base is InstallSnapshot
+    let snapshot = (request.base as? InstallSnapshot)?.snapshot
+    let isSnapshot = snapshot != nil
     guard !queue.isFull, !isSnapshot || snapshotInFlight == nil else { return .dropped }
+    // Check this first. Encoding such a snapshot for every heartbeat would stall the event loop.
+    if let snapshot, let warning = limits.warning(forSnapshotOfSize: snapshot.contents.count) {
+      environment.logThrottled("oversized \(peer)", "Can't send a snapshot to \(peer). \(warning)")
+      return .dropped
+    }
     guard let frame = PeerMessage.raft(requestID: requestID, request).frame else {
       let message =
         "Dropped a message to \(peer) that exceeds \(PeerMessage.maxSize >> 20) MB. Use "
-        + "log.batch(from:) to limit the entries per message. A snapshot must fit in one message."
+        + "log.batch(from:) to limit the entries per message."
       environment.logThrottled("oversized \(peer)", message)
       return .dropped
     }

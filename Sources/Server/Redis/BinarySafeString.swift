@@ -69,7 +69,7 @@ enum BinarySafeString {
       guard text.contains(where: { $0 >= 0xCC }) else { return (false, false) }
       return (true, text.indices.contains { text[$0] == escapePrefix.0 && isEscape(text, at: $0) })
     }
-    return !hasEscapes && (!mayHaveCombiningMarks || text.isNFC)
+    return !hasEscapes && (!mayHaveCombiningMarks || text.isCanonicalSpelling)
   }
 }
 

@@ -6,10 +6,22 @@ extension String {
   /// Foundation's time is quadratic in the number of combining marks, so a megabyte takes minutes.
   private static let chunkSize = 1 << 10
 
-  /// Whether the string is in Unicode Normalization Form C, where "é" is one scalar and not two.
+  /// Whether this is the one spelling that represents all strings equal to it.
   ///
-  /// Swift considers two strings equal if they have the same normalized form.
-  var isNFC: Bool {
+  /// Swift considers two strings equal if they have the same Normalization Form C (NFC), in which
+  /// "é" is one scalar and not two. Foundation's NFC sometimes differs from Swift's. Stored keys
+  /// were chosen by Foundation, so Swift only decides among the spellings that Foundation accepts.
+  var isCanonicalSpelling: Bool {
+    if unicodeScalars.allSatisfy(Self.isStable) { return true }
+    guard isNFCForFoundation else { return false }
+    // The standard library has no other API for the form that `==` compares.
+    let normalized = String(decoding: _nfcCodeUnits, as: UTF8.self)
+    if normalized.utf8.elementsEqual(utf8) { return true }
+    return utf8.count <= 4 * Self.chunkSize && !normalized.isNFCForFoundation
+      && normalized.precomposedStringWithCanonicalMapping.utf8.elementsEqual(utf8)
+  }
+
+  private var isNFCForFoundation: Bool {
     let scalars = unicodeScalars
     guard let first = scalars.firstIndex(where: { !Self.isStable($0) }) else { return true }
     // Chunks are split at starters, which are the scalars that aren't combining marks.

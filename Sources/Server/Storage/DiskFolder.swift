@@ -137,14 +137,15 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
 
   nonisolated(nonsending) func replace(_ file: String, with temporary: String) async throws {
     try await run { [self] in
-      guard let temporaryFile = try existingFile(temporary) else {
+      guard try existingFile(temporary) != nil else {
         throw StorageError.missing(file: try url(temporary).path)
       }
       let (source, destination) = (try url(temporary), try url(file))
       try journal?.willReplace(file, with: temporary)
       try DurableFile.rename(source, to: destination)
+      // Reopen the file on its next use, so that errors give its new name.
       files[temporary] = nil
-      files[file] = temporaryFile
+      files[file] = nil
     }
   }
 

@@ -9,6 +9,8 @@ import Testing
 
 /// Tests what is sent to a peer that's slow to reply.
 @Suite(.concurrent) struct OutgoingLinkTests {
+  private let logLines: Locked<[String]> = Locked([])
+
   @Test func `a peer that's installing a snapshot gets heartbeats instead of more snapshots`()
     async throws
   {
@@ -42,14 +44,42 @@ import Testing
     }
   }
 
+  @Test func `a snapshot that's too large is reported, and a heartbeat is sent instead`()
+    async throws
+  {
+    let scratch = try ScratchFolder()
+    let loop = try EventLoop()
+    let listener = try Listener(address: SocketAddress("127.0.0.1:0")!, loop: loop)
+    let peer = SlowPeer(listener)
+    let link = try makeLink(to: listener.address, loop, scratch)
+    loop.perform {
+      listener.start()
+      link.connect()
+    }
+    loop.start(threadName: "S1 and S2")
+    defer { loop.stop() }
+    let snapshot = Snapshot(
+      lastIncludedIndex: 1, lastIncludedTerm: 1, servers: [1, 2], contents: [1, 2, 3, 4])
+    let request = AnyMessage(InstallSnapshot(term: 1, leaderID: 1, snapshot: snapshot))
+    let firstKind = try await eventually("a message") {
+      loop.perform { link.sendRPC(PendingRPC(request, peer: 2)) }
+      return peer.kinds.first
+    }
+    #expect(firstKind == "AppendEntries")
+    #expect(logLines.value.contains { $0.contains("Can't send a snapshot to S2.") })
+  }
+
   private func makeLink(
     to address: SocketAddress, _ loop: EventLoop, _ scratch: ScratchFolder
   ) throws -> OutgoingLink {
     let settings = NodeSettings(
       id: 1, servers: [1: .init(peer: address), 2: .init(peer: address)],
       client: address, folder: scratch.folder)
+    var limits = NodeLimits.relaxed
+    limits.maxSnapshotSize = 3
     let environment = try HostEnvironment(
-      settings, .relaxed, loop: loop, chapter: 9, rng: SeededGenerator(seed: 1), log: { _ in },
+      settings, limits, loop: loop, chapter: 9, rng: SeededGenerator(seed: 1),
+      log: { [logLines] line in logLines.withLock { $0.append(line) } },
       onFailure: { _ in })
     return OutgoingLink(peer: 2, address: address, environment: environment)
   }

@@ -1,4 +1,5 @@
 import Contracts
+import Foundation
 import Simulator
 import Testing
 
@@ -128,8 +129,25 @@ import Testing
     #expect(Set(Self.distinctKeys.map(BinarySafeString.encode)).count == Self.distinctKeys.count)
   }
 
+  @Test func `equivalent spellings never share a key`() {
+    var spellings: Set<[UInt8]> = []
+    let scalars = [0xC0...0x2FFF, 0xAC00...0xAC80, 0x1_1000...0x1_1FFF].joined()
+    for text in scalars.compactMap(Unicode.Scalar.init).map(String.init) {
+      let parts = text.decomposedStringWithCanonicalMapping.unicodeScalars.map(String.init)
+      guard parts.count > 1 else { continue }
+      let partlyComposed = parts.indices.map {
+        parts[..<$0].joined().precomposedStringWithCanonicalMapping + parts[$0...].joined()
+      }
+      for spelling in [text] + partlyComposed {
+        for mark in ["", "\u{301}", "\u{323}"] { spellings.insert(Array((spelling + mark).utf8)) }
+      }
+    }
+    #expect(spellings.contains(Array("\u{AC00}\u{11A8}".utf8)))
+    #expect(Set(spellings.map(BinarySafeString.encode)).count == spellings.count)
+  }
+
   @Test func `ordinary text is stored unchanged`() {
-    for text in ["colour", "zwölf 日本語 🎈", "100 %"] {
+    for text in ["colour", "zwölf 日本語 🎈", "100 %", "한국어", "हिन्दी", "ภาษาไทย"] {
       #expect(BinarySafeString.encode(Array(text.utf8)) == text)
     }
   }

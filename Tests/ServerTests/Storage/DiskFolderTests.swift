@@ -46,6 +46,26 @@ import Testing
     return files
   }
 
+  @Test func `an error names a renamed file by its new name`() async throws {
+    let folder = try open()
+    try await folder.append([1], to: "log.new")
+    try await folder.replace("log", with: "log.new")
+    _ = try await folder.read("log")
+    folder.fail(CancellationError())
+    #expect(failures.value.first?.contains("/log and left it") == true)
+  }
+
+  @Test func `a replacement that fails leaves only the old file`() throws {
+    try DurableFile.createDirectory(scratch.folder)
+    let file = try DurableFile.replace("log", in: scratch.folder) { try $0.append([1]) }
+    #expect(file.path.hasSuffix("/log"))
+    #expect(throws: CancellationError.self) {
+      try DurableFile.replace("log", in: scratch.folder) { _ in throw CancellationError() }
+    }
+    #expect(try FileManager.default.contentsOfDirectory(atPath: scratch.folder.path) == ["log"])
+    #expect(try file.contents() == [1])
+  }
+
   @Test func `files can be appended to, truncated, and replaced`() async throws {
     let folder = try open()
     #expect(try await folder.read("log") == nil)
