@@ -62,7 +62,7 @@ public struct SessionStore: StateMachine {
 
   /// The entire state. See Sessions.swift, and Store.swift for `machine.store`.
   var machine = AtMostOnce<KeyValueStore>(most: 1_000)
-  /// Not part of the state. See the end of this file.
+  /// Not part of the state. Only Compatibility.swift uses it.
   var last: [Int: SessionRow.Row] = [:]
 
   public init() {}
@@ -76,10 +76,8 @@ public struct SessionStore: StateMachine {
 
   /// Applies a committed command. A registered client's command takes effect at most once.
   public mutating func apply(_ command: Command) -> KeyValue.Answer {
-    if let request = ClientRequest(command) {
-      importRows()
-      return machine.apply(request)
-    }
+    if let answer = applyIfMigrated(command) { return answer }
+    if let request = ClientRequest(command) { return machine.apply(request) }
     return KeyValue.Operation(command).map { apply($0) } ?? .notUnderstood
   }
 
@@ -94,53 +92,8 @@ public struct SessionStore: StateMachine {
   }
 }
 
-// You can stop reading here. In the workbook's first edition, the store consisted of `values`,
-// `clients` and `last`. This extension keeps code and snapshots from that edition working.
-extension SessionStore {
-  /// The format tag that starts the reference solution's snapshots. First-edition snapshots start
-  /// with a number instead.
-  static let format = "v2"
-
-  var values: [String: String] {
-    get { machine.store.values }
-    // A setter would copy the whole dictionary for each key.
-    _modify { yield &machine.store.values }
-  }
-
-  var clients: Int {
-    get { machine.registered }
-    set { machine.registered = newValue }
-  }
-
-  mutating func readFirstFormat(_ all: ArraySlice<String>) throws {
-    var rest = all
-    clients = try number(rest.popFirst())
-    for _ in 0..<(try number(rest.popFirst())) {
-      let (id, sequence) = (try number(rest.popFirst()), try number(rest.popFirst()))
-      guard let reply = rest.popFirst().flatMap(KeyValue.Answer.init) else { throw NotAStore() }
-      last[id] = (sequence, reply)
-    }
-    guard rest.count.isMultiple(of: 2) else { throw NotAStore() }
-    while let key = rest.popFirst() { values[key] = rest.popFirst() }
-  }
-
-  private var withRows: SessionStore {
-    var copy = self
-    copy.importRows()
-    copy.last = copy.machine.sessions.mapValues {
-      SessionRow(answers: $0.answers, firstAwaited: $0.firstAwaited, lastRequest: $0.lastRequest)
-        .row
-    }
-    return copy
-  }
-
-  private mutating func importRows() {
-    guard machine.sessions.isEmpty, clients > 0 || !last.isEmpty else { return }
-    let rows = SessionRow.sessions(in: last, registered: clients, most: machine.most)
-    machine.sessions = rows.mapValues {
-      Session(answers: $0.answers, firstAwaited: $0.firstAwaited, lastRequest: $0.lastRequest)
-    }
-    machine.requests = rows.values.map(\.lastRequest).max() ?? 0
-    last = [:]
-  }
-}
+// These conformances are for Compatibility.swift, which you don't need to read.
+extension SessionStore: CompatibleStore {}
+extension AtMostOnce: CompatibleMachine {}
+extension AtMostOnce.Session: CompatibleSession {}
+extension KeyValueStore: CompatibleValues {}

@@ -13,6 +13,7 @@ extension ClusterRunner {
              --peers 1=HOST:PORT/HOST:PORT,2=… --client HOST:PORT [--founders 1,2,3]
              [--election-timeout 300-600] [--heartbeat 75] [--open] [--tell] [--faults]
              [--power-cuts] [--trace FILE [--trace-start NANOSECONDS]]
+             [--written-by ccf5eae|8ef8ee86]
     Each --peers entry gives a server's peer address and, after the slash, its client address.
     Servers that aren't listed in --founders can join later (chapter 10).
     """
@@ -32,10 +33,14 @@ extension ClusterRunner {
       let (number, target, rest) = try parseArguments(arguments)
       let settings = try NodeSettings(arguments: rest)
       if let warning = settings.warning { logToStandardError(warning) }
+      let server = serverType(for: chapter.state(target))
+      let format = try settings.writtenBy.map(FolderFormat.init(release:))
+      if let server = server as? any DisksChapter.Type {
+        migrate(
+          FolderMigration(settings: settings, chapter: number, declaredFormat: format), server)
+      }
       let loop = try EventLoop()
-      guard
-        let node = try makeNode(
-          serverType(for: chapter.state(target)), chapter: number, settings, loop)
+      guard let node = try makeNode(server, chapter: number, settings, loop)
       else { fail("Chapter \(number) has no runnable server in this build.", code: 69) }
       withExtendedLifetime(node) { loop.run() }
       exit(0)
@@ -44,6 +49,21 @@ extension ClusterRunner {
     } catch {
       fail("\(error)", code: error.exitCode)
     }
+  }
+
+  /// Blocks until the migration is done, and exits if it fails.
+  private static func migrate(_ migration: FolderMigration, _ server: any DisksChapter.Type) {
+    let done = DispatchSemaphore(value: 0)
+    Task.detached {
+      do {
+        try await migration.run(for: server)
+        done.signal()
+      } catch {
+        logToStandardError("\(error)")
+        exit(74)
+      }
+    }
+    done.wait()
   }
 
   private static func parseArguments(

@@ -5,6 +5,14 @@ internal import Raft
 internal import Tracing
 
 extension DisksChapter {
+  /// Returns a server that can only read a folder. It has no peers or timers.
+  static func makeReader(of folder: URL) -> Self {
+    Self(
+      ServerSetup(
+        id: 1, peers: [], network: NoNetwork(), electionTimer: NoTimer(), heartbeatTimer: NoTimer(),
+        folder: ReadOnlyFolder(folder: folder)))
+  }
+
   /// Describes each record in a server's files, using the learner's code to parse them.
   ///
   /// - Returns: Whether every file could be read to the end.
@@ -12,11 +20,7 @@ extension DisksChapter {
     -> Bool
   {
     let readOnlyFolder = ReadOnlyFolder(folder: folder)
-    // The server only reads, so it needs no peers or timers.
-    let server = Self(
-      ServerSetup(
-        id: 1, peers: [], network: NoNetwork(), electionTimer: NoTimer(), heartbeatTimer: NoTimer(),
-        folder: readOnlyFolder))
+    let server = makeReader(of: folder)
     var isIntact = true
     let names = try FileManager.default.contentsOfDirectory(atPath: folder.path)
     let snapshotServer = server as? any SnapshotsChapter

@@ -7,7 +7,8 @@ extension Subcommand {
     name: "cluster", summary: "Run your servers as real processes that you can kill and restart.",
     usage: [
       "[--servers <n>] [--chapter <n>] [--solution] [--of <folder>] [--keep] [--page <port> | "
-        + "--no-page] [--script <file>] [--json] [--trace <file>] [--html <file>]"
+        + "--no-page] [--script <file>] [--json] [--trace <file>] [--html <file>] "
+        + "[--written-by <release>]"
     ],
     options: [
       .init("--servers <n>", "The number of servers, from 1 to 9. (default: 5)"),
@@ -16,6 +17,9 @@ extension Subcommand {
         among: Curriculum.chapters(with: .cluster),
         note: " Chapter 3 supports only leader election."),
       .init("--keep", "Keep the logs from the previous run instead of starting empty."),
+      .init(
+        "--written-by <release>",
+        "The release that wrote the kept logs, if the servers ask. (values: ccf5eae, 8ef8ee86)"),
       .init("--page <port>", "The port for the web dashboard. (default: any free port)"),
       .init("--no-page", "Don't serve the web dashboard."),
       .init("--script <file>", "Read commands from a file, stopping at the first failure."),

@@ -49,7 +49,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
 
   /// Returns whether the learner's files come from an edition that didn't include this file.
   ///
-  /// The edition is inferred from Given.swift: only newer versions refer to `AtMostOnce`.
+  /// The edition is inferred from Given.swift: only newer versions refer to the added types.
   private static func isAbsentFromEdition(
     _ path: String, chapter: Chapter, context: CommandContext
   ) -> Bool {
@@ -57,7 +57,8 @@ enum ChapterProblem: Error, Hashable, Sendable {
     guard !context.fileExists(path), let given = chapter.inheritedFiles.first,
       addedFiles.contains(where: { chapter.path(of: $0) == path })
     else { return false }
-    return (try? context.read(chapter.path(of: given)))?.contains("AtMostOnce") == false
+    let type = path.fileName == "Compatibility.swift" ? "CompatibleStore" : "AtMostOnce"
+    return (try? context.read(chapter.path(of: given)))?.contains(type) == false
   }
 
   func message(for chapter: Chapter) -> String {

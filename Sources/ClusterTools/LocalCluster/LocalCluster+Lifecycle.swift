@@ -17,6 +17,12 @@ extension LocalCluster.Plan {
       serverCount: try arguments.integer("--servers", in: minServers...9) ?? 5,
       folder: context.url(".workbook/\(command)"), root: context.root,
       isTraced: arguments.values["--trace"] != nil || arguments.values["--html"] != nil)
+    writtenBy = arguments.values["--written-by"]
+    guard let writtenBy else { return }
+    guard arguments.has("--keep") else { throw UsageError("--written-by requires --keep.") }
+    guard ["ccf5eae", "8ef8ee8"].contains(where: writtenBy.hasPrefix) else {
+      throw UsageError("--written-by must be ccf5eae or 8ef8ee86.")
+    }
   }
 
   /// Creates a plan for `finale` or `soak`, which need a key-value store and at least 3 servers.

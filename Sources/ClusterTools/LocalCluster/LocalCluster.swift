@@ -25,6 +25,8 @@ package final class LocalCluster: Sendable {
     package var startsLastServerLate = false
     /// A factor for the time limits on starting a server, injecting a fault, and changing members.
     var timeoutScale: Int = 1
+    /// The release that wrote the servers' folders, if the user has named it.
+    var writtenBy: String?
 
     package init(
       chapter: Chapter, target: GradingTarget, serverCount: Int, folder: URL, root: URL,
@@ -107,8 +109,9 @@ package final class LocalCluster: Sendable {
     self.onExit = onExit
     folderLock = Mutex(try Self.prepareFolder(for: plan, keepingData: keepingData))
     // Copy the library, since the build cache might evict it before a server is restarted.
+    // Don't call it .chapter.so, because that name identifies the folders of an earlier release.
     let copy = try plugin.map { plugin in
-      let copy = plan.folder.appendingPathComponent(".chapter.so")
+      let copy = plan.folder.appendingPathComponent(".submission.so")
       try Data(contentsOf: plugin).write(to: copy, options: .atomic)
       return copy
     }
@@ -144,7 +147,7 @@ package final class LocalCluster: Sendable {
           try manager.removeItem(at: plan.folder.appendingPathComponent(name))
         }
       }
-      try Data(text.utf8).write(to: marker)
+      if !keepingData || previousText == nil { try Data(text.utf8).write(to: marker) }
       return lock
     } catch let error where !(error is WorkbookError) {
       throw WorkbookError.cannotWrite(to: plan.folder)
@@ -197,14 +200,18 @@ package final class LocalCluster: Sendable {
     let traceArguments = trace.map {
       ["--trace", $0.makeFile(for: server).path, "--trace-start", "\($0.startTime)"]
     }
-    return [
-      "node", "\(plan.chapter.number)", "--subject", plan.target.rawValue, "--id", "\(server)",
-      "--data", plan.folder.appendingPathComponent("S\(server)").path,
-      "--peers", peers.joined(separator: ","), "--client", "127.0.0.1:\(ports[server - 1].client)",
-      "--election-timeout", timeouts.map(milliseconds).joined(separator: "-"),
-      "--heartbeat", milliseconds(Self.heartbeatInterval), "--faults",
-    ] + (plan.spareCount > 0 ? ["--founders", initialMembers] : [])
+    let releaseArguments: [String] = plan.writtenBy.map { ["--written-by", $0] } ?? []
+    let arguments =
+      [
+        "node", "\(plan.chapter.number)", "--subject", plan.target.rawValue, "--id", "\(server)",
+        "--data", plan.folder.appendingPathComponent("S\(server)").path,
+        "--peers", peers.joined(separator: ","), "--client",
+        "127.0.0.1:\(ports[server - 1].client)",
+        "--election-timeout", timeouts.map(milliseconds).joined(separator: "-"),
+        "--heartbeat", milliseconds(Self.heartbeatInterval), "--faults",
+      ] + (plan.spareCount > 0 ? ["--founders", initialMembers] : [])
       + (plan.simulatesPowerFailure ? ["--power-cuts"] : []) + (traceArguments ?? [])
+    return arguments + releaseArguments
   }
 
   /// Runs one server process, and records how it exited.

@@ -17,7 +17,7 @@ extension NodeSettings {
       switch argument {
       case "--open", "--tell", "--faults", "--power-cuts": flags.insert(argument)
       case "--id", "--data", "--peers", "--client", "--founders", "--election-timeout",
-        "--heartbeat", "--trace", "--trace-start":
+        "--heartbeat", "--trace", "--trace-start", "--written-by":
         guard let value = rest.popFirst() else {
           throw WorkbookError("\(argument) requires a value.")
         }
@@ -44,6 +44,7 @@ extension NodeSettings {
     if let text = values["--election-timeout"] { electionTimeout = try Self.parseTimeout(text) }
     if let text = values["--heartbeat"] { heartbeatInterval = try Self.parseMilliseconds(text) }
     try configureTrace(values)
+    writtenBy = values["--written-by"]
     allowsRemoteAccess = flags.contains("--open")
     logsRoleChanges = flags.contains("--tell")
     allowsFaultInjection = flags.contains("--faults")

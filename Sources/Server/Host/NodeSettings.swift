@@ -32,6 +32,8 @@ public struct NodeSettings: Sendable {
   public var allowsFaultInjection = false
   /// Whether a server that manages its own files loses unsynced writes when it restarts.
   public var simulatesPowerFailures = false
+  /// The release that wrote the folder, for a folder that doesn't record its format.
+  public var writtenBy: String?
 
   /// The trace file to create or overwrite, and the `MonotonicClock` reading to use as time 0.
   /// If `start` is nil, time 0 is when the server starts.

@@ -97,6 +97,8 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
         do {
           try await persistence.open(server)
           let state = await server.report.persistent
+          // Step 9.6 didn't always ask for this, and a migration may have installed a snapshot.
+          if state.currentTerm < state.log.baseTerm { await server.observe(state.log.baseTerm) }
           if folder.forcesRewrite || state.isWorthRewriting(fileSize: folder.lastReadSize) {
             try await persistence.rewrite(server)
           }

@@ -1,5 +1,5 @@
-internal import Foundation
-internal import Platform
+package import Foundation
+package import Platform
 
 /// An error that prevents a server from using its storage.
 package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
@@ -61,7 +61,7 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
 
 extension FileLock {
   /// Creates a server's folder if necessary and locks it for this process.
-  static func lockServerFolder(_ folder: URL) throws -> FileLock {
+  package static func lockServerFolder(_ folder: URL) throws -> FileLock {
     try DurableFile.createDirectory(folder)
     guard let lock = try FileLock(folder.appendingPathComponent(".lock")) else {
       throw StorageError.inUse(folder: folder.path)

@@ -1,0 +1,62 @@
+internal import Contracts
+internal import Raft
+
+/// Translates commands from format 1 into commands that have the same effect in format 2.
+///
+/// A translation depends only on the entries before it. So servers translate an entry alike without
+/// coordinating, whether or not it's committed. Translating a log twice changes nothing more.
+///
+/// Replaying the result must give the same sessions as converting a later snapshot with
+/// `SessionRow.sessions`. That takes two marked commands, which no client can submit, and which
+/// each chapter's Compatibility.swift applies:
+///
+/// - "once 3 8 +8 put x 1" doesn't make its session the most recently used.
+/// - "register 8 done" opens a session that already has a response to command 8.
+struct LogTranslator<Store: StateMachine> {
+  static var maxSessions: Int { 1_000 }
+
+  private var store: Store
+  private var lastResponses: [Int: SessionRow.Row]
+  private var registeredCount: Int
+  private let marksCommands: Bool = Store.appliesMarkedCommands
+
+  /// Starts from an empty store, or from one that was just restored from a snapshot in format 1.
+  init(after store: Store) {
+    self.store = store
+    lastResponses = store.lastResponses ?? [:]
+    registeredCount = store.registeredCount
+  }
+
+  /// Translates the next command in the log.
+  mutating func translate(_ command: Command) -> Command {
+    switch ClientRequest(command) {
+    case .register:
+      registeredCount += 1
+      guard marksCommands, let last = lastResponses[registeredCount] else { return command }
+      return Command("register \(last.number) \(last.answer.text)")
+    case .command(let numbered): return translate(numbered)
+    case nil:
+      if command.isMarked { registeredCount += 1 }
+      if let operation = KeyValue.Operation(command) { _ = store.apply(operation) }
+      return command
+    }
+  }
+
+  private mutating func translate(_ command: NumberedCommand) -> Command {
+    if let last = lastResponses[command.client], command.number <= last.number { return "no-op" }
+    lastResponses[command.client] = (command.number, store.apply(command.operation))
+    let operation = command.operation.command
+    let clientsWithSessions = (1..<registeredCount + 1).suffix(Self.maxSessions)
+    guard clientsWithSessions.contains(command.client) else { return operation }
+    let firstAwaited = (marksCommands ? "+" : "") + "\(command.number)"
+    return Command("once \(command.client) \(command.number) \(firstAwaited) \(operation)")
+  }
+}
+
+extension Command {
+  /// Whether this is one of the two marked commands.
+  var isMarked: Bool {
+    guard text.hasPrefix("once ") else { return text.hasPrefix("register ") }
+    return text.split(separator: " ", maxSplits: 3).last?.first == "+"
+  }
+}

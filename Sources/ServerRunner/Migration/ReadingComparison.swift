@@ -1,0 +1,67 @@
+internal import Contracts
+internal import Raft
+
+/// How a log's meaning differs between the two formats.
+struct ReadingComparison {
+  /// The highest term with a command that takes effect in only one of the formats.
+  private(set) var conflictTerm: Term?
+  /// Whether the formats might cache different responses, or evict sessions in a different order.
+  private(set) var affectsSessions: Bool = false
+  /// Whether format 2 evicts any session.
+  var evictsSessions: Bool { registeredCount > maxSessions }
+
+  private let maxSessions: Int
+  private var registeredCount: Int
+  /// Format 1's state: each client's highest sequence number.
+  private var lastNumbers: [Int: Int]
+  /// Format 2's state.
+  private var sessions: [Int: SessionRow]
+
+  /// Compares the readings of entries that follow a snapshot in format 1, or an empty store.
+  init<Store: StateMachine>(_ entries: [LogEntry], after store: Store) {
+    let rows = store.lastResponses ?? [:]
+    maxSessions = LogTranslator<Store>.maxSessions
+    registeredCount = store.registeredCount
+    lastNumbers = rows.mapValues(\.number)
+    sessions = SessionRow.sessions(in: rows, registered: registeredCount, most: maxSessions)
+    for (time, entry) in zip((registeredCount + 1)..., entries) {
+      switch ClientRequest(entry.command) {
+      case .register: register(at: time)
+      case .command(let command):
+        let isConflict = appliesInFormat1(command) != appliesInFormat2(command, at: time)
+        if isConflict { conflictTerm = entry.term }
+        if isConflict || command.client != registeredCount || command.firstAwaited != command.number
+        {
+          affectsSessions = true
+        }
+      case nil: break
+      }
+    }
+  }
+
+  private mutating func register(at time: Int) {
+    registeredCount += 1
+    if lastNumbers[registeredCount] != nil { affectsSessions = true }
+    if evictsSessions,
+      let oldest = sessions.min(by: { $0.value.lastRequest < $1.value.lastRequest })
+    {
+      sessions[oldest.key] = nil
+    }
+    sessions[registeredCount] = SessionRow(answers: [:], firstAwaited: 1, lastRequest: time)
+  }
+
+  private mutating func appliesInFormat1(_ command: NumberedCommand) -> Bool {
+    if let last = lastNumbers[command.client], command.number <= last { return false }
+    lastNumbers[command.client] = command.number
+    return true
+  }
+
+  private mutating func appliesInFormat2(_ command: NumberedCommand, at time: Int) -> Bool {
+    guard var session = sessions.removeValue(forKey: command.client) else { return false }
+    defer { sessions[command.client] = session }
+    session.firstAwaited = max(session.firstAwaited, command.firstAwaited)
+    guard command.number >= session.firstAwaited else { return false }
+    session.lastRequest = time
+    return session.answers.updateValue(.done, forKey: command.number) == nil
+  }
+}

@@ -1,0 +1,92 @@
+internal import Contracts
+internal import Foundation
+internal import Raft
+
+/// The contents of a server's folder, as the learner's own code reads them.
+struct StoredServer<State: SnapshotsChapter> {
+  let reader: State
+  let log: Log
+  /// The servers of every configuration in the snapshot and the log.
+  let members: Set<ServerID>
+  /// The store as of the snapshot.
+  let store: State.Store
+  /// The format of the snapshot, if there's a snapshot and it shows its format.
+  let snapshotFormat: FolderFormat?
+  let readings: ReadingComparison
+  /// The records of each write-ahead log, keyed by file name.
+  private(set) var logFiles: [String: [Change]] = [:]
+
+  /// Reads a folder without changing it.
+  init(_ folder: URL) async throws {
+    reader = State.makeReader(of: folder)
+    try await reader.open()
+    let state = await reader.report.persistent
+    let store = try state.snapshot.map { try State.Store(contents: $0.contents) } ?? State.Store()
+    self.store = store
+    log = state.log
+    members = Set(log.entries.flatMap { $0.command.servers ?? $0.command.bothLists?.new ?? [] })
+      .union(state.snapshot?.servers ?? [])
+    snapshotFormat = state.snapshot.flatMap { Self.format(of: $0, restoredAs: store) }
+    readings = ReadingComparison(snapshotFormat == .sessions ? [] : log.entries, after: store)
+    for name in try FileManager.default.contentsOfDirectory(atPath: folder.path)
+    where !name.hasPrefix(".") && !name.hasSuffix(".new") {
+      guard let data = try? Data(contentsOf: folder.appending(path: name)),
+        (try? await reader.snapshot(in: Array(data))) == nil
+      else { continue }
+      logFiles[name] = try? await reader.records(in: Array(data)).changes
+    }
+  }
+
+  private static func format(of snapshot: Snapshot, restoredAs store: State.Store) -> FolderFormat?
+  {
+    if let row = store.lastResponses?.values.first {
+      return row.number == 0 ? .sessions : .lastResponse
+    }
+    if store.registeredCount > 0 {
+      let sessions = Mirror(reflecting: store).descendant("machine", "sessions")
+      return (sessions as? any Collection)?.isEmpty == false ? .sessions : .lastResponse
+    }
+    // Without any clients, only the reference solution's tag tells the formats apart.
+    let tag = bytes(of: ["v2"])
+    guard State.Store().contents.starts(with: tag) else { return nil }
+    return snapshot.contents.starts(with: tag) ? .sessions : .lastResponse
+  }
+
+  /// Each batch of entries since the log file was last rewritten, and the term at the time.
+  var appends: [(entries: [LogEntry], term: Term)] {
+    logFiles.values.flatMap { changes in
+      var currentTerm: Term = 0
+      var appends: [(entries: [LogEntry], term: Term)] = []
+      for change in changes {
+        switch change {
+        case .promise(let term, _): currentTerm = term
+        case .entries(let entries, _): appends.append((entries, currentTerm))
+        }
+      }
+      return appends.dropFirst()
+    }
+  }
+
+  /// Returns the new contents of each file that changes when the log is translated to format 2.
+  func translatedFiles() async -> [String: [UInt8]] {
+    guard snapshotFormat != .sessions else { return [:] }
+    var translator = LogTranslator(after: store)
+    let commands = log.entries.map { translator.translate($0.command) }
+    func translated(_ change: Change) -> Change {
+      guard case .entries(let entries, let previous) = change else { return change }
+      let translations = zip(previous.next.number..., entries).map { index, entry in
+        // Recovery discards the entries that were compacted or overwritten.
+        guard log[LogIndex(index)] == entry else { return entry }
+        return LogEntry(term: entry.term, command: commands[index - log.baseIndex.next.number])
+      }
+      return .entries(translations, after: previous)
+    }
+    var files: [String: [UInt8]] = [:]
+    for (name, changes) in logFiles {
+      let translations = changes.map(translated)
+      guard translations != changes else { continue }
+      files[name] = await reader.visit { reader in translations.flatMap { reader.record(of: $0) } }
+    }
+    return files
+  }
+}
