@@ -143,7 +143,7 @@ public actor State: DisksChapter {
       // Chaining the saves runs them one at a time, and a failure propagates to later saves.
       try await earlier?.value
       // Optional (5.11): skip redundant saves, so that the queue drains under steady writes.
-      if saved.covers(needed) { return }
+      if saved.covers(needed) || saved.currentTerm > needed.currentTerm { return }
       let state = persistent
       let changes = changes(from: saved, to: state)
       if changes.isEmpty { return }

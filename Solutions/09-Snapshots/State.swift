@@ -105,8 +105,11 @@ public actor State: SnapshotsChapter {
     let save = Task {
       // Saves run one at a time. If one fails, every later one fails too.
       try await earlier?.value
-      // Under steady writes there's always more to save. Without this, the queue would never drain.
-      if saved.covers(needed), !isSnapshotDue() { return }
+      // Under steady writes there's always more to save, and on a slow disk a snapshot is always
+      // due. The queue drains only if a save skips the work that was done while it waited.
+      let isDurable = saved.covers(needed) || saved.currentTerm > needed.currentTerm
+      let hasCompacted = log.baseIndex > needed.log.baseIndex
+      if isDurable, hasCompacted || !isSnapshotDue() { return }
       if isSnapshotDue() { takeSnapshot() }
       let state = persistent
       if let snapshot = state.snapshot, snapshot != saved.snapshot {
@@ -174,6 +177,11 @@ public actor State: SnapshotsChapter {
     // If the log conflicts with the snapshot's last entry, discard everything after that entry.
     let rest = all?.term(at: last) == term ? all?.suffix(from: last.next) : nil
     state.log = Log(rest ?? [], after: last, of: term)
+    // A crash can leave the leader's snapshot on disk without the term that it arrived in.
+    if state.currentTerm < term {
+      state.currentTerm = term
+      state.votedFor = nil
+    }
     return state
     // END 9.6
   }

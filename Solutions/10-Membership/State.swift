@@ -58,6 +58,8 @@ public actor State: MembershipChapter {
   var goal: LogIndex = 0, roundStart = Duration.zero
   /// Whether the previous catch-up round took less than an election timeout (10.4).
   var lastRoundWasFast = false
+  /// The latest reply from a non-voting member. It's kept up to date for you.
+  var lastNewcomerReply: (sender: ServerID, time: Duration)?
   /// The servers that have replied since the election timer last restarted, plus the leader itself.
   var answered: Set<ServerID> = []
   /// The servers to send requests to: the other voters and, on a leader, the non-voting member.
@@ -161,7 +163,17 @@ public actor State: MembershipChapter {
   }
 
   /// Ends a catch-up round as soon as the reply arrives, even if no client is retrying the change.
-  func newcomerReplied() { if let newcomer { _ = teach(newcomer) } }
+  func newcomerReplied() {
+    guard let newcomer else { return }
+    lastNewcomerReply = (newcomer, clock.now())
+    _ = teach(newcomer)
+  }
+
+  /// Returns whether an election timeout has passed since a non-voting member's latest reply.
+  func hasGoneSilent(_ newcomer: ServerID) -> Bool {
+    guard let reply = lastNewcomerReply, reply.sender == newcomer else { return false }
+    return clock.now() - reply.time >= clock.minimumElectionTimeout
+  }
 
   /// Returns whether this server is a member. Membership lasts until its removal is committed.
   public func isMember() -> Bool {

@@ -153,8 +153,10 @@ extension ServerHistory {
     let isPossibleVote = states.contains {
       $0.term == term && ($0.votedFor == vote || vote == nil && term > saved.term)
     }
+    // A snapshot can reach the disk before the term does, and then S1 should enter its term.
+    let isSnapshotTerm = term == report.log.baseTerm && term > saved.term && vote == nil
     try history.expect(
-      isPossibleVote, .recovery, "S1 recovered the wrong term or vote.", facts,
+      isPossibleVote || isSnapshotTerm, .recovery, "S1 recovered the wrong term or vote.", facts,
       expected: "term \(saved.term), votedFor \(saved.votedFor.shortDescription)",
       actual: "term \(term), votedFor \(vote.shortDescription)")
     let keptCount = states.map { $0.log.commonPrefixLength(with: saved.log) }.min() ?? 0

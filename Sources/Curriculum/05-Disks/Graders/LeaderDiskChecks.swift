@@ -2,6 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
+internal import ServerHistories
 internal import Simulator
 
 /// Steps 5.8 and 5.11: counting the leader's own disk, and group commit.
@@ -209,6 +210,7 @@ extension DisksChecks {
     }
 
     State.keepsUpWithSlowDisk(rule: "5.11.one-sync")
+    State.drainsSavesAfterTermChange(rule: "5.11.one-sync")
   }
 }
 

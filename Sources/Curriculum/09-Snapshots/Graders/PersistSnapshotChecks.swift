@@ -2,12 +2,24 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
+internal import ServerHistories
 internal import Simulator
 
 /// Step 9.5: a snapshot must be durable before its entries are removed from the log file.
 extension SnapshotsChecks {
   private static var powerFailureOutcomes: [DiskContents.SurvivingWrites] {
     [.nothing, .everything, .partial(1), .partial(2)]
+  }
+
+  static var slowDisk: [Check] {
+    [
+      State.keepsUpWithSlowDisk(rule: "9.5.at-once"),
+      State.drainsSavesAfterTermChange(rule: "9.5.at-once"),
+      State.drainsSaves(rule: "9.5.at-once", laterTerm: 1, batchSize: 400).asAdvisory(
+        "if the next snapshot is due before the last one is on disk, your saves queue up without "
+          + "bound. A save whose state is already durable can skip a snapshot that's due if the "
+          + "log has been compacted since the call."),
+    ]
   }
 
   @Checks static var persistingSnapshots: [Check] {

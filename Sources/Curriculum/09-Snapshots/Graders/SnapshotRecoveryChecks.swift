@@ -97,6 +97,24 @@ extension SnapshotsChecks {
     }.asAdvisory(
       "your server starts if it has a snapshot and no log, although it has lost its term and its "
         + "vote. It should throw `MissingLog`.")
+
+    Check("9.6.goes-on", "A server never restarts in a term below its snapshot's.") { check in
+      try withOpenServer(check) { harness in
+        await harness.deliver(RequestVote(term: 1, candidateID: 3, lastLogIndex: 0, lastLogTerm: 0))
+        try await harness.server.save()
+        let oldDisk = harness.disk()
+        await harness.takeSnapshot(at: 6, lastIndex: 6)
+        try await harness.server.save()
+        let snapshotFiles = harness.disk().files.filter { oldDisk[$0.name] == nil }
+        let disk = DiskContents(namedFiles: oldDisk.files + snapshotFiles)
+        guard let state = try? await harness.restarted(disk: disk).persistentState else { return }
+        try check.expect(
+          state.currentTerm >= state.log.baseTerm, "S1 restarted in a term below its snapshot's.",
+          expected: "at least term \(state.log.baseTerm)", actual: "term \(state.currentTerm)")
+      }
+    }.asAdvisory(
+      "after a power failure between its two files, your server can restart in a term below its "
+        + "snapshot's. It should move up to the snapshot's term, with no vote.")
   }
 
   /// Runs `body` with a new S1 that has opened an empty disk.

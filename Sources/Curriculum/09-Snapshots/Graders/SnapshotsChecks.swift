@@ -36,7 +36,7 @@ enum SnapshotsChecks<State: SnapshotsChapter>: ClusterGrader {
     case "9.3": [LongLogHistory<State>.check(step: step)]
     case "9.5":
       [DiskHistory<State>.check(step: step, count: 150 + runs)]
-        + persistingSnapshots + [State.keepsUpWithSlowDisk(rule: "9.5.at-once")]
+        + persistingSnapshots + slowDisk
         + [LongLogHistory<State>.check(step: step)]
     case "9.6": recovery + [LongLogHistory<State>.check(step: step)]
     case "9.7":

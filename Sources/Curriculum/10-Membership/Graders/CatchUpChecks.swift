@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Grading
+internal import Platform
 internal import Raft
 internal import RaftTesting
 internal import Simulator
@@ -84,6 +85,33 @@ extension MembershipChecks {
     }.asAdvisory(
       "under steady writes, a server that's farther away than the others never gets to join. The "
         + "chapter's text explains how to catch up in rounds.")
+
+    Check("10.4.waits", "A new server that has stopped replying can't join.") { check in
+      try verifySilentServerWaits(check)
+    }.asAdvisory(
+      "an idle leader adds a server that caught up and then crashed. The provided code now "
+        + "prevents that with `hasGoneSilent`: see State.swift and Changed.swift in the solution.")
+  }
+
+  /// Lets S4 catch up with an idle leader, and asks to add it while it's down and once it's back.
+  private static func verifySilentServerWaits(_ check: CheckContext) throws {
+    let followers = ModelFollowers([2, 3, 4])
+    let isDown = Locked(false)
+    try check.withServer(State.self, disk: DiskContents()) { message, peer in
+      peer == 4 && isDown.value ? .unreachable() : await followers.replying()(message, peer)
+    } _: { harness in
+      await harness.makeLeader()
+      await harness.run(until: .milliseconds(100))
+      _ = await harness.requestChange(to: [1, 2, 3, 4])
+      await harness.run(until: .milliseconds(400))
+      isDown.withLock { $0 = true }
+      await harness.run(until: .seconds(1))
+      try check.expect(
+        await !harness.requestChange(to: [1, 2, 3, 4], until: .milliseconds(1_200)),
+        "S1 added S4, which had crashed.", expected: "change rejected", actual: "change accepted")
+      isDown.withLock { $0 = false }
+      try await expectJoin(check, harness, [1, 2, 3, 4], followers, "S4 crashed and restarted")
+    }
   }
 
   /// Asks S1 to add S4 while S1 and two nearby followers commit an entry every 10 ms.

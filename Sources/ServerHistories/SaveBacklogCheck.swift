@@ -1,0 +1,42 @@
+package import Contracts
+package import Grading
+package import Raft
+internal import RaftTesting
+internal import Simulator
+
+extension DisksChapter {
+  /// Returns an advisory check that saves from an earlier term don't each cost an fsync.
+  package static func drainsSavesAfterTermChange(rule id: String) -> Check {
+    drainsSaves(rule: id, laterTerm: 2, batchSize: 1).asAdvisory(
+      "when the term changes, each save that's still queued costs an fsync, which stalls a busy "
+        + "server. A save can also skip the disk if `saved` has a higher term than the server had "
+        + "at the time of the call.")
+  }
+
+  /// Returns a check that queues saves in term 1, and then keeps committing batches of entries.
+  package static func drainsSaves(rule id: String, laterTerm: Term, batchSize: Int) -> Check {
+    Check(id, "Queued saves finish even if entries keep arriving.", call: "save()") { check in
+      try check.withServer(Self.self, disk: DiskContents()) { harness in
+        harness.folder?.syncLatency = 20_000...20_000
+        let isSaved = TaskResults<Bool>()
+        for round in 1...40 {
+          let log = await harness.server.report.log
+          let term = round <= 2 ? 1 : laterTerm
+          await harness.deliver(
+            AppendEntries(
+              term: term, leaderID: 2, prevLogIndex: log.lastIndex, prevLogTerm: log.lastTerm,
+              entries: Array(repeating: LogEntry(term: term, command: "no-op"), count: batchSize),
+              leaderCommit: log.lastIndex))
+          // The first round's saves keep the disk busy, so that the second round's queue up.
+          for number in 50 * round..<50 * (round + 1) where round <= 2 {
+            harness.simulation.spawn { isSaved[number] = (try? await harness.server.save()) != nil }
+          }
+          await harness.wait(until: harness.simulation.now + .milliseconds(round <= 2 ? 1 : 15))
+        }
+        try check.expect(
+          isSaved.inOrder.count == 100, "After 500 ms, saves were still waiting for the disk.",
+          expected: "100 saves have returned", actual: "\(isSaved.inOrder.count) have returned")
+      }
+    }
+  }
+}
