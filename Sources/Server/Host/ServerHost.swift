@@ -53,6 +53,9 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   private let selfReference: Locked<ServerHost?>
   private let tracer: NodeTracer?
   private var isTraceUpdateScheduled = false
+  private lazy var backpressure: DiskBackpressure = DiskBackpressure { [weak self] in
+    self?.saveForBackpressure()
+  }
 
   /// - Parameter sendRPC: Sends an RPC to its peer. Called on the event loop's thread.
   init(
@@ -187,6 +190,25 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   }
 
   func submit(
+    _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void
+  ) {
+    guard persistence != nil, !bypassingLog else {
+      return execute(command, bypassingLog: bypassingLog, then: completion)
+    }
+    backpressure.admit { [weak self] in
+      self?.execute(command, bypassingLog: false, then: completion)
+    }
+  }
+
+  private func saveForBackpressure() {
+    Task(executorPreference: loop) { [self] in
+      // If the disk fails, `DiskFolder` stops the server.
+      try? await persistence?.save(server)
+      loop.perform { [self] in backpressure.saveDidFinish() }
+    }
+  }
+
+  private func execute(
     _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void
   ) {
     guard let execute = bypassingLog ? commands?.serve : commands?.submit else { return }
