@@ -21,6 +21,9 @@ package struct CommandContext: Sendable {
   /// The running executable's commands, for a command that runs others.
   package var commands: [Subcommand] = []
 
+  /// Compiles and grades the code that a command is about to write.
+  var evaluator: any SubmissionEvaluator = ToolchainEvaluator()
+
   /// Whether every submission should be built by `swift build`, without the fast path.
   var wantsFullBuild: Bool { !["", "0"].contains(environment["WORKBOOK_FULL_BUILD", default: ""]) }
 

@@ -46,8 +46,10 @@ public struct MarkedSource: Sendable {
     }
   }
 
-  public let lines: [String]
+  package let source: SourceFile
   public let regions: [Region]
+
+  public var lines: [String] { source.lines }
 
   /// The text with one `todo` in place of each marked body.
   public var skeleton: String { replacingBodies { [$0.todo] } }
@@ -56,8 +58,7 @@ public struct MarkedSource: Sendable {
 
   /// - Throws: `WorkbookError` if the markers are mismatched or nested.
   public init(_ text: String) throws(WorkbookError) {
-    let source = SourceFile(text)
-    lines = source.lines
+    source = SourceFile(text)
     regions = try Self.findRegions(in: source)
   }
 
@@ -65,7 +66,7 @@ public struct MarkedSource: Sendable {
     var regions: [Region] = []
     var open: (heading: String, line: Int, indent: String)?
     for (index, line) in source.lines.enumerated() {
-      let indent = String(line.prefix { $0 == " " })
+      let indent = String(line.prefix(while: \.isWhitespace))
       let text = line.dropFirst(indent.count)
       if let heading = text.after("// BEGIN ") {
         if let open {
@@ -95,6 +96,29 @@ public struct MarkedSource: Sendable {
     }
     if let open { throw WorkbookError("line \(open.line): BEGIN \(open.heading) has no END") }
     return regions
+  }
+
+  /// Returns a learner's versions of a marked function: normally one, but `#if` can add more.
+  ///
+  /// A public function is recognized even if its parameter types are spelled differently, unless
+  /// that would be ambiguous.
+  package func implementations(of region: Region, in files: [String: SourceFile])
+    -> [(path: String, declaration: Declaration)]
+  {
+    guard let original = source.declaration(containingLine: region.begin) else { return [] }
+    let namesakes = files.sorted { $0.key < $1.key }.flatMap { path, file in
+      file.declarations.filter { $0.name == original.name && $0.owner == original.owner }
+        .map { (path: path, declaration: $0) }
+    }
+    let matches = namesakes.map(\.declaration).matching(original).map(\.tokens)
+    guard matches.isEmpty else {
+      return namesakes.filter { matches.contains($0.declaration.tokens) }
+    }
+    let similar = namesakes.filter { _, candidate in
+      candidate.title == original.title && candidate.has("public")
+        && source.declarations.matching(candidate).isEmpty
+    }
+    return similar.count == 1 ? similar : []
   }
 
   /// Returns the text with each marked body and its markers replaced.

@@ -26,7 +26,11 @@ extension SourceFile {
 
   /// Returns the lines between a function's braces, or nil if there is no such function.
   public func body(of name: String) -> [String]? {
-    guard let function = find(name) else { return nil }
+    find(name).map(body)
+  }
+
+  /// Returns the lines between a function's braces.
+  package func body(of function: Function) -> [String] {
     let (first, last) = (lines[function.openBraceLine - 1], lines[function.closeBraceLine - 1])
     let (start, end) = columns(of: function)
     guard function.openBraceLine < function.closeBraceLine else {
@@ -48,18 +52,57 @@ extension SourceFile {
   @discardableResult
   public mutating func replaceBody(of name: String, with body: [String]) -> Bool {
     guard let function = find(name) else { return false }
-    let (start, end) = columns(of: function)
-    let head = String(lines[function.openBraceLine - 1].prefix(start))
-    var tail = lines[function.closeBraceLine - 1]
-    // Unless the closing brace is already indented on its own line, align it with the signature.
-    if end == 0 || !tail.prefix(end).trimmed.isEmpty {
-      tail = String(lines[function.line - 1].prefix { $0 == " " } + tail.dropFirst(end))
-    }
-    var lines = lines
-    lines.replaceSubrange(
-      function.openBraceLine - 1...function.closeBraceLine - 1, with: [head] + body + [tail])
-    self = SourceFile(lines.joined(separator: "\n"))
+    self = SourceFile(replacingBodies([(function, body)]))
     return true
+  }
+
+  /// Returns the text with new lines between some functions' braces. No other byte changes.
+  package func replacingBodies(_ bodies: [(function: Function, lines: [String])]) -> String {
+    var result = bytes
+    for (function, body) in bodies.sorted(by: { $0.function.start > $1.function.start }) {
+      guard let open = function.tokens.first, let close = function.tokens.last else { continue }
+      let ending = bytes[open.bytes.upperBound...].drop { $0 != 0x0A && $0 != 0x0D }
+      let newline = ending.starts(with: [0x0D, 0x0A]) ? "\r\n" : ending.first == 0x0D ? "\r" : "\n"
+      let indent = String(lines[function.line - 1].prefix(while: \.isWhitespace))
+      result.replaceSubrange(
+        open.bytes.upperBound..<close.bytes.lowerBound,
+        with: ([""] + body + [indent]).joined(separator: newline).utf8)
+    }
+    return String(decoding: result, as: UTF8.self)
+  }
+
+  /// Returns a line at which a function's braces contradict its layout, or nil if they agree.
+  ///
+  /// A missing brace and an extra one balance each other, but the function then swallows its
+  /// neighbors or ends early.
+  package func lineWithMisplacedBrace(in declaration: Declaration) -> Int? {
+    guard let body = declaration.function?.tokens, let close = body.last else { return nil }
+    if declaration.tokens[body.endIndex...].contains(where: { $0.text != ";" }) {
+      return close.line
+    }
+    let indent = self.indentation(of: declaration)
+    func indentation(at index: Int) -> Substring? {
+      guard index < tokens.count, tokens[index - 1].lastLine < tokens[index].line else {
+        return nil
+      }
+      return lines[tokens[index].line - 1].prefix(while: \.isWhitespace)
+    }
+    let isBodyIndented = indentation(at: body.startIndex + 1) ?? "" != indent
+    for index in body.indices.dropFirst() {
+      let word = tokens[index].text
+      guard indentation(at: index) == indent[...], DeclarationReader.canStartDeclaration(word),
+        !word.hasPrefix("#"), word != "case"
+      else { continue }
+      // Without indentation to go by, only a word that's invalid in a function is evidence.
+      let isMemberOnly = ["public", "private", "fileprivate", "static"].contains(word)
+      if isBodyIndented || isMemberOnly { return tokens[index].line }
+    }
+    guard declaration.hasOwnLines, !indent.isEmpty,
+      indentation(at: body.endIndex - 1) ?? "" != indent,
+      let next = indentation(at: body.endIndex)
+    else { return nil }
+    let endsEarly = next.count > indent.count || next == indent && tokens[body.endIndex].text == "}"
+    return endsEarly && close.line > declaration.line ? close.line : nil
   }
 
   /// Returns the column just after the body's `{` and the column of its `}`.

@@ -1,4 +1,4 @@
-/// A Swift file, indexed by its functions' positions, calls, and bodies.
+/// A Swift file, indexed by its declarations.
 ///
 /// It uses only tokens, so it ignores comments and strings, and works on code that doesn't compile.
 public struct SourceFile: Sendable {
@@ -8,7 +8,9 @@ public struct SourceFile: Sendable {
     /// The name with its argument labels, such as `increment(upTo:asking:)`.
     let labeledName: String
     /// The name with labels and types, such as `receive(_: RequestVote)`, to distinguish overloads.
-    let signature: String
+    package let signature: String
+    /// The code between the parameters and the body, such as effects and the result type.
+    let result: [String]
     package let line: Int
     /// The token index of `func` or `init`.
     package let start: Int
@@ -26,19 +28,79 @@ public struct SourceFile: Sendable {
 
   public let lines: [String]
   public let tokens: [Token]
+  /// The functions that are compiled, including local ones.
   package let functions: [Function]
+  /// The top-level declarations, which together hold every token.
+  package let outline: [Declaration]
+  /// The types, members, and globals that are compiled, at any depth.
+  package let declarations: [Declaration]
+  /// Why the declarations are only a best guess, or nil if the file is well formed.
+  package let problem: SourceProblem?
+  let bytes: [UInt8]
+  private let commentRanges: [Range<Int>]
 
+  /// The text, with a line feed for every kind of line ending.
   public var text: String { lines.joined(separator: "\n") }
+  /// The text of each token, without comments or formatting.
+  package var code: [String] { tokens[...].code }
+  package var comments: [String] {
+    commentRanges.map { String(decoding: bytes[$0], as: UTF8.self) }
+  }
+  package var imports: [Declaration] {
+    outline.filter { $0.keyword == "import" && $0.firstToken.isActive }
+  }
+
+  /// One level of indentation, judging by how most of the top-level types' members are indented.
+  package var indentationUnit: String {
+    let indents = outline.flatMap(\.members).map(indentation).filter { !$0.isEmpty }
+    let counts = Dictionary(indents.map { ($0, 1) }, uniquingKeysWith: +)
+    return counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? "  "
+  }
 
   public init(_ text: String) {
-    // Accept every kind of line ending, as the lexer does.
-    lines = text.split(omittingEmptySubsequences: false) { $0.isNewline }.map(String.init)
-    tokens = Lexer.tokens(of: text)
-    functions = Self.findFunctions(in: tokens)
+    bytes = Array(text.utf8)
+    lines = Self.lines(of: bytes[...])
+    let lexer = Lexer(reading: bytes)
+    tokens = lexer.tokens
+    commentRanges = lexer.comments
+    problem = lexer.problem
+    let reader = DeclarationReader(tokens: tokens, lines: lines)
+    functions = reader.functions.filter { lexer.tokens[$0.start].isActive }
+    outline = reader.declarations(in: tokens.indices)
+    declarations = Self.flattened(outline).filter {
+      $0.firstToken.isActive && !["import", "extension"].contains($0.keyword)
+        && !$0.keyword.hasPrefix("#")
+    }
+  }
+
+  private static func flattened(_ declarations: [Declaration]) -> [Declaration] {
+    declarations.flatMap { [$0] + flattened($0.members) }
+  }
+
+  /// Splits text at LF, CRLF, and CR, which are the only line endings that the compiler knows.
+  static func lines(of bytes: ArraySlice<UInt8>) -> [String] {
+    var lines: [String] = []
+    var start = bytes.startIndex
+    for index in bytes.indices where bytes[index] == 0x0A || bytes[index] == 0x0D {
+      let endsCRLF = bytes[index] == 0x0A && index > bytes.startIndex && bytes[index - 1] == 0x0D
+      if !endsCRLF { lines.append(String(decoding: bytes[start..<index], as: UTF8.self)) }
+      start = index + 1
+    }
+    return lines + [String(decoding: bytes[start...], as: UTF8.self)]
+  }
+
+  /// Returns the whitespace at the start of a declaration's first line.
+  package func indentation(of declaration: Declaration) -> String {
+    String(lines[declaration.firstToken.line - 1].prefix(while: \.isWhitespace))
   }
 
   /// Returns the line of the first function that matches a name or signature.
   public func line(of name: String) -> Int? { functions.first { $0.matches(name) }?.line }
+
+  /// Returns the function, other than a local one, that encloses a zero-based line.
+  package func declaration(containingLine line: Int) -> Declaration? {
+    declarations.first { $0.isFunction && $0.lines.contains(line) }
+  }
 
   /// Returns the lines with an `await` in the named functions and the functions that they call.
   package func awaitLines(reachableFrom names: [String]) -> [Int] {
@@ -62,73 +124,6 @@ public struct SourceFile: Sendable {
       position += 1
     }
     return found.map { functions[$0] }
-  }
-
-  /// The tokens that end a signature: its body's brace or, in a protocol, whatever comes next.
-  private static let signatureEnds: Set = ["{", "}", "func", "init", "var", "associatedtype"]
-
-  private static func findFunctions(in tokens: [Token]) -> [Function] {
-    var functions: [Function] = []
-    for (index, token) in tokens.enumerated() where token.text == "func" || token.text == "init" {
-      let nameIndex = token.text == "func" ? index + 1 : index
-      guard nameIndex < tokens.count, index == 0 || tokens[index - 1].text != ".",
-        let open = tokens[nameIndex...].firstIndex(where: { $0.text == "(" }),
-        let close = closingBracket(for: open, in: tokens),
-        let body = tokens[close...].firstIndex(where: { signatureEnds.contains($0.text) }),
-        tokens[body].text == "{", let end = closingBracket(for: body, in: tokens)
-      else { continue }
-      let baseName = tokens[nameIndex].text
-      let parameters = split(tokens[(open + 1)..<close])
-      // A parameter's first token is its argument label.
-      let labels = parameters.map { $0[0].text + ":" }.joined()
-      functions.append(
-        Function(
-          name: baseName, labeledName: "\(baseName)(\(labels))",
-          signature: "\(baseName)(\(signature(parameters)))", line: token.line, start: index,
-          tokens: tokens[body...end]))
-    }
-    return functions
-  }
-
-  /// Returns a parameter list's labels and types, such as `_: RequestVote, from: ServerID`.
-  private static func signature(_ parameters: [[Token]]) -> String {
-    parameters.map { parameter in
-      let type = parameter.drop { $0.text != ":" }.dropFirst().prefix { $0.text != "=" }
-      return parameter[0].text + ": " + spelling(type)
-    }.joined(separator: ", ")
-  }
-
-  /// Joins tokens, with a space between words and after each comma.
-  private static func spelling(_ tokens: ArraySlice<Token>) -> String {
-    var text = ""
-    for token in tokens {
-      let needsSpace = [text.last, token.text.first].allSatisfy {
-        $0?.isLetter == true || $0 == "_"
-      }
-      if text.last == "," || needsSpace { text += " " }
-      text += token.text
-    }
-    return text
-  }
-
-  /// Splits a parameter list at its top-level commas.
-  private static func split(_ parameters: ArraySlice<Token>) -> [[Token]] {
-    var parts: [[Token]] = [[]]
-    var depth = 0
-    var previous = ""
-    for token in parameters {
-      // The `>` in a function type's arrow isn't a closing bracket.
-      let isArrow = previous == "-" && token.text == ">"
-      if ["(", "[", "<", "{"].contains(token.text) { depth += 1 }
-      if [")", "]", ">", "}"].contains(token.text), !isArrow { depth -= 1 }
-      previous = token.text
-      if depth == 0, token.text == "," {
-        parts.append([])
-      } else {
-        parts[parts.count - 1] += [token]
-      }
-    }
-    return parts.filter { !$0.isEmpty }
   }
 
   /// Returns the index of the bracket that matches the opening bracket at `open`.

@@ -116,7 +116,7 @@ import Testing
     defer { workbook.remove() }
     #expect(await workbook.run("carry 10") == 0)
     #expect(workbook.output.text.collapsingWhitespace.contains(reason))
-    #expect(!workbook.exists(".workbook"))
+    #expect(!workbook.exists(".workbook/backups"))
   }
 
   @Test func `--adapt copies a changed function, and carrying again keeps the edits`() async throws

@@ -101,6 +101,22 @@ import Testing
     #expect(!text.contains("Old"))
   }
 
+  @Test(arguments: ["{ retired() }  // Mine.", "{\n    // Mine.\n    retired(\n    )\n  }"])
+  func `comments and wrapping don't hold back a change to provided code`(_ body: String) throws {
+    let merge = try merge(
+      Self.base.replacing("{ retired() }", with: body), granularity: .declaration)
+    #expect(
+      merge.text == Self.upstream.replacing("  func provided", with: "  // Mine.\n  func provided"))
+    #expect(merge.edited == [])
+  }
+
+  @Test(arguments: ["    ", "\t"])
+  func `new lines get the learner's indentation`(_ unit: String) throws {
+    #expect(
+      try merge(Self.base.replacing("  ", with: unit)).text
+        == Self.upstream.replacing("  ", with: unit))
+  }
+
   @Test func `a comment that the learner removed stays removed`() throws {
     let text = try merge(Self.base.replacing("/// Old overview.", with: "/// My design.")).text
     #expect(text == Self.upstream.replacing("/// New overview.", with: "/// My design."))

@@ -106,14 +106,14 @@ import Testing
   @Test func `a step can't be reset if its function is missing`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    try workbook.write("public actor State {", to: tasks.statePath)
+    try workbook.write("public actor State {}", to: tasks.statePath)
     #expect(await workbook.run("reset 1.1") == 1)
     #expect(
       workbook.errors.text.split(separator: "\n").joined(separator: " ")
         == "Can't find the function readInTurn(_:) in Chapters/01-Tasks/State.swift. Run `swift "
         + "run workbook reset 1` to back up your file and restore the whole skeleton."
     )
-    #expect(try workbook.read(tasks.statePath) == "public actor State {")
+    #expect(try workbook.read(tasks.statePath) == "public actor State {}")
   }
 
   @Test func `mismatched markers in a solution are reported by line number`() async throws {

@@ -14,12 +14,10 @@ private struct Copies {
   static let backup = ".workbook/backups/update-2026-11-20T21-15-07"
 
   let old, new: TestWorkbook
-  let context: CommandContext
   let skeleton: String
 
   init() throws {
     (old, new) = (try TestWorkbook(), try TestWorkbook())
-    context = try new.withProducts()
     skeleton = try new.read(Self.tasks.statePath)
     for path in [Self.tasks.solutionPath, Self.tasks.statePath] {
       try old.write(Self.aged(old.read(path)), to: path)
@@ -39,7 +37,22 @@ private struct Copies {
     try old.write(Self.aged(started(code)), to: Self.tasks.statePath)
   }
 
-  func update() async -> Int32 { await new.run("update --from \(old.url.path)", in: context) }
+  func update(with evaluator: any SubmissionEvaluator = FakeEvaluator()) async -> Int32 {
+    await new.run("update --from \(old.url.path)", with: evaluator)
+  }
+
+  func updateWithCompiler() async throws -> Int32 {
+    await new.run("update --from \(old.url.path)", in: try new.withProducts())
+  }
+
+  func git(_ commands: String...) async throws {
+    for command in commands {
+      let words = "-c user.name=Ada -c user.email=ada@example.com \(command)".components(
+        separatedBy: " ")
+      let output = try await old.context.program("git", words).output()
+      try #require(output.status == .exited(0), "\(output.lines)")
+    }
+  }
 
   var output: String { new.output.text.collapsingWhitespace }
 
@@ -68,8 +81,11 @@ extension TestWorkbook {
     try copies.old.write(original, to: path)
     try copies.old.write("func help() -> Int { 1 }\n", to: helper)
     let before = copies.old.contents(of: ".")
-    #expect(await copies.update() == 0)
-    #expect(try copies.new.read(path) == copies.started(code))
+    #expect(
+      try await code.contains("unfinished")
+        ? copies.updateWithCompiler() == 0 : copies.update() == 0)
+    let expected = "\u{FEFF}" + copies.started(code).replacing("\n", with: "\r\n")
+    #expect(try Data(contentsOf: copies.new.context.url(path)) == Data(expected.utf8))
     #expect(try copies.new.read(helper) == "func help() -> Int { 1 }\n")
     #expect(
       copies.new.contents(of: Copies.backup) == before.filter { [path, helper].contains($0.key) })
@@ -142,7 +158,7 @@ extension TestWorkbook {
       try FileManager.default.removeItem(at: copies.old.url.appending(path: store))
     }
     try copies.old.write(text, to: "Chapters/\(folder)/\(name)")
-    #expect(await copies.update() == 0)
+    #expect(try await copies.updateWithCompiler() == 0)
     #expect(copies.output.contains("Chapter 9: copied as is, because \(reason)"))
     #expect(
       copies.new.contents(of: "Chapters/\(folder)") == copies.old.contents(of: "Chapters/\(folder)")
@@ -160,7 +176,7 @@ extension TestWorkbook {
     #expect(try copies.new.read(path) == copies.old.read(path))
     try copies.new.write(Copies.aged(copies.started("_ = names")), to: path)
     #expect(
-      await newest.run("update --from \(copies.new.url.path)", in: try newest.withProducts()) == 0)
+      await newest.run("update --from \(copies.new.url.path)") == 0)
     #expect(try newest.read(path) == copies.started("_ = names"))
   }
 
@@ -185,9 +201,58 @@ extension TestWorkbook {
     defer { copies.remove() }
     try copies.start("_ = names")
     // This context has no built modules.
-    #expect(await copies.new.run("update --from \(copies.old.url.path)") == 1)
+    #expect(await copies.update(with: ToolchainEvaluator()) == 1)
     #expect(copies.new.errors.text.hasPrefix("Can't run the compiler"))
     #expect(try copies.new.read(path) == copies.skeleton)
+  }
+
+  @Test func `a merge that breaks a passing step isn't used`() async throws {
+    let copies = try Copies()
+    defer { copies.remove() }
+    try copies.start("_ = names")
+    let evaluator = FakeEvaluator(passes: { $0.number != "1.4" || $1.contains("In turn") })
+    #expect(await copies.update(with: evaluator) == 0)
+    #expect(copies.output.contains("copied as is, because the merged code wouldn't pass step 1.4"))
+    #expect(try copies.new.read(path) == copies.old.read(path))
+  }
+
+  @Test func `a Git conflict is left in the old folder, with a pointer to the fix`() async throws {
+    let copies = try Copies()
+    defer { copies.remove() }
+    try copies.start("\n<<<<<<< ours\n=======\n_ = names\n>>>>>>> theirs")
+    #expect(await copies.update() == 1)
+    #expect(copies.output.contains("State.swift has a Git conflict marker"))
+    #expect(try copies.new.read(path) == copies.skeleton)
+    for line in ["check 1", "reset 1.1", "diff 1"] { #expect(await copies.old.run(line) == 1) }
+    #expect((copies.old.output.text + copies.old.errors.text).ranges(of: "Updating.md").count == 3)
+  }
+
+  @Test func `a renamed chapter folder is reported`() async throws {
+    let copies = try Copies()
+    defer { copies.remove() }
+    try copies.old.move("Chapters/01-Tasks", to: "Chapters/01-Done")
+    #expect(await copies.update() == 1)
+    #expect(copies.output.contains("Didn't copy Chapters/01-Done"))
+  }
+
+  @Test(.enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/git")))
+  func `Git reveals a stash, and the starter files from before a pull or a rename`() async throws {
+    let copies = try Copies()
+    defer { copies.remove() }
+    let solution = Copies.tasks.solutionPath
+    try await copies.git("init", "add .", "commit -m Old")
+    try copies.old.write(copies.new.read(solution), to: solution)
+    try await copies.git("commit -am New")
+    try copies.start("_ = names")
+    try await copies.git("stash", "stash apply")
+    for file in [path, solution] {
+      try copies.old.write(copies.old.read(file).replacing("waiters", with: "queue"), to: file)
+    }
+    #expect(await copies.update() == 0)
+    let merged = try copies.new.read(path)
+    #expect(merged.contains("var queue") && !merged.contains("var waiters"))
+    #expect(!merged.contains("/// Fetches"))
+    #expect(copies.output.contains("has a Git stash"))
   }
 
   @Test func `the source must be another workbook`() async throws {
@@ -204,7 +269,7 @@ extension TestWorkbook {
     for path in try #require(Curriculum.chapter(number)).solutionPaths {
       let text = try String(
         contentsOf: TestWorkbook.repositoryRoot.appending(path: path), encoding: .utf8)
-      let chunks = try #require(SourceChunk.split(text))
+      let chunks = SourceChunk.split(SourceFile(text))
       #expect(chunks.flatMap { $0.comments + $0.code } == SourceFile(text).lines)
       #expect(chunks.flatMap(\.comments).allSatisfy { $0.isEmpty || $0.trimmed.hasPrefix("//") })
     }

@@ -37,6 +37,7 @@ extension TestWorkbook {
     let path = ProcessInfo.processInfo.environment["PATH", default: ""]
     context.environment = ["PATH": "\(url.path)/bin:\(path)"]
     context.executable = products.appendingPathComponent("workbook")
+    context.evaluator = ToolchainEvaluator()
     return context
   }
 

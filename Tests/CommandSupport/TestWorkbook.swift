@@ -96,7 +96,7 @@ struct TestWorkbook {
     let parts = DateComponents(year: 2026, month: 11, day: 20, hour: 21, minute: 15, second: 7)
     return CommandContext(
       root: url, console: console, clock: .fixed(at: calendar.date(from: parts) ?? .distantPast),
-      currentDirectory: url)
+      currentDirectory: url, evaluator: FakeEvaluator())
   }
 
   /// Runs a command line and returns its exit code.

@@ -3,6 +3,12 @@ import Testing
 @testable import Grading
 @testable import SwiftSource
 
+extension SourceFile {
+  func forbiddenCalls(in step: Step) -> [ForbiddenAPI.Call] {
+    forbiddenCalls(in: step, path: "State.swift", otherFiles: [], inheritedPaths: []).map(\.call)
+  }
+}
+
 /// Tests the analysis of a learner's source file, which doesn't use the compiler.
 @Suite(.concurrent) struct SourceFileTests {
   private let source = """

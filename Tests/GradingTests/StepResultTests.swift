@@ -46,7 +46,9 @@ import Testing
         "  ✓ 9.1  A step, passing so far (the remaining checks need step 9.4)"
       ]
     )
-    #expect(makeResult([checkingLine, .preparing], exitStatus: .signaled(4)).status == .passed)
+    let interrupted = makeResult([checkingLine, .preparing], exitStatus: .signaled(4))
+    #expect(interrupted.status == .passed)
+    #expect(ResultFormatter.headline(for: interrupted).contains("passing so far"))
     #expect(makeResult([.preparing, checkingLine], exitStatus: .signaled(4)).status == .crashed)
   }
 
@@ -122,8 +124,9 @@ import Testing
       try String(contentsOf: root.appendingPathComponent(chapter.solutionPath), encoding: .utf8))
     let line = try #require(source.line(of: function))
     let owningStep = try #require(chapter.steps.first { $0.number == step })
-    #expect(source.line(of: owningStep, calls: [function]) == line)
-    #expect(source.line(of: owningStep) != line)
+    let locator = StepLocator(files: [(file, source)])
+    #expect(locator.position(of: owningStep, calls: [function])?.line == line)
+    #expect(locator.position(of: owningStep)?.line != line)
   }
 
   @Test func `a forbidden call is reported instead of its consequences`() {

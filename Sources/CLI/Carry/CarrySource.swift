@@ -1,9 +1,9 @@
-public import Grading
+internal import Grading
 internal import Platform
-public import SwiftSource
+internal import SwiftSource
 
 /// A learner's code from an earlier chapter, as a source of functions to carry.
-public struct CarrySource: Sendable {
+struct CarrySource: Sendable {
   /// `State.swift` and the files that the learner added, one after another.
   let file: SourceFile
   let declarations: [Declaration]
@@ -15,19 +15,18 @@ public struct CarrySource: Sendable {
   /// The original position of each line in `file`.
   private let positions: [SourcePosition]
 
-  /// Returns nil if the braces are unbalanced, which hides where each function ends.
-  public init?(_ files: [(path: String, text: String)], skeleton: String) {
+  /// - Parameter files: Files that have no `SourceProblem`.
+  init(_ files: [(path: String, text: String)], skeleton: String) {
     let parts = files.map { SourceFile($0.text).lines }
     file = SourceFile(parts.joined().joined(separator: "\n"))
-    guard file.hasBalancedBraces else { return nil }
     positions = zip(files, parts).flatMap { file, lines in
       lines.indices.map { SourcePosition(file: file.path, line: $0 + 1) }
     }
     declarations = file.declarations
     let skeleton = SourceFile(skeleton)
     (self.skeleton, skeletonLines) = (skeleton.declarations, skeleton.lines)
-    let skeletonKeys = Set(self.skeleton.map(\.key))
-    additions = declarations.filter { !skeletonKeys.contains($0.key) }
+    let provided = Set(skeleton.declarations.flatMap(declarations.matching).map(\.firstToken))
+    additions = declarations.filter { !provided.contains($0.firstToken) }
   }
 
   /// Returns the step in which the learner writes a function, or nil if the skeleton provides it.
@@ -52,7 +51,7 @@ public struct CarrySource: Sendable {
 
   /// Returns the members that `tokens` uses from the learner's extensions of library types.
   func extensionMembers(usedIn tokens: ArraySlice<Token>) -> [Declaration] {
-    let ownTypes = Set(declarations.filter { $0.owner == nil }.map(\.name))
+    let ownTypes = Set(declarations.filter(\.isType).map(\.qualifiedName))
     let members = Set(zip(tokens, tokens.dropFirst()).filter { $0.0.text == "." }.map(\.1.text))
     return additions.filter { addition in
       guard let owner = addition.owner, members.contains(addition.name) else { return false }
@@ -62,8 +61,12 @@ public struct CarrySource: Sendable {
 
   /// Returns the learner's version of a function.
   func function(_ key: String) throws(FunctionCarrier.SkipReason) -> Declaration {
-    let found = declarations.first { $0.key == key && $0.isMovable }
-    guard let found else { throw .missing }
+    let candidates = skeleton.first { $0.key == key }.map(declarations.matching) ?? []
+    guard let found = candidates.first else { throw .missing }
+    guard candidates.count == 1, found.isMovable, file.lineWithMisplacedBrace(in: found) == nil
+    else {
+      throw .unclear(found.title, at: position(of: found))
+    }
     guard !found.isUnimplemented else { throw .unimplemented }
     return found
   }
@@ -79,10 +82,16 @@ public struct CarrySource: Sendable {
 
   /// Returns a declaration and its comments, without any `BEGIN` and `END` markers.
   func lines(of declaration: Declaration) -> [String] {
-    file.lines[declaration.lines].withoutMarkers
+    file.lines[declaration.lines.lowerBound..<declaration.line]
+      + file.lines[declaration.line..<declaration.lines.upperBound + 1].withoutMarkers
   }
 
-  var imports: [String] { file.lines.filter { $0.hasPrefix("import ") } }
+  /// The skeleton's properties, initializers, and provided functions that the learner has changed.
+  var changedDeclarations: [Declaration] {
+    skeleton.filter { !$0.isType && !$0.tokens.callsTodo }.flatMap { original in
+      declarations.matching(original).filter { $0.code != original.code }
+    }
+  }
 }
 
 extension InheritedFile {
@@ -98,58 +107,8 @@ extension InheritedFile {
   }
 }
 
-extension SourceFile {
-  public var hasBalancedBraces: Bool {
-    var depth = 0
-    for token in tokens {
-      if token.text == "{" { depth += 1 }
-      if token.text == "}" { depth -= 1 }
-      if depth < 0 { return false }
-    }
-    return depth == 0
-  }
-
-  /// Restores the solution's version of each carried function that hasn't been edited since.
-  ///
-  /// - Returns: The carried steps in order, and the restored lines. Any remaining difference from
-  ///   the solution is an edit that was made in this file.
-  public func undoingCarry(
-    sources: [CarrySource], solution reference: SourceFile, _ inherited: InheritedFile
-  ) -> (steps: [String], lines: [String]) {
-    guard hasBalancedBraces else { return ([], lines) }
-    let solutionDeclarations = reference.declarations
-    var (steps, result) = ([StepID](), lines)
-    for function in declarations.reversed() where function.isMovable {
-      let key = inherited.earlierKey(of: function)
-      let source = sources.first { source in
-        source.declarations.contains { $0.key == key && source.file.body($0) == body(function) }
-      }
-      guard let source else { continue }
-      guard let original = solutionDeclarations.first(where: { $0.key == function.key }) else {
-        // Remove a carried helper, along with the blank line that was inserted before it.
-        let start = function.lines.lowerBound
-        result.removeSubrange(
-          (lines[start - 1].isEmpty ? start - 1 : start)...function.lines.upperBound)
-        continue
-      }
-      if reference.body(original) != body(function), let step = source.step(forKey: key) {
-        steps.append(step)
-      }
-      result.replaceSubrange(function.lines, with: reference.lines[original.lines])
-    }
-    return (steps.unique.sorted().map(\.description), result)
-  }
-
-  /// Returns the text after a declaration's name, with indentation and markers removed.
-  private func body(_ declaration: Declaration) -> [String] {
-    let bodyLines = lines[declaration.line - 1...declaration.lines.upperBound].withoutMarkers
-    return [String(bodyLines[0].drop { $0 != "(" && $0 != ":" })]
-      + bodyLines.dropFirst().map(\.trimmed)
-  }
-}
-
 extension ArraySlice<String> {
-  fileprivate var withoutMarkers: [String] {
+  var withoutMarkers: [String] {
     filter { !$0.trimmed.hasPrefix("// BEGIN ") && !$0.trimmed.hasPrefix("// END ") }
   }
 }

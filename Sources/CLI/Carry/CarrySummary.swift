@@ -7,6 +7,12 @@ struct CarrySummary {
   let carrier: FunctionCarrier
   let chapter: Chapter
   let style: TextStyle
+  /// The steps that don't pass in their own chapters.
+  var failingSteps: [StepID] = []
+  /// The files whose edits were overwritten, with the names of the edited declarations.
+  var removedEdits: [(file: String, names: [String])] = []
+  /// Whether the later chapter's own compile errors kept it from being graded.
+  var isUnverified: Bool = false
   private let unused: [FunctionCarrier.UnusedFunction]
 
   init(carrier: FunctionCarrier, chapter: Chapter, style: TextStyle) {
@@ -17,7 +23,8 @@ struct CarrySummary {
   var hasCarriedFunctions: Bool { carrier.functions.contains { $0.skipReason == nil } }
 
   var nothingCarriedMessage: String {
-    (["Nothing could be carried, so nothing was changed."] + skippedLines).joined(separator: "\n")
+    (["Nothing could be carried, so nothing was changed."] + skippedLines + warningLines).joined(
+      separator: "\n")
   }
 
   /// - Parameters:
@@ -28,12 +35,42 @@ struct CarrySummary {
     if hasCarriedFunctions { lines += ["Carried into Chapters/\(chapter.folder):"] + carriedLines }
     if !unused.isEmpty { lines += ["Not used in chapter \(chapter.number):"] + unusedLines }
     if !skippedLines.isEmpty { lines += ["Still using the solution's code:"] + skippedLines }
+    let adapted = carrier.functions.filter { $0.skipReason == .alreadyAdapted }
+    if let file = adapted.first?.file {
+      lines += style.wrapped("Kept the existing \(titles(of: adapted)) in \(file).", indent: 0)
+    }
+    lines += warningLines
     if !backups.isEmpty {
       lines += ["Backups:"] + backups.map { "  \($0)" }
     } else if restored.isEmpty {
       lines.append("The files already had this code. Nothing was changed.")
     }
     return lines + nextSteps(adapting: step)
+  }
+
+  private var warningLines: [String] {
+    var warnings = failingSteps.map(\.chapter).unique.map { number in
+      let steps = failingSteps.filter { $0.chapter == number }
+      return "Your chapter \(number) fails \(steps.joined(conjunction: "and")). Run "
+        + "`\(Subcommand.invocation("check \(steps[0])"))`, fix the problem there, and carry again."
+    }
+    let changes = carrier.changesLeftBehind.map { "`\($0.name)` (\($0.position))" }
+    if !changes.isEmpty {
+      warnings.append(
+        "Your version of \(changes.joined(conjunction: "and")) wasn't carried. If your functions "
+          + "rely on a change there, make it in chapter \(chapter.number) too.")
+    }
+    warnings += removedEdits.map { file, names in
+      let list = names.isEmpty ? "" : " (\(names.codeList))"
+      return "Edits or older code in \(file)\(list) were removed. They're in the backup."
+    }
+    if isUnverified {
+      warnings.append(
+        "Chapter \(chapter.number) already had compile errors, so the result wasn't graded.")
+    }
+    guard !warnings.isEmpty else { return [] }
+    return ["Warnings:"]
+      + warnings.flatMap { style.wrapped($0.escapingControlCharacters, indent: 2, hanging: 4) }
   }
 
   private var carriedLines: [String] {
@@ -48,7 +85,8 @@ struct CarrySummary {
 
   /// One paragraph for each skip reason, listing the affected functions.
   private var skippedLines: [String] {
-    let skipped = carrier.functions.compactMap { function in
+    let skipped = carrier.functions.filter { $0.skipReason != .alreadyAdapted }.compactMap {
+      function in
       function.skipReason.map { (function: function, reason: describe($0, step: function.step)) }
     }
     return skipped.map(\.reason).unique.flatMap { reason in
@@ -95,7 +133,11 @@ struct CarrySummary {
     switch reason {
     case .missing: return "\(sourcePath) has no function with the skeleton's signature."
     case .unimplemented: return "not implemented yet."
-    case .requiresAdapting:
+    case .breaks(let regression): return "with your version, \(destination) \(regression.phrase)."
+    case .unclear(let name, let position):
+      return "`\(name)` (\(position)) must be declared once, on lines of its own, with braces that "
+        + "match its indentation."
+    case .requiresAdapting, .alreadyAdapted:
       return "\(destination) changes this code. You can adapt your own version with --adapt."
     case .bypassesHook(let name):
       return "your version doesn't call `\(name)`, which \(destination) extends. Add the call and "
@@ -127,7 +169,9 @@ struct CarrySummary {
         "Now make the change described in the comment above your function. Then:",
         commands: commands)
     }
-    if carrier.functions.compactMap(\.skipReason).contains(where: { $0 != .requiresAdapting }) {
+    if carrier.functions.compactMap(\.skipReason).contains(where: {
+      $0 != .requiresAdapting && $0 != .alreadyAdapted
+    }) {
       commands.append(("carry \(number)", "run this again when you have more to carry"))
     }
     if let step = carrier.functions.first(where: { $0.skipReason == .requiresAdapting })?.step {

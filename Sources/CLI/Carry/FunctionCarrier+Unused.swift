@@ -32,6 +32,19 @@ extension FunctionCarrier {
     }
   }
 
+  /// The learner's changes to properties and provided code, which the later chapter doesn't have.
+  var changesLeftBehind: [(name: String, position: SourcePosition)] {
+    let later = files.values.flatMap { SourceFile($0).declarations }
+    let chapters = functions.filter { $0.skipReason != .unimplemented }.map(\.step.chapter)
+    return chapters.unique.sorted().compactMap { sources[$0] }.flatMap { source in
+      (source.changedDeclarations + source.additions.filter(\.isStoredProperty)).filter { changed in
+        // Each chapter's initializer takes different parameters.
+        let counterparts = later.filter { $0.name == changed.name && $0.owner == changed.owner }
+        return !counterparts.isEmpty && !counterparts.contains { $0.code == changed.code }
+      }.map { ($0.title, source.position(of: $0)) }
+    }
+  }
+
   private func reason(for key: String) -> UnusedFunction.Reason {
     if let later = functions.first(where: { $0.key == key }) { return .replaced(by: later.step) }
     for (name, file) in solutionSources {

@@ -1,4 +1,4 @@
-public import Grading
+internal import Grading
 internal import Platform
 internal import SwiftSource
 
@@ -7,9 +7,9 @@ internal import SwiftSource
 /// The later chapter starts out with the solution's functions. The carrier replaces each one with
 /// the learner's version, matched by signature, and copies any helpers that version calls. If a
 /// function wouldn't compile in the later chapter, the carrier skips it and records why.
-public struct FunctionCarrier: Sendable {
+struct FunctionCarrier: Sendable {
   /// The reason why a function wasn't carried.
-  public enum SkipReason: Error, Hashable {
+  enum SkipReason: Error, Hashable {
     case missing
     case unimplemented
     /// The later chapter reimplements a skeleton helper, but the learner's code never calls it.
@@ -28,33 +28,44 @@ public struct FunctionCarrier: Sendable {
     case incompleteType(String)
     /// The later chapter changes the function, so it's only copied with `--adapt`.
     case requiresAdapting
+    /// The later chapter changes the function, and already has a version other than the solution's.
+    case alreadyAdapted
+    /// The function or a helper is declared twice, shares a line, or has a misplaced brace.
+    case unclear(String, at: SourcePosition)
+    /// Verification found that the function breaks the later chapter.
+    case breaks(Regression)
   }
 
-  public struct Function: Sendable {
-    public let file: String
-    public let step: StepID
-    public let name: String
+  struct Function: Sendable {
+    let file: String
+    let step: StepID
+    let name: String
     /// The function's keys in its earlier chapter and in the later one.
     let earlierKey, key: String
     /// Why the function was skipped, or nil if it was carried.
-    public fileprivate(set) var skipReason: SkipReason?
+    fileprivate(set) var skipReason: SkipReason?
+    /// Whether the function was carried, and its code isn't the same as the solution's.
+    fileprivate(set) var differsFromSolution: Bool = false
   }
 
   /// The later chapter's files by name, with the learner's functions in them.
-  public private(set) var files: [String: String]
-  public private(set) var functions: [Function] = []
+  private(set) var files: [String: String]
+  private(set) var functions: [Function] = []
   /// The names of the learner's helpers that were copied too.
-  public private(set) var helpers: [String] = []
+  private(set) var helpers: [String] = []
+  /// What was copied into each file that received any functions.
+  private(set) var record: CarryRecord = CarryRecord()
 
   let sources: [Int: CarrySource]
   let solutionSources: [String: SourceFile]
   let adaptedStep: StepID?
   /// The keys of the declarations in the whole solution, and in its `State.swift` alone.
   private let solutionKeys, solutionStateKeys: Set<String>
-  /// The keys of the declarations in the later chapter's `State.swift` and added files.
-  private let learnerKeys: Set<String>
+  /// The declarations in the later chapter's `State.swift` and added files.
+  private let ownDeclarations: [Declaration]
+  private let heldBack: [StepID: Regression]
   /// The helpers in the files processed so far.
-  private var placedHelpers: [(helper: Declaration, isPrivate: Bool)] = []
+  private var placedHelpers: [Declaration] = []
 
   /// - Parameters:
   ///   - learnerFiles: The learner's files by name, including those that they added, and
@@ -62,10 +73,12 @@ public struct FunctionCarrier: Sendable {
   ///   - solutionFiles: The solution's files by name.
   ///   - sources: The learner's earlier chapters by number.
   ///   - adaptedStep: If given, carry only this step's functions that the later chapter changes.
-  public init(
+  ///   - heldBack: The steps to skip, with what each one would break.
+  init(
     chapter: Chapter, learnerFiles: [String: String], solutionFiles: [String: String],
-    sources: [Int: CarrySource], adaptedStep: StepID? = nil
+    sources: [Int: CarrySource], adaptedStep: StepID? = nil, heldBack: [StepID: Regression] = [:]
   ) {
+    self.heldBack = heldBack
     (files, self.sources, self.adaptedStep) = (learnerFiles, sources, adaptedStep)
     self.solutionSources = solutionFiles.mapValues(SourceFile.init)
     let keys = self.solutionSources.mapValues { Set($0.declarations.map(\.key)) }
@@ -73,7 +86,9 @@ public struct FunctionCarrier: Sendable {
     solutionStateKeys = keys["State.swift"] ?? []
     let inherited = chapter.inheritedFiles
     let ownFiles = learnerFiles.filter { !inherited.map(\.name).contains($0.key) }
-    learnerKeys = Set(ownFiles.values.flatMap { SourceFile($0).declarations.map(\.key) })
+    ownDeclarations = ownFiles.sorted { $0.key < $1.key }.flatMap {
+      SourceFile($0.value).declarations
+    }
     // Process Changed.swift last. It isn't regenerated, so shared helpers belong in other files.
     for file in inherited.filter(\.origins.isEmpty) + inherited.filter({ !$0.origins.isEmpty }) {
       if files[file.name] == nil { files[file.name] = solutionFiles[file.name] }
@@ -98,7 +113,6 @@ public struct FunctionCarrier: Sendable {
     guard let reference = solutionSources[name] else { return }
     // If this chapter changes the file's functions, edit in place to keep the learner's changes.
     let file = inherited.origins.isEmpty ? reference : SourceFile(files[name] ?? "")
-    guard file.hasBalancedBraces else { return }
     let originals = reference.declarations
     var results: [(target: Declaration, outcome: Function, move: Move?)] = []
     for target in file.declarations {
@@ -112,14 +126,14 @@ public struct FunctionCarrier: Sendable {
       var move: Move?
       do throws(SkipReason) {
         let needsAdapting = origin?.needsAdapting == true && adaptedStep == nil
-        if needsAdapting, target.code != original.code {
-          results.append((target, outcome, nil))
-          continue
-        }
         let function = try source.function(key)
-        if needsAdapting { throw .requiresAdapting }
+        if needsAdapting {
+          throw target.code == original.code ? .requiresAdapting : .alreadyAdapted
+        }
         let helpers = try helpers(of: function, original: original, source: source, inherited)
+        if let regression = heldBack[step] { throw .breaks(regression) }
         move = Move(target: target, source: source, function: function, helpers: helpers)
+        outcome.differsFromSolution = function.definition != original.definition
       } catch {
         outcome.skipReason = error
       }
@@ -135,13 +149,20 @@ public struct FunctionCarrier: Sendable {
     }
     functions += results.map(\.outcome)
     let moves = results.compactMap(\.move)
-    if !moves.isEmpty { files[name] = applying(moves, to: file, inherited) }
+    if !moves.isEmpty {
+      let text = applying(moves, to: file, inherited)
+      files[name] = text
+      let copies = moves.flatMap {
+        [($0.target.key, $0.function)] + $0.helpers.map { ($0.key, $0) }
+      }
+      // An adapted function is meant to differ from its source.
+      if adaptedStep == nil { record.files[name] = CarryRecord.File(text: text, copies: copies) }
+    }
     recordHelpers(SourceFile(files[name] ?? ""))
   }
 
   private mutating func recordHelpers(_ file: SourceFile) {
     placedHelpers += file.declarations.filter { !solutionKeys.contains($0.key) }
-      .map { ($0, file.lines[$0.line - 1].contains("private ")) }
   }
 
   /// Returns the learner's own declarations that have to be copied with a function.
@@ -158,23 +179,27 @@ public struct FunctionCarrier: Sendable {
     }
     var uncalledHooks = adaptedStep == nil ? hooks.used(in: original.tokens) : []
     var (helpers, pending) = ([Declaration](), [function])
+    var visited: Set<Token> = []
     while let next = pending.popLast() {
       if let name = inherited.missingNames.first(where: next.code.contains) {
         throw .usesRemovedMember(name)
       }
-      let members = source.extensionMembers(usedIn: next.tokens)
-      if let member = members.first(where: { !learnerKeys.contains($0.key) }) {
-        throw .needsExtension(member.title, at: source.position(of: member))
+      for member in source.extensionMembers(usedIn: next.tokens) {
+        guard let existing = ownDeclarations.matching(member).first else {
+          throw .needsExtension(member.title, at: source.position(of: member))
+        }
+        guard existing.code == member.code else {
+          throw .nameConflict(member.title, at: source.position(of: member))
+        }
       }
       let called = uncalledHooks.used(in: next.tokens).map(\.key)
       uncalledHooks.removeAll { called.contains($0.key) }
       for helper in visible.used(in: next.tokens)
-      where !helpers.contains(where: { $0.key == helper.key }) {
-        guard helper.owner == function.owner || helper.owner == nil || function.owner == "Door",
-          try needsCopy(helper, in: source)
+      where visited.insert(helper.firstToken).inserted {
+        guard helper.owner == function.owner || helper.owner == nil || function.owner == "Door"
         else { continue }
-        helpers.append(helper)
-        pending.append(helper)
+        if try needsCopy(helper, in: source) { helpers.append(helper) }
+        if helper.isMovable { pending.append(helper) }
       }
     }
     if let hook = uncalledHooks.first { throw .bypassesHook(hook.title) }
@@ -183,21 +208,28 @@ public struct FunctionCarrier: Sendable {
 
   /// Returns whether the later chapter lacks the helper. Throws if the helper can't be copied.
   private func needsCopy(_ helper: Declaration, in source: CarrySource) throws(SkipReason) -> Bool {
-    let text = source.file.lines[helper.line - 1].trimmed
     if helper.isMovable, solutionKeys.contains(helper.key) {
       throw .nameConflict(helper.title, at: source.position(of: helper))
     }
-    if learnerKeys.contains(helper.key) { return false }
+    if helper.isMovable, source.additions.matching(helper).count > 1 {
+      throw .unclear(helper.title, at: source.position(of: helper))
+    }
+    let namesakes = (ownDeclarations + placedHelpers).matching(helper)
+    if let existing = namesakes.first(where: { !$0.isPrivate || !helper.isPrivate }) {
+      // A stored property that differs is reported, but the later chapter may need it to differ.
+      if existing.isStoredProperty, helper.isStoredProperty { return false }
+      guard !existing.isPrivate, existing.code == helper.code else {
+        throw .nameConflict(helper.title, at: source.position(of: helper))
+      }
+      return false
+    }
     guard helper.isMovable else {
+      // The declaration will be in a different file from the function that uses it.
+      let text = source.file.lines[helper.line - 1].trimmed.replacing(
+        /\b(?:file)?private(?:\(set\))?\s/, with: "")
       throw .needsDeclaration(helper.title, at: source.position(of: helper), text: text)
     }
-    guard let existing = placedHelpers.first(where: { $0.helper.key == helper.key }),
-      !existing.isPrivate || !text.contains("private ")
-    else { return true }
-    guard !existing.isPrivate, existing.helper.code == helper.code else {
-      throw .nameConflict(helper.title, at: source.position(of: helper))
-    }
-    return false
+    return true
   }
 
   /// Returns the file's text with the functions replaced, and their helpers and imports added.
@@ -212,6 +244,16 @@ public struct FunctionCarrier: Sendable {
     for move in moves {
       let (target, function) = (move.target, move.function)
       var newLines = move.source.lines(of: function)
+      // Other files and the graders call the function, whatever access it had in its own chapter.
+      if function.isPrivate || target.has("public") && !function.has("public") {
+        let index = function.line - 1 - function.lines.lowerBound
+        newLines[index].replace(
+          /\b(?:private|fileprivate|internal)\s/, with: "", maxReplacements: 1)
+        if target.has("public") {
+          newLines[index].replace(
+            function.keyword, with: "public \(function.keyword)", maxReplacements: 1)
+        }
+      }
       guard !inherited.origins.isEmpty else {
         replace(target.lines, with: newLines)
         continue
@@ -222,10 +264,10 @@ public struct FunctionCarrier: Sendable {
       replace(target.line - 1...target.lines.upperBound, with: newLines)
     }
     let declarations = file.declarations
-    var seen: Set<String> = []
+    var seen: Set<[String]> = []
     let needed = moves.flatMap { move in move.helpers.map { (helper: $0, move: move) } }
     for (helper, move) in needed.sorted(by: { $0.helper.line < $1.helper.line })
-    where seen.insert(helper.key).inserted {
+    where seen.insert([helper.key] + helper.code).inserted {
       helpers.append(helper.title)
       let newLines = move.source.lines(of: helper)
       let siblings = declarations.filter { $0.owner == helper.owner }
@@ -236,7 +278,10 @@ public struct FunctionCarrier: Sendable {
         lines[last.lines.upperBound] += [""] + newLines
       }
     }
-    let imports = moves.flatMap(\.source.imports).unique.filter { !file.lines.contains($0) }
+    let imports = moves.flatMap { move in
+      move.source.file.imports.filter { !file.imports.map(\.name).contains($0.name) }
+        .map { move.source.file.lines[$0.line - 1].trimmed }
+    }.unique
     return (imports + lines.joined()).joined(separator: "\n")
   }
 }

@@ -23,7 +23,8 @@ extension Subcommand {
       success: "Success. The summary lists any functions that weren't carried.",
       failure: "Nothing could be carried, or an error occurred."),
     notes: [
-      "Your code is copied without being graded, so make sure it passes its own chapter first. "
+      "The result is compiled and graded first, and a step that would break the later chapter "
+        + "isn't carried. "
         + "Your helper functions are copied too, even from files that you added. You can run this "
         + "again at any time: it regenerates the files, but keeps what you've adapted in "
         + "Changed.swift.",
@@ -49,7 +50,8 @@ extension Subcommand {
       guard step == nil else { throw UsageError("--adapt and --solution can't be used together.") }
       try context.regenerateInheritedFiles(of: chapter)
     } else {
-      try context.carry(into: chapter, adapting: step)
+      context.console.write(
+        try await ChapterCarry(into: chapter, adapting: step, context: context).run())
     }
     return 0
   }
@@ -57,7 +59,7 @@ extension Subcommand {
 
 extension CommandContext {
   /// Reads the learner's earlier chapters, collecting an error message for each one that fails.
-  func carrySources(for chapter: Chapter) throws -> (
+  func carrySources(for chapter: Chapter) -> (
     sources: [Int: CarrySource], problems: [String]
   ) {
     var (sources, problems) = ([Int: CarrySource](), [String]())
@@ -66,44 +68,11 @@ extension CommandContext {
       do {
         sources[earlier.number] = CarrySource(
           try ownFiles(of: earlier), skeleton: try solution(of: earlier).skeleton)
-      } catch let problem as WorkbookError {
-        problems.append(problem.description)
+      } catch {
+        problems.append("\(error)")
       }
     }
     return (sources, problems)
-  }
-
-  fileprivate func carry(into chapter: Chapter, adapting step: StepID?) throws {
-    var learnerFiles: [String: String] = [:]
-    for (path, text) in try ownFiles(of: chapter) {
-      learnerFiles[String(path.trimmingPrefix("Chapters/\(chapter.folder)/"))] = text
-    }
-    let solved = try solutionFiles(of: chapter)
-    for file in chapter.inheritedFiles {
-      let text = try? read(chapter.path(of: file))
-      learnerFiles[file.name] = text?.allSatisfy(\.isWhitespace) == false ? text : nil
-    }
-    let (sources, problems) = try carrySources(for: chapter)
-    if sources.isEmpty, let problem = problems.last {
-      throw WorkbookError(problem + " Nothing was changed.")
-    }
-    let carrier = FunctionCarrier(
-      chapter: chapter, learnerFiles: learnerFiles, solutionFiles: solved, sources: sources,
-      adaptedStep: step)
-    let summary = CarrySummary(carrier: carrier, chapter: chapter, style: console.style)
-    let changed = chapter.inheritedFiles.filter { carrier.files[$0.name] != learnerFiles[$0.name] }
-    for problem in problems { console.writeError(problem) }
-    guard summary.hasCarriedFunctions || !changed.isEmpty else {
-      throw WorkbookError(summary.nothingCarriedMessage)
-    }
-    var backups: [String] = []
-    for file in changed {
-      let path = chapter.path(of: file)
-      if let backup = try backUp(path, chapter: chapter) { backups.append(backup) }
-      try write(carrier.files[file.name] ?? "", to: path)
-    }
-    let restored = changed.map(\.name).filter { learnerFiles[$0] == nil }
-    console.write(summary.lines(adapting: step, restored: restored, backups: backups))
   }
 
   /// Updates the inherited files in a chapter's solution from the earlier chapters' solutions.
@@ -126,25 +95,25 @@ extension CommandContext {
   }
 
   /// Returns the contents of the solution's files, keyed by file name.
-  private func solutionFiles(of chapter: Chapter) throws -> [String: String] {
+  func solutionFiles(of chapter: Chapter) throws -> [String: String] {
     let names = ["State.swift"] + chapter.inheritedFiles.map(\.name)
     return Dictionary(uniqueKeysWithValues: zip(names, try chapter.solutionPaths.map(read)))
   }
 
   /// Returns a chapter's `State.swift`, followed by the files that the learner added.
-  private func ownFiles(of chapter: Chapter) throws -> [(path: String, text: String)] {
+  func ownFiles(of chapter: Chapter) throws -> [(path: String, text: String)] {
     guard fileExists(chapter.statePath) else {
       throw WorkbookError(ChapterProblem.missing(chapter.statePath).message(for: chapter))
     }
-    return try ([chapter.statePath] + addedFiles(in: chapter)).map { path in
-      let text = try read(path)
-      guard SourceFile(text).hasBalancedBraces else {
-        throw WorkbookError(
-          "The braces in \(path.escapingControlCharacters) are unbalanced, so its functions can't "
-            + "be located. Run `\(Subcommand.invocation("check \(chapter.number)"))` to see the "
-            + "compiler's errors.")
-      }
-      return (path, text)
+    return try ([chapter.statePath] + addedFiles(in: chapter)).map {
+      ($0, try readWellFormed($0, in: chapter))
     }
+  }
+
+  /// Returns a file's text, or throws if its declarations can't be located.
+  func readWellFormed(_ path: String, in chapter: Chapter) throws -> String {
+    let text = try read(path)
+    guard let problem = SourceProblem(in: text) else { return text }
+    throw WorkbookError(ChapterProblem.malformed(path, problem).message(for: chapter))
   }
 }

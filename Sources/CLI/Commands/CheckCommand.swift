@@ -53,12 +53,17 @@ extension Subcommand {
         extraRuns: runs, context: context
       ).check(rule)
     }
+    // Compare the inherited files while the compiler runs.
+    async let carried =
+      arguments.gradingTarget == .learner
+      ? context.carriedFiles(of: selection.chapter, skipsUntouched: true) : []
     let result = try await Grader(context).grade(
       selection.chapter, step: selection.step, target: arguments.gradingTarget, extraRuns: runs)
     let console = context.console
     let scoreboard = ChapterScoreboard(
       chapter: selection.chapter, result: result, style: console.style,
-      isSingleStep: selection.step != nil, showsSuggestions: !arguments.has("--of"))
+      isSingleStep: selection.step != nil, showsSuggestions: !arguments.has("--of"),
+      carriedFiles: await carried)
     if arguments.has("--json") {
       console.write(try GradeReport(chapter: selection.chapter, result: result).json)
     } else {

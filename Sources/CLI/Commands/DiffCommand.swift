@@ -16,7 +16,8 @@ extension Subcommand {
     notes: [
       "Nothing is built, so this works even if your code doesn't compile. A difference isn't "
         + "necessarily a bug: many correct solutions differ from the reference.",
-      "For code copied by `carry`, the output lists your steps and any edits you've made since. "
+      "For code copied by `carry`, the output lists your steps, any edits you've made since, "
+        + "and any copies that are out of date. "
         + "Files that you added to the chapter are shown in full.",
     ]
   ) { arguments, context in
@@ -30,13 +31,15 @@ extension Subcommand {
     let diff = ChapterDiff(
       chapter: chapter, learner: try context.read(chapter.statePath),
       solution: try context.solution(of: chapter),
-      inherited: try inheritedFileDiffs(for: chapter, context: context),
+      inherited: context.carriedFiles(of: chapter),
       added: try addedSources(in: chapter, context: context))
     guard !arguments.has("--json") else {
       console.write(try diff.report(for: selection.step).json)
       return 0
     }
-    console.write(diff.lines(for: selection.step, style: style) + [""])
+    console.write(
+      diff.lines(for: selection.step, style: style) + [""]
+        + diff.inherited.outdatedNotice(for: chapter, includesGuesses: true, style: style))
     let pending = diff.steps.first { $0.state == .unimplemented }?.step
     if selection.step == nil, let pending {
       let advice = "To see the solution to a step that you haven't implemented, ask for that step."
@@ -55,21 +58,5 @@ private func addedSources(
   let folder = "Chapters/\(chapter.folder)"
   return try context.addedFiles(in: chapter).map { path in
     (String(path.trimmingPrefix("\(folder)/")), SourceFile(try context.read(path)))
-  }
-}
-
-private func inheritedFileDiffs(
-  for chapter: Chapter, context: CommandContext
-) throws -> [ChapterDiff.InheritedFileDiff] {
-  let sources = try context.carrySources(for: chapter).sources
-  let files = chapter.inheritedFiles.filter { context.fileExists(chapter.path(of: $0)) }
-  return try files.map { file in
-    let reference = SourceFile(try context.read(chapter.solutionPath(of: file)))
-    let (steps, restoredLines) = SourceFile(try context.read(chapter.path(of: file)))
-      .undoingCarry(
-        sources: file.sourceChapters.compactMap { sources[$0] }, solution: reference, file)
-    return ChapterDiff.InheritedFileDiff(
-      name: file.name, carriedSteps: steps,
-      edits: LineDiff(ignoringCommentsFrom: restoredLines, to: reference.lines))
   }
 }

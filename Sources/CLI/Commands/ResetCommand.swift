@@ -70,24 +70,22 @@ struct ChapterResetter {
   }
 
   private func install(_ files: [(path: String, text: String, label: String)]) throws -> [String] {
-    var lines: [String] = []
-    var isChanged = false
-    for file in files {
-      guard (try? context.read(file.path)) != file.text else {
-        if file.path == chapter.statePath {
-          lines += style.wrapped("\(file.path) already matches \(file.label).", indent: 0)
-        }
-        continue
+    var rewrite = ChapterRewrite(chapter, context: context)
+    for file in files { rewrite.proposed.setText(file.text, at: file.path) }
+    rewrite.records = [(CarryRecord.path(for: chapter), nil)]
+    let backups = try rewrite.commit()
+    let unchanged = "\(chapter.statePath) already matches \(files[0].label)."
+    guard !rewrite.changedPaths.isEmpty else {
+      return addedFilesNote + report("\(unchanged) Nothing was changed.")
+    }
+    let lines = files.flatMap { path, _, label -> [String] in
+      guard rewrite.changedPaths.contains(path) else {
+        return path == chapter.statePath ? style.wrapped(unchanged, indent: 0) : []
       }
-      let backupLines = try context.replace(file.path, chapter: chapter, with: file.text)
-      isChanged = true
-      lines += style.wrapped("Reset \(file.path) to \(file.label).", indent: 0) + backupLines
+      return style.wrapped("Reset \(path) to \(label).", indent: 0)
+        + (backups[path].map { context.restoreInstructions(for: path, from: $0) } ?? [])
     }
-    guard isChanged else {
-      let sentence = "\(chapter.statePath) already matches \(files[0].label). Nothing was changed."
-      return addedFilesNote + report(sentence)
-    }
-    return addedFilesNote + lines + nextSteps(hasBackup: lines.count > 1)
+    return addedFilesNote + lines + nextSteps(hasBackup: !backups.isEmpty)
   }
 
   /// A reminder that the learner's own files remain. They may need code that the reset removed.
@@ -100,26 +98,20 @@ struct ChapterResetter {
 
   /// Replaces the bodies of one step's functions with `todo`.
   func resetStep(_ step: Step) throws -> [String] {
-    let solution = try context.solution(of: chapter)
-    let text = try context.read(chapter.statePath)
-    var source = SourceFile(text)
-    for region in solution.regions where region.step == step.number {
-      guard let name = region.function else { continue }
-      guard let body = source.body(of: name) else {
-        let command = Subcommand.invocation("reset \(chapter.number)")
-        throw WorkbookError(
-          "Can't find the function \(name) in \(chapter.statePath). Run `\(command)` to back up "
-            + "your file and restore the whole skeleton.")
-      }
-      // Leave an existing `todo` alone, even if its title is from an earlier edition.
-      if body.count == 1, region.isTodo(body[0]) { continue }
-      source.replaceBody(of: name, with: [region.todo])
-    }
-    guard source.text != text else {
+    var rewrite = ChapterRewrite(chapter, context: context)
+    _ = try context.read(chapter.statePath)
+    rewrite.proposed = try StepReset(rewrite.original, solution: context.solution(of: chapter))
+      .resetting(step)
+    guard !rewrite.changedPaths.isEmpty else {
       return report("\(step.heading) isn't implemented yet. Nothing was changed.")
     }
-    let backupLines = try context.replace(chapter.statePath, chapter: chapter, with: source.text)
-    return report("Reset \(step.heading) in \(chapter.statePath).", backupLines: backupLines)
+    // Rewriting a file that isn't valid UTF-8 would corrupt it.
+    for path in rewrite.changedPaths { _ = try context.read(path) }
+    let backups = try rewrite.commit().sorted { $0.key < $1.key }
+    let paths = rewrite.changedPaths.joined(conjunction: "and").escapingControlCharacters
+    return report(
+      "Reset \(step.heading) in \(paths).",
+      backupLines: backups.flatMap { context.restoreInstructions(for: $0.key, from: $0.value) })
   }
 
   private func report(_ sentence: String, backupLines: [String] = []) -> [String] {

@@ -17,9 +17,10 @@ extension Subcommand {
     let console = context.console
     func grade() async {
       do {
+        async let carried = context.carriedFiles(of: selection.chapter, skipsUntouched: true)
         let result = try await Grader(context).grade(selection.chapter, step: selection.step)
         console.clear()
-        console.write(console.lines(watching: selection, result))
+        console.write(console.lines(watching: selection, result, carriedFiles: await carried))
       } catch {
         console.clear()
         console.writeError("\(error)")
@@ -39,10 +40,12 @@ extension Console {
   private static let minScoreboardRows = 4
 
   /// Returns the scoreboard, truncated so that the first failure stays visible in the terminal.
-  func lines(watching selection: ChapterSelection, _ result: ChapterResult) -> [String] {
+  func lines(
+    watching selection: ChapterSelection, _ result: ChapterResult, carriedFiles: [CarriedFile] = []
+  ) -> [String] {
     let scoreboard = ChapterScoreboard(
       chapter: selection.chapter, result: result, style: style, isSingleStep: selection.step != nil,
-      isCompact: true)
+      isCompact: true, carriedFiles: carriedFiles)
     let lines = scoreboard.lines
     let trailer = [""] + scoreboard.nextSteps + footer(watching: selection)
     // The cursor takes up the row below the last line.

@@ -1,5 +1,6 @@
 internal import Grading
 internal import Platform
+internal import SwiftSource
 
 /// A reason why a chapter can't be graded.
 enum ChapterProblem: Error, Hashable, Sendable {
@@ -12,6 +13,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
   case notDownloaded(String)
   /// A file can't be read as text, for the reason that the message gives.
   case unreadable(message: String)
+  case malformed(String, SourceProblem)
   case stray(StrayFile)
   case doesNotCompile([CompileError])
 
@@ -31,11 +33,18 @@ enum ChapterProblem: Error, Hashable, Sendable {
       }
     }
     if let file = StrayFile.find(in: chapter, context: context) { return .stray(file) }
-    // The compiler reads these files too, and its error for a bad encoding is unhelpful.
-    for path in otherPaths { _ = try context.read(path) }
-    for path in chapter.paths where !isAbsentFromEdition(path, chapter: chapter, context: context) {
+    // Read the added files too, because the compiler's error for a bad encoding is unhelpful.
+    let expected = chapter.paths.filter {
+      !isAbsentFromEdition($0, chapter: chapter, context: context)
+    }
+    for path in otherPaths + expected {
       guard context.fileExists(path) else { return .missing(path) }
-      if try context.read(path).allSatisfy(\.isWhitespace) { return .empty(path) }
+      let text = try context.read(path)
+      if expected.contains(path), text.allSatisfy(\.isWhitespace) { return .empty(path) }
+      // The compiler's errors help to explain unbalanced braces.
+      if let problem = SourceProblem(in: text), problem != .unbalancedBraces {
+        return .malformed(path, problem)
+      }
     }
     return nil
   }
@@ -50,7 +59,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
   /// Returns whether the learner's files come from an edition that didn't include this file.
   ///
   /// The edition is inferred from Given.swift: only newer versions refer to the added types.
-  private static func isAbsentFromEdition(
+  static func isAbsentFromEdition(
     _ path: String, chapter: Chapter, context: CommandContext
   ) -> Bool {
     let addedFiles = chapter.inheritedFiles.filter(\.isAddedAfterRelease)
@@ -79,6 +88,12 @@ enum ChapterProblem: Error, Hashable, Sendable {
       return "\(path) is in iCloud, but not on this computer. Download it in the Finder, and then "
         + "move the workbook to a folder that iCloud doesn't sync."
     case .unreadable(let message): return message
+    case .malformed(let path, .unbalancedBraces):
+      return "The braces in \(path) are unbalanced, so its functions can't be located. Run "
+        + "`\(Subcommand.invocation("check \(chapter.number)"))` to see the compiler's errors."
+    case .malformed(let path, let problem):
+      guard case .conflictMarker = problem else { return "\(problem.reason(in: path))." }
+      return "\(problem.reason(in: path)). Chapters/Updating.md explains how to undo a `git pull`."
     case .stray(let file): return file.message
     case .doesNotCompile(let errors):
       let detail = errors.first.map { " \($0.position): \($0.message)" } ?? ""
@@ -89,6 +104,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
   func path(in chapter: Chapter) -> String {
     switch self {
     case .missing(let path), .empty(let path), .renamed(let path), .notDownloaded(let path): path
+    case .malformed(let path, _): path
     case .unreadable: "Chapters/\(chapter.folder)"
     case .stray(let file): file.path
     case .doesNotCompile(let errors): errors.first?.position.file ?? chapter.statePath
@@ -114,7 +130,8 @@ enum ChapterProblem: Error, Hashable, Sendable {
     case .notDownloaded(let path): action = "download \(path) from iCloud."
     case .unreadable: action = "make every Swift file in \(path(in: chapter)) readable as UTF-8."
     case .stray(let file): action = file.remedy
-    case .doesNotCompile: action = "make \(path(in: chapter)) compile."
+    case .malformed(_, .conflictMarker): action = "undo the pull, or resolve the conflict."
+    case .doesNotCompile, .malformed: action = "make \(path(in: chapter)) compile."
     }
     return style.advice("Next: \(action.escapingControlCharacters)", commands: [])
   }
@@ -132,7 +149,8 @@ enum ChapterProblem: Error, Hashable, Sendable {
     case .stray(let file):
       "\(String(file.path.split(separator: "/", maxSplits: 2)[2]).escapingControlCharacters) "
         + "breaks the build"
-    case .doesNotCompile: "doesn't compile"
+    case .malformed(_, .conflictMarker): "has a Git conflict"
+    case .doesNotCompile, .malformed: "doesn't compile"
     }
   }
 

@@ -7,7 +7,7 @@ internal import SwiftSource
 package struct Submission: Hashable, Sendable {
   package let chapter: Chapter
   /// The Swift files, keyed by their paths relative to the workbook's root.
-  let files: [String: Data]
+  var files: [String: Data]
 
   package init(_ sources: [String: String], chapter: Chapter) {
     self.chapter = chapter

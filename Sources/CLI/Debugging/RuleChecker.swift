@@ -114,6 +114,7 @@ struct RuleChecker {
     if passes, let later = result.unimplementedStepID {
       sentences[0] += " so far (the remaining checks need step \(later))"
     }
+    if result.isInterrupted { sentences[0] += " so far (a later step crashed or hung)" }
     if isDebugging { sentences[0] += ", so there's no failing run to debug" }
     var commands = [("check \(chapter.number)", "check the whole chapter")]
     let failure = passes ? stepResult : result

@@ -14,40 +14,37 @@ struct ChapterDiff {
     let functions: [(name: String, diff: LineDiff, isMissing: Bool)]
   }
 
-  /// The differences in a file inherited from earlier chapters.
-  struct InheritedFileDiff {
-    let name: String
-    /// The steps that were carried here and haven't been edited since.
-    let carriedSteps: [String]
-    /// All other differences from the solution.
-    let edits: LineDiff
-  }
-
   let chapter: Chapter
   let steps: [StepDiff]
   /// The differences outside the steps' function bodies.
   let elsewhere: LineDiff
-  let inherited: [InheritedFileDiff]
+  let inherited: [CarriedFile]
   /// The files that the learner added, named by their paths within the chapter's folder.
   let added: [(name: String, source: SourceFile)]
 
   init(
-    chapter: Chapter, learner: String, solution: MarkedSource, inherited: [InheritedFileDiff] = [],
+    chapter: Chapter, learner: String, solution: MarkedSource, inherited: [CarriedFile] = [],
     added: [(name: String, source: SourceFile)] = []
   ) {
     self.chapter = chapter
     self.inherited = inherited
     self.added = added
-    var learnerOutline = SourceFile(learner)
-    let learnerSource = learnerOutline
+    let learnerSource = SourceFile(learner)
+    let files = Dictionary(added + [(chapter.statePath, learnerSource)]) { first, _ in first }
     steps = chapter.steps.map { step in
       let regions = solution.regions.filter { $0.step == step.number }
       let functions = regions.map { region in
         let name = region.function ?? region.heading
+        let match = solution.implementations(of: region, in: files).first
+        let function = match?.declaration.function
+        // With misplaced braces or a changed signature, only the name is left to go by.
         let body =
-          ([learnerSource] + added.map(\.source)).first { $0.line(of: name) != nil }?.body(of: name)
+          function.flatMap { files[match?.path ?? ""]?.body(of: $0) }
           ?? learnerSource.body(of: name)
-        let diff = LineDiff(from: body ?? [], to: Array(solution.lines[region.body]))
+        let expected = Array(solution.lines[region.body])
+        let original = solution.source.declaration(containingLine: region.begin)?.function
+        let isSame = function != nil && function?.tokens.code == original?.tokens.code
+        let diff = LineDiff(from: isSame ? expected : body ?? [], to: expected)
         let isImplemented = body.map { !$0.contains(where: region.containsTodo) } ?? false
         return (name: name, diff: diff, isMissing: body == nil, isImplemented: isImplemented)
       }
@@ -57,10 +54,13 @@ struct ChapterDiff {
         step: step, state: different.isEmpty ? .same : isStarted ? .differs : .unimplemented,
         functions: different.map { ($0.name, $0.diff, $0.isMissing) })
     }
-    for region in solution.regions {
-      guard let name = region.function else { continue }
-      learnerOutline.replaceBody(of: name, with: [Self.placeholder(region)])
+    let placeholders = solution.regions.flatMap { region in
+      solution.implementations(of: region, in: [chapter.statePath: learnerSource])
+        .compactMap(\.declaration.function).map {
+          (function: $0, lines: [Self.placeholder(region)])
+        }
     }
+    let learnerOutline = SourceFile(learnerSource.replacingBodies(placeholders))
     let solutionOutline = solution.replacingBodies { [Self.placeholder($0)] }
     elsewhere = LineDiff(
       ignoringCommentsFrom: learnerOutline.lines, to: solutionOutline.components(separatedBy: "\n"))
@@ -93,17 +93,24 @@ struct ChapterDiff {
   }
 
   private var hasOtherEdits: Bool {
-    !elsewhere.isEmpty || !added.isEmpty || inherited.contains { !$0.edits.isEmpty }
+    !elsewhere.isEmpty || !added.isEmpty
+      || inherited.contains { !$0.edits.isEmpty || !$0.outdated.isEmpty }
   }
 
-  private func lines(for file: InheritedFileDiff, style: TextStyle) -> [String] {
-    let carried = "carried \(file.carriedSteps.joined(separator: ", "))"
-    guard !file.edits.isEmpty else {
-      return style.wrapped(
-        "\(file.name): \(file.carriedSteps.isEmpty ? "same" : carried)", indent: 0)
+  private func lines(for file: CarriedFile, style: TextStyle) -> [String] {
+    let edits = file.edits
+    var labels: [String] = []
+    if !file.carriedSteps.isEmpty {
+      labels.append("carried \(file.carriedSteps.map(\.description).joined(separator: ", "))")
     }
-    let heading = "\(file.name): \(file.carriedSteps.isEmpty ? "" : "\(carried); ")edited here"
-    return style.wrapped(heading, indent: 0).map(style.bold) + Self.render(file.edits, style: style)
+    if !file.outdated.isEmpty { labels.append("out of date") }
+    if !edits.isEmpty {
+      labels.append(file.diverged.isEmpty ? "edited here" : "out of date, or edited")
+    }
+    let heading = style.wrapped(
+      "\(file.name): \(labels.isEmpty ? "same" : labels.joined(separator: "; "))", indent: 0)
+    let changes = (file.outdated.map(\.diff) + [edits]).flatMap { Self.render($0, style: style) }
+    return changes.isEmpty ? heading : heading.map(style.bold) + changes
   }
 
   private func lines(for diff: StepDiff, isSingleStep: Bool, style: TextStyle) -> [String] {
@@ -150,15 +157,18 @@ struct ChapterDiff {
     let edited: [String]?
     /// The files that the learner added; omitted if there are none.
     let added: [String]?
+    /// The inherited files whose sources have changed since `carry`; omitted if there are none.
+    let outdated: [String]?
   }
 
   func report(for selectedStep: Step?) -> Report {
     let edited = inherited.filter { !$0.edits.isEmpty }.map(\.name)
+    let outdated = inherited.filter { !$0.outdated.isEmpty }.map(\.name)
     return Report(
       chapter: chapter.number,
       steps: steps.filter { selectedStep == nil || $0.step == selectedStep }
         .map { .init(step: $0.step.number, differs: $0.state != .same) },
       elsewhere: !elsewhere.isEmpty, edited: edited.isEmpty ? nil : edited,
-      added: added.isEmpty ? nil : added.map(\.name))
+      added: added.isEmpty ? nil : added.map(\.name), outdated: outdated.isEmpty ? nil : outdated)
   }
 }

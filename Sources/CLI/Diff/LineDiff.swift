@@ -1,4 +1,5 @@
 internal import Platform
+internal import SwiftSource
 
 /// A line-by-line comparison of two texts.
 package struct LineDiff: Hashable {
@@ -12,8 +13,12 @@ package struct LineDiff: Hashable {
   }
 
   /// Creates a diff that also ignores comment lines, which change between editions of the workbook.
+  ///
+  /// It's empty if the two texts have the same tokens.
   init(ignoringCommentsFrom old: [String], to new: [String]) {
-    self.init(from: Self.removingComments(old), to: Self.removingComments(new))
+    let isSame =
+      SourceFile(old.joined(separator: "\n")).code == SourceFile(new.joined(separator: "\n")).code
+    self.init(from: Self.removingComments(isSame ? new : old), to: Self.removingComments(new))
   }
 
   var isEmpty: Bool { old.map(\.trimmed) == new.map(\.trimmed) }

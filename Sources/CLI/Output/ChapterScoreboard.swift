@@ -61,6 +61,7 @@ struct ChapterScoreboard {
   var isCompact = false
   /// Whether to suggest commands that run the learner's own code, which `--of` doesn't grade.
   var showsSuggestions = true
+  var carriedFiles: [CarriedFile] = []
 
   private var stepResults: [StepResult] { result.stepResults }
 
@@ -181,7 +182,9 @@ struct ChapterScoreboard {
     case .problem(let problem): return problem.nextSteps(for: chapter, style: style)
     case .graded:
       let unfinished = stepResults.first { isSingleStep ? $0.status != .passed : !$0.isComplete }
-      return unfinished.map(advice(for:)) ?? chapterDoneAdvice
+      let notice = carriedFiles.outdatedNotice(
+        for: chapter, includesGuesses: stepResults.contains(where: \.isFailure), style: style)
+      return notice + (unfinished.map(advice(for:)) ?? chapterDoneAdvice)
     }
   }
 
@@ -197,6 +200,12 @@ struct ChapterScoreboard {
     let hint = ("hint \(number)", "if you're stuck")
     if stepResult.status == .todo {
       let heading = target?.step.heading ?? stepResult.unimplementedStep ?? step.heading
+      if step.isOptional, stepResult.position == nil, let name = step.functions.first {
+        return style.advice(
+          "Next: implement \(heading) in \(chapter.statePath), which doesn't declare `\(name)` "
+            + "yet. If your files are from an earlier version, see Chapters/Updating.md.",
+          commands: [(check, "check your work"), hint])
+      }
       let position = stepResult.position.map { " in \($0)" } ?? ""
       return style.advice(
         "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",

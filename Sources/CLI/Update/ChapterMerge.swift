@@ -8,10 +8,20 @@ struct ChapterMerge {
   private(set) var files: [String: String]
   /// The provided declarations that the learner changed or removed.
   private(set) var edited: [String] = []
-  /// The edited declarations whose upstream changes were left out.
-  private(set) var outdated: [String] = []
+  /// The edited declarations whose upstream changes were left out, by path.
+  private(set) var outdated: [String: [String]] = [:]
+  /// The provided declarations that were dropped from files that the learner had edited.
+  private(set) var removed: [String] = []
+  /// The new edition's steps whose functions aren't in the merged files.
+  private(set) var missingSteps: [String] = []
   /// The numbers of the steps that the learner's edition didn't have.
   let newSteps: [String]
+
+  /// The outdated declarations and their files as a phrase, or nil if there are none.
+  var outdatedList: String? {
+    let phrases = outdated.map { "\($0.value.codeList) in \($0.key.fileName)" }
+    return phrases.isEmpty ? nil : phrases.sorted().joined(conjunction: "and")
+  }
 
   /// Merges three versions of a chapter's files, each keyed by path.
   ///
@@ -55,8 +65,17 @@ struct ChapterMerge {
       files[path] = merge.text
       // An earlier chapter's functions are there to be replaced, so that isn't worth reporting.
       if granularity != .file { edited += merge.edited }
-      outdated += merge.outdated
+      if !merge.outdated.isEmpty { outdated[path] = merge.outdated }
+      removed += merge.removed
     }
+    let declared = Set(
+      files.values.map(SourceFile.init).flatMap { $0.declarations + $0.imports }.map(\.name))
+    removed.removeAll(where: declared.contains)
+    // A learner's own design needn't have the skeleton's functions.
+    guard !EmptySkeleton.chapters.contains(chapter.number) else { return }
+    missingSteps = chapter.steps.filter { step in
+      step.functions.first.map { !declared.contains(String($0.prefix { $0 != "(" })) } ?? false
+    }.map(\.number)
   }
 
   /// Returns the headings in a skeleton's `todo` calls and placeholders, keyed by step number.

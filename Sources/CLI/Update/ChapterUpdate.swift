@@ -5,9 +5,6 @@ internal import SwiftSource
 
 /// The plan for bringing one chapter over from an older copy of the workbook.
 struct ChapterUpdate {
-  /// The folder with the starter files of chapters that an earlier update couldn't merge.
-  static let basesFolder: String = ".workbook/merge-bases"
-
   /// The learner's files in the older copy.
   let original: Submission
   /// The starter files that `original` began as, keyed by their paths.
@@ -15,20 +12,33 @@ struct ChapterUpdate {
   /// The merged chapter, or the reason to use `original` as it is.
   let merge: Result<ChapterMerge, MergeConflict>
 
+  /// Whether the merged code couldn't be graded, because it has the learner's own compile errors.
+  private(set) var isUnverified: Bool = false
+
   var chapter: Chapter { original.chapter }
 
-  /// The files that the chapter should have after the update, keyed by their paths.
-  var files: [String: Data] {
-    (try? merge.get()).map { Submission($0.files, chapter: chapter).files } ?? original.files
+  /// The chapter as it should be after the update.
+  var result: Submission { (try? merge.get()).map(original.applying) ?? original }
+
+  /// A clause that says where `git pull` left a conflict, or nil if there's none.
+  var gitConflict: String? {
+    for (path, text) in original.sources.sorted(by: { $0.key < $1.key }) {
+      if let problem = SourceProblem(in: text), case .conflictMarker = problem {
+        return problem.reason(in: String(path.fileName))
+      }
+    }
+    return nil
   }
 
   /// Plans the update without changing anything, or returns nil if the chapter wasn't started.
-  init?(_ chapter: Chapter, from old: CommandContext, to new: CommandContext) async throws {
+  init?(_ chapter: Chapter, from old: CommandContext, to new: CommandContext, bases: MergeBases)
+    async throws
+  {
     try old.requireReadableFiles(in: "Chapters/\(chapter.folder)")
     original = Submission(chapter: chapter, context: old)
     var learner: [String: String] = [:]
     for path in original.files.keys { learner[path] = try? old.read(path) }
-    let base = old.mergeBase(of: chapter, for: learner)
+    let base = await bases.starterFiles(of: chapter, closestTo: learner)
     self.base = base
     if let path = original.files.keys.sorted().first(where: { learner[$0] == nil }) {
       merge = .failure(MergeConflict(reason: "\(path.fileName) isn't valid UTF-8"))
@@ -36,15 +46,17 @@ struct ChapterUpdate {
     }
     guard learner.contains(where: { base[$0.key] != $0.value }) else { return nil }
     do {
+      guard learner[chapter.statePath] != nil else {
+        throw MergeConflict(reason: "it has no State.swift")
+      }
       guard base[chapter.statePath] != nil else {
         throw MergeConflict(reason: "the old \(chapter.solutionPath) is missing or damaged")
       }
       let upstream = Dictionary(uniqueKeysWithValues: try new.starterFiles(of: chapter))
       let merged = try ChapterMerge(chapter, base: base, learner: learner, upstream: upstream)
-      if merged.files != learner {
-        try await new.rejectNewErrors(
-          in: Submission(merged.files, chapter: chapter), comparedTo: original)
-      }
+      let verifier = RewriteVerifier(new)
+      try await verifier.verify(merged, from: original, solution: chapter.solvedSources(in: new))
+      isUnverified = verifier.foundErrors(in: original.applying(merged))
       merge = .success(merged)
     } catch let conflict as MergeConflict {
       merge = .failure(conflict)
@@ -66,66 +78,39 @@ extension CommandContext {
           + "permission.")
     }
   }
+}
 
-  /// Returns the starter files that a learner's files began as.
-  ///
-  /// They're generated from this copy's own solutions, so no Git history is needed. A chapter that
-  /// an earlier update left unmerged is older than those, unless it has been reset since.
-  fileprivate func mergeBase(of chapter: Chapter, for learner: [String: String]) -> [String: String]
-  {
-    func files(in folder: String) -> [String: String] {
-      var files: [String: String] = [:]
-      for path in swiftFiles(in: "\(folder)/\(chapter.folder)") {
-        files["Chapters/\(chapter.folder)/\(path.fileName)"] = try? read(path)
-      }
-      return files
-    }
-    func sharedLineCount(_ files: [String: String]) -> Int {
-      Set(files.values.flatMap { $0.split(separator: "\n") })
-        .intersection(learner.values.flatMap { $0.split(separator: "\n") }).count
-    }
-    var current = files(in: "Solutions")
-    current[chapter.statePath] = try? solution(of: chapter).skeleton
-    let earlier = files(in: ChapterUpdate.basesFolder)
-    return sharedLineCount(earlier) > sharedLineCount(current) ? earlier : current
+extension Submission {
+  /// Returns the merged files, each with the line endings that the learner's version had.
+  func applying(_ merge: ChapterMerge) -> Submission {
+    var result = self
+    result.files = files.filter { merge.files[$0.key] != nil }
+    for (path, text) in merge.files { result.setText(text, at: path) }
+    return result
   }
+}
 
-  /// Throws a `MergeConflict` if the merge introduced a compile error.
-  fileprivate func rejectNewErrors(in merged: Submission, comparedTo original: Submission)
+extension RewriteVerifier {
+  /// Throws a `MergeConflict` if a merge breaks a passing step, or one that's still unwritten.
+  fileprivate func verify(
+    _ merge: ChapterMerge, from original: Submission, solution: [String: String]
+  )
     async throws
   {
-    let chapter = merged.chapter
-    let progress = ProgressIndicator("merging chapter \(chapter.number) …", console: console)
-    defer { progress.end() }
-    guard let log = try await compileFailure(of: merged) else { return }
-    let before = try await compileFailure(of: original)
-    let solved = Submission(try chapter.solvedSources(in: self), chapter: chapter)
-    if before != nil, let failure = try await compileFailure(of: solved) {
-      throw WorkbookError(
-        (["Can't run the compiler to verify the merged code, so nothing was changed."]
-          + failure.lines.prefix(5).map { "  \($0)" }).joined(separator: "\n"))
+    let chapter = original.chapter
+    var found = try await regression(from: original, to: original.applying(merge))
+    if found == nil {
+      // Provided code that missed an upstream change must still work with the new solution.
+      let solved = Submission(solution, chapter: chapter)
+      var mixed = solved
+      for path in merge.outdated.keys where path != chapter.statePath {
+        mixed.setText(merge.files[path] ?? "", at: path)
+      }
+      found = try await regression(from: solved, to: mixed)
     }
-    let known = Set(before?.errors.map(\.message) ?? [])
-    let error = log.errors.first { !known.contains($0.message) }
-    guard error != nil || log.errors.isEmpty else { return }
-    let detail = error.map { " (\($0.message))" } ?? ""
-    throw MergeConflict(reason: "the merged code wouldn't compile\(detail)")
-  }
-
-  /// Compiles a chapter, and returns the compiler's output if that fails.
-  ///
-  /// This needs only the modules that were built with `workbook`, and not the chapter's runner.
-  private func compileFailure(of submission: Submission) async throws -> BuildLog? {
-    let folder = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID())").realPath
-    defer { try? FileManager.default.removeItem(at: folder) }
-    try submission.write(to: folder)
-    // Type checking alone would miss uninitialized properties and data races.
-    let arguments =
-      ["-emit-sil", "-o", "chapter.sil", "-whole-module-optimization"]
-      + Self.compilerFlags(module: "Chapter", products: products) + submission.files.keys.sorted()
-    let (lines, status) = try await withCompilerEnvironment {
-      try await $0.program("swiftc", arguments, in: folder).output()
-    }
-    return status == .exited(0) ? nil : BuildLog(lines: lines, root: folder)
+    guard let found else { return }
+    let changes = merge.outdatedList ?? merge.edited.codeList
+    let cause = changes.isEmpty ? "" : " with your changes to \(changes)"
+    throw MergeConflict(reason: "the merged code \(found.phrase)\(cause)")
   }
 }

@@ -26,20 +26,34 @@ struct FileMerge {
   private(set) var edited: [String] = []
   /// The edited declarations whose upstream changes were left out.
   private(set) var outdated: [String] = []
+  /// The provided declarations that upstream no longer has.
+  private(set) var removed: [String] = []
 
   private let name: String
   private let granularity: Granularity
   private let base, learner, upstream: [String: SourceChunk]
   private var chunks: [SourceChunk] = []
+  /// The lines of provided code that upstream replaced, however the learner had formatted them.
+  private var supersededLines: [String] = []
 
   /// - Parameter name: The file's name, for the reason of a conflict.
   init(
     _ name: String, base baseText: String, learner learnerText: String,
     upstream upstreamText: String, granularity: Granularity
   ) throws(MergeConflict) {
-    guard let old = SourceChunk.split(baseText), let own = SourceChunk.split(learnerText),
-      let new = SourceChunk.split(upstreamText)
-    else { throw MergeConflict(reason: "the braces in \(name) are unbalanced") }
+    let file = SourceFile(learnerText)
+    let starters = [baseText, upstreamText].map {
+      SourceFile($0).indented(by: file.indentationUnit)
+    }
+    if let problem = ([file] + starters).compactMap(\.problem).first {
+      throw MergeConflict(reason: problem.reason(in: name))
+    }
+    if let line = file.declarations.compactMap(file.lineWithMisplacedBrace).first {
+      throw MergeConflict(reason: "the braces in \(name) don't match its layout on line \(line)")
+    }
+    let old = SourceChunk.split(starters[0])
+    let own = SourceChunk.split(file)
+    let new = SourceChunk.split(starters[1])
     func byKey(_ chunks: [SourceChunk]) -> [String: SourceChunk] {
       Dictionary(chunks.map { ($0.key, $0) }) { first, _ in first }
     }
@@ -50,8 +64,8 @@ struct FileMerge {
     try insertAdditions(from: new)
     let lines = chunks.flatMap { $0.comments + $0.code }
     // Whatever the file's layout, never drop a line that the learner wrote.
-    let known = Set((lines + SourceFile(baseText).lines).map(\.trimmed))
-    guard SourceFile(learnerText).lines.allSatisfy({ known.contains($0.trimmed) }) else {
+    let known = Set((lines + starters[0].lines + supersededLines).map(\.trimmed))
+    guard file.lines.allSatisfy({ known.contains($0.trimmed) }) else {
       throw MergeConflict(reason: "the new version has no place for some of your \(name)")
     }
     text = lines.joined(separator: "\n")
@@ -78,13 +92,19 @@ struct FileMerge {
       case (nil, let new?) where !own.hasSameCode(as: new):
         throw MergeConflict(reason: "the new \(name) declares its own `\(own.name)`")
       case (let old?, nil) where !isEdited(own):
-        // Upstream removed it. Keep it only if the learner's code or notes depend on it.
+        // Upstream removed it. Keep it only if the learner's code depends on it.
         if own.kind == .closingBrace, chunks.last?.kind == .header {
           chunks.removeLast()
           continue
         }
-        let isNeeded = usedNames.contains(own.name) || own.comments != old.comments
-        if !isNeeded, own.kind == .member || own.kind == .topLevel { continue }
+        guard !usedNames.contains(own.name), own.kind == .member || own.kind == .topLevel else {
+          break
+        }
+        removed.append(own.name)
+        supersededLines += own.code
+        chunk.comments.removeAll { old.comments.map(\.trimmed).contains($0.trimmed) }
+        chunk.code = own.notes(addedTo: old)
+        if chunk.comments.isEmpty, chunk.code.isEmpty { continue }
       default: break
       }
       chunks.append(chunk)
@@ -116,7 +136,17 @@ struct FileMerge {
     base old: SourceChunk, own: SourceChunk, upstream new: SourceChunk
   ) -> [String] {
     if new.hasSameCode(as: old) || new.hasSameCode(as: own) { return own.code }
-    if own.hasSameCode(as: old) { return new.code }
+    if own.hasSameCode(as: old) {
+      supersededLines += own.code
+      let notes = own.notes(addedTo: old)
+      // Leave the learner's comments in place if possible, and otherwise move them to the top.
+      if !notes.isEmpty, let lines = Self.merge(old.code, own.code, new.code),
+        SourceFile(lines.joined(separator: "\n")).code == new.tokens
+      {
+        return lines
+      }
+      return notes + new.code
+    }
     if granularity == .line, let lines = Self.merge(old.code, own.code, new.code) { return lines }
     outdated.append(own.name)
     return own.code
@@ -167,6 +197,20 @@ struct FileMerge {
       }
     }
     return lines
+  }
+}
+
+extension SourceFile {
+  /// Returns the file with another unit of indentation, unless that would change a string literal.
+  fileprivate func indented(by unit: String) -> SourceFile {
+    let current = indentationUnit
+    guard unit != current else { return self }
+    let converted = lines.map { line in
+      let levels = line.prefix { $0 == current.first }.count / current.count
+      return String(repeating: unit, count: levels) + line.dropFirst(levels * current.count)
+    }
+    let result = SourceFile(converted.joined(separator: "\n"))
+    return result.code == code ? result : self
   }
 }
 

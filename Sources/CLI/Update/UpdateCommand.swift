@@ -8,7 +8,7 @@ extension Subcommand {
     ],
     exitCodes: .codes(
       success: "Every chapter that you had started is now in this copy.",
-      failure: "A chapter was skipped because you've edited it here too, or an error occurred."),
+      failure: "A chapter was skipped, or an error occurred."),
     notes: [
       "Your answers, helpers, and comments are merged with this version's comments and provided "
         + "code. A chapter that can't be merged safely is copied as is. Your saved clusters, "

@@ -3,10 +3,14 @@ internal import Platform
 
 /// Describes what `update` did with each chapter, and what to do next.
 struct UpdateSummary {
-  enum Outcome {
+  enum Outcome: Hashable {
     case updated, alreadyUpdated
     /// The learner has different work on the chapter in the new copy.
     case skipped
+    /// The older copy has conflict markers, at the place that the clause gives.
+    case conflicted(String)
+    /// The older copy was edited after its chapter had been read.
+    case editedMeanwhile
   }
 
   /// The older copy's path, as the learner typed it.
@@ -19,14 +23,25 @@ struct UpdateSummary {
   var hasCopiedData: Bool = false
   /// The entries of `.workbook` that differ between the copies.
   var skippedData: [String] = []
+  var hasStash: Bool = false
+  /// The older copy's folders that belong to no chapter, and the chapters' folders that it lacks.
+  var unknownFolders: [String] = []
+  var missingFolders: [String] = []
 
-  var isComplete: Bool { !chapters.contains { $0.outcome == .skipped } }
+  private var hasRenamedFolder: Bool { !unknownFolders.isEmpty && !missingFolders.isEmpty }
+
+  var isComplete: Bool {
+    !hasRenamedFolder && chapters.allSatisfy { [.updated, .alreadyUpdated].contains($0.outcome) }
+  }
 
   func lines(style: TextStyle) -> [String] {
     func wrapped(_ text: String, indent: Int = 0) -> [String] {
       style.wrapped(text.escapingControlCharacters, indent: indent, hanging: indent * 2)
     }
-    let heading = chapters.isEmpty ? "No chapter was started in \(source)." : "From \(source):"
+    let emptyHeading =
+      hasStash || !missingFolders.isEmpty
+      ? "No answers were copied from" : "No chapter was started in"
+    let heading = chapters.isEmpty ? "\(emptyHeading) \(source)." : "From \(source):"
     let results = chapters.map {
       (number: $0.update.chapter.number, text: describe($0.update, $0.outcome))
     }
@@ -42,12 +57,31 @@ struct UpdateSummary {
 
   private var notes: [String] {
     var notes: [String] = []
+    if !unknownFolders.isEmpty {
+      notes.append(
+        "Didn't copy \(unknownFolders.joined(conjunction: "or")), because no chapter has that name."
+      )
+    }
+    if !missingFolders.isEmpty {
+      notes.append(
+        "The old Chapters folder has no \(missingFolders.joined(conjunction: "or")). If you "
+          + "renamed or moved it, put it back and update again.")
+    }
+    if hasStash {
+      notes.append(
+        "The old folder has a Git stash. If it holds your answers, Chapters/Updating.md explains "
+          + "how to get them back.")
+    }
     if let backupFolder {
       notes.append("Your original files are backed up in \(backupFolder).")
       if !replacedFiles.isEmpty {
         let names = replacedFiles.joined(conjunction: "and")
         notes.append("Replaced \(names). What this folder had is in \(backupFolder)/replaced.")
       }
+    }
+    for (update, outcome) in chapters where outcome == .updated && update.isUnverified {
+      notes.append(
+        "Chapter \(update.chapter.number) already had compile errors, so it wasn't graded.")
     }
     if hasCopiedData { notes.append("Copied your saved data from .workbook.") }
     if !skippedData.isEmpty {
@@ -59,6 +93,11 @@ struct UpdateSummary {
   private func describe(_ update: ChapterUpdate, _ outcome: Outcome) -> String {
     let number = update.chapter.number
     switch (outcome, update.merge) {
+    case (.conflicted(let reason), _):
+      return "skipped, because \(reason). Undo the `git pull` as Chapters/Updating.md explains, "
+        + "and update again."
+    case (.editedMeanwhile, _):
+      return "skipped, because it was edited in the old folder during the update. Update again."
     case (.skipped, _):
       return "skipped, because you've also edited it in this folder. To use the old folder's code "
         + "instead, run `\(Subcommand.invocation("reset \(number)"))` and update again."
@@ -72,20 +111,22 @@ struct UpdateSummary {
         text += " New in this version: \(merge.newSteps.joined(conjunction: "and"))."
       }
       if !merge.edited.isEmpty {
-        text += " Kept your changes to the provided \(list(merge.edited))."
+        text += " Kept your changes to the provided \(merge.edited.codeList)."
       }
-      if !merge.outdated.isEmpty {
+      if let outdated = merge.outdatedList {
         text +=
-          " The new version also changes \(list(merge.outdated)), so compare your code with "
-          + "Solutions/\(update.chapter.folder)."
+          " The new version also changes \(outdated), and later steps may fail without that, so "
+          + "compare your code with Solutions/\(update.chapter.folder)."
+      }
+      if !merge.removed.isEmpty {
+        text += " Removed the provided \(merge.removed.codeList), which this version doesn't have."
+      }
+      if !merge.missingSteps.isEmpty {
+        text +=
+          " Your files lack the functions for \(merge.missingSteps.joined(conjunction: "and")), so "
+          + "see Chapters/Updating.md."
       }
       return text
     }
-  }
-
-  private func list(_ names: [String]) -> String {
-    let names = names.unique.map { "`\($0)`" }
-    let shown = names.count > 5 ? names.prefix(4) + ["\(names.count - 4) more"] : names
-    return shown.joined(conjunction: "and")
   }
 }

@@ -7,8 +7,10 @@ internal import Platform
 ///
 /// Every write is atomic and can be repeated, so an interrupted update can simply be run again.
 struct WorkbookUpdater {
-  /// The entries of `.workbook` that describe the older copy itself, and so aren't copied.
-  private static let obsoleteData: Set<String> = ["doctor.txt", "pictures", "merge-bases"]
+  /// The entries of `.workbook` that describe the older copy itself, or come with a chapter.
+  private static let obsoleteData: Set<String> = [
+    "doctor.txt", "pictures", "merge-bases", "carried",
+  ]
 
   private let old, new: CommandContext
   private let backupFolder: String
@@ -35,8 +37,14 @@ struct WorkbookUpdater {
 
   mutating func run() async throws -> UpdateSummary {
     var updates: [ChapterUpdate] = []
+    let bases = await MergeBases(in: old)
+    summary.hasStash = await bases.hasStash
+    summary.unknownFolders = unknownFolders
+    summary.missingFolders = Curriculum.chapters.map(\.folder).filter {
+      old.fileExists("Solutions/\($0)") && !old.fileExists("Chapters/\($0)")
+    }
     for chapter in Curriculum.chapters {
-      if let update = try await ChapterUpdate(chapter, from: old, to: new) {
+      if let update = try await ChapterUpdate(chapter, from: old, to: new, bases: bases) {
         updates.append(update)
       }
     }
@@ -51,11 +59,27 @@ struct WorkbookUpdater {
     return summary
   }
 
+  /// The older copy's folders of Swift files that belong to no chapter, perhaps after a rename.
+  private var unknownFolders: [String] {
+    let names =
+      (try? FileManager.default.contentsOfDirectory(atPath: old.url("Chapters").path)) ?? []
+    return names.filter { !$0.hasPrefix(".") && !Curriculum.chapters.map(\.folder).contains($0) }
+      .sorted().map { "Chapters/\($0)" }.filter { !old.swiftFiles(in: $0).isEmpty }
+  }
+
   /// Writes a chapter's files, unless the learner has also worked on the chapter in this copy.
   private mutating func install(_ update: ChapterUpdate) throws -> UpdateSummary.Outcome {
-    let (chapter, files) = (update.chapter, update.files)
-    let current = Submission(chapter: chapter, context: new).files
-    let changed = Set(chapter.paths + files.keys).filter { current[$0] != files[$0] }.sorted()
+    let chapter = update.chapter
+    if let conflict = update.gitConflict { return .conflicted(conflict) }
+    guard Submission(chapter: chapter, context: old) == update.original else {
+      return .editedMeanwhile
+    }
+    var rewrite = ChapterRewrite(chapter, context: new)
+    let current = rewrite.original.files
+    // A starter file that the learner's edition predates is removed, since it may not compile.
+    rewrite.proposed.files = current.filter { !chapter.paths.contains($0.key) }
+      .merging(update.result.files) { _, updated in updated }
+    let changed = rewrite.changedPaths
     guard !changed.isEmpty else { return .alreadyUpdated }
     try update.original.write(to: new.url(backupFolder))
     summary.backupFolder = backupFolder
@@ -69,19 +93,15 @@ struct WorkbookUpdater {
       try current[path]?.writeIfChanged(to: new.url("\(backupFolder)/replaced/\(path)"))
       summary.replacedFiles.append(path)
     }
+    let recordPath = CarryRecord.path(for: chapter)
+    rewrite.records = [(recordPath, try? Data(contentsOf: old.url(recordPath)))]
     if case .failure = update.merge {
       for (path, text) in update.base {
-        try new.write(text, to: "\(ChapterUpdate.basesFolder)/\(chapter.folder)/\(path.fileName)")
+        rewrite.records.append(
+          ("\(MergeBases.folder)/\(chapter.folder)/\(path.fileName)", Data(text.utf8)))
       }
     }
-    for path in changed {
-      if let data = files[path] {
-        try data.writeIfChanged(to: new.url(path))
-      } else {
-        // The learner's edition predates this starter file, and may not compile beside it.
-        try FileManager.default.removeItem(at: new.url(path))
-      }
-    }
+    try rewrite.commit(makesBackups: false)
     return .updated
   }
 

@@ -17,7 +17,7 @@ package struct ForbiddenAPI: Sendable {
   /// - Parameter declared: The file's own functions, which shadow forbidden names.
   package static func calls(in tokens: some Collection<Token>, declared: Set<String> = []) -> [Call]
   {
-    let tokens = Array(tokens)
+    let tokens = tokens.filter(\.isActive)
     return tokens.indices.flatMap { index in
       (byFirstToken[tokens[index].text] ?? [])
         .filter { $0.matches(tokens, at: index, declared: declared) }
@@ -134,17 +134,10 @@ package struct ForbiddenAPI: Sendable {
 }
 
 extension SourceFile {
-  /// Returns the forbidden calls in a step's functions and their callees. Calls outside any
-  /// function are included too, because they affect every step.
-  ///
-  /// - Parameter otherFiles: The chapter's other files, whose functions shadow forbidden names.
-  func forbiddenCalls(in step: Step, otherFiles: [SourceFile] = []) -> [ForbiddenAPI.Call] {
-    forbiddenCalls(in: reachableFunctions(from: step.functions), shadowedBy: otherFiles)
-  }
-
   /// Returns a step's forbidden calls in this file and in the chapter's other files.
   ///
   /// Code is judged the same in any file, so a helper counts only against the steps that call it.
+  /// Calls outside any function count against every step.
   ///
   /// - Parameter inheritedPaths: The files with earlier chapters' steps, which any step may run.
   func forbiddenCalls(
@@ -174,7 +167,14 @@ extension SourceFile {
         pending += callees.map { candidates[$0].function }
       }
     }
-    return forbiddenCalls(in: step, otherFiles: others).map { (path, $0) }
+    // The learner's code in another file can call back into this one.
+    let calledBack = reached.map { candidates[$0] }.filter {
+      !inheritedPaths.contains($0.file.path)
+    }
+    .flatMap { $0.function.tokens.map(\.text) }.unique
+    .filter { name in !step.functions.contains { $0.hasPrefix(name + "(") } }
+    let local = reachableFunctions(from: step.functions + calledBack)
+    return forbiddenCalls(in: local, shadowedBy: others).map { (path, $0) }
       + otherFiles.flatMap { path, source in
         let functions = reached.map { candidates[$0] }.filter { $0.file.path == path }
         return source.forbiddenCalls(in: functions.map(\.function), shadowedBy: others + [self])

@@ -14,6 +14,7 @@ public enum ResultFormatter {
   /// Describes what a passing step tested, or what can't be tested yet.
   private static func coverageNote(for result: StepResult) -> String? {
     guard result.status == .passed else { return nil }
+    if result.isInterrupted { return "so far (a later step crashed or hung)" }
     guard let laterStep = result.unimplementedStepID?.description ?? result.unimplementedStep else {
       return result.coverage.isEmpty ? nil : result.coverage.joined(separator: ", ")
     }
@@ -65,7 +66,7 @@ public enum ResultFormatter {
     let heading = "\(result.step.number.padded(to: 4)) \(result.step.title)"
     switch result.status {
     case .passed:
-      let prefix = result.unimplementedStep == nil ? "" : "passing "
+      let prefix = result.unimplementedStep == nil && !result.isInterrupted ? "" : "passing "
       let coverage = coverageNote(for: result).map { style.dim(", \(prefix)\($0)") } ?? ""
       return "  \(style.success("✓")) \(heading)\(coverage)"
     case .todo:

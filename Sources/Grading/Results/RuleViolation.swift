@@ -93,6 +93,8 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public let mismatch: Mismatch?
   /// The learner's functions that might be at fault, if the check doesn't call them directly.
   public var functions: [String] = []
+  /// The function to point at, even if it was carried from an earlier chapter.
+  package var culprit: String?
   /// The task events that led to the failure.
   public var trace: [TaskEvent] = []
   /// A sequence diagram of the last events in the run.
@@ -113,7 +115,8 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var showsClientOperations = false
 
   private enum CodingKeys: String, CodingKey {
-    case rule, summary, facts, mismatch, functions, trace, diagram, pagePath, replayCommand, run
+    case rule, summary, facts, mismatch, functions, culprit
+    case trace, diagram, pagePath, replayCommand, run
   }
 
   public init(_ rule: Rule, _ summary: String, facts: [Fact] = [], expected: String, actual: String)

@@ -39,6 +39,8 @@ public struct StepResult: Hashable, Sendable {
   public let peakMemory: Int?
   /// The number of additional clusters that the learner asked for.
   package var extraRuns: Int = 0
+  /// Whether a passing step's remaining checks were skipped because a later step crashed or hung.
+  package var isInterrupted: Bool = false
 
   public init(
     step: Step, status: Status, violation: RuleViolation? = nil, position: SourcePosition? = nil,

@@ -28,14 +28,15 @@ struct FinishedProcess {
   ///   - otherFiles: The chapter's other files, which are also scanned for forbidden calls.
   ///   - inheritedPaths: Those of the other files that came with the chapter.
   ///   - prerequisites: The steps that a cluster step depends on.
+  ///   - solution: The solution's `State.swift`.
   func result(
     for step: Step, file: String, source: SourceFile,
     otherFiles: [(path: String, source: SourceFile)] = [], inheritedPaths: [String] = [],
-    prerequisites: [Step] = []
+    prerequisites: [Step] = [], solution: SourceFile = SourceFile("")
   ) -> StepResult {
-    let stepPosition = source.line(of: step).map { SourcePosition(file: file, line: $0) }
-    let reported = reportedResult(
-      for: step, stepPosition: stepPosition, paths: [file] + otherFiles.map(\.path), source: source)
+    let locator = StepLocator(
+      files: [(file, source)] + otherFiles, inheritedPaths: inheritedPaths, solution: solution)
+    let reported = reportedResult(for: step, locator: locator)
     guard reported.status != .todo else { return reported }
     let forbidden = source.forbiddenCalls(
       in: step, path: file, otherFiles: otherFiles, inheritedPaths: inheritedPaths)
@@ -49,19 +50,18 @@ struct FinishedProcess {
     }
     // A step that hasn't been started is reported as unimplemented, not as wrong.
     guard reported.status != .passed,
-      let unimplemented = source.isUnimplemented(step)
-        ? step : step.functions.isEmpty ? prerequisites.first(where: source.isUnimplemented) : nil
+      let unimplemented = locator.isUnimplemented(step)
+        ? step : step.functions.isEmpty ? prerequisites.first(where: locator.isUnimplemented) : nil
     else { return reported }
-    let position = source.line(of: unimplemented).map { SourcePosition(file: file, line: $0) }
+    let position = locator.position(of: unimplemented)
     return StepResult(
       step: step, status: .todo, position: position, unimplementedStep: unimplemented.heading,
       printedLines: reported.printedLines)
   }
 
-  private func reportedResult(
-    for step: Step, stepPosition: SourcePosition?, paths: [String], source: SourceFile
-  ) -> StepResult {
-    let file = paths[0]
+  private func reportedResult(for step: Step, locator: StepLocator) -> StepResult {
+    let stepPosition = locator.position(of: step)
+    let (file, source) = locator.files.first { $0.path == stepPosition?.file } ?? locator.files[0]
     // If the code has only one suspension point, a task that hangs must be waiting there.
     let awaitLines = source.awaitLines(reachableFrom: step.functions)
     let awaitPosition =
@@ -94,10 +94,12 @@ struct FinishedProcess {
       case .failed(let violation):
         let functions =
           violation.functions.isEmpty ? [currentCheck?.call ?? ""] : violation.functions
-        let line = source.line(of: step, calls: functions)
+        let position =
+          violation.culprit.flatMap(locator.position(ofFunction:))
+          ?? locator.position(of: step, calls: functions)
         return StepResult(
           step: step, status: .failed, violation: violation,
-          position: line.map { SourcePosition(file: file, line: $0) },
+          position: position,
           printedLines: printedLines(inRun: violation.run))
       case .deadlocked(let violation):
         return StepResult(
@@ -106,14 +108,17 @@ struct FinishedProcess {
       }
     }
     if isPreparing {
-      return StepResult(
+      var result = StepResult(
         step: step, status: .passed, unimplementedStep: missingStep, printedLines: latestLines)
+      result.isInterrupted = missingStep == nil
+      return result
     }
     guard let currentCheck else {
       return StepResult(step: step, status: .crashed, position: stepPosition)
     }
     return crashResult(
-      for: step, stepPosition: stepPosition, awaitPosition: awaitPosition, paths: paths,
+      for: step, stepPosition: stepPosition, awaitPosition: awaitPosition,
+      paths: locator.files.map(\.path),
       rule: currentCheck.rule, call: currentCheck.call)
   }
 

@@ -72,7 +72,8 @@ public struct StepRunner: Sendable {
     var result = process.result(
       for: step, file: paths[0], source: sourceFile(paths[0]),
       otherFiles: paths.dropFirst().map { ($0, sourceFile($0)) },
-      inheritedPaths: Array(knownPaths.dropFirst()), prerequisites: chapter.requiredSteps)
+      inheritedPaths: Array(knownPaths.dropFirst()), prerequisites: chapter.requiredSteps,
+      solution: sourceFile(chapter.solutionPath))
     result.extraRuns = extraRuns
     return result
   }

@@ -176,11 +176,14 @@ package struct HeartbeatChecks<State: RaftServer> {
   ) throws {
     for sent in messages
     where sent.message.term != term || sent.message.leaderID != 1 || !sent.isSlice(of: log) {
-      throw check.violation(
+      var violation = check.violation(
         "\(context) S1 then sent \(sent.peer) a request that doesn't match its state as leader.",
         [Fact("S1's log", log.fullDescription)],
         expected: "no request, or one from S1 for term \(term) that matches its log",
         actual: sent.message.fullDescription)
+      // A request from a higher term was built too late, after the leader had stepped down.
+      if sent.message.term > term { violation.culprit = "heartbeatIntervalElapsed()" }
+      throw violation
     }
   }
 }

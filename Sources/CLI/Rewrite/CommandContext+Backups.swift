@@ -3,17 +3,13 @@ internal import Grading
 internal import Platform
 
 extension CommandContext {
-  /// Overwrites one of the learner's files, after backing it up outside the package's sources.
-  ///
-  /// - Returns: Instructions for restoring the backup, or no lines if there was nothing to back up.
-  func replace(_ file: String, chapter: Chapter, with text: String) throws -> [String] {
-    let backup = try backUp(file, chapter: chapter)
-    try write(text, to: file)
-    guard let backup else { return [] }
+  /// Returns instructions for restoring a file from its backup.
+  func restoreInstructions(for file: String, from backup: String) -> [String] {
     let paths = [backup, file].map { displayPath(of: url($0)).shellQuoted }
     // Don't wrap the command, so that it can be copied and pasted.
-    return console.style.wrapped("Your file is backed up in \(backup). To restore it:", indent: 0)
-      + ["  cp \(paths[0]) \(paths[1])"]
+    return console.style.wrapped(
+      "Your file is backed up in \(backup). To restore it:".escapingControlCharacters, indent: 0)
+      + ["  cp \(paths[0]) \(paths[1])".escapingControlCharacters]
   }
 
   /// Backs up a file and returns the path of the copy, or nil if the file is missing or empty.

@@ -1,0 +1,184 @@
+internal import Curriculum
+internal import Foundation
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// One run of `carry`: prepares the inherited files, verifies them, and writes them.
+struct ChapterCarry {
+  private let chapter: Chapter
+  private let adaptedStep: StepID?
+  private let context: CommandContext
+  private let verifier: RewriteVerifier
+  private let rewrite: ChapterRewrite
+  private let solution: MarkedSource
+  private let sources: [Int: CarrySource]
+  /// The learner's files and the solution's, by name.
+  private var learnerFiles: [String: String] = [:]
+  private var solutionFiles: [String: String]
+  /// The chapter as it is now, with any missing inherited files restored.
+  private var baseline: Submission
+
+  init(into chapter: Chapter, adapting step: StepID?, context: CommandContext) throws {
+    self.chapter = chapter
+    self.context = context
+    adaptedStep = step
+    verifier = RewriteVerifier(context)
+    rewrite = ChapterRewrite(chapter, context: context)
+    baseline = rewrite.original
+    solution = try context.solution(of: chapter)
+    solutionFiles = try context.solutionFiles(of: chapter)
+    let earlier = context.carrySources(for: chapter)
+    sources = earlier.sources
+    for (path, text) in try context.ownFiles(of: chapter) {
+      learnerFiles[String(path.trimmingPrefix("Chapters/\(chapter.folder)/"))] = text
+    }
+    for file in chapter.inheritedFiles {
+      let path = chapter.path(of: file)
+      if ChapterProblem.isAbsentFromEdition(path, chapter: chapter, context: context) {
+        solutionFiles[file.name] = nil
+      } else if baseline.text(at: path)?.allSatisfy(\.isWhitespace) == false {
+        // A file with origins is edited in place, and the others are regenerated.
+        learnerFiles[file.name] =
+          try file.origins.isEmpty ? context.read(path) : context.readWellFormed(path, in: chapter)
+      } else {
+        baseline.setText(solutionFiles[file.name] ?? "", at: path)
+      }
+    }
+    if sources.isEmpty, let problem = earlier.problems.last {
+      throw WorkbookError(problem + " Nothing was changed.")
+    }
+    for problem in earlier.problems { context.console.writeError(problem) }
+  }
+
+  /// Carries what it safely can, and returns the summary's lines.
+  func run() async throws -> [String] {
+    var heldBack: [StepID: Regression] = [:]
+    var carrier = makeCarrier(holdingBack: heldBack)
+    let failing = try await failingSteps(carriedBy: carrier)
+    // A step that's known to fail is carried with a warning, unless it breaks one that passes now.
+    var looksAhead: Bool { failing.allSatisfy { heldBack[$0] != nil } }
+    // An adapted function is expected to fail until the learner has changed it.
+    let steps = adaptedStep == nil ? chapter.steps : []
+    while let regression = try await regression(in: carrier, steps: steps, looksAhead: looksAhead) {
+      let step = try await culprit(
+        of: regression, in: carrier, heldBack: heldBack, looksAhead: looksAhead)
+      heldBack[step] = regression
+      carrier = makeCarrier(holdingBack: heldBack)
+    }
+    var rewrite = rewrite
+    rewrite.proposed = submission(from: carrier)
+    var record = CarryRecord.read(for: chapter, context: context)
+    var summary = CarrySummary(carrier: carrier, chapter: chapter, style: context.console.style)
+    summary.failingSteps = failing
+    summary.isUnverified = verifier.foundErrors(in: rewrite.proposed)
+    summary.removedEdits = removedEdits(by: carrier, record: record)
+    guard summary.hasCarriedFunctions || !rewrite.changedPaths.isEmpty else {
+      throw WorkbookError(summary.nothingCarriedMessage)
+    }
+    record.files.merge(carrier.record.files) { _, new in new }
+    rewrite.records = [(CarryRecord.path(for: chapter), Data(try record.json.utf8))]
+    let backups = try rewrite.commit()
+    return summary.lines(
+      adapting: adaptedStep,
+      restored: carrier.files.keys.filter { learnerFiles[$0] == nil }.sorted(),
+      backups: backups.values.sorted())
+  }
+
+  private func makeCarrier(holdingBack heldBack: [StepID: Regression]) -> FunctionCarrier {
+    FunctionCarrier(
+      chapter: chapter, learnerFiles: learnerFiles, solutionFiles: solutionFiles, sources: sources,
+      adaptedStep: adaptedStep, heldBack: heldBack)
+  }
+
+  private func submission(from carrier: FunctionCarrier) -> Submission {
+    var result = baseline
+    for file in chapter.inheritedFiles {
+      if let text = carrier.files[file.name] { result.setText(text, at: chapter.path(of: file)) }
+    }
+    return result
+  }
+
+  /// Returns the carried steps that don't pass in their own chapters.
+  private func failingSteps(carriedBy carrier: FunctionCarrier) async throws -> [StepID] {
+    guard !baseline.hasSameCode(as: submission(from: carrier)) else { return [] }
+    var failing: [Step] = []
+    for earlier in Curriculum.chapters {
+      let steps = earlier.steps.filter { carrier.customSteps.contains($0.id) }
+      guard !steps.isEmpty else { continue }
+      let code = Submission(chapter: earlier, context: context)
+      failing += try await verifier.failingSteps(among: steps, in: code)
+    }
+    return failing.map(\.id)
+  }
+
+  /// Returns what the carried code would break.
+  ///
+  /// - Parameter looksAhead: Whether to also try it with the solutions to the unwritten steps.
+  private func regression(in carrier: FunctionCarrier, steps: [Step], looksAhead: Bool) async throws
+    -> Regression?
+  {
+    let proposed = submission(from: carrier)
+    guard !baseline.hasSameCode(as: proposed) else { return nil }
+    let current = try await verifier.regression(from: baseline, to: proposed, steps: steps)
+    guard current == nil, looksAhead else { return current }
+    return try await verifier.regression(
+      from: baseline.completed(with: solution), to: proposed.completed(with: solution), steps: steps
+    )
+  }
+
+  /// Finds the first carried step that causes a regression, by binary search.
+  ///
+  /// - Throws: `WorkbookError` if regenerating the files causes it, whichever steps are carried.
+  private func culprit(
+    of regression: Regression, in carrier: FunctionCarrier, heldBack: [StepID: Regression],
+    looksAhead: Bool
+  ) async throws -> StepID {
+    let suspects = carrier.customSteps
+    // These bounds are numbers of suspects carried. Even zero isn't known to work yet.
+    var working = -1
+    var broken = suspects.count
+    while broken - working > 1 {
+      let count = (working + broken + 1) / 2
+      let omitted = heldBack.merging(suspects[count...].map { ($0, regression) }) { old, _ in old }
+      let found = try await self.regression(
+        in: makeCarrier(holdingBack: omitted), steps: regression.steps, looksAhead: looksAhead)
+      if found == regression { broken = count } else { working = count }
+    }
+    guard broken > 0 else {
+      let names = carrier.files.keys.filter { carrier.files[$0] != learnerFiles[$0] }.sorted()
+      throw WorkbookError(
+        "Nothing was changed, because chapter \(chapter.number) "
+          + "\(regression.phrase.escapingControlCharacters) after regenerating "
+          + "\(names.joined(conjunction: "and")). Move any edits that you made there to the "
+          + "earlier chapter or to State.swift. If the files are from an earlier version, see "
+          + "Chapters/Updating.md.")
+    }
+    return suspects[broken - 1]
+  }
+
+  /// Returns the files whose edits will be overwritten, with the names of the edited declarations.
+  private func removedEdits(by carrier: FunctionCarrier, record: CarryRecord)
+    -> [(file: String, names: [String])]
+  {
+    context.carriedFiles(of: chapter, skipsUntouched: true).compactMap { file in
+      guard let old = learnerFiles[file.name], let text = carrier.files[file.name], old != text,
+        record.files[file.name]?.digest != ContentHash.digest(of: [old])
+      else { return nil }
+      let (before, after) = (SourceFile(old), SourceFile(text))
+      let kept = Set(after.declarations.map(\.code))
+      let names = file.edited.filter { !kept.contains($0.code) }.map(\.name)
+      let comments = after.comments + SourceFile(solutionFiles[file.name] ?? "").comments
+      let isIntact =
+        names.isEmpty && before.problem == nil && before.comments.allSatisfy(comments.contains)
+      return isIntact ? nil : (file.name, names)
+    }
+  }
+}
+
+extension FunctionCarrier {
+  /// The carried steps whose code differs from the solution's, in order.
+  fileprivate var customSteps: [StepID] {
+    functions.filter { $0.skipReason == nil && $0.differsFromSolution }.map(\.step).unique.sorted()
+  }
+}

@@ -1,0 +1,115 @@
+internal import Foundation
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// Something that worked before a change and doesn't afterward.
+enum Regression: Hashable, Sendable {
+  case compileError(String)
+  case failingStep(Step)
+
+  /// A phrase that can follow "the code".
+  var phrase: String {
+    switch self {
+    case .compileError(let message): "wouldn't compile (\(message))"
+    case .failingStep(let step): "wouldn't pass step \(step.number)"
+    }
+  }
+
+  /// The steps that must be graded to see this regression again.
+  var steps: [Step] { if case .failingStep(let step) = self { [step] } else { [] } }
+}
+
+/// Checks that code that compiled still compiles, and that steps that passed still pass.
+///
+/// It evaluates nothing if the tokens are unchanged, and the old code only where the new fails.
+final class RewriteVerifier {
+  private let context: CommandContext
+  private var errors: [Submission: [String]] = [:]
+  private var verdicts: [Submission: [Step: Bool]] = [:]
+
+  init(_ context: CommandContext) { self.context = context }
+
+  /// Returns the first thing that a change would break, if any.
+  ///
+  /// - Parameter steps: The steps to grade. The default is all of them.
+  func regression(from old: Submission, to new: Submission, steps: [Step]? = nil) async throws
+    -> Regression?
+  {
+    guard !old.hasSameCode(as: new) else { return nil }
+    let newErrors = try await compileErrors(in: new)
+    guard newErrors.isEmpty else {
+      let oldErrors = try await compileErrors(in: old)
+      if !oldErrors.isEmpty { try await requireWorkingCompiler(for: old.chapter) }
+      return newErrors.first { !oldErrors.contains($0) }.map(Regression.compileError)
+    }
+    let failing = try await failingSteps(among: steps ?? new.chapter.steps, in: new)
+    let failedBefore = try await failingSteps(among: failing, in: old)
+    return failing.first { !failedBefore.contains($0) }.map(Regression.failingStep)
+  }
+
+  /// Returns those of the steps that don't pass, which is all of them if the code doesn't compile.
+  func failingSteps(among steps: [Step], in submission: Submission) async throws -> [Step] {
+    let unknown = steps.filter { verdicts[submission]?[$0] == nil }
+    if !unknown.isEmpty, try await compileErrors(in: submission).isEmpty {
+      let passing = try await context.evaluator.passingSteps(
+        among: unknown, in: submission, context: context)
+      for step in unknown { verdicts[submission, default: [:]][step] = passing.contains(step) }
+    }
+    return steps.filter { verdicts[submission]?[$0] != true }
+  }
+
+  /// Returns whether verification found that the code doesn't compile, so it couldn't be graded.
+  func foundErrors(in submission: Submission) -> Bool { errors[submission]?.isEmpty == false }
+
+  private func compileErrors(in submission: Submission) async throws -> [String] {
+    if let known = errors[submission] { return known }
+    let progress = ProgressIndicator(
+      "verifying chapter \(submission.chapter.number) …", console: context.console)
+    defer { progress.end() }
+    let found = try await context.evaluator.compileErrors(in: submission, context: context)
+    errors[submission] = found
+    return found
+  }
+
+  private func requireWorkingCompiler(for chapter: Chapter) async throws {
+    let solution = Submission(try chapter.solvedSources(in: context), chapter: chapter)
+    guard let error = try await compileErrors(in: solution).first else { return }
+    throw WorkbookError(
+      "Can't run the compiler to verify the new code, so nothing was changed.\n  \(error)")
+  }
+}
+
+extension Submission {
+  /// The declarations of each file, keyed by its path.
+  var sourceFiles: [String: SourceFile] { sources.mapValues(SourceFile.init) }
+
+  /// Returns whether the two differ in nothing but comments and formatting.
+  func hasSameCode(as other: Submission) -> Bool {
+    self == other || sourceFiles.mapValues(\.code) == other.sourceFiles.mapValues(\.code)
+  }
+
+  /// Returns the code with the solution's body in each function that still calls `todo`.
+  ///
+  /// Optional steps are filled in only along with required ones, whose solutions may call them.
+  func completed(with solution: MarkedSource) -> Submission {
+    let parsed = sourceFiles
+    var bodies: [String: [(function: SourceFile.Function, lines: [String])]] = [:]
+    var isUnfinished = false
+    for region in solution.regions {
+      for (path, declaration) in solution.implementations(of: region, in: parsed) {
+        guard let function = declaration.function, function.tokens.callsTodo else { continue }
+        bodies[path, default: []].append((function, Array(solution.lines[region.body])))
+        if chapter.requiredSteps.contains(where: { $0.number == region.step }) {
+          isUnfinished = true
+        }
+      }
+    }
+    guard isUnfinished else { return self }
+    var result = self
+    for (path, file) in parsed {
+      result.files[path] = Data(file.replacingBodies(bodies[path] ?? []).utf8)
+    }
+    return result
+  }
+}

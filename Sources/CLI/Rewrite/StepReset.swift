@@ -1,0 +1,89 @@
+internal import Foundation
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// Puts `todo` back in one step's functions, wherever they are, and changes no other byte.
+struct StepReset {
+  private let submission: Submission
+  private let solution: MarkedSource
+  private let files: [String: SourceFile]
+
+  init(_ submission: Submission, solution: MarkedSource) {
+    self.submission = submission
+    self.solution = solution
+    files = submission.sourceFiles
+  }
+
+  /// - Throws: `WorkbookError` if it isn't certain where one of the functions starts and ends.
+  func resetting(_ step: Step) throws -> Submission {
+    var bodies: [String: [(function: SourceFile.Function, lines: [String])]] = [:]
+    for region in solution.regions where region.step == step.number {
+      for (path, declaration) in try implementations(of: region) {
+        guard let file = files[path], let function = declaration.function else { continue }
+        // Leave an existing `todo` alone, even if its title is from an earlier edition.
+        let body = file.body(of: function)
+        if body.count == 1, region.isTodo(body[0]) { continue }
+        if let line = file.lineWithMisplacedBrace(in: declaration)
+          ?? swallowedLine(in: function, file)
+        {
+          throw refusal(
+            "Can't tell where \(declaration.title) ends, because its braces don't match its "
+              + "layout at \(path):\(line). Fix the braces or the indentation, and try again.")
+        }
+        let todo = file.indentation(of: declaration) + file.indentationUnit + region.todo.trimmed
+        bodies[path, default: []].append((function, [todo]))
+      }
+    }
+    var result = submission
+    for (path, replacements) in bodies {
+      result.files[path] = files[path].map { Data($0.replacingBodies(replacements).utf8) }
+    }
+    return result
+  }
+
+  private func implementations(of region: MarkedSource.Region) throws
+    -> [(path: String, declaration: Declaration)]
+  {
+    let chapter = submission.chapter
+    let name = region.function ?? region.heading
+    let found = solution.implementations(of: region, in: files)
+    for path in found.isEmpty ? files.keys.sorted() : found.map(\.path) {
+      guard let problem = files[path]?.problem else { continue }
+      throw refusal(ChapterProblem.malformed(path, problem).message(for: chapter))
+    }
+    guard let first = found.first else {
+      let command = Subcommand.invocation("reset \(chapter.number)")
+      throw WorkbookError(
+        "Can't find the function \(name) in \(chapter.statePath). Run `\(command)` to back up "
+          + "your file and restore the whole skeleton.")
+    }
+    // Versions in the branches of an `#if` are all the step's own.
+    for (path, other) in found.dropFirst() {
+      let between = files[path]?.tokens[..<other.tokens.startIndex]
+        .dropFirst(first.declaration.tokens.endIndex)
+      guard path == first.path, between?.contains(where: { $0.text.hasPrefix("#else") }) == true
+      else {
+        throw refusal(
+          "\(name) is declared at both \(first.path):\(first.declaration.line) and "
+            + "\(path):\(other.line). Remove or rename one of them.")
+      }
+    }
+    return found
+  }
+
+  /// Returns the line of one of the chapter's functions that appears only inside `function`.
+  private func swallowedLine(in function: SourceFile.Function, _ file: SourceFile) -> Int? {
+    file.functions.first { local in
+      func declares(_ source: SourceFile) -> Bool {
+        source.declarations.contains { $0.function?.signature == local.signature }
+      }
+      return function.tokens.indices.contains(local.start) && declares(solution.source)
+        && !files.values.contains(where: declares)
+    }?.line
+  }
+
+  private func refusal(_ reason: String) -> WorkbookError {
+    WorkbookError("\(reason.escapingControlCharacters) Nothing was changed.")
+  }
+}

@@ -1,0 +1,77 @@
+internal import Foundation
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// Finds the starter files that a learner's files began as.
+///
+/// They're generated from the older copy's solutions. Git's versions are used if there are any,
+/// because a project-wide rename also edits `Solutions`, and a pull can replace that folder while
+/// the learner keeps their chapters.
+struct MergeBases {
+  /// The folder with the starter files of chapters that an earlier update couldn't merge.
+  static let folder: String = ".workbook/merge-bases"
+
+  private let old: CommandContext
+  /// The Git trees of the published `Solutions` folders that this copy has had, newest first.
+  private var trees: [String] = []
+
+  init(in old: CommandContext) async {
+    self.old = old
+    guard old.fileExists(".git") else { return }
+    let history = await git(["reflog", "--format=%H"])?.unique ?? []
+    let remotes = await git(["rev-parse", "--remotes"]) ?? []
+    for commit in (["HEAD"] + history.prefix(20) + history.suffix(1)).unique {
+      // Leave out the learner's own commits.
+      let published = await git(["merge-base", commit] + remotes)?.last ?? commit
+      trees += await git(["rev-parse", "--verify", "\(published):Solutions"])?.suffix(1) ?? []
+    }
+    trees = trees.unique
+  }
+
+  /// Whether the older copy has stashed changes, which may hold the learner's answers.
+  var hasStash: Bool {
+    get async {
+      guard old.fileExists(".git") else { return false }
+      return await git(["rev-parse", "--verify", "refs/stash"]) != nil
+    }
+  }
+
+  /// Returns, for each of the learner's files, the known starter file that's most like it.
+  func starterFiles(of chapter: Chapter, closestTo learner: [String: String]) async
+    -> [String: String]
+  {
+    var base: [String: String] = [:]
+    for (path, text) in learner {
+      let name = path.trimmingPrefix("Chapters/")
+      var solutions: [String] = []
+      for tree in trees {
+        guard let lines = await git(["cat-file", "blob", "\(tree):\(name)"]) else { continue }
+        solutions.append(lines.map { $0 + "\n" }.joined())
+      }
+      if solutions.isEmpty, let solution = try? old.read("Solutions/\(name)") {
+        solutions = [solution]
+      }
+      var candidates = solutions.compactMap { try? MarkedSource($0).skeleton }
+      if let saved = try? old.read("\(Self.folder)/\(name)") { candidates.append(saved) }
+      let own = Self.distinctLines(of: text)
+      base[path] =
+        candidates.unique.map { (text: $0, lines: Self.distinctLines(of: $0)) }.max {
+          (own.intersection($0.lines).count, -$0.lines.count) < (
+            own.intersection($1.lines).count, -$1.lines.count
+          )
+        }?.text
+    }
+    return base
+  }
+
+  private static func distinctLines(of text: String) -> Set<String> {
+    Set(SourceFile(text).lines.map(\.trimmed))
+  }
+
+  /// Returns the output of a Git command, or nil if it fails or Git isn't installed.
+  private func git(_ arguments: [String]) async -> [String]? {
+    let output = try? await old.program("git", arguments).output()
+    return output?.status == .exited(0) ? output?.lines : nil
+  }
+}
