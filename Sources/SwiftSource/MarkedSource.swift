@@ -114,8 +114,13 @@ public struct MarkedSource: Sendable {
     guard matches.isEmpty else {
       return namesakes.filter { matches.contains($0.declaration.tokens) }
     }
-    let similar = namesakes.filter { _, candidate in
-      candidate.title == original.title && candidate.has("public")
+    let isMisplaced = files.values.contains {
+      $0.line(of: original.function?.signature ?? "") != nil
+    }
+    guard !isMisplaced else { return [] }
+    // The inherited files have overloads that belong to other chapters.
+    let similar = namesakes.filter { path, candidate in
+      path.hasSuffix("/State.swift") && candidate.title == original.title && candidate.has("public")
         && source.declarations.matching(candidate).isEmpty
     }
     return similar.count == 1 ? similar : []

@@ -97,6 +97,13 @@ extension SourceFile {
       let isMemberOnly = ["public", "private", "fileprivate", "static"].contains(word)
       if isBodyIndented || isMemberOnly { return tokens[index].line }
     }
+    // A type's last function can end at the type's own brace, with the next type right after it.
+    if !indent.isEmpty, indentation(at: body.endIndex - 1) == "",
+      indentation(at: body.endIndex) == "",
+      tokens[body.endIndex].text != "}"
+    {
+      return close.line
+    }
     guard declaration.hasOwnLines, !indent.isEmpty,
       indentation(at: body.endIndex - 1) ?? "" != indent,
       let next = indentation(at: body.endIndex)

@@ -35,6 +35,22 @@ import Testing
     #expect(try workbook.read(path).contains("// BEGIN 1.1"))
   }
 
+  @Test func `an inherited overload isn't reset in place of a missing function`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write("public actor State {}", to: workbook.chapter(4).statePath)
+    #expect(await workbook.run("reset 4.5") == 1)
+  }
+
+  @Test func `a function that ends at its type's brace isn't reset`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let text = "actor State {\n  func readInTurn(_ a: [String]) {\n    if b {\n  }\n}\nenum C {}}"
+    try workbook.write(text, to: path)
+    #expect(await workbook.run("reset 1.1") == 1)
+    #expect(workbook.errors.text.hasPrefix("Can't tell where"))
+  }
+
   @Test(arguments: ["a", "b", "c", "d"])
   func `a failure at any file leaves every file as it was`(_ failing: String) throws {
     let workbook = try TestWorkbook()
