@@ -225,6 +225,16 @@ for target in support + curriculum where optimized.contains(target.name) {
   target.swiftSettings?.append(.unsafeFlags(["-O"]))
 }
 
+// These modules take the longest to build. The compiler's default limit of 25 files per
+// batch can leave a core idle, and backtraces need only line numbers.
+for target in support
+where ["Linearizability", "RaftTesting", "ServerHistories", "Server"].contains(target.name) {
+  target.swiftSettings?.append(
+    .unsafeFlags(
+      ["-driver-batch-size-limit", "100", "-Xfrontend", "-gline-tables-only"],
+      .when(configuration: .debug)))
+}
+
 // Dynamic exclusivity checks account for an eighth of a leader's instructions in a release build.
 // Debug builds, and so the tests, keep them.
 for target in support where ["Platform", "Networking", "Server"].contains(target.name) {

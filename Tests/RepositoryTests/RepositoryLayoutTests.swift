@@ -1,5 +1,6 @@
 import Curriculum
 import Foundation
+import Platform
 import Testing
 
 @testable import Grading
@@ -8,9 +9,18 @@ import Testing
 /// Enforces the repository's layout, module layering and size limits.
 @Suite(.concurrent) struct RepositoryLayoutTests {
   @Test(.requiresUntouchedChapters)
-  func `the top level has only the six expected files and folders`() throws {
-    let names = try FileManager.default.contentsOfDirectory(atPath: Repository.root.path)
-      .filter { !$0.hasPrefix(".") && $0 != "Package.resolved" }
+  func `the top level has only the six expected files and folders`() async throws {
+    // Ask Git if possible, because editors and compilers leave files here too.
+    let git = ChildProcess(
+      executable: URL(fileURLWithPath: "/usr/bin/env"),
+      arguments: ["git", "ls-tree", "--name-only", "HEAD"], directory: Repository.root)
+    let lines = Locked<[String]>([])
+    let status = try await git.run { line in lines.withLock { $0.append(line) } }
+    let committed = lines.value
+    let all =
+      status == .exited(0) && !committed.isEmpty
+      ? committed : try FileManager.default.contentsOfDirectory(atPath: Repository.root.path)
+    let names = all.filter { !$0.hasPrefix(".") && $0 != "Package.resolved" }
     #expect(
       Set(names) == ["Package.swift", "README.md", "Chapters", "Sources", "Tests", "Solutions"])
   }
