@@ -58,7 +58,7 @@ import Testing
       + "\nextension \(type) {\n\(signature)\n\(snippet.code)\n  }\n}\n"
   }
 
-  @Test(arguments: Curriculum.chapters.map(\.number))
+  @Test(arguments: Sweep.cases(Curriculum.chapters.map(\.number)))
   func `code that doesn't compile is explained`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
     let workbook = try TestWorkbook()

@@ -32,9 +32,9 @@ struct TestWorkbook {
           atPath: "\(url.path)/\(parent)/\(chapter.folder)", withIntermediateDirectories: true)
       }
     }
-    // Nothing is reading these files yet, so skip the atomic write and its fsync.
+    // `Data.write` would fsync every file, which takes longer than most tests.
     for (path, text) in files {
-      try Data(text.utf8).write(to: url.appendingPathComponent(path, isDirectory: false))
+      try DurableFile(url.appendingPathComponent(path, isDirectory: false)).append(Array(text.utf8))
     }
   }
 

@@ -9,7 +9,7 @@ import Tracing
 
 /// Tests where a trace page opens, how it's navigated, and what it says about membership.
 @Suite(.concurrent, Browser.isAvailable) struct ScenarioPageTests {
-  @Test(arguments: Curriculum.chapters(with: .cluster).map(\.number))
+  @Test(arguments: Sweep.cases(Curriculum.chapters(with: .cluster).map(\.number)))
   func `every scenario has a summary, and its key event happens`(_ number: Int) async throws {
     var traces: [String] = []
     for scenario in try #require(Curriculum.chapter(number)).scenarios {

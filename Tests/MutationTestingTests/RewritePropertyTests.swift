@@ -11,7 +11,7 @@ import Testing
 
 /// Applies seeded edits to the catalog's variants, and checks that the commands aren't misled.
 ///
-/// `ALL_VARIANTS=1` uses every variant instead of a sample, and grades one for every chapter.
+/// `EXHAUSTIVE=1` uses every variant instead of a sample, and grades one for every chapter.
 @Suite(.concurrent) struct RewritePropertyTests {
   private struct Sample {
     let name: Comment
@@ -23,12 +23,12 @@ import Testing
     var chapter: Chapter { plain.chapter }
   }
 
-  private static let isExhaustive: Bool = ProcessInfo.processInfo.environment["ALL_VARIANTS"] == "1"
   private static let context: CommandContext = CommandContext(
     root: TestWorkbook.repositoryRoot, console: .silent)
   private static let samples: Result<[Sample], any Error> = Result {
-    try Curriculum.chapters.filter { isExhaustive || [1, 3, 4, 7].contains($0.number) }.flatMap(
-      makeSamples)
+    try Curriculum.chapters.filter { Sweep.isExhaustive || [1, 3, 4, 7].contains($0.number) }
+      .flatMap(
+        makeSamples)
   }
 
   private static func makeSamples(of chapter: Chapter) throws -> [Sample] {
@@ -38,7 +38,8 @@ import Testing
     let variants = try Catalog(chapter: chapter, context: context).mutants.filter {
       $0.isVariant && $0.replacementFolder == nil
     }
-    return variants.shuffled(using: &rng).prefix(isExhaustive ? .max : 3).compactMap { variant in
+    return variants.shuffled(using: &rng).prefix(Sweep.isExhaustive ? .max : 3).compactMap {
+      variant in
       // Skip the variants that change an inherited file.
       guard let text = try? variant.applied(to: SourceFile(solution.withoutMarkers)) else {
         return nil
@@ -160,7 +161,7 @@ import Testing
     }
   }
 
-  @Test(.fastPath, arguments: isExhaustive ? Array(1...10) : [1])
+  @Test(.fastPath, arguments: Sweep.isExhaustive ? Array(1...10) : [1])
   func `an edited variant still passes`(_ number: Int) async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }

@@ -23,7 +23,8 @@ struct ToolchainEvaluator: SubmissionEvaluator {
     // Type checking alone would miss uninitialized properties and data races.
     let arguments =
       ["-emit-sil", "-o", "chapter.sil", "-whole-module-optimization"]
-      + CommandContext.compilerFlags(module: module, products: context.products)
+      + CommandContext.compilerFlags(
+        module: module, chapter: submission.chapter.number, products: context.products)
       + submission.files.keys.sorted()
     let (lines, status) = try await context.withCompilerEnvironment {
       try await $0.program("swiftc", arguments, in: folder).output()

@@ -129,7 +129,9 @@ import Testing
     print("done", flush=True)
     """
 
-  @Test(hasPython, arguments: [(4, program), (5, program), (7, program), (7, counterProgram)])
+  @Test(
+    hasPython,
+    arguments: Sweep.cases([(4, program), (5, program), (7, program), (7, counterProgram)]))
   func `a Python client loses no writes when the leader is killed`(
     _ chapter: Int, _ program: String
   ) async throws {
