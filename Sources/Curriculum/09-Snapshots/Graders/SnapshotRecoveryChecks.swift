@@ -12,6 +12,10 @@ extension SnapshotsChecks {
       try withOpenServer(check) { harness in
         let report = await harness.server.report
         try check.expect(
+          "S1 started with no files, but its log doesn't start at the beginning.",
+          equal: ComparedValue("baseIndex", expected: 0, actual: report.log.baseIndex),
+          ComparedValue("baseTerm", expected: 0, actual: report.log.baseTerm))
+        try check.expect(
           report.persistent == PersistentState() && report.commitIndex == 0,
           "S1 started with no files, but its state isn't empty.",
           expected: "term 0, votedFor none, no snapshot, no entries, commitIndex 0",
