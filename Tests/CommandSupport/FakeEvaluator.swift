@@ -2,7 +2,7 @@ import Grading
 
 @testable import CLI
 
-/// Stands in for the compiler and the graders. By default, everything compiles and passes.
+/// A fake compiler and grader. By default, everything compiles and passes.
 struct FakeEvaluator: SubmissionEvaluator {
   /// Both closures receive the text of all of a chapter's files.
   var errors: @Sendable (String) throws -> [String] = { _ in [] }

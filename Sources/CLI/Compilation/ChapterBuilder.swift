@@ -88,7 +88,7 @@ package struct ChapterBuilder: Sendable {
 
   /// Updates the modification date of each file that has changed without getting a new date.
   ///
-  /// SwiftPM goes by the date, so it would keep the old code.
+  /// SwiftPM compares modification dates, so it would keep the old code.
   private func touchFilesWithHiddenEdits(in chapter: Chapter) throws {
     struct Version: Codable {
       let date: Date?
