@@ -10,6 +10,7 @@ package final class HostEnvironment: Sendable {
   let limits: NodeLimits
   let loop: EventLoop
   let storage: NodeStorage
+  let keyComparison: KeyComparison
   let outbox: Outbox
   let traffic: TrafficRecorder
   /// The tracer, or nil if both tracing and role logging are off.
@@ -32,6 +33,7 @@ package final class HostEnvironment: Sendable {
   ) throws(StorageError) {
     let onFailure = { @Sendable (error: any Error) in loop.perform { fail(StorageError(error)) } }
     (self.settings, self.limits, self.loop, self.log) = (settings, limits, loop, log)
+    keyComparison = try KeyComparison.load(for: settings)
     storage = try NodeStorage.open(
       settings, chapter, managesOwnFiles: managesOwnFiles, onRepair: log, onFailure: onFailure)
     tracer = try Self.makeTracer(settings, chapter, log)

@@ -53,6 +53,14 @@ public struct NodeSettings: Sendable {
   }
 
   var peers: [ServerID] { servers.keys.filter { $0 != id }.sorted() }
+
+  /// Returns where a peer's folder would be if it's beside this one and named alike.
+  package func siblingFolder(of peer: ServerID) -> URL? {
+    let suffix = "\(id.number)"
+    guard folder.lastPathComponent.hasSuffix(suffix) else { return nil }
+    let name = "\(folder.lastPathComponent.dropLast(suffix.count))\(peer.number)"
+    return folder.deletingLastPathComponent().appending(path: name)
+  }
 }
 
 /// A server's timeouts, in nanoseconds, and its resource limits.

@@ -12,8 +12,10 @@ enum BinarySafeString {
   /// The low bit of the third byte varies.
   private static let escapePrefix: (UInt8, UInt8, UInt8) = (0xF4, 0x8F, 0xBA)
 
-  static func encode(_ bytes: [UInt8]) -> String {
-    if let text = String(validating: bytes, as: UTF8.self), canStoreVerbatim(text) { return text }
+  static func encode(_ bytes: [UInt8], comparison: KeyComparison = .exact) -> String {
+    if let text = String(validating: bytes, as: UTF8.self), canStoreVerbatim(text, comparison) {
+      return text
+    }
     let escaped = [UInt8](unsafeUninitializedCapacity: 4 * bytes.count) { escaped, count in
       // Always write four bytes and let the next iteration overwrite the excess. On random data,
       // branching on every byte is several times slower.
@@ -62,14 +64,16 @@ enum BinarySafeString {
       && text[index + 2] & 0xFE == escapePrefix.2
   }
 
-  private static func canStoreVerbatim(_ text: String) -> Bool {
+  private static func canStoreVerbatim(_ text: String, _ comparison: KeyComparison) -> Bool {
     var text = text
     let (mayHaveCombiningMarks, hasEscapes) = text.withUTF8 { text in
       // A string with only scalars below U+0300, such as "é", is always in NFC.
       guard text.contains(where: { $0 >= 0xCC }) else { return (false, false) }
       return (true, text.indices.contains { text[$0] == escapePrefix.0 && isEscape(text, at: $0) })
     }
-    return !hasEscapes && (!mayHaveCombiningMarks || text.isCanonicalSpelling)
+    guard !hasEscapes else { return false }
+    guard mayHaveCombiningMarks else { return true }
+    return comparison == .exact ? text.isCanonicalSpelling : text.isNFCForFoundation
   }
 }
 

@@ -20,7 +20,7 @@ extension RaftNode {
       var subcommand = call
       subcommand.arguments = [call.arguments[0], key]
       subcommand.respond = { combiner.add($0) }
-      subcommands.append((subcommand, operation(try RedisCommand.parseKey(subcommand))))
+      subcommands.append((subcommand, operation(try parseKey(subcommand))))
     }
     for (subcommand, operation) in subcommands {
       do throws(RedisValue) {

@@ -5,10 +5,10 @@ extension RedisCommand {
   /// The key-value commands. The operation on each key is a single log entry, so it's atomic.
   static let storeCommands = [
     RedisCommand("GET key", "readonly", "fast") { node, call throws(RedisValue) in
-      try node.submit(.get(key: parseKey(call)), call)
+      try node.submit(.get(key: node.parseKey(call)), call)
     },
     RedisCommand("SET key value [NX | IFEQ value]", "write") { node, call throws(RedisValue) in
-      try node.submit(try parseSet(call), call)
+      try node.submit(try node.parseSet(call), call)
     },
     RedisCommand("DEL key [key ...]", "write") { node, call throws(RedisValue) in
       try node.submitForEachKey(call) { .delete(key: $0) }
@@ -17,31 +17,35 @@ extension RedisCommand {
       try node.submitForEachKey(call) { .get(key: $0) }
     },
   ]
+}
 
+extension RaftNode {
   private static let maxKeySize = 4 << 10
 
-  static func parseKey(_ call: Call) throws(RedisValue) -> String {
-    guard call.arguments[1].count <= maxKeySize else {
-      throw .error("ERR A key can't exceed \(maxKeySize) bytes.")
+  func parseKey(_ call: RedisCommand.Call) throws(RedisValue) -> String {
+    guard call.arguments[1].count <= Self.maxKeySize else {
+      throw .error("ERR A key can't exceed \(Self.maxKeySize) bytes.")
     }
-    return BinarySafeString.encode(call.arguments[1])
+    return storedString(call.arguments[1])
   }
 
-  private static func parseSet(_ call: Call) throws(RedisValue) -> KeyValue.Operation {
+  fileprivate func parseSet(_ call: RedisCommand.Call) throws(RedisValue) -> KeyValue.Operation {
     let key = try parseKey(call)
-    let value = BinarySafeString.encode(call.arguments[2])
+    let value = storedString(call.arguments[2])
     switch (call.arguments.count, call.arguments.count > 3 ? call.keyword(at: 3) : "") {
     case (3, _): return .put(key: key, value: value)
     case (4, "NX"): return .compareAndSet(key: key, expected: nil, value: value)
     case (5, "IFEQ"):
-      let expected = BinarySafeString.encode(call.arguments[4])
+      let expected = storedString(call.arguments[4])
       return .compareAndSet(key: key, expected: expected, value: value)
     default: throw .error("ERR syntax error: expected SET key value [NX | IFEQ value]")
     }
   }
-}
 
-extension RaftNode {
+  private func storedString(_ bytes: [UInt8]) -> String {
+    BinarySafeString.encode(bytes, comparison: environment.keyComparison)
+  }
+
   /// Submits an operation to the cluster and responds with its outcome.
   ///
   /// - Parameter checksExistenceOnly: Whether a read responds with 0 or 1 instead of the value.

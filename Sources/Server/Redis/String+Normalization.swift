@@ -21,7 +21,7 @@ extension String {
       && normalized.precomposedStringWithCanonicalMapping.utf8.elementsEqual(utf8)
   }
 
-  private var isNFCForFoundation: Bool {
+  var isNFCForFoundation: Bool {
     let scalars = unicodeScalars
     guard let first = scalars.firstIndex(where: { !Self.isStable($0) }) else { return true }
     // Chunks are split at starters, which are the scalars that aren't combining marks.

@@ -45,10 +45,7 @@ struct FolderMigration: Sendable {
 
   /// Returns a peer's folder, if it's beside this one and named alike, as in S1 and S2.
   func folder(of peer: ServerID) -> URL? {
-    let suffix = "\(settings.id.number)"
-    guard folder.lastPathComponent.hasSuffix(suffix) else { return nil }
-    let name = "\(folder.lastPathComponent.dropLast(suffix.count))\(peer.number)"
-    let sibling = folder.deletingLastPathComponent().appending(path: name)
+    guard let sibling = settings.siblingFolder(of: peer) else { return nil }
     return isOwned(sibling, by: peer) ? sibling : nil
   }
 

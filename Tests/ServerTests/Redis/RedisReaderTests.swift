@@ -126,7 +126,8 @@ import Testing
     for bytes in Self.distinctKeys {
       #expect(BinarySafeString.decode(BinarySafeString.encode(bytes)) == bytes)
     }
-    #expect(Set(Self.distinctKeys.map(BinarySafeString.encode)).count == Self.distinctKeys.count)
+    #expect(
+      Set(Self.distinctKeys.map { BinarySafeString.encode($0) }).count == Self.distinctKeys.count)
   }
 
   @Test func `equivalent spellings never share a key`() {
@@ -143,7 +144,7 @@ import Testing
       }
     }
     #expect(spellings.contains(Array("\u{AC00}\u{11A8}".utf8)))
-    #expect(Set(spellings.map(BinarySafeString.encode)).count == spellings.count)
+    #expect(Set(spellings.map { BinarySafeString.encode($0) }).count == spellings.count)
   }
 
   @Test func `ordinary text is stored unchanged`() {
