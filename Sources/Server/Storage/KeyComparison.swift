@@ -2,7 +2,7 @@ internal import Foundation
 internal import Platform
 internal import Raft
 
-/// Which Unicode spellings a cluster treats as the same key. It's fixed when the cluster is created.
+/// Which Unicode spellings a cluster treats as the same key. A cluster never changes this.
 enum KeyComparison: Sendable {
   /// Keys are equal only if their bytes are.
   case exact
