@@ -262,7 +262,7 @@ let learners = chapters.flatMap { chapter -> [Target] in
       swiftSettings: settings + [importContracts]),
     .target(
       name: module("Solution", chapter), dependencies: ["Contracts", "Raft"],
-      path: "Solutions/\(chapter)", swiftSettings: settings),
+      path: "Solutions/\(chapter)", exclude: ["Steps.md"], swiftSettings: settings),
   ]
 }
 

@@ -33,7 +33,7 @@ extension State {
     }
     role = .follower
     electionTimer.restart()
-    return takeEntries(of: request)
+    return appendEntries(from: request)
   }
 
   /// Starts an election in the next term, and returns the request to send to each peer (§5.2).
@@ -45,7 +45,7 @@ extension State {
     electionTimer.restart()
     // A server with no peers is a quorum by itself.
     if peers.isEmpty { becomeLeader() }
-    return requestForVotes()
+    return makeRequestVote()
   }
 
   /// Becomes the leader, stops the election timer, and triggers the first heartbeat (§5.2).
@@ -83,7 +83,7 @@ extension State {
     heartbeatTimer.restart()
     await withDiscardingTaskGroup { group in
       for peer in peers {
-        let request = entries(for: peer)
+        let request = makeAppendEntries(for: peer)
         group.addTask {
           guard let reply = try? await self.network.send(request, to: peer) else { return }
           await self.receive(reply, from: peer, to: request)

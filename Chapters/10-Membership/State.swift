@@ -3,90 +3,162 @@ import Raft
 
 /// Chapter 10: a Raft server that supports cluster membership changes.
 ///
-/// Given.swift contains the code that's provided for you, and Changed.swift contains the earlier
-/// functions that this chapter changes. `carry 10` copies your own code into the other files.
-public actor State: MembershipChapter {
+/// All of your work goes in this file. The rest of the server is beside it:
+///
+/// - Given.swift: new provided code, which tracks the configuration and routes reads.
+/// - Changed.swift: earlier functions, adapted for membership changes. They call your code.
+/// - Elections.swift, Replication.swift, Disks.swift, Reads.swift and Snapshots.swift: the
+///   functions from chapters 3, 4, 5, 8 and 9 that need no changes.
+/// - Store.swift and Sessions.swift: the state machine, from chapters 4 and 7.
+///
+/// Run `carry 10` to replace the earlier chapters' solutions with your own.
+public actor State: MembershipContract {
+  /// This server's ID.
   let id: ServerID
-  /// The cluster's initial configuration.
-  let founders: [ServerID]
-  let electionTimer: StopwatchTimer, heartbeatTimer: any RestartableTimer
+  /// The underlying network, which sends a request without persisting anything.
+  let transport: any Network
+  /// The network for sending RPCs to peers. It persists state first when necessary.
+  nonisolated var network: PersistingNetwork { PersistingNetwork(server: self) }
+  /// The timer that calls `electionTimeoutElapsed`. It also knows how long ago it was restarted.
+  let electionTimer: StopwatchTimer
+  /// The timer that calls `heartbeatIntervalElapsed` when it fires.
+  let heartbeatTimer: any RestartableTimer
+  /// This server's clock, along with the minimum election timeout.
   let clock: ServerClock
-  let wire: any Network
-  nonisolated var network: Door { Door(server: self) }
-  let folder: any DataFolder
-  let file = "log", snapshotFile = "snapshot"
-  var saved = PersistentState()
-  var saving: Task<Void, any Error>?
 
-  // Persistent state, as in chapter 9.
-  var currentTerm: Term = 0 { didSet { if currentTerm != oldValue { leader = nil } } }
+  // Membership: new in this chapter.
+
+  /// The configuration that the cluster was created with.
+  let initialConfiguration: [ServerID]
+  /// The latest configuration in the log, committed or not. It's kept up to date for you.
+  var configuration: [ServerID]
+  /// The new configuration during joint consensus (10.10). It's empty at all other times.
+  var incomingConfiguration: [ServerID] = []
+  /// The non-voting member that this leader is bringing up to date (10.4).
+  var nonVoter: ServerID?
+  /// The index that completes the current catch-up round (10.4).
+  var catchUpTarget: LogIndex = 0
+  /// When the current catch-up round began (10.4).
+  var catchUpRoundStart = Duration.zero
+  /// Whether the previous catch-up round took less than an election timeout (10.4).
+  var lastCatchUpWasFast = false
+  /// The latest reply from a non-voting member. It's kept up to date for you.
+  var lastNonVoterReply: (sender: ServerID, time: Duration)?
+  /// The leader, and the servers that have replied since its election timer restarted (10.8).
+  var recentlyActive: Set<ServerID> = []
+  /// The servers to send requests to: the other voters and, on a leader, the non-voting member.
+  var peers: [ServerID] {
+    let joining = incomingConfiguration.filter { !configuration.contains($0) }
+    let others = (configuration + joining).filter { $0 != id }
+    guard role == .leader, let nonVoter, !others.contains(nonVoter) else { return others }
+    return others + [nonVoter]
+  }
+
+  // Storage.
+
+  /// The directory that holds this server's files.
+  let directory: any DataDirectory
+  /// The name of the write-ahead log (WAL).
+  let walFile = "log"
+  /// The name of the snapshot file.
+  let snapshotFile = "snapshot"
+  /// The latest state known to be durable.
+  var durableState = PersistentState()
+  /// The task of the most recent call to `persist`.
+  var lastPersist: Task<Void, any Error>?
+
+  // Persistent state: `persist` writes it to disk (Figure 2).
+
+  /// The highest term this server has seen. Changing it clears `leader`.
+  var currentTerm: Term = 0 {
+    didSet { if currentTerm != oldValue { leader = nil } }
+  }
+  /// The candidate this server voted for in `currentTerm`, or `nil` if it hasn't voted.
   var votedFor: ServerID?
-  var log = Log() { didSet { noteServers(since: oldValue) } }
-  var snapshot: Snapshot? { didSet { servers = servers(upTo: log.lastIndex) } }
-  var persistent: PersistentState {
+  /// The entries after the snapshot.
+  var log = Log() {
+    didSet { updateConfiguration(since: oldValue) }
+  }
+  /// The snapshot that replaces the compacted entries, or `nil` if the log starts at index 1.
+  var snapshot: Snapshot? {
+    didSet { configuration = configuration(at: log.lastIndex) }
+  }
+  /// The persistent state as it is in memory, which may be ahead of `durableState`.
+  var persistentState: PersistentState {
     PersistentState(currentTerm: currentTerm, votedFor: votedFor, log: log, snapshot: snapshot)
   }
 
-  // Volatile state, as in chapter 9.
+  // Volatile state: lost in a crash.
+
+  /// This server's role in `currentTerm`.
   var role = Role.follower {
     didSet {
-      if role == .leader, oldValue != .leader { leadershipWon() }
-      if role != .leader, !waiting.isEmpty { leadershipLost() }
-      if role != .leader { newcomer = nil }
-      wake()
+      if role == .leader, oldValue != .leader { didBecomeLeader() }
+      if role != .leader, !pendingClients.isEmpty { didStepDown() }
+      if role != .leader { nonVoter = nil }
+      resumeWaiters()
     }
   }
+  /// The servers that voted for this one in its latest election, including itself.
   var votes: Set<ServerID> = []
-  /// The current leader, if known. New in this chapter: an election timeout resets it to nil.
-  var leader: ServerID? { didSet { if leader != oldValue { wake() } } }
-  var commitIndex: LogIndex = 0
-  var lastApplied: LogIndex = 0 { didSet { wake() } }
-  var nextIndex: [ServerID: LogIndex] = [:], matchIndex: [ServerID: LogIndex] = [:]
-  public nonisolated let commits: AsyncStream<Commit>
-  let committed: AsyncStream<Commit>.Continuation
-  public var store = SessionStore()
-  var waiting: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
-
-  // New in this chapter.
-  /// The latest configuration in the log, committed or not. It's kept up to date for you.
-  var servers: [ServerID]
-  /// The new configuration during joint consensus (10.10). It's empty at all other times.
-  var next: [ServerID] = []
-  /// The non-voting member that this leader is bringing up to date.
-  var newcomer: ServerID?
-  /// The index that completes the current catch-up round, and when that round began (10.4).
-  var goal: LogIndex = 0, roundStart = Duration.zero
-  /// Whether the previous catch-up round took less than an election timeout (10.4).
-  var lastRoundWasFast = false
-  /// The latest reply from a non-voting member. It's kept up to date for you.
-  var lastNewcomerReply: (sender: ServerID, time: Duration)?
-  /// The servers that have replied since the election timer last restarted, plus the leader itself.
-  var answered: Set<ServerID> = []
-  /// The servers to send requests to: the other voters and, on a leader, the non-voting member.
-  var peers: [ServerID] {
-    let others = (servers + next.filter { !servers.contains($0) }).filter { $0 != id }
-    guard role == .leader, let newcomer, !others.contains(newcomer) else { return others }
-    return others + [newcomer]
+  /// The leader of `currentTerm`, or `nil` until this server hears from it. In this chapter, an
+  /// election timeout also clears it (10.8).
+  var leader: ServerID? {
+    didSet { if leader != oldValue { resumeWaiters() } }
   }
+  /// The index of the last entry known to be committed.
+  var commitIndex: LogIndex = 0
+  /// The index of the last entry applied to the state machine.
+  var lastApplied: LogIndex = 0 {
+    didSet { resumeWaiters() }
+  }
+  /// On a leader, the index of the next entry to send to each peer.
+  var nextIndex: [ServerID: LogIndex] = [:]
+  /// On a leader, the index of the last entry known to be replicated on each peer.
+  var matchIndex: [ServerID: LogIndex] = [:]
 
-  // Reads, as in chapter 8. `answeredRounds` was called `answered` there.
-  var termStart: LogIndex = 0
-  var round = 0, answeredRounds: [ServerID: Int] = [:]
-  var lastAnsweredRound = 0 { didSet { if lastAnsweredRound != oldValue { wake() } } }
-  var readers: [CheckedContinuation<Void, Never>] = []
-  public static var readsAside: Bool { usesReadIndex() }
+  // The state machine and its clients.
+
+  /// The stream of committed entries.
+  public nonisolated let commits: AsyncStream<CommittedEntry>
+  /// The continuation that feeds `commits`.
+  let commitContinuation: AsyncStream<CommittedEntry>.Continuation
+  /// The state machine.
+  public var store = SessionStore()
+  /// The clients that are waiting for a result, keyed by their entry's index.
+  var pendingClients: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
+
+  // Reads, as in chapter 8.
+
+  /// The index of the no-op entry that began this leader's term (8.1).
+  var noOpIndex: LogIndex = 0
+  /// The latest heartbeat round that this server has started (8.3).
+  var round = 0
+  /// The latest round that each server has acknowledged (8.3).
+  var ackedRounds: [ServerID: Int] = [:]
+  /// The latest round that a quorum has acknowledged (8.3).
+  var confirmedRound = 0 {
+    didSet { if confirmedRound != oldValue { resumeWaiters() } }
+  }
+  /// The tasks that are suspended in `waitForChange()`.
+  var waiters: [CheckedContinuation<Void, Never>] = []
 
   public init(_ setup: ServerSetup) {
-    (id, founders, wire, folder) = (setup.id, setup.founders, setup.network, setup.folder)
-    (clock, heartbeatTimer) = (setup.clock, setup.heartbeatTimer)
+    id = setup.id
+    transport = setup.network
     electionTimer = StopwatchTimer(setup.electionTimer, on: setup.clock)
-    (commits, committed) = AsyncStream.makeStream()
-    servers = setup.founders
+    heartbeatTimer = setup.heartbeatTimer
+    clock = setup.clock
+    initialConfiguration = setup.initialConfiguration
+    configuration = setup.initialConfiguration
+    directory = setup.directory
+    (commits, commitContinuation) = AsyncStream.makeStream()
   }
 
+  /// This server's state, for the host and the grader to inspect.
   public var report: ServerReport {
     ServerReport(
-      persistent: persistent, role: role, votes: votes, leader: role == .leader ? id : leader,
+      persistent: persistentState, role: role, votes: votes, leader: role == .leader ? id : leader,
       commitIndex: commitIndex, lastApplied: lastApplied, nextIndex: nextIndex,
       matchIndex: matchIndex)
   }
@@ -94,88 +166,105 @@ public actor State: MembershipChapter {
   // MARK: - Configurations and quorums
 
   /// Returns the configuration that's in effect at `index`.
-  public func servers(upTo index: LogIndex) -> [ServerID] {
+  public func configuration(at index: LogIndex) -> [ServerID] {
+    // TODO: 10.1 Find the latest configuration at or before `index`, even if the log has none.
     todo("10.1 The current configuration")
   }
 
-  /// Returns whether `voters` form a quorum of the current configuration.
-  public func isMajority(_ voters: Set<ServerID>) -> Bool {
+  /// Returns whether `servers` form a quorum of the current configuration.
+  public func isQuorum(_ servers: Set<ServerID>) -> Bool {
+    // TODO: 10.2 Decide whether these servers include a majority of the voters.
+    // TODO: 10.10 Optional: come back and account for both configurations.
     todo("10.2 Quorums")
   }
 
   /// Commits up to the last entry of this term that a quorum has persisted (§5.3, §5.4.2).
   public func advanceCommitIndex() {
+    // TODO: 10.2 Apply the commit rule of step 5.8, now that not every server is a voter.
     todo("10.2 Quorums")
   }
 
   // MARK: - Membership changes
 
-  /// Returns whether this leader can start a change to the configuration `new` right now.
-  public func mayChange(to new: [ServerID]) -> Bool {
+  /// Returns whether this leader can start a change to the `proposed` configuration right now.
+  public func canChangeConfiguration(to proposed: [ServerID]) -> Bool {
+    // TODO: 10.3 Allow the change only if it can't produce two quorums that don't overlap.
     todo("10.3 Single-server changes")
   }
 
   /// Starts or continues replicating to a non-voting member, and returns whether it has caught up.
-  public func teach(_ newcomer: ServerID) -> Bool {
+  public func catchUp(_ server: ServerID) -> Bool {
+    // TODO: 10.4 Replicate to the new server in rounds, and report when it can keep up.
     todo("10.4 Catching up a new server")
   }
 
   /// Ends a catch-up round as soon as the reply arrives, even if no client is retrying the change.
-  func newcomerReplied() {
-    guard let newcomer else { return }
-    lastNewcomerReply = (newcomer, clock.now())
-    _ = teach(newcomer)
+  func nonVoterReplied() {
+    guard let nonVoter else { return }
+    lastNonVoterReply = (nonVoter, clock.now())
+    _ = catchUp(nonVoter)
   }
 
   /// Returns whether an election timeout has passed since a non-voting member's latest reply.
-  func hasGoneSilent(_ newcomer: ServerID) -> Bool {
-    guard let reply = lastNewcomerReply, reply.sender == newcomer else { return false }
+  func hasGoneSilent(_ server: ServerID) -> Bool {
+    guard let reply = lastNonVoterReply, reply.sender == server else { return false }
     return clock.now() - reply.time >= clock.minimumElectionTimeout
   }
 
-  /// Returns whether this server is a member. Membership lasts until its removal is committed.
-  public func isMember() -> Bool {
+  /// Returns whether this server may start an election, as it can until its removal is committed.
+  public func canCampaign() -> Bool {
+    // TODO: 10.5 Decide whether the cluster could still need this server as its leader.
+    // TODO: 10.10 Optional: come back and include the servers that are joining.
     todo("10.5 Joining and leaving")
   }
 
   // MARK: - Pre-vote and CheckQuorum
 
   /// Returns whether this server is the leader or has recently heard from a leader.
-  public func hearsLeader() -> Bool {
+  public func hasActiveLeader() -> Bool {
+    // TODO: 10.6 Decide whether you have reason to believe that a leader is still alive.
     todo("10.6 Granting pre-votes")
   }
 
   /// Replies whether this server would vote for the sender, without changing any state.
   public func receive(_ request: PreVote) -> PreVote.Reply {
+    // TODO: 10.6 Say whether you'd support this election, without changing any state.
     todo("10.6 Granting pre-votes")
   }
 
   /// Requests a pre-vote from every peer, and returns true as soon as a quorum has agreed.
-  public func wouldWin() async -> Bool {
+  public func requestPreVotes() async -> Bool {
+    // TODO: 10.7 Find out whether you could win an election, without starting one.
     todo("10.7 Requesting pre-votes")
   }
 
   /// Starts an election if a pre-vote succeeds. A leader instead checks that it still has a quorum.
   public func electionTimeoutElapsed() async {
+    // TODO: 10.8 As the leader, step down if you've lost your quorum. Otherwise, start an election,
+    // but only one that you could win.
     todo("10.8 The election timeout")
   }
 
   // MARK: - Optional: joint consensus
 
   /// Appends the new configuration once the joint configuration is committed (§6).
-  func goOnWithNewServers() {
+  func leaveJointConfiguration() {
+    // TODO: 10.10 Optional: move on to the new configuration once that's safe.
     todo("10.10 Joint consensus")
   }
 
   // MARK: - Optional: reads during reconfiguration
 
   /// Returns whether reads use ReadIndex. If not, they go through the log.
-  static func usesReadIndex() -> Bool {
-    false  // TODO: 10.11 Reads during reconfiguration
+  public static func usesReadIndex() -> Bool {
+    // TODO: 10.11 Optional: turn ReadIndex on.
+    false
   }
 
-  /// Records that a server has acknowledged a round of heartbeats, and updates `lastAnsweredRound`.
-  func noteAnswer(of server: ServerID, in number: Int) {
+  /// Records that a server has acknowledged a round of heartbeats, and updates `confirmedRound`.
+  func recordAck(from server: ServerID, round ackedRound: Int) {
+    // TODO: 10.11 Optional: confirm a round once a quorum of the current voters has acknowledged
+    // it.
     todo("10.11 Reads during reconfiguration")
   }
 }

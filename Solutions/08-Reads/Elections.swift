@@ -33,7 +33,7 @@ extension State {
     }
     role = .follower
     electionTimer.restart()
-    return takeEntries(of: request)
+    return appendEntries(from: request)
   }
 
   /// Starts an election in the next term, and returns the request to send to each peer (§5.2).
@@ -45,7 +45,7 @@ extension State {
     electionTimer.restart()
     // A server with no peers is a quorum by itself.
     if peers.isEmpty { becomeLeader() }
-    return requestForVotes()
+    return makeRequestVote()
   }
 
   /// Counts `peer`'s reply to `request`, which may belong to an election that's over (§5.2).

@@ -9,7 +9,7 @@ extension State {
   }
 
   /// Returns a candidate's request, which includes the index and term of its last entry.
-  func requestForVotes() -> RequestVote {
+  func makeRequestVote() -> RequestVote {
     RequestVote(
       term: currentTerm, candidateID: id, lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm)
   }
@@ -17,19 +17,19 @@ extension State {
   // MARK: - The leader
 
   /// Appends a client's command to the log if this server is the leader (§5.3).
-  public func propose(_ command: Command) -> Proposal {
+  public func propose(_ command: Command) -> ProposalResult {
     guard role == .leader else { return .refused(leader: leader) }
-    // Optional (4.11): `isFirst` starts a round early. If an entry from this term is still
-    // uncommitted, its commit will trigger the next round instead.
-    let isFirst = commitIndex == log.lastIndex || log.lastTerm != currentTerm
+    // Optional (4.11): an idle leader starts a round right away. If an entry from this term is
+    // still uncommitted, its commit will trigger the next round instead.
+    let isIdle = commitIndex == log.lastIndex || log.lastTerm != currentTerm
     log.append(LogEntry(term: currentTerm, command: command))
     advanceCommitIndex()
-    if isFirst, commitIndex < log.lastIndex { heartbeatTimer.fire() }
+    if isIdle, commitIndex < log.lastIndex { heartbeatTimer.fire() }
     return .accepted(index: log.lastIndex, term: currentTerm)
   }
 
   /// Resets `nextIndex` and `matchIndex`, because a new leader knows nothing about its peers' logs.
-  func leadershipWon() {
+  func didBecomeLeader() {
     for peer in peers {
       nextIndex[peer] = log.lastIndex.next
       matchIndex[peer] = 0
@@ -37,7 +37,7 @@ extension State {
   }
 
   /// Returns a request with the entries `peer` is missing and the position just before them (§5.3).
-  public func entries(for peer: ServerID) -> AppendEntries {
+  public func makeAppendEntries(for peer: ServerID) -> AppendEntries {
     let next = nextIndex[peer] ?? log.lastIndex.next
     return AppendEntries(
       term: currentTerm, leaderID: id, prevLogIndex: next.previous,
@@ -46,21 +46,21 @@ extension State {
   }
 
   /// Runs the consistency check and, if it passes, merges the leader's entries into the log (§5.3).
-  func takeEntries(of request: AppendEntries) -> AppendEntries.Reply {
+  func appendEntries(from request: AppendEntries) -> AppendEntries.Reply {
     leader = request.leaderID
     guard log.term(at: request.prevLogIndex) == request.prevLogTerm else {
-      // Optional (4.11): the `conflict` hint.
       return AppendEntries.Reply(
-        term: currentTerm, success: false, conflict: conflict(at: request.prevLogIndex))
+        term: currentTerm, success: false, conflict: conflictHint(at: request.prevLogIndex))
     }
-    var last = request.prevLogIndex
+    var lastNewIndex = request.prevLogIndex
     for entry in request.entries {
-      last = last.next
-      if log.term(at: last) == entry.term { continue }
-      log.truncate(after: last.previous)
+      lastNewIndex = lastNewIndex.next
+      // Truncate only at a conflict, or a delayed request could erase newer entries.
+      if log.term(at: lastNewIndex) == entry.term { continue }
+      log.truncate(after: lastNewIndex.previous)
       log.append(entry)
     }
-    commitIndex = max(commitIndex, min(request.leaderCommit, last))
+    commitIndex = max(commitIndex, min(request.leaderCommit, lastNewIndex))
     applyCommitted()
     return AppendEntries.Reply(term: currentTerm, success: true)
   }
@@ -77,8 +77,8 @@ extension State {
       nextIndex[peer] = max(nextIndex[peer] ?? 1, match.next)
       advanceCommitIndex()
     } else if nextIndex[peer] == request.prevLogIndex.next {
-      // Optional (4.11): without `backingUp`, go back one entry, to `request.prevLogIndex`.
-      nextIndex[peer] = backingUp(from: request.prevLogIndex, to: reply.conflict)
+      // A rejection of any other position is stale, because `nextIndex` has moved since.
+      nextIndex[peer] = nextIndex(afterRejectionAt: request.prevLogIndex, hint: reply.conflict)
     }
   }
 
@@ -86,10 +86,10 @@ extension State {
   public func advanceCommitIndex() {
     guard role == .leader else { return }
     // With the indexes sorted in descending order, a quorum has reached the middle one.
-    let held = (peers.map { matchIndex[$0] ?? 0 } + [log.lastIndex]).sorted(by: >)
-    let majority = held[held.count / 2]
-    guard majority > commitIndex, log.term(at: majority) == currentTerm else { return }
-    commitIndex = majority
+    let matchIndexes = (peers.map { matchIndex[$0] ?? 0 } + [log.lastIndex]).sorted(by: >)
+    let quorumIndex = matchIndexes[matchIndexes.count / 2]
+    guard quorumIndex > commitIndex, log.term(at: quorumIndex) == currentTerm else { return }
+    commitIndex = quorumIndex
     applyCommitted()
     // Optional (4.11): send any commands that arrived in the meantime right away.
     if commitIndex < log.lastIndex { heartbeatTimer.fire() }
@@ -99,9 +99,10 @@ extension State {
   func applyCommitted() {
     while lastApplied < commitIndex, let entry = log[lastApplied.next] {
       lastApplied = lastApplied.next
-      committed.yield(Commit(index: lastApplied, term: entry.term, command: entry.command))
-      let answer = store.apply(entry.command)
-      waiting.removeValue(forKey: lastApplied)?.resume(returning: .applied(answer))
+      commitContinuation.yield(
+        CommittedEntry(index: lastApplied, term: entry.term, command: entry.command))
+      let response = store.apply(entry.command)
+      pendingClients.removeValue(forKey: lastApplied)?.resume(returning: .applied(response))
     }
   }
 
@@ -109,37 +110,41 @@ extension State {
   public func submit(_ command: Command) async -> Outcome {
     guard role == .leader else { return .refused(leader: leader) }
     return await withCheckedContinuation { client in
-      waiting[log.lastIndex.next] = client
+      // Register first, because a server with no peers applies the entry inside `propose`.
+      pendingClients[log.lastIndex.next] = client
       _ = propose(command)
     }
   }
 
   /// Responds `.unknown` to every waiting client, because its command may or may not be committed.
-  func leadershipLost() {
-    let clients = waiting.sorted { $0.key < $1.key }
-    waiting = [:]
+  func didStepDown() {
+    let clients = pendingClients.sorted { $0.key < $1.key }
+    pendingClients = [:]
     for (_, client) in clients { client.resume(returning: .unknown) }
   }
 
   // MARK: - Extra: fewer round trips
 
   /// Returns the hint for a leader whose consistency check failed at `index` (end of §5.3).
-  func conflict(at index: LogIndex) -> AppendEntries.Conflict {
+  func conflictHint(at index: LogIndex) -> AppendEntries.ConflictHint? {
     guard let term = log.term(at: index) else {
-      return AppendEntries.Conflict(term: nil, firstIndex: log.lastIndex.next)
+      return AppendEntries.ConflictHint(term: nil, firstIndex: log.lastIndex.next)
     }
-    var first = index
-    while first > 1, log.term(at: first.previous) == term { first = first.previous }
-    return AppendEntries.Conflict(term: term, firstIndex: first)
+    var firstIndex = index
+    while firstIndex > 1, log.term(at: firstIndex.previous) == term {
+      firstIndex = firstIndex.previous
+    }
+    return AppendEntries.ConflictHint(term: term, firstIndex: firstIndex)
   }
 
   /// Returns the new `nextIndex` for a follower that failed the consistency check at `index`.
-  func backingUp(from index: LogIndex, to conflict: AppendEntries.Conflict?) -> LogIndex {
-    guard let conflict else { return max(1, index) }
-    var last = index
-    while last > conflict.firstIndex, log.term(at: last.previous) != conflict.term {
-      last = last.previous
+  func nextIndex(afterRejectionAt index: LogIndex, hint: AppendEntries.ConflictHint?) -> LogIndex {
+    guard let hint else { return max(1, index) }
+    // Skip the follower's conflicting term, except for any part of it that this log shares.
+    var next = index
+    while next > hint.firstIndex, log.term(at: next.previous) != hint.term {
+      next = next.previous
     }
-    return max(1, min(last, index))
+    return max(1, min(next, index))
   }
 }

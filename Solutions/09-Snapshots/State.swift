@@ -5,59 +5,97 @@ import Raft
 ///
 /// Given.swift contains the new code that's provided for you. The other files contain the solutions
 /// to chapters 3, 4, 5 and 7, until `carry 9` replaces them with your own code.
-public actor State: SnapshotsChapter {
+public actor State: SnapshotsContract {
+  /// This server's ID.
   let id: ServerID
+  /// The other servers in the cluster.
   let peers: [ServerID]
-  let electionTimer, heartbeatTimer: any RestartableTimer
-  /// The underlying network. Send through `network`, which persists state first when necessary.
-  let wire: any Network
-  nonisolated var network: Door { Door(server: self) }
+  /// The underlying network, which sends a request without persisting anything.
+  let transport: any Network
+  /// The network for sending RPCs to peers. It persists state first when necessary.
+  nonisolated var network: PersistingNetwork { PersistingNetwork(server: self) }
+  /// The timer that calls `electionTimeoutElapsed` when it fires.
+  let electionTimer: any RestartableTimer
+  /// The timer that calls `heartbeatIntervalElapsed` when it fires.
+  let heartbeatTimer: any RestartableTimer
 
-  /// The server's data directory, which holds the log file and the snapshot file.
-  let folder: any DataFolder
-  let file = "log", snapshotFile = "snapshot"
-  /// The state that's known to be on disk.
-  var saved = PersistentState()
-  /// The most recently started save.
-  var saving: Task<Void, any Error>?
+  // Storage.
 
-  // Persistent state, which `save` writes to disk.
-  /// The latest term this server has seen. Entering a new term clears `leader`.
-  var currentTerm: Term = 0 { didSet { if currentTerm != oldValue { leader = nil } } }
+  /// The directory that holds this server's files.
+  let directory: any DataDirectory
+  /// The name of the write-ahead log (WAL).
+  let walFile = "log"
+  /// The name of the snapshot file.
+  let snapshotFile = "snapshot"
+  /// The latest state known to be durable.
+  var durableState = PersistentState()
+  /// The task of the most recent call to `persist`.
+  var lastPersist: Task<Void, any Error>?
+
+  // Persistent state: `persist` writes it to disk (Figure 2).
+
+  /// The highest term this server has seen. Changing it clears `leader`.
+  var currentTerm: Term = 0 {
+    didSet { if currentTerm != oldValue { leader = nil } }
+  }
+  /// The candidate this server voted for in `currentTerm`, or `nil` if it hasn't voted.
   var votedFor: ServerID?
   /// The entries after the snapshot.
   var log = Log()
-  /// The snapshot that replaces the compacted entries, or nil if the log still starts at index 1.
+  /// The snapshot that replaces the compacted entries, or `nil` if the log starts at index 1.
   var snapshot: Snapshot?
-  var persistent: PersistentState {
+  /// The persistent state as it is in memory, which may be ahead of `durableState`.
+  var persistentState: PersistentState {
     PersistentState(currentTerm: currentTerm, votedFor: votedFor, log: log, snapshot: snapshot)
   }
 
-  // Volatile state, as in chapter 5. It's lost in a crash.
+  // Volatile state: lost in a crash.
+
+  /// This server's role in `currentTerm`.
   var role = Role.follower {
     didSet {
-      if role == .leader, oldValue != .leader { leadershipWon() }
-      if role != .leader, !waiting.isEmpty { leadershipLost() }
+      if role == .leader, oldValue != .leader { didBecomeLeader() }
+      if role != .leader, !pendingClients.isEmpty { didStepDown() }
     }
   }
+  /// The servers that voted for this one in its latest election, including itself.
   var votes: Set<ServerID> = []
+  /// The leader of `currentTerm`, or `nil` until this server hears from it.
   var leader: ServerID?
-  var commitIndex: LogIndex = 0, lastApplied: LogIndex = 0
-  var nextIndex: [ServerID: LogIndex] = [:], matchIndex: [ServerID: LogIndex] = [:]
-  public nonisolated let commits: AsyncStream<Commit>
-  let committed: AsyncStream<Commit>.Continuation
+  /// The index of the last entry known to be committed.
+  var commitIndex: LogIndex = 0
+  /// The index of the last entry applied to the state machine.
+  var lastApplied: LogIndex = 0
+  /// On a leader, the index of the next entry to send to each peer.
+  var nextIndex: [ServerID: LogIndex] = [:]
+  /// On a leader, the index of the last entry known to be replicated on each peer.
+  var matchIndex: [ServerID: LogIndex] = [:]
+
+  // The state machine and its clients.
+
+  /// The stream of committed entries.
+  public nonisolated let commits: AsyncStream<CommittedEntry>
+  /// The continuation that feeds `commits`.
+  let commitContinuation: AsyncStream<CommittedEntry>.Continuation
+  /// The state machine.
   public var store = SessionStore()
-  var waiting: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
+  /// The clients that are waiting for a result, keyed by their entry's index.
+  var pendingClients: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
 
   public init(_ setup: ServerSetup) {
-    (id, peers, wire, folder) = (setup.id, setup.peers, setup.network, setup.folder)
-    (electionTimer, heartbeatTimer) = (setup.electionTimer, setup.heartbeatTimer)
-    (commits, committed) = AsyncStream.makeStream()
+    id = setup.id
+    peers = setup.peers
+    transport = setup.network
+    electionTimer = setup.electionTimer
+    heartbeatTimer = setup.heartbeatTimer
+    directory = setup.directory
+    (commits, commitContinuation) = AsyncStream.makeStream()
   }
 
+  /// This server's state, for the host and the grader to inspect.
   public var report: ServerReport {
     ServerReport(
-      persistent: persistent, role: role, votes: votes, leader: role == .leader ? id : leader,
+      persistent: persistentState, role: role, votes: votes, leader: role == .leader ? id : leader,
       commitIndex: commitIndex, lastApplied: lastApplied, nextIndex: nextIndex,
       matchIndex: matchIndex)
   }
@@ -66,150 +104,147 @@ public actor State: SnapshotsChapter {
 
   /// Takes a snapshot of the applied state and removes the entries it covers from the log.
   public func takeSnapshot() {
-    // BEGIN 9.2 Taking a snapshot
     guard lastApplied > log.baseIndex, let term = log.term(at: lastApplied) else { return }
     snapshot = Snapshot(
-      lastIncludedIndex: lastApplied, lastIncludedTerm: term, servers: ([id] + peers).sorted(),
-      contents: store.contents)
-    log = Log(log.suffix(from: lastApplied.next), after: lastApplied, of: term)
-    // END 9.2
+      lastIncludedIndex: lastApplied, lastIncludedTerm: term,
+      configuration: ([id] + peers).sorted(),
+      data: store.serialize())
+    log = Log(log.suffix(from: lastApplied.next), baseIndex: lastApplied, baseTerm: term)
   }
 
   /// Returns whether the log has grown long enough to be worth compacting.
   public func isSnapshotDue() -> Bool {
-    // BEGIN 9.3 When to compact
     // A snapshot pays for itself once it discards more entries than it writes values and sessions.
     lastApplied.number - log.baseIndex.number > store.size + 100
-    // END 9.3
   }
 
   /// Returns a copy of `request` without the entries that this server's snapshot already covers.
   /// It's called only for a request that starts before the beginning of the log.
-  public func withoutCompacted(_ request: AppendEntries) -> AppendEntries {
-    // BEGIN 9.4 Appending after compaction
-    let known = log.baseIndex.number - request.prevLogIndex.number
+  public func droppingCompactedEntries(_ request: AppendEntries) -> AppendEntries {
+    let compactedCount = log.baseIndex.number - request.prevLogIndex.number
     return AppendEntries(
       term: request.term, leaderID: request.leaderID, prevLogIndex: log.baseIndex,
-      prevLogTerm: log.baseTerm, entries: Array(request.entries.dropFirst(known)),
+      prevLogTerm: log.baseTerm, entries: Array(request.entries.dropFirst(compactedCount)),
       leaderCommit: request.leaderCommit)
-    // END 9.4
   }
 
   // MARK: - Persistence and recovery
 
   /// Returns once all the state that the server had at the time of the call is durable.
-  public func save() async throws {
-    // BEGIN 9.5 Persisting a snapshot
-    let earlier = saving
-    let needed = persistent
-    let save = Task {
-      // Saves run one at a time. If one fails, every later one fails too.
-      try await earlier?.value
-      // Under steady writes there's always more to save, and on a slow disk a snapshot is always
-      // due. The queue drains only if a save skips the work that was done while it waited.
-      let isDurable = saved.covers(needed) || saved.currentTerm > needed.currentTerm
-      let hasCompacted = log.baseIndex > needed.log.baseIndex
+  public func persist() async throws {
+    let previous = lastPersist
+    let required = persistentState
+    let task = Task {
+      // The tasks run one at a time. If one fails, every later one fails too.
+      try await previous?.value
+      // Under steady writes there's always more to persist, and on a slow disk a snapshot is always
+      // due. The queue drains only if a task skips the work that was done while it waited.
+      let isDurable =
+        durableState.covers(required) || durableState.currentTerm > required.currentTerm
+      let hasCompacted = log.baseIndex > required.log.baseIndex
       if isDurable, hasCompacted || !isSnapshotDue() { return }
       if isSnapshotDue() { takeSnapshot() }
-      let state = persistent
-      if let snapshot = state.snapshot, snapshot != saved.snapshot {
+      let state = persistentState
+      if let snapshot = state.snapshot, snapshot != durableState.snapshot {
         // A leader compares `log` with `saved.log` on every command, which is fast only if one is a
         // prefix of the other. So use the prefix of the compacted log that's already on disk.
-        let common = state.log.lastCommonIndex(with: saved.log)
-        saved.log = state.log
-        saved.log.truncate(after: common)
-        try await write(file(of: snapshot), toNew: snapshotFile)
-        // The snapshot is durable, so it's safe to drop its entries from the log file.
-        try await writeLog(of: state)
+        let commonIndex = state.log.lastCommonIndex(with: durableState.log)
+        durableState.log = state.log
+        durableState.log.truncate(after: commonIndex)
+        try await writeAtomically(encodeSnapshot(snapshot), to: snapshotFile)
+        // The snapshot is durable, so it's safe to drop its entries from the WAL.
+        try await rewriteWAL(with: state)
       } else {
-        let changes = changes(from: saved, to: state)
+        let changes = changes(from: durableState, to: state)
         if changes.isEmpty { return }
-        try await folder.append(changes.flatMap(record), to: file)
-        try await folder.sync(file)
+        try await directory.append(changes.flatMap(encodeRecord), to: walFile)
+        try await directory.sync(walFile)
       }
-      saved = state
+      durableState = state
       advanceCommitIndex()
     }
-    saving = save
-    try await save.value
-    // END 9.5
+    lastPersist = task
+    try await task.value
   }
 
   /// Recovers the server's state from its files. If there are none, it starts as a new server.
-  public func open() async throws {
-    // BEGIN 9.6 Recovering from a snapshot
-    let logBytes = try await folder.read(file)
-    if let bytes = try await folder.read(snapshotFile) {
-      // The first start creates the log file. If it's gone, so are the term, vote and entries.
-      guard logBytes != nil else { throw MissingLog(file) }
+  public func recover() async throws {
+    let walBytes = try await directory.read(walFile)
+    if let bytes = try await directory.read(snapshotFile) {
+      // The first start creates the WAL. If it's gone, so are the term, vote and entries.
+      guard walBytes != nil else { throw MissingWALError(walFile) }
       // If only the process crashed, the snapshot's directory entry may not be durable yet.
-      try await folder.syncFolder()
-      let read = try snapshot(in: bytes)
-      store = try SessionStore(contents: read.contents)
-      (commitIndex, lastApplied) = (read.lastIncludedIndex, read.lastIncludedIndex)
-      snapshot = read
+      try await directory.syncDirectory()
+      let recovered = try decodeSnapshot(bytes)
+      store = try SessionStore(serialized: recovered.data)
+      commitIndex = recovered.lastIncludedIndex
+      lastApplied = recovered.lastIncludedIndex
+      snapshot = recovered
     }
-    saved = try replay(records(in: logBytes ?? []).changes)
-    (currentTerm, votedFor, log) = (saved.currentTerm, saved.votedFor, saved.log)
+    durableState = try replay(decodeRecords(walBytes ?? []).changes)
+    currentTerm = durableState.currentTerm
+    votedFor = durableState.votedFor
+    log = durableState.log
     // Rewrite the file, so that new records never follow a torn write or discarded entries.
-    try await writeLog(of: saved)
-    // END 9.6
+    try await rewriteWAL(with: durableState)
   }
 
-  /// Returns the state that results from replaying the log file's changes on top of the snapshot.
-  public func replay(_ changes: [Change]) throws -> PersistentState {
-    // BEGIN 9.6 Recovering from a snapshot
-    let (last, term) = (snapshot?.lastIncludedIndex ?? 0, snapshot?.lastIncludedTerm ?? 0)
+  /// Returns the state that results from replaying the WAL's changes on top of the snapshot.
+  public func replay(_ changes: [WALChange]) throws -> PersistentState {
+    let baseIndex = snapshot?.lastIncludedIndex ?? 0
+    let baseTerm = snapshot?.lastIncludedTerm ?? 0
     var state = PersistentState(snapshot: snapshot)
-    // The file may predate this snapshot, in which case it starts before the snapshot ends.
-    var all: Log?
+    var replayed: Log?
     for change in changes {
       switch change {
-      case .promise(let term, let votedFor): (state.currentTerm, state.votedFor) = (term, votedFor)
+      case .promise(let term, let votedFor):
+        state.currentTerm = term
+        state.votedFor = votedFor
       case .entries(let entries, let index):
-        var log = all ?? Log([], after: min(index, last), of: index < last ? 0 : term)
-        guard index <= log.lastIndex else { throw Gap(after: log.lastIndex, before: index.next) }
+        // The file may predate this snapshot, in which case it starts before the snapshot ends.
+        let startTerm = index < baseIndex ? 0 : baseTerm
+        var log = replayed ?? Log([], baseIndex: min(index, baseIndex), baseTerm: startTerm)
+        guard index <= log.lastIndex else {
+          throw LogGapError(after: log.lastIndex, before: index.next)
+        }
         log.truncate(after: index)
         log.append(contentsOf: entries)
-        all = log
+        replayed = log
       }
     }
     // If the log conflicts with the snapshot's last entry, discard everything after that entry.
-    let rest = all?.term(at: last) == term ? all?.suffix(from: last.next) : nil
-    state.log = Log(rest ?? [], after: last, of: term)
+    let matchesSnapshot = replayed?.term(at: baseIndex) == baseTerm
+    let retained = matchesSnapshot ? replayed?.suffix(from: baseIndex.next) : nil
+    state.log = Log(retained ?? [], baseIndex: baseIndex, baseTerm: baseTerm)
     // A crash can leave the leader's snapshot on disk without the term that it arrived in.
-    if state.currentTerm < term {
-      state.currentTerm = term
+    if state.currentTerm < baseTerm {
+      state.currentTerm = baseTerm
       state.votedFor = nil
     }
     return state
-    // END 9.6
   }
 
   // MARK: - InstallSnapshot
 
   /// Returns the request for a peer that needs compacted entries, or nil if the log is enough.
-  public func snapshot(for peer: ServerID) -> InstallSnapshot? {
-    // BEGIN 9.7 Sending a snapshot
+  public func makeInstallSnapshot(for peer: ServerID) -> InstallSnapshot? {
     guard let snapshot, let next = nextIndex[peer], next <= log.baseIndex else { return nil }
     return InstallSnapshot(term: currentTerm, leaderID: id, snapshot: snapshot)
-    // END 9.7
   }
 
   /// As the leader, sends every peer its entries or the snapshot, and schedules the next heartbeat.
   public func heartbeatIntervalElapsed() async {
-    // BEGIN 9.7 Sending a snapshot
     guard role == .leader else { return }
     heartbeatTimer.restart()
     await withDiscardingTaskGroup { group in
       for peer in peers {
-        if let request = snapshot(for: peer) {
+        if let request = makeInstallSnapshot(for: peer) {
           group.addTask {
             guard let reply = try? await self.network.send(request, to: peer) else { return }
             await self.receive(reply, from: peer, to: request)
           }
         } else {
-          let request = entries(for: peer)
+          let request = makeAppendEntries(for: peer)
           group.addTask {
             guard let reply = try? await self.network.send(request, to: peer) else { return }
             await self.receive(reply, from: peer, to: request)
@@ -217,92 +252,85 @@ public actor State: SnapshotsChapter {
         }
       }
     }
-    // END 9.7
   }
 
   /// Installs the leader's snapshot, if it covers entries that this server hasn't committed.
   public func receive(_ request: InstallSnapshot) throws -> InstallSnapshot.Reply {
-    // BEGIN 9.8 Installing a snapshot
-    let new = request.snapshot
-    let (last, term) = (new.lastIncludedIndex, new.lastIncludedTerm)
+    let incoming = request.snapshot
+    let baseIndex = incoming.lastIncludedIndex
+    let baseTerm = incoming.lastIncludedTerm
     // Decoding can throw, so do it before changing any state.
-    let contents = last > commitIndex ? try SessionStore(contents: new.contents) : store
+    let newStore = baseIndex > commitIndex ? try SessionStore(serialized: incoming.data) : store
     observe(request.term)
     guard request.term == currentTerm else { return InstallSnapshot.Reply(term: currentTerm) }
     role = .follower
     leader = request.leaderID
     electionTimer.restart()
-    if last > commitIndex {
-      let rest = log.term(at: last) == term ? log.suffix(from: last.next) : []
-      log = Log(rest, after: last, of: term)
-      (snapshot, store, commitIndex, lastApplied) = (new, contents, last, last)
+    if baseIndex > commitIndex {
+      let retained = log.term(at: baseIndex) == baseTerm ? log.suffix(from: baseIndex.next) : []
+      log = Log(retained, baseIndex: baseIndex, baseTerm: baseTerm)
+      snapshot = incoming
+      store = newStore
+      commitIndex = baseIndex
+      lastApplied = baseIndex
     }
     return InstallSnapshot.Reply(term: currentTerm)
-    // END 9.8
   }
 
   /// Handles a peer's acknowledgment of the snapshot in `request`.
   public func receive(
     _ reply: InstallSnapshot.Reply, from peer: ServerID, to request: InstallSnapshot
   ) {
-    // BEGIN 9.9 Handling the snapshot reply
     observe(reply.term)
     guard role == .leader, request.term == currentTerm else { return }
     let match = request.snapshot.lastIncludedIndex
     matchIndex[peer] = max(matchIndex[peer] ?? 0, match)
     nextIndex[peer] = max(nextIndex[peer] ?? 1, match.next)
     advanceCommitIndex()
-    // END 9.9
   }
 }
 
 /// Snapshot support for the state machine. Given.swift defines how it applies commands.
-extension SessionStore: SnapshotMachine {
-  /// Serializes everything that a future response could depend on. It provides `contents`.
-  func makeContents() -> [UInt8] {
-    // BEGIN 9.1 Serializing the store
-    var texts = [Self.format, "\(machine.registered)", "\(machine.requests)"]
-    texts.append("\(machine.sessions.count)")
-    for (client, session) in machine.sessions.sorted(by: { $0.key < $1.key }) {
-      texts += ["\(client)", "\(session.firstAwaited)", "\(session.lastRequest)"]
-      texts.append("\(session.answers.count)")
-      for (number, answer) in session.answers.sorted(by: { $0.key < $1.key }) {
-        texts += ["\(number)", answer.text]
+extension SessionStore: SnapshottableStateMachine {
+  /// Serializes everything that a future response could depend on.
+  public func serialize() -> [UInt8] {
+    var fields = [Self.formatVersion, "\(machine.lastClientID)", "\(machine.requestCount)"]
+    fields.append("\(machine.sessions.count)")
+    for (clientID, session) in machine.sessions.sorted(by: { $0.key < $1.key }) {
+      fields += ["\(clientID)", "\(session.lowestInFlight)", "\(session.lastUsed)"]
+      fields.append("\(session.responses.count)")
+      for (sequenceNumber, response) in session.responses.sorted(by: { $0.key < $1.key }) {
+        fields += ["\(sequenceNumber)", response.text]
       }
     }
     let values = machine.store.values
-    for key in values.keys.sorted() { texts += [key, values[key, default: ""]] }
-    return bytes(of: texts)
-    // END 9.1
+    for key in values.keys.sorted() { fields += [key, values[key, default: ""]] }
+    return encodeStrings(fields)
   }
 
-  /// Restores a store from its serialized contents.
-  public init(contents: [UInt8]) throws {
-    // BEGIN 9.1 Serializing the store
-    var texts = try texts(in: contents)[...]
-    guard texts.first == Self.format else {
-      try readFirstFormat(texts)
-      return
-    }
-    texts.removeFirst()
-    machine.registered = try number(texts.popFirst())
-    machine.requests = try number(texts.popFirst())
-    for _ in 0..<(try number(texts.popFirst())) {
-      let client = try number(texts.popFirst())
+  /// Restores a store from the bytes that `serialize()` returned.
+  public init(serialized: [UInt8]) throws {
+    var fields = try decodeStrings(serialized)[...]
+    guard fields.popFirst() == Self.formatVersion else { throw InvalidSnapshotError() }
+    machine.lastClientID = try parseCount(fields.popFirst())
+    machine.requestCount = try parseCount(fields.popFirst())
+    for _ in 0..<(try parseCount(fields.popFirst())) {
+      let clientID = try parseCount(fields.popFirst())
       var session = Session()
-      session.firstAwaited = try number(texts.popFirst())
-      session.lastRequest = try number(texts.popFirst())
-      for _ in 0..<(try number(texts.popFirst())) {
-        let command = try number(texts.popFirst())
-        guard let answer = KeyValue.Answer(text: texts.popFirst() ?? "") else { throw NotAStore() }
-        session.answers[command] = answer
+      session.lowestInFlight = try parseCount(fields.popFirst())
+      session.lastUsed = try parseCount(fields.popFirst())
+      for _ in 0..<(try parseCount(fields.popFirst())) {
+        let sequenceNumber = try parseCount(fields.popFirst())
+        guard let response = KeyValue.Response(text: fields.popFirst() ?? "") else {
+          throw InvalidSnapshotError()
+        }
+        session.responses[sequenceNumber] = response
       }
-      machine.sessions[client] = session
+      machine.sessions[clientID] = session
     }
-    while let key = texts.popFirst() {
-      guard let value = texts.popFirst() else { throw NotAStore() }
+    while let key = fields.popFirst() {
+      guard let value = fields.popFirst() else { throw InvalidSnapshotError() }
       machine.store.values[key] = value
     }
-    // END 9.1
   }
 }

@@ -4,8 +4,8 @@
 /// a history can come from a simulation or from a file.
 public struct ClientOperation: Hashable, Codable, Sendable {
   /// The outcome of an operation, from the client's point of view.
-  public enum Ending: Hashable, Codable, Sendable {
-    case ok(KeyValue.Answer)
+  public enum Completion: Hashable, Codable, Sendable {
+    case ok(KeyValue.Response)
     /// No server accepted the operation, so it will never take effect.
     case failed
     /// The client got no response. The operation may take effect at any time, or not at all.
@@ -15,24 +15,33 @@ public struct ClientOperation: Hashable, Codable, Sendable {
   public let client: Int
   public let operation: KeyValue.Operation
   /// The time when the client invoked the operation.
-  public let called: Int64
+  public let callTime: Int64
   /// The time when the client received the response or gave up.
-  public let returned: Int64
-  public let ending: Ending
+  public let returnTime: Int64
+  public let completion: Completion
+
+  private enum CodingKeys: String, CodingKey {
+    case client
+    case operation
+    case callTime = "called"
+    case returnTime = "returned"
+    case completion = "ending"
+  }
 
   public init(
-    client: Int, _ operation: KeyValue.Operation, called: Int64, returned: Int64, ending: Ending
+    client: Int, _ operation: KeyValue.Operation, callTime: Int64, returnTime: Int64,
+    completion: Completion
   ) {
     self.client = client
     self.operation = operation
-    self.called = called
-    self.returned = returned
-    self.ending = ending
+    self.callTime = callTime
+    self.returnTime = returnTime
+    self.completion = completion
   }
 
   /// The store's response, or nil if the client didn't receive one.
-  public var answer: KeyValue.Answer? {
-    if case .ok(let answer) = ending { answer } else { nil }
+  public var response: KeyValue.Response? {
+    if case .ok(let answer) = completion { answer } else { nil }
   }
 }
 
@@ -45,7 +54,7 @@ public struct ClientHistory: Hashable, Codable, Sendable {
   /// The number of operations that succeeded, failed, or have an unknown outcome.
   public var counts: (ok: Int, failed: Int, unknown: Int) {
     operations.reduce(into: (0, 0, 0)) { counts, operation in
-      switch operation.ending {
+      switch operation.completion {
       case .ok: counts.0 += 1
       case .failed: counts.1 += 1
       case .unknown: counts.2 += 1

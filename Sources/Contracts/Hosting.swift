@@ -7,21 +7,23 @@ public enum TimerKind: String, Hashable, Codable, Sendable, CaseIterable {
   case election, heartbeat
 }
 
-extension RaftServer {
+extension ServerContract {
   /// Passes a request to its handler and returns the reply, or nil if there's no handler for it.
-  public func deliver(_ request: AnyMessage) -> AnyMessage? { deliverOfFigure2(request) }
+  public func deliver(_ request: AnyMessage) -> AnyMessage? { dispatchCoreRPC(request) }
 
-  public func answer(_ request: AnyMessage) async throws -> AnyMessage? { deliver(request) }
+  public func handleRequest(_ request: AnyMessage) async throws -> AnyMessage? { deliver(request) }
 
-  public func route(_ request: AnyMessage) async throws -> AnyMessage? { try await answer(request) }
+  public func route(_ request: AnyMessage) async throws -> AnyMessage? {
+    try await handleRequest(request)
+  }
 
   /// Passes a reply to its handler, along with the original request.
   public func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
-    deliverOfFigure2(reply, from: peer, to: request)
+    dispatchCoreRPC(reply, from: peer, to: request)
   }
 
   /// Dispatches the requests defined in Figure 2 of the paper.
-  public func deliverOfFigure2(_ request: AnyMessage) -> AnyMessage? {
+  public func dispatchCoreRPC(_ request: AnyMessage) -> AnyMessage? {
     switch request.base {
     case let request as RequestVote: AnyMessage(receive(request))
     case let request as AppendEntries: AnyMessage(receive(request))
@@ -30,7 +32,7 @@ extension RaftServer {
   }
 
   /// Dispatches the replies defined in Figure 2 of the paper.
-  public func deliverOfFigure2(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
+  public func dispatchCoreRPC(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
     switch (reply.base, request.base) {
     case (let reply as RequestVote.Reply, let request as RequestVote):
       receive(reply, from: peer, to: request)
@@ -43,7 +45,7 @@ extension RaftServer {
   /// Calls the server's method for a timer that has fired, unless `isDue` returns false.
   ///
   /// There's no suspension point between the two calls, so the result of `isDue` can't go stale.
-  public func elapse(_ kind: TimerKind, if isDue: @Sendable (isolated Self) -> Bool) async {
+  public func timerFired(_ kind: TimerKind, if isDue: @Sendable (isolated Self) -> Bool) async {
     guard isDue(self) else { return }
     switch kind {
     case .election: await electionTimeoutElapsed()
@@ -52,51 +54,51 @@ extension RaftServer {
   }
 }
 
-/// The `ReplicationChapter` operations, exposed to a host that is generic over `RaftServer`.
-public struct Commands<Server: RaftServer>: Sendable {
-  public let propose: @Sendable (isolated Server, Command) -> Proposal
+/// The `ReplicationContract` operations, exposed to a host that is generic over `ServerContract`.
+public struct CommandHooks<Server: ServerContract>: Sendable {
+  public let propose: @Sendable (isolated Server, Command) -> ProposalResult
   public let submit: @Sendable (isolated Server, Command) async -> Outcome
   public let serve: @Sendable (isolated Server, Command) async -> Outcome
   /// Whether reads bypass the log, and so aren't ordered among the other commands.
-  public let readsAside: Bool
-  public let commits: @Sendable (Server) -> AsyncStream<Commit>
+  public let usesReadIndex: Bool
+  public let commits: @Sendable (Server) -> AsyncStream<CommittedEntry>
 }
 
-extension Commands where Server: ReplicationChapter {
+extension CommandHooks where Server: ReplicationContract {
   public init() {
     propose = { $0.propose($1) }
     submit = { await $0.submit($1) }
     serve = { await $0.serve($1) }
-    readsAside = Server.readsAside
+    usesReadIndex = Server.usesReadIndex()
     commits = { $0.commits }
   }
 }
 
-/// The `DisksChapter` operations, exposed to a host that is generic over `RaftServer`.
-public struct Saving<Server: RaftServer>: Sendable {
-  public let open: @Sendable (isolated Server) async throws -> Void
-  public let rewrite: @Sendable (isolated Server) async throws -> Void
-  public let save: @Sendable (isolated Server) async throws -> Void
+/// The `DisksContract` operations, exposed to a host that is generic over `ServerContract`.
+public struct PersistenceHooks<Server: ServerContract>: Sendable {
+  public let recover: @Sendable (isolated Server) async throws -> Void
+  public let compactWAL: @Sendable (isolated Server) async throws -> Void
+  public let persist: @Sendable (isolated Server) async throws -> Void
   /// Takes a snapshot and persists it. This is nil if the server doesn't support snapshots.
   public var takeSnapshot: (@Sendable (isolated Server) async throws -> Void)?
 }
 
-extension Saving where Server: DisksChapter {
+extension PersistenceHooks where Server: DisksContract {
   public init() {
-    open = { try await $0.open() }
-    rewrite = { try await $0.rewrite() }
-    save = { try await $0.save() }
+    recover = { try await $0.recover() }
+    compactWAL = { try await $0.compactWAL() }
+    persist = { try await $0.persist() }
   }
 }
 
-extension Saving where Server: SnapshotsChapter {
+extension PersistenceHooks where Server: SnapshotsContract {
   public init() {
-    open = { try await $0.open() }
-    rewrite = { try await $0.rewrite() }
-    save = { try await $0.save() }
+    recover = { try await $0.recover() }
+    compactWAL = { try await $0.compactWAL() }
+    persist = { try await $0.persist() }
     takeSnapshot = {
       $0.takeSnapshot()
-      try await $0.save()
+      try await $0.persist()
     }
   }
 }

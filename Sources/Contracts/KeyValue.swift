@@ -13,7 +13,7 @@ public enum KeyValue {
     case compareAndSet(key: String, expected: String?, value: String)
   }
 
-  public enum Answer: Hashable, Codable, Sendable {
+  public enum Response: Hashable, Codable, Sendable {
     /// The response to a put.
     case done
     /// The response to a get, or nil if the key has no value.
@@ -38,25 +38,25 @@ public protocol StateMachine: Sendable {
   init()
 
   /// Applies an operation and returns the response.
-  mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer
+  mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Response
 
   /// Applies a log command. By default, this decodes the command as an operation.
-  mutating func apply(_ command: Command) -> KeyValue.Answer
+  mutating func apply(_ command: Command) -> KeyValue.Response
 }
 
 extension StateMachine {
-  public mutating func apply(_ command: Command) -> KeyValue.Answer {
+  public mutating func apply(_ command: Command) -> KeyValue.Response {
     KeyValue.Operation(command).map { apply($0) } ?? .notUnderstood
   }
 }
 
 /// A state machine that can be saved to and restored from a snapshot (Raft, §7).
-public protocol SnapshotMachine: StateMachine {
+public protocol SnapshottableStateMachine: StateMachine {
   /// The serialized state, including everything that future responses depend on.
-  var contents: [UInt8] { get }
+  func serialize() -> [UInt8]
 
   /// Restores a state machine from its serialized state, or throws if the bytes aren't valid.
-  init(contents: [UInt8]) throws
+  init(serialized: [UInt8]) throws
 }
 
 extension KeyValue {
@@ -66,7 +66,7 @@ extension KeyValue {
 
     public init() {}
 
-    public mutating func apply(_ operation: Operation) -> Answer {
+    public mutating func apply(_ operation: Operation) -> Response {
       switch operation {
       case .get(let key): return .value(values[key])
       case .put(let key, let value): values[key] = value
@@ -82,19 +82,21 @@ extension KeyValue {
 }
 
 /// The store is serialized as the put commands that would rebuild it, one per line.
-extension KeyValue.Store: SnapshotMachine {
+extension KeyValue.Store: SnapshottableStateMachine {
   /// An error indicating that the bytes aren't a serialized store.
-  public struct NotAStore: Error {}
+  public struct InvalidSnapshotError: Error {}
 
-  public var contents: [UInt8] {
+  public func serialize() -> [UInt8] {
     let puts = values.sorted { $0.key < $1.key }.map { KeyValue.Operation.put(key: $0, value: $1) }
     return Array(puts.map(\.command.text).joined(separator: "\n").utf8)
   }
 
-  public init(contents: [UInt8]) throws {
-    for line in contents.split(separator: UInt8(ascii: "\n")) {
+  public init(serialized: [UInt8]) throws {
+    for line in serialized.split(separator: UInt8(ascii: "\n")) {
       let command = Command(String(decoding: line, as: UTF8.self))
-      guard case .put(let key, let value)? = KeyValue.Operation(command) else { throw NotAStore() }
+      guard case .put(let key, let value)? = KeyValue.Operation(command) else {
+        throw InvalidSnapshotError()
+      }
       values[key] = value
     }
   }
@@ -103,7 +105,7 @@ extension KeyValue.Store: SnapshotMachine {
 /// The outcome of a client's command.
 public enum Outcome: Hashable, Codable, Sendable {
   /// The command was committed and applied, and this is the state machine's response.
-  case applied(KeyValue.Answer)
+  case applied(KeyValue.Response)
   /// This server isn't the leader, so it didn't append the command. `leader` is the current leader,
   /// if known.
   case refused(leader: ServerID?)

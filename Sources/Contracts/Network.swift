@@ -12,7 +12,7 @@ public protocol Network: Sendable {
 }
 
 /// An error indicating that an RPC timed out. The peer may or may not have received the request.
-public struct Unreachable: Error, Hashable, Sendable, CustomStringConvertible {
+public struct RPCTimeout: Error, Hashable, Sendable, CustomStringConvertible {
   public let peer: ServerID
 
   public init(_ peer: ServerID) { self.peer = peer }

@@ -5,6 +5,6 @@ package struct NoNetwork: Network {
   package init() {}
 
   package func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    throw Unreachable(peer)
+    throw RPCTimeout(peer)
   }
 }

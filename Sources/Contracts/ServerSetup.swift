@@ -9,14 +9,14 @@ public struct ServerSetup: Sendable {
   public let peers: [ServerID]
   /// The cluster's initial configuration, which excludes servers that join later. A configuration
   /// in the log or a snapshot takes precedence.
-  public let founders: [ServerID]
+  public let initialConfiguration: [ServerID]
   public let network: any Network
   public let electionTimer: any RestartableTimer
   public let heartbeatTimer: any RestartableTimer
   /// The state that the host persisted before a restart. It's empty on the first start.
-  public let saved: PersistentState
+  public let persistedState: PersistentState
   /// The directory where the server persists its own state, starting in chapter 5.
-  public let folder: any DataFolder
+  public let directory: any DataDirectory
   /// The leader lease for the last step of chapter 8, or nil if the leader must confirm its
   /// leadership before every read.
   public let lease: Lease?
@@ -26,17 +26,17 @@ public struct ServerSetup: Sendable {
   public init(
     id: ServerID, peers: [ServerID], network: any Network,
     electionTimer: any RestartableTimer, heartbeatTimer: any RestartableTimer,
-    saved: PersistentState = PersistentState(), folder: (any DataFolder)? = nil,
-    lease: Lease? = nil, founders: [ServerID]? = nil, clock: ServerClock = ServerClock()
+    persistedState: PersistentState = PersistentState(), directory: (any DataDirectory)? = nil,
+    lease: Lease? = nil, initialConfiguration: [ServerID]? = nil, clock: ServerClock = ServerClock()
   ) {
     self.id = id
     self.peers = peers
-    self.founders = founders ?? ([id] + peers).sorted()
+    self.initialConfiguration = initialConfiguration ?? ([id] + peers).sorted()
     self.network = network
     self.electionTimer = electionTimer
     self.heartbeatTimer = heartbeatTimer
-    self.saved = saved
-    self.folder = folder ?? NoFolder()
+    self.persistedState = persistedState
+    self.directory = directory ?? NoFolder()
     self.lease = lease
     self.clock = clock
   }

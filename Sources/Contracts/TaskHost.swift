@@ -14,12 +14,12 @@ public protocol TaskHost: Sendable {
 /// The registry that finds the host of the current task.
 public enum TaskHosts {
   /// A function that returns the calling task's host, or nil if the task has no host.
-  public typealias Finder = @Sendable () -> (any TaskHost)?
+  public typealias Resolver = @Sendable () -> (any TaskHost)?
 
-  private static let finder = Mutex<Finder>({ nil })
+  private static let finder = Mutex<Resolver>({ nil })
 
   /// Installs the function that finds a task's host. Tasks with no host use the standard library.
-  public static func find(with newFinder: @escaping Finder) {
+  public static func setResolver(_ newFinder: @escaping Resolver) {
     finder.withLock { $0 = newFinder }
   }
 

@@ -3,7 +3,7 @@ extension Actor {
   ///
   /// The host calls a handler, collects its effects, and reads the report in one call to `visit`.
   /// That lets a check inspect the server after every handler without adding a suspension point.
-  public func visit<Result: Sendable>(
+  public func withIsolation<Result: Sendable>(
     _ body: @Sendable (isolated Self) throws -> Result
   ) rethrows -> Result {
     try body(self)

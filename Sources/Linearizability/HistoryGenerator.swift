@@ -48,7 +48,7 @@ public struct HistoryGenerator: Sendable {
         for next in delayed where next.time <= call.applied { _ = store.apply(next.operation) }
         delayed.removeAll { $0.time <= call.applied }
         let operation = randomOperation(number, from: store, using: &rng)
-        let ending: ClientOperation.Ending
+        let ending: ClientOperation.Completion
         switch rng.nextIndex(below: 100) {
         case ..<rejectedPercent: ending = .failed
         case ..<(rejectedPercent + unansweredPercent):
@@ -63,8 +63,8 @@ public struct HistoryGenerator: Sendable {
             rng.nextIndex(below: 100) < stalePercent ? staleStore.apply(operation) : answer)
         }
         return ClientOperation(
-          client: call.client, operation, called: Int64(call.called),
-          returned: Int64(call.returned), ending: ending)
+          client: call.client, operation, callTime: Int64(call.called),
+          returnTime: Int64(call.returned), completion: ending)
       })
   }
 

@@ -23,7 +23,7 @@ struct KeyHistory {
 
   private func searchResult(_ subhistory: Subhistory, budget: Int) -> LinearizationSearch.Result {
     let numbers = allOperations.indices.filter {
-      allOperations[$0].called <= subhistory.end && !hasReturned($0, before: subhistory.start)
+      allOperations[$0].callTime <= subhistory.end && !hasReturned($0, before: subhistory.start)
     }
     let values = ValueTable(numbers.map { allOperations[$0] })
     var searched: [Int] = []
@@ -31,14 +31,14 @@ struct KeyHistory {
     for number in numbers {
       let operation = allOperations[number]
       let isCertain =
-        subhistory.certainOperations.contains(number) && operation.called >= subhistory.start
+        subhistory.certainOperations.contains(number) && operation.callTime >= subhistory.start
       if isCertain, operation.hasMismatchedResponse { return .violation(number) }
       guard let effect = values.effect(of: operation, isCertain: isCertain) else { continue }
       searched.append(number)
-      let returned = isCertain ? operation.returned : nil
-      operations.append(.init(effect: effect, called: operation.called, returned: returned))
+      let returned = isCertain ? operation.returnTime : nil
+      operations.append(.init(effect: effect, called: operation.callTime, returned: returned))
     }
-    let includesFirstCall = allOperations.allSatisfy { $0.called >= subhistory.start }
+    let includesFirstCall = allOperations.allSatisfy { $0.callTime >= subhistory.start }
     var search = LinearizationSearch(
       operations,
       initialValues: includesFirstCall ? [LinearizationSearch.noValue] : values.allNumbers,
@@ -48,7 +48,7 @@ struct KeyHistory {
   }
 
   private func hasReturned(_ number: Int, before time: Int64) -> Bool {
-    allOperations[number].hasResponse && allOperations[number].returned < time
+    allOperations[number].hasResponse && allOperations[number].returnTime < time
   }
 }
 
@@ -67,7 +67,8 @@ extension KeyHistory {
   func counterexample(endingWith last: Int) -> [ClientOperation] {
     let before = inCallOrder(
       allOperations.indices.filter {
-        allOperations[$0].hasResponse && allOperations[$0].returned <= allOperations[last].returned
+        allOperations[$0].hasResponse
+          && allOperations[$0].returnTime <= allOperations[last].returnTime
       })
     let writes = before.filter { $0 == last || allOperations[$0].isWrite }
     var searchesLeft = Self.maxSearchCount
@@ -75,9 +76,10 @@ extension KeyHistory {
       var size = 2
       while true {
         let kept = Array(candidates.suffix(size))
-        var subhistory = Subhistory(certainOperations: Set(kept), end: allOperations[last].returned)
+        var subhistory = Subhistory(
+          certainOperations: Set(kept), end: allOperations[last].returnTime)
         if kept.count < before.count, let first = kept.first {
-          subhistory.start = allOperations[first].called
+          subhistory.start = allOperations[first].callTime
         }
         if hasViolation(subhistory, &searchesLeft) {
           return operations(in: minimize(subhistory, &searchesLeft), last)
@@ -90,7 +92,7 @@ extension KeyHistory {
   }
 
   private func inCallOrder(_ numbers: some Sequence<Int>) -> [Int] {
-    numbers.sorted { (allOperations[$0].called, $0) < (allOperations[$1].called, $1) }
+    numbers.sorted { (allOperations[$0].callTime, $0) < (allOperations[$1].callTime, $1) }
   }
 
   private func hasViolation(_ subhistory: Subhistory, _ searchesLeft: inout Int) -> Bool {
@@ -130,14 +132,14 @@ extension KeyHistory {
     let sorted = inCallOrder(core)
     let end =
       core.contains(last)
-      ? last : sorted.max { allOperations[$0].returned < allOperations[$1].returned }
+      ? last : sorted.max { allOperations[$0].returnTime < allOperations[$1].returnTime }
     var operations = sorted.filter { $0 != end }.map { allOperations[$0] }
     guard let end else { return operations }
-    let start = operations.first?.called ?? allOperations[end].called
+    let start = operations.first?.callTime ?? allOperations[end].callTime
     if let value = allOperations[end].observedValue,
       !operations.contains(where: { $0.mayHaveWritten(value) }),
       let source = allOperations.last(where: {
-        $0.mayHaveWritten(value) && $0.hasResponse && $0.returned < start
+        $0.mayHaveWritten(value) && $0.hasResponse && $0.returnTime < start
       })
     {
       operations.insert(source, at: 0)
@@ -147,21 +149,21 @@ extension KeyHistory {
 }
 
 extension ClientOperation {
-  fileprivate var hasResponse: Bool { if case .ok = ending { true } else { false } }
+  fileprivate var hasResponse: Bool { if case .ok = completion { true } else { false } }
 
   /// Whether the operation might have changed the key.
   fileprivate var isWrite: Bool {
     switch operation {
     case .get: false
     case .put: true
-    case .delete: ending != .ok(.deleted(false))
-    case .compareAndSet: ending != .ok(.swapped(false))
+    case .delete: completion != .ok(.deleted(false))
+    case .compareAndSet: completion != .ok(.swapped(false))
     }
   }
 
   /// The value that the operation saw at its key.
   var observedValue: String? {
-    switch (operation, ending) {
+    switch (operation, completion) {
     case (.get, .ok(.value(let value))): value
     case (.compareAndSet(_, let expected, _), .ok(.swapped(true))): expected
     default: nil
@@ -169,16 +171,16 @@ extension ClientOperation {
   }
 
   func mayHaveWritten(_ value: String) -> Bool {
-    guard ending != .failed else { return false }
+    guard completion != .failed else { return false }
     return switch operation {
     case .put(_, value): true
-    case .compareAndSet(_, _, value): ending != .ok(.swapped(false))
+    case .compareAndSet(_, _, value): completion != .ok(.swapped(false))
     default: false
     }
   }
 
   var hasMismatchedResponse: Bool {
-    guard case .ok(let answer) = ending else { return false }
+    guard case .ok(let answer) = completion else { return false }
     return switch (operation, answer) {
     case (.put, .done), (.delete, .deleted), (.get, .value), (.compareAndSet, .swapped): false
     default: true
@@ -193,7 +195,7 @@ private struct ValueTable {
 
   init(_ operations: [ClientOperation]) {
     for operation in operations {
-      if case .ok(.value(let value?)) = operation.ending { register(value) }
+      if case .ok(.value(let value?)) = operation.completion { register(value) }
       if case .compareAndSet(_, let expected?, _) = operation.operation { register(expected) }
     }
   }
@@ -210,21 +212,21 @@ private struct ValueTable {
 
   /// Returns the operation's effect, or nil if it's irrelevant to the search.
   func effect(of operation: ClientOperation, isCertain: Bool) -> LinearizationSearch.Effect? {
-    if operation.ending == .failed { return nil }
+    if operation.completion == .failed { return nil }
     switch operation.operation {
     case .put(_, let value): return .write(number(value))
     case .delete:
-      if case .ok(.deleted(false)) = operation.ending {
+      if case .ok(.deleted(false)) = operation.completion {
         return isCertain ? .read(LinearizationSearch.noValue) : nil
       }
       // Requiring a successful delete to find a value would greatly enlarge the search. The
       // key-value store's own checks cover that requirement.
       return .write(LinearizationSearch.noValue)
     case .get:
-      guard isCertain, case .ok(.value(let value)) = operation.ending else { return nil }
+      guard isCertain, case .ok(.value(let value)) = operation.completion else { return nil }
       return .read(number(value))
     case .compareAndSet(_, let expected, let value):
-      if case .ok(.swapped(false)) = operation.ending {
+      if case .ok(.swapped(false)) = operation.completion {
         return isCertain ? .mismatch(number(expected)) : nil
       }
       return .swap(from: number(expected), to: number(value))

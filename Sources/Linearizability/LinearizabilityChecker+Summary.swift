@@ -13,12 +13,12 @@ extension LinearizabilityChecker {
     if last.hasMismatchedResponse { return "\(describe(last)), which is the wrong kind of result." }
     let claim = "\(describe(last)) at key \(quoted(last.operation.key))"
     if let value = last.observedValue,
-      !all.contains(where: { $0.mayHaveWritten(value) && $0.called <= last.returned })
+      !all.contains(where: { $0.mayHaveWritten(value) && $0.callTime <= last.returnTime })
     {
       return "\(claim), but no client had written that value."
     }
     let others = counterexample.dropLast().sorted {
-      ($0.returned, $0.called) < ($1.returned, $1.called)
+      ($0.returnTime, $0.callTime) < ($1.returnTime, $1.callTime)
     }
     guard !others.isEmpty else { return "\(claim), which is impossible." }
     let shown = others.suffix(maxListedOperations)
@@ -27,11 +27,11 @@ extension LinearizabilityChecker {
     var previous: ClientOperation?
     for other in shown {
       let connector =
-        previous.map { $0.returned < other.called ? "and then " : "and meanwhile " } ?? ""
+        previous.map { $0.returnTime < other.callTime ? "and then " : "and meanwhile " } ?? ""
       clauses.append(connector + describe(other, isEarlier: true))
       previous = other
     }
-    let isConcurrent = previous.map { $0.returned >= last.called } ?? false
+    let isConcurrent = previous.map { $0.returnTime >= last.callTime } ?? false
     let reason = (isConcurrent ? "by the time it returned " : "") + clauses.joined(separator: ", ")
     return "\(claim), even though \(reason)."
   }
@@ -49,7 +49,7 @@ extension LinearizabilityChecker {
 
   /// Describes an operation in the past tense. Also returns the past perfect if it's irregular.
   private static func verbPhrase(_ operation: ClientOperation) -> (String, String?) {
-    switch (operation.operation, operation.ending) {
+    switch (operation.operation, operation.completion) {
     case (.put(_, let value), .ok(.done)): ("put \(quoted(value))", nil)
     case (.delete, .ok(.deleted(true))): ("deleted it", nil)
     case (.delete, .ok(.deleted(false))): ("found nothing to delete", nil)

@@ -19,7 +19,7 @@ public enum LinearizabilityChecker {
     public let summary: String
 
     /// The time of the impossible response.
-    public var time: Duration { .nanoseconds(operations.last?.returned ?? 0) }
+    public var time: Duration { .nanoseconds(operations.last?.returnTime ?? 0) }
   }
 
   /// Checks a history. Keys are independent, so each key is checked separately.
@@ -35,7 +35,7 @@ public enum LinearizabilityChecker {
       case .linearizable: break
       case .undecided: undecided = undecided ?? key
       case .violation(let number):
-        let time = operations.allOperations[number].returned
+        let time = operations.allOperations[number].returnTime
         if earliest.map({ time < $0.time }) ?? true { earliest = (time, key, operations, number) }
       }
     }

@@ -10,7 +10,7 @@ extension Timeline {
         Operation(
           client: "client \($0.client)",
           $0.summary + ($0 == impossible ? "   ← no order explains this" : ""),
-          callTime: $0.called, returnTime: $0.ending == .unknown ? nil : $0.returned)
+          callTime: $0.callTime, returnTime: $0.completion == .unknown ? nil : $0.returnTime)
       })
   }
 

@@ -1,7 +1,7 @@
 /// A type-erased Raft message, for code that carries messages without inspecting them.
 ///
 /// To add a message type, declare its struct, list it in `requests`, and handle it in
-/// `RaftServer.deliver` or `RaftServer.answer`.
+/// `ServerContract.deliver` or `ServerContract.answer`.
 public struct AnyMessage: Sendable {
   /// Every request type. Add new types at the end, because the position determines the wire tag.
   private static let requests: [any RaftRequest.Type] = [

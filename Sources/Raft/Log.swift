@@ -56,7 +56,7 @@ public struct Log: Sendable {
   public init() { self.init([]) }
 
   /// Creates a log whose entries follow the given base index and term.
-  public init(_ entries: [LogEntry], after baseIndex: LogIndex = 0, of baseTerm: Term = 0) {
+  public init(_ entries: [LogEntry], baseIndex: LogIndex = 0, baseTerm: Term = 0) {
     storage = Storage(entries, after: baseIndex, of: baseTerm)
     count = entries.count
   }
@@ -79,7 +79,7 @@ public struct Log: Sendable {
   public var entries: [LogEntry] { storage.slice(0..<count) }
 
   /// The result of looking up an index in the log.
-  public enum Place: Hashable, Sendable {
+  public enum Lookup: Hashable, Sendable {
     /// The index is at or before the base, so the entry is now part of a snapshot.
     case compacted
     case entry(LogEntry)
@@ -88,7 +88,7 @@ public struct Log: Sendable {
   }
 
   /// Returns the entry at `index`, or the reason that the log has no such entry.
-  public func place(at index: LogIndex) -> Place {
+  public func lookup(_ index: LogIndex) -> Lookup {
     if index <= baseIndex { return .compacted }
     return index <= lastIndex ? .entry(storage.entry(offset(of: index))) : .missing
   }
@@ -156,13 +156,18 @@ extension Log {
   /// The difference between two versions of a log: the shared prefix and the new entries after it.
   ///
   /// Entries that either version has compacted count as kept, because they're committed.
-  public struct Change: Hashable, Codable, Sendable {
+  public struct Difference: Hashable, Codable, Sendable {
     /// The index of the last entry that both versions share.
-    public let kept: LogIndex
+    public let lastCommonIndex: LogIndex
     public let appended: [LogEntry]
 
-    public init(kept: LogIndex, appended: [LogEntry]) {
-      self.kept = kept
+    private enum CodingKeys: String, CodingKey {
+      case lastCommonIndex = "kept"
+      case appended
+    }
+
+    public init(lastCommonIndex: LogIndex, appended: [LogEntry]) {
+      self.lastCommonIndex = lastCommonIndex
       self.appended = appended
     }
   }
@@ -171,9 +176,9 @@ extension Log {
   ///
   /// While the two logs share storage, the cost depends on the size of the change rather than the
   /// size of the log. That lets a host persist the log and check invariants after every step.
-  public func changes(since earlier: Log) -> Change {
+  public func changes(since earlier: Log) -> Difference {
     let kept = lastCommonIndex(with: earlier)
-    return Change(kept: kept, appended: suffix(from: kept.next))
+    return Difference(lastCommonIndex: kept, appended: suffix(from: kept.next))
   }
 
   /// Returns the highest index up to which the two logs match, in O(1) time if they share storage.
@@ -206,8 +211,8 @@ extension Log: Hashable, Codable, ExpressibleByArrayLiteral, CustomStringConvert
     let container = try decoder.container(keyedBy: CodingKeys.self)
     self.init(
       try container.decode([LogEntry].self, forKey: .entries),
-      after: try container.decode(LogIndex.self, forKey: .baseIndex),
-      of: try container.decode(Term.self, forKey: .baseTerm))
+      baseIndex: try container.decode(LogIndex.self, forKey: .baseIndex),
+      baseTerm: try container.decode(Term.self, forKey: .baseTerm))
   }
 
   public func encode(to encoder: any Encoder) throws {

@@ -75,9 +75,9 @@ public struct AppendEntries: RaftRequest {
   public struct Reply: RaftMessage {
     public let term: Term
     public let success: Bool
-    public let conflict: Conflict?
+    public let conflict: ConflictHint?
 
-    public init(term: Term, success: Bool, conflict: Conflict? = nil) {
+    public init(term: Term, success: Bool, conflict: ConflictHint? = nil) {
       self.term = term
       self.success = success
       self.conflict = conflict
@@ -85,7 +85,7 @@ public struct AppendEntries: RaftRequest {
   }
 
   /// A hint about where a follower's log diverges from the leader's (Raft, end of §5.3).
-  public struct Conflict: Hashable, Codable, Sendable {
+  public struct ConflictHint: Hashable, Codable, Sendable {
     /// The term of the conflicting entry, or nil if the follower has no entry at that index.
     public let term: Term?
     /// The follower's first index in `term`, or its last index plus one if `term` is nil.
@@ -103,14 +103,19 @@ public struct AppendEntries: RaftRequest {
 public struct ReadIndex: RaftRequest {
   public let term: Term
   /// The server that wants to serve the read.
-  public let readerID: ServerID
+  public let followerID: ServerID
 
-  public init(term: Term, readerID: ServerID) {
-    self.term = term
-    self.readerID = readerID
+  private enum CodingKeys: String, CodingKey {
+    case term
+    case followerID = "readerID"
   }
 
-  public var sender: ServerID { readerID }
+  public init(term: Term, followerID: ServerID) {
+    self.term = term
+    self.followerID = followerID
+  }
+
+  public var sender: ServerID { followerID }
 
   public struct Reply: RaftMessage {
     public let term: Term

@@ -68,8 +68,9 @@ struct RestOfCluster {
     guard workload == .sessions, rng.oneIn(2) else { return makeCommand(using: &rng) }
     commandCount += 1
     let key = rng.pick(from: Self.keys)
-    let read = NumberedCommand(
-      client: rng.pick(1, 1, 2), number: commandCount, firstAwaited: commandCount, .get(key: key))
+    let read = SessionCommand(
+      clientID: rng.pick(1, 1, 2), sequenceNumber: commandCount, lowestInFlight: commandCount,
+      .get(key: key))
     return rng.pick(
       ClientRequest.register.command, ClientRequest.command(read).command,
       KeyValue.Operation.delete(key: key).command)
@@ -81,7 +82,7 @@ struct RestOfCluster {
       return
     }
     let servers = log.configuration.toggling(rng.pick(from: Self.transientServers + [1]))
-    log.append(LogEntry(term: term, command: Command(servers: servers)))
+    log.append(LogEntry(term: term, command: Command(configuration: servers)))
   }
 
   /// Commits the leader's log up to `count`, if the commit rule allows it.
@@ -106,11 +107,12 @@ extension [LogEntry] {
   var configuration: [ServerID] { configuration(at: count) }
 
   func configuration(at index: Int) -> [ServerID] {
-    prefix(index).reversed().lazy.compactMap(\.command.servers).first ?? RestOfCluster.founders
+    prefix(index).reversed().lazy.compactMap(\.command.configuration).first
+      ?? RestOfCluster.founders
   }
 
   func hasConfiguration(after index: Int) -> Bool {
-    dropFirst(index).contains { $0.command.servers != nil }
+    dropFirst(index).contains { $0.command.configuration != nil }
   }
 
   /// Returns a store that has applied the first `count` entries.

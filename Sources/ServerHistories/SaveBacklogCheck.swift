@@ -4,7 +4,7 @@ package import Raft
 internal import RaftTesting
 internal import Simulator
 
-extension DisksChapter {
+extension DisksContract {
   /// Returns an advisory check that saves from an earlier term don't each cost an fsync.
   package static func drainsSavesAfterTermChange(rule id: String) -> Check {
     drainsSaves(rule: id, laterTerm: 2, batchSize: 1).asAdvisory(
@@ -29,7 +29,9 @@ extension DisksChapter {
               leaderCommit: log.lastIndex))
           // The first round's saves keep the disk busy, so that the second round's queue up.
           for number in 50 * round..<50 * (round + 1) where round <= 2 {
-            harness.simulation.spawn { isSaved[number] = (try? await harness.server.save()) != nil }
+            harness.simulation.spawn {
+              isSaved[number] = (try? await harness.server.persist()) != nil
+            }
           }
           await harness.wait(until: harness.simulation.now + .milliseconds(round <= 2 ? 1 : 15))
         }

@@ -111,7 +111,7 @@ extension ServerHistory {
     }
     guard let append = request.base as? AppendEntries else { return request.shortDescription }
     let changes = append.entries.enumerated().compactMap { offset, entry in
-      entry.command.servers.map { _ in
+      entry.command.configuration.map { _ in
         "; entry \(append.prevLogIndex.number + offset + 1) is “\(entry.command)”"
       }
     }
@@ -132,7 +132,7 @@ extension ServerHistory {
     cluster.highestTerm = max(cluster.highestTerm, term)
     let (before, oldLog) = (report, log)
     // In chapter 10, a server with a working leader ignores candidates.
-    let isLoyal = await (server as? any MembershipChapter)?.hearsLeader() ?? false
+    let isLoyal = await (server as? any MembershipContract)?.hasActiveLeader() ?? false
     history.record("S1 receives \(request.shortDescription)")
     let reply = await server.deliver(AnyMessage(request))?.base as? RequestVote.Reply
     try await observe()

@@ -43,7 +43,7 @@ extension ServerHistory {
     let (oldLog, term) = (log, cluster.highestTerm.next)
     let wins = features.contains(.leading) && cluster.isComplete(log) && !rng.oneIn(6)
     history.record("S1 \(wins ? "wins" : "starts") an election in term \(term)")
-    let request = await server.visit { [highestTerm = cluster.highestTerm] server in
+    let request = await server.withIsolation { [highestTerm = cluster.highestTerm] server in
       server.observe(highestTerm)
       return server.becomeCandidate()
     }
@@ -129,7 +129,7 @@ extension ServerHistory {
     guard !isAddition || features.contains(.newServers) && id != 1 else { return }
     history.record("S1 is asked to \(isAddition ? "add" : "remove") \(id)")
     let (isAllowed, committed) = (canStartChange, commitIndex)
-    let proposal = await server.propose(Command(servers: old.toggling(id)))
+    let proposal = await server.propose(Command(configuration: old.toggling(id)))
     try await observe()
     let isAccepted = log.count > oldLog.count
     if isAllowed { leadership.newcomer = isAddition && !isAccepted ? id : nil }
@@ -153,13 +153,13 @@ extension ServerHistory {
     let needsSnapshot = report.nextIndex[peer] ?? report.log.lastIndex.next <= report.log.baseIndex
     let install =
       features.contains(.sendingSnapshots)
-      ? await (server as? any SnapshotsChapter)?.snapshot(for: peer) : nil
+      ? await (server as? any SnapshotsContract)?.makeInstallSnapshot(for: peer) : nil
     guard install != nil || !needsSnapshot || features.contains(.sendingSnapshots) else { return }
     let reply: PeerReply
     if install != nil || needsSnapshot {
       reply = try await exchange(install, with: peer, isNeeded: needsSnapshot)
     } else {
-      reply = try await exchange(await server.entries(for: peer), with: peer)
+      reply = try await exchange(await server.makeAppendEntries(for: peer), with: peer)
     }
     if let index = reply.acknowledgedIndex {
       leadership.stored[peer] = max(leadership.stored[peer] ?? 0, index)

@@ -25,7 +25,7 @@ extension ServerHistory {
     try expectAnswer(
       "isUpToDate(\(request.shortDescription))", .voting, expected: isUpToDate,
       actual: await server.isUpToDate(request))
-    guard let server = server as? any MembershipChapter, features.contains(.configurations) else {
+    guard let server = server as? any MembershipContract, features.contains(.configurations) else {
       return
     }
     try await checkConfigurations(of: server, using: &rng)
@@ -45,7 +45,7 @@ extension ServerHistory {
 
   private var stateFacts: [Fact] {
     let base = report.log.baseIndex
-    let configurations = log.enumerated().filter { $0.element.command.servers != nil }
+    let configurations = log.enumerated().filter { $0.element.command.configuration != nil }
       .map { "“\($0.element.command)” at index \($0.offset + 1)" }
     return [
       Fact("S1 now", "\(report.role) in term \(report.currentTerm), commitIndex \(commitIndex)"),
@@ -91,7 +91,7 @@ extension ServerHistory {
     let firstRequired = min(max(lastYielded, report.log.baseIndex.number), commitIndex)
     let first = min(firstRequired, max(lastYielded, commitIndex - yielded.count))
     let expected = (first..<commitIndex).map {
-      Commit(index: LogIndex($0 + 1), term: log[$0].term, command: log[$0].command)
+      CommittedEntry(index: LogIndex($0 + 1), term: log[$0].term, command: log[$0].command)
     }
     try history.expect(
       .applying, "S1 yielded the wrong commits.",
@@ -148,7 +148,7 @@ extension ServerHistory {
   }
 
   func checkSnapshot(_ snapshot: Snapshot) throws {
-    guard let storeType = State.Store.self as? any SnapshotMachine.Type,
+    guard let storeType = State.Store.self as? any SnapshottableStateMachine.Type,
       features.contains(.compaction)
     else { return }
     let index = snapshot.lastIncludedIndex.number
@@ -161,16 +161,16 @@ extension ServerHistory {
     try history.expect(
       .snapshotServers, summary, stateFacts,
       equal: ComparedValue(
-        "servers", expected: log.configuration(at: index), actual: snapshot.servers.sorted()
+        "servers", expected: log.configuration(at: index), actual: snapshot.configuration.sorted()
       ) { $0.listed })
     try checkValues(
-      in: storeType.init(contents: snapshot.contents), at: index, suspect ?? .compaction, summary)
+      in: storeType.init(serialized: snapshot.data), at: index, suspect ?? .compaction, summary)
   }
 
   // MARK: - Membership
 
   private func checkConfigurations(
-    of server: any MembershipChapter, using rng: inout SeededGenerator
+    of server: any MembershipContract, using rng: inout SeededGenerator
   )
     async throws
   {
@@ -178,7 +178,7 @@ extension ServerHistory {
     for index in [rng.int(in: first...log.count), log.count, rng.int(in: first...log.count)] {
       try expectAnswer(
         "servers(upTo: \(index))", .configuration, expected: Set(log.configuration(at: index)),
-        actual: Set(await server.servers(upTo: LogIndex(index))))
+        actual: Set(await server.configuration(at: LogIndex(index))))
     }
     guard features.contains(.leading) else { return }
     let servers = log.configuration
@@ -188,30 +188,32 @@ extension ServerHistory {
       voters.insert(ServerID(number))
       try expectAnswer(
         "isMajority(\(voters.sorted()))", .quorum, expected: servers.isQuorum(voters),
-        actual: await server.isMajority(voters))
+        actual: await server.isQuorum(voters))
     }
     if isLeader, features.contains(.changes) {
       let toggled = (1...7).map { ServerID($0) }.shuffled(using: &rng).prefix(rng.pick(0, 1, 1, 2))
       let new = toggled.reduce(servers) { $0.toggling($1) }.shuffled(using: &rng)
       try expectAnswer(
         "mayChange(to: \(new))", .changes, expected: canStartChange && toggled.count == 1,
-        actual: await server.mayChange(to: new))
+        actual: await server.canChangeConfiguration(to: new))
     }
     guard features.contains(.membership) else { return }
-    try expectAnswer("isMember()", .membership, expected: isMember, actual: await server.isMember())
+    try expectAnswer(
+      "isMember()", .membership, expected: isMember, actual: await server.canCampaign())
   }
 
   private func checkPreVote(
-    of server: any MembershipChapter, like vote: RequestVote, isUpToDate: Bool
+    of server: any MembershipContract, like vote: RequestVote, isUpToDate: Bool
   )
     async throws
   {
-    let hearsLeader = await server.hearsLeader()
+    let hasActiveLeader = await server.hasActiveLeader()
     let contact = lastContact.flatMap { $0.term == report.currentTerm ? $0.time : nil }
     // An old contact is graded elsewhere, because the first edition let it count for longer.
     if isLeader || contact.map({ history.simulation.now - $0 < .milliseconds(149) }) ?? true {
       try expectAnswer(
-        "hearsLeader()", .preVote, expected: isLeader || contact != nil, actual: hearsLeader)
+        "hasActiveLeader()", .preVote, expected: isLeader || contact != nil, actual: hasActiveLeader
+      )
     }
     let request = PreVote(
       term: max(report.currentTerm, vote.lastLogTerm), candidateID: 7,
@@ -219,7 +221,8 @@ extension ServerHistory {
       lastLogTerm: vote.lastLogTerm)
     try expectAnswer(
       "receive(\(request.shortDescription))", .preVote,
-      expected: PreVote.Reply(term: report.currentTerm, voteGranted: isUpToDate && !hearsLeader),
+      expected: PreVote.Reply(
+        term: report.currentTerm, voteGranted: isUpToDate && !hasActiveLeader),
       actual: await server.receive(request))
   }
 }

@@ -43,7 +43,9 @@ extension ServerHistory {
   func save() async throws {
     guard let folder else { return }
     let (firstNeeded, oldLog) = (unsavedStates.count - 1, log)
-    let points = try await folder.crashPoints { try await (server as? any DisksChapter)?.save() }
+    let points = try await folder.crashPoints {
+      try await (server as? any DisksContract)?.persist()
+    }
     // Until a permanent file or the directory is fsynced, a power failure changes nothing.
     let fsyncs = points.filter { point in
       if case .fsync(let file) = point.operation {
@@ -78,7 +80,7 @@ extension ServerHistory {
 
   private func open(_ server: State, _ facts: [Fact] = []) async throws {
     do {
-      try await (server as? any DisksChapter)?.open()
+      try await (server as? any DisksContract)?.recover()
     } catch {
       try history.expect(
         false, recovery, "S1 couldn't start.", facts, expected: "no error", actual: "\(error)")
@@ -104,7 +106,7 @@ extension ServerHistory {
     try await open()
     if features.contains(.rewriting), rng.oneIn(2) {
       history.record("S1 rewrites its log file")
-      try await (server as? any DisksChapter)?.rewrite()
+      try await (server as? any DisksContract)?.compactWAL()
     }
     try checkRecovery(of: report, from: possibleStates, [])
     unsavedStates = [UnsavedState(report, log)]
@@ -128,7 +130,7 @@ extension ServerHistory {
       }
       let isSaved = SharedVariable(false)
       history.simulation.spawn { [server] in
-        isSaved.value = (try? await (server as? any DisksChapter)?.save()) != nil
+        isSaved.value = (try? await (server as? any DisksContract)?.persist()) != nil
       }
       let firstNeeded = unsavedStates.count - 1
       try await history.simulation.clock.sleep(for: .seconds(5))

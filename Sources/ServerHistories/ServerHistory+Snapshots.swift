@@ -10,7 +10,7 @@ extension ServerHistory {
     let (applied, oldLog) = (report.lastApplied, log)
     let property: RandomHistory.Property = report.log.baseIndex > 0 ? .compactsAgain : .appliedState
     history.record("S1 takes a snapshot, with lastApplied \(applied)")
-    await (server as? any SnapshotsChapter)?.takeSnapshot()
+    await (server as? any SnapshotsContract)?.takeSnapshot()
     let snapshot = await server.report.persistent.snapshot
     try history.expect(
       property, "The snapshot doesn't end at the last applied entry.",
@@ -32,7 +32,7 @@ extension ServerHistory {
 
   func installProperty(of snapshot: Snapshot) -> RandomHistory.Property {
     if snapshot.lastIncludedIndex.number <= commitIndex { return .oldSnapshot }
-    return snapshot.contents == report.persistent.snapshot?.contents ? .sameStore : .installedState
+    return snapshot.data == report.persistent.snapshot?.data ? .sameStore : .installedState
   }
 
   /// Sends S1 a snapshot of any committed prefix. Returns false if nothing is committed.
@@ -53,10 +53,10 @@ extension ServerHistory {
     guard cluster.leaderCommit > 0 else { return false }
     let last = cluster.leaderCommit
     let index = rng.pick(last, rng.int(in: 1...last), min(last, max(1, log.count - 1)))
-    let store = cluster.log.store(at: index, as: State.Store.self) as? any SnapshotMachine
+    let store = cluster.log.store(at: index, as: State.Store.self) as? any SnapshottableStateMachine
     let snapshot = Snapshot(
       lastIncludedIndex: LogIndex(index), lastIncludedTerm: cluster.log.term(at: index) ?? 0,
-      servers: cluster.log.configuration(at: index), contents: store?.contents ?? [])
+      configuration: cluster.log.configuration(at: index), data: store?.serialize() ?? [])
     // A server doesn't have to decode a snapshot that it won't install.
     if log.term(at: index) != snapshot.lastIncludedTerm, cluster.term >= report.currentTerm,
       rng.oneIn(10)
@@ -92,8 +92,9 @@ extension ServerHistory {
   private func sendUnreadable(_ intact: Snapshot) async throws {
     let (before, index) = (report, intact.lastIncludedIndex)
     let snapshot = Snapshot(
-      lastIncludedIndex: index, lastIncludedTerm: intact.lastIncludedTerm, servers: intact.servers,
-      contents: [UInt8](repeating: 0xFF, count: 50))
+      lastIncludedIndex: index, lastIncludedTerm: intact.lastIncludedTerm,
+      configuration: intact.configuration,
+      data: [UInt8](repeating: 0xFF, count: 50))
     history.record("S1 receives a snapshot with invalid contents that ends at index \(index)")
     let reply = await server.deliver(
       AnyMessage(InstallSnapshot(term: cluster.term, leaderID: cluster.leader, snapshot: snapshot)))
@@ -128,7 +129,7 @@ extension ServerHistory {
     var logProperty: RandomHistory.Property = index > oldLog.count ? .beyondLog : .dropsConflict
     if continuesLog { logProperty = .keepsRest }
     let isOrdinary =
-      index > before.commitIndex.number && snapshot.contents != before.persistent.snapshot?.contents
+      index > before.commitIndex.number && snapshot.data != before.persistent.snapshot?.data
     try expectLog(
       continuesLog ? oldLog : Array(cluster.log.prefix(index)), isOrdinary ? logProperty : property,
       "S1 has the wrong log after the snapshot.")

@@ -13,7 +13,7 @@ package enum ServerFeature: Sendable {
   case configurations, changes, newServers, membership
 }
 
-extension ReplicationChapter {
+extension ReplicationContract {
   /// Returns the random histories for a step, or nothing if the step adds no features.
   ///
   /// - Parameter schedule: The features that each step adds, in order. A history uses only those of
@@ -39,7 +39,7 @@ extension ReplicationChapter {
 ///
 /// The history calls only handlers, never the timers, so every event has a predictable result. It's
 /// confined to the simulation's thread.
-final class ServerHistory<State: ReplicationChapter>: @unchecked Sendable {
+final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
   enum Event: CaseIterable {
     case entries, otherLeader, delayedRequest, voteRequest, snapshotRequest, pause
     case election, command, change, replicate, delayedReply, quorumReplies
@@ -78,7 +78,7 @@ final class ServerHistory<State: ReplicationChapter>: @unchecked Sendable {
   var unsavedStates: [UnsavedState] = []
   /// The last saved state that a restart was shown to recover.
   var lastProbed: UnsavedState?
-  var commits: SharedVariable<[Commit]> = SharedVariable([])
+  var commits: SharedVariable<[CommittedEntry]> = SharedVariable([])
   /// The index of the last entry that S1 yielded, or skipped because it was in a snapshot.
   var lastYielded: Int = 0
   var consumer: Task<Void, Never>?
@@ -102,8 +102,8 @@ final class ServerHistory<State: ReplicationChapter>: @unchecked Sendable {
       ServerSetup(
         id: 1, peers: [2, 3, 4, 5],
         network: ScriptedPeers(sender: 1, simulation) { _, _ in .unreachable() },
-        electionTimer: timer, heartbeatTimer: RecordedTimer(), saved: saved,
-        folder: folder, clock: ServerClock { simulation.now }))
+        electionTimer: timer, heartbeatTimer: RecordedTimer(), persistedState: saved,
+        directory: folder, clock: ServerClock { simulation.now }))
   }
 
   func run() async throws {
@@ -197,7 +197,7 @@ final class ServerHistory<State: ReplicationChapter>: @unchecked Sendable {
       history.record("S1 saves")
       try await save()
     case .crash where mayInterrupt && folder != nil,
-      .crash where mayInterrupt && !(server is any DisksChapter):
+      .crash where mayInterrupt && !(server is any DisksContract):
       try await crash(using: &rng)
       return false
     default: return false
@@ -216,7 +216,7 @@ final class ServerHistory<State: ReplicationChapter>: @unchecked Sendable {
 
   var isMember: Bool {
     log.configuration(at: commitIndex).contains(1)
-      || log.dropFirst(commitIndex).contains { $0.command.servers?.contains(1) == true }
+      || log.dropFirst(commitIndex).contains { $0.command.configuration?.contains(1) == true }
   }
 
   /// Lets the server's tasks finish what the event started, and then reads its state.

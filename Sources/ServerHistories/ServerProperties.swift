@@ -5,22 +5,22 @@ extension RandomHistory.Property {
   static let terms: Self = Self(
     "A server rejects a stale leader, and follows any other in that leader's term.",
     section: "§5.1",
-    in: "receive(_: InstallSnapshot)", "takeEntries")
+    in: "receive(_: InstallSnapshot)", "appendEntries")
   static let voting: Self = Self(
     "A server votes once per term, and only for a log at least as up to date as its own.",
     section: "§5.2, §5.4.1", in: "isUpToDate")
   static let candidacy: Self = Self(
     "A candidate sends the index and term of its last entry, even if it's compacted.",
-    section: "§5.4.1", in: "requestForVotes")
+    section: "§5.4.1", in: "makeRequestVote")
   static let consistencyCheck: Self = Self(
     "A follower accepts a request if and only if its log matches at prevLogIndex.", section: "§5.3",
-    in: "withoutCompacted", "takeEntries")
+    in: "droppingCompactedEntries", "appendEntries")
   static let merge: Self = Self(
     "A follower adds the leader's entries, and removes only those that conflict.", section: "§5.3",
-    in: "withoutCompacted", "takeEntries")
+    in: "droppingCompactedEntries", "appendEntries")
   static let followerCommit: Self = Self(
     "A follower commits what its leader has committed, as far as their logs are known to match.",
-    section: "Figure 2", in: "takeEntries")
+    section: "Figure 2", in: "appendEntries")
   static let appendOnly: Self = Self(
     "A leader appends its commands in order, and never changes its other entries.", section: "§5.3",
     in: "propose", "submit")
@@ -67,5 +67,5 @@ extension RandomHistory.Property {
     section: "dissertation, §4.2.2", in: "isMember")
   static let preVote: Self = Self(
     "A server grants a pre-vote if it has no working leader and the sender's log is up to date.",
-    section: "dissertation, §9.6", in: "hearsLeader", "receive")
+    section: "dissertation, §9.6", in: "hasActiveLeader", "receive")
 }

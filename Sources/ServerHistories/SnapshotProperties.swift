@@ -16,16 +16,16 @@ extension RandomHistory.Property {
     ids: ["9.2.again"], in: "takeSnapshot")
   static let overlap: Self = Self(
     "If a request overlaps the snapshot, the follower appends only the entries after it.",
-    section: "§7", ids: ["9.4.overlap"], in: "withoutCompacted")
+    section: "§7", ids: ["9.4.overlap"], in: "droppingCompactedEntries")
   static let oldRequest: Self = Self(
     "A request whose entries are all in the snapshot succeeds and changes nothing.", section: "§7",
-    ids: ["9.4.old"], in: "withoutCompacted")
+    ids: ["9.4.old"], in: "droppingCompactedEntries")
   static let delayedRequest: Self = Self(
     "A delayed request doesn't remove entries that later requests added.", section: "§7",
-    ids: ["9.4.keeps-rest"], in: "withoutCompacted")
+    ids: ["9.4.keeps-rest"], in: "droppingCompactedEntries")
   static let sameSender: Self = Self(
     "The trimmed request keeps its original term and leader.", section: "§7",
-    ids: ["9.4.same-sender"], in: "withoutCompacted")
+    ids: ["9.4.same-sender"], in: "droppingCompactedEntries")
   static let beyondLog: Self = Self(
     "A snapshot that extends past the log replaces the entire log.", section: "§7, Figure 13",
     ids: ["9.8.beyond"], in: "receive(_: InstallSnapshot)")

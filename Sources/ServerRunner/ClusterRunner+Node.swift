@@ -35,7 +35,7 @@ extension ClusterRunner {
       if let warning = settings.warning { logToStandardError(warning) }
       let server = serverType(for: chapter.state(target))
       let format = try settings.writtenBy.map(FolderFormat.init(release:))
-      if let server = server as? any DisksChapter.Type {
+      if let server = server as? any DisksContract.Type {
         migrate(
           FolderMigration(settings: settings, chapter: number, declaredFormat: format), server)
       }
@@ -52,7 +52,7 @@ extension ClusterRunner {
   }
 
   /// Blocks until the migration is done, and exits if it fails.
-  private static func migrate(_ migration: FolderMigration, _ server: any DisksChapter.Type) {
+  private static func migrate(_ migration: FolderMigration, _ server: any DisksContract.Type) {
     let done = DispatchSemaphore(value: 0)
     Task.detached {
       do {
@@ -84,8 +84,8 @@ extension ClusterRunner {
   private static func makeNode(
     _ server: Any, chapter: Int, _ settings: NodeSettings, _ loop: EventLoop
   ) throws -> RaftNode? {
-    func node<Server: RaftServer>(
-      _: Server.Type, _ commands: Commands<Server>?, _ persistence: Saving<Server>?
+    func node<Server: ServerContract>(
+      _: Server.Type, _ commands: CommandHooks<Server>?, _ persistence: PersistenceHooks<Server>?
     ) throws -> RaftNode {
       let environment = try HostEnvironment(
         settings, NodeLimits(), loop: loop, chapter: chapter, managesOwnFiles: persistence != nil,
@@ -98,19 +98,19 @@ extension ClusterRunner {
       }
     }
     // These generic functions recover the server's concrete type for `Commands` and `Saving`.
-    func makeDiskNode(_ type: (some DisksChapter).Type) throws -> RaftNode {
-      try node(type, Commands(), Saving())
+    func makeDiskNode(_ type: (some DisksContract).Type) throws -> RaftNode {
+      try node(type, CommandHooks(), PersistenceHooks())
     }
-    func makeReplicationNode(_ type: (some ReplicationChapter).Type) throws -> RaftNode {
-      try node(type, Commands(), nil)
+    func makeReplicationNode(_ type: (some ReplicationContract).Type) throws -> RaftNode {
+      try node(type, CommandHooks(), nil)
     }
-    func makeElectionNode(_ type: (some ElectionsChapter).Type) throws -> RaftNode {
+    func makeElectionNode(_ type: (some ElectionsContract).Type) throws -> RaftNode {
       try node(type, nil, nil)
     }
     return switch server {
-    case let server as any DisksChapter.Type: try makeDiskNode(server)
-    case let server as any ReplicationChapter.Type: try makeReplicationNode(server)
-    case let server as any ElectionsChapter.Type: try makeElectionNode(server)
+    case let server as any DisksContract.Type: try makeDiskNode(server)
+    case let server as any ReplicationContract.Type: try makeReplicationNode(server)
+    case let server as any ElectionsContract.Type: try makeElectionNode(server)
     default: nil
     }
   }

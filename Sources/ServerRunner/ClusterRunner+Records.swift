@@ -12,7 +12,7 @@ extension ClusterRunner {
     guard let request = RunnerRequest(arguments), let folder = request.options[.folder] else {
       fail("USAGE: runner records N --in FOLDER [--subject learner|solution]", code: 64)
     }
-    guard let server = chapter.state(request.target) as? any DisksChapter.Type else {
+    guard let server = chapter.state(request.target) as? any DisksContract.Type else {
       fail("Chapter \(request.chapter) servers don't manage their own files.", code: 69)
     }
     do {

@@ -17,7 +17,7 @@ enum RuntimeHooks {
   static func install() { _ = installed }
 
   private static let installed: Void = {
-    TaskHosts.find { Simulation.running.value }
+    TaskHosts.setResolver { Simulation.running.value }
     installEnqueueHooks()
   }()
 

@@ -68,7 +68,7 @@ extension Trace.Event {
       // Even an empty change is recorded, so that viewers know this server has a disk.
       $0.log =
         Trace.change(in: disk.log, since: before.log)
-        ?? Log.Change(kept: disk.log.lastIndex, appended: [])
+        ?? Log.Difference(lastCommonIndex: disk.log.lastIndex, appended: [])
     }
   }
 
@@ -159,7 +159,7 @@ extension Trace {
   }
 
   /// Describes the key-value store's answer in a word or two.
-  public static func describe(_ answer: KeyValue.Answer) -> String {
+  public static func describe(_ answer: KeyValue.Response) -> String {
     switch answer {
     case .done: "done"
     case .value(nil): "no value"
@@ -184,7 +184,7 @@ extension ClientOperation {
   /// The operation and its result, such as "put x 1 → done".
   public var summary: String {
     let answer =
-      switch ending {
+      switch completion {
       case .ok(let answer): Trace.describe(answer)
       case .failed: "rejected"
       case .unknown: "no response"

@@ -34,12 +34,12 @@ extension Trace.Event {
     guard let before else { return nil }
     let after = after ?? before
     var changes: [String] = []
-    if let log, log.kept < before.lastIndex {
-      changes.append("discards \(range(after: log.kept, through: before.lastIndex))")
+    if let log, log.lastCommonIndex < before.lastIndex {
+      changes.append("discards \(range(after: log.lastCommonIndex, through: before.lastIndex))")
     }
     if let last = installedSnapshotIndex { changes.append("installs a snapshot up to \(last)") }
     if let log, !log.appended.isEmpty {
-      changes.append("appends \(range(after: log.kept, through: after.lastIndex))")
+      changes.append("appends \(range(after: log.lastCommonIndex, through: after.lastIndex))")
     }
     // Entries in the leader's snapshot were already committed.
     let oldCommitIndex = max(before.commitIndex ?? 0, installedSnapshotIndex ?? 0)

@@ -32,10 +32,10 @@ extension Trace {
       }
       if let after = event.after { state = after }
       if let base = state?.baseIndex, base > log.baseIndex {
-        log = Log(log.suffix(from: base.next), after: base)
+        log = Log(log.suffix(from: base.next), baseIndex: base)
       }
       if let change = event.log {
-        log.truncate(after: change.kept)
+        log.truncate(after: change.lastCommonIndex)
         log.append(contentsOf: change.appended)
       }
     }
@@ -46,7 +46,7 @@ extension Trace {
       event.before = state
       event.after = state
       event.founders = founders
-      event.log = Log.Change(kept: log.baseIndex, appended: log.entries)
+      event.log = Log.Difference(lastCommonIndex: log.baseIndex, appended: log.entries)
       return [event] + (isPaused ? [Event(time: time, .paused, id)] : [])
     }
   }

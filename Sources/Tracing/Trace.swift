@@ -85,7 +85,7 @@ public struct Trace: Hashable, Sendable {
     public var after: State?
     /// The change to the log. A `saved` event describes the log on disk, and sets this property
     /// only if the server manages its own storage.
-    public var log: Log.Change?
+    public var log: Log.Difference?
     /// The last index of the snapshot that the server installed in this event, if any.
     public var installedSnapshotIndex: LogIndex?
     /// The votes that elected a leader.
@@ -192,7 +192,7 @@ public struct Trace: Hashable, Sendable {
         commitIndex: report.commitIndex, lastApplied: report.lastApplied,
         lastIndex: report.log.lastIndex, lastTerm: report.log.lastTerm,
         baseIndex: Self.base(of: report.log))
-      snapshotServers = report.persistent.snapshot?.servers
+      snapshotServers = report.persistent.snapshot?.configuration
     }
 
     public init(_ disk: PersistentState) {
@@ -206,10 +206,13 @@ public struct Trace: Hashable, Sendable {
   }
 
   /// Returns the log's changes with abbreviated commands, or nil if the log hasn't changed.
-  public static func change(in log: Log, since earlierLog: Log) -> Log.Change? {
+  public static func change(in log: Log, since earlierLog: Log) -> Log.Difference? {
     let change = log.changes(since: earlierLog)
-    guard change.kept < earlierLog.lastIndex || !change.appended.isEmpty else { return nil }
-    return Log.Change(kept: change.kept, appended: change.appended.map(abbreviated))
+    guard change.lastCommonIndex < earlierLog.lastIndex || !change.appended.isEmpty else {
+      return nil
+    }
+    return Log.Difference(
+      lastCommonIndex: change.lastCommonIndex, appended: change.appended.map(abbreviated))
   }
 
   public static func abbreviated(_ entry: LogEntry) -> LogEntry {
@@ -263,7 +266,7 @@ extension InstallSnapshot {
       term: term, leaderID: leaderID,
       snapshot: Snapshot(
         lastIncludedIndex: snapshot.lastIncludedIndex, lastIncludedTerm: snapshot.lastIncludedTerm,
-        servers: snapshot.servers, contents: []))
+        configuration: snapshot.configuration, data: []))
   }
 }
 

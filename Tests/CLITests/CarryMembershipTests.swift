@@ -56,7 +56,7 @@ import Testing
           5.5: replaced by step 9.5.
           5.9: replaced by the code that's provided in Given.swift.
           7.4, 7.5 and 8.5: this chapter doesn't include that code.
-          8.3 noteAnswer: replaced by step 10.11.
+          8.3 recordAck: replaced by step 10.11.
         Still using the solution's code:
         """))
     #expect(text.contains("Snapshots.swift: 9.1, "))
@@ -82,7 +82,7 @@ import Testing
 
   @Test(arguments: [
     (4, "      values[key] = value\n      return .done", "Store"),
-    (7, "    registered += 1", "Sessions"), (8, "    max(commitIndex, termStart)", "Reads"),
+    (7, "    registered += 1", "Sessions"), (8, "    max(commitIndex, noOpIndex)", "Reads"),
     (9, "    machine.requests = try", "Snapshots"),
     (3, "    let request = becomeCandidate()", "Changed"),
   ])
@@ -107,7 +107,7 @@ import Testing
       7, "    registered += 1", "    todo(\"7.1 Deduplicating commands\")",
       "only be carried together"
     ),
-    (8, "    max(commitIndex, termStart)", "    answered.isEmpty ? 0 : 1", "uses `answered`"),
+    (8, "    max(commitIndex, noOpIndex)", "    answered.isEmpty ? 0 : 1", "uses `answered`"),
   ])
   func `code that wouldn't work in chapter 10 is skipped`(
     _ chapter: Int, _ old: String, _ new: String, _ reason: String
@@ -160,7 +160,7 @@ import Testing
       (3, "    votedFor = nil\n", "    votedFor = nil\n    trace()\n"),
       (3, "  // MARK: - Outgoing RPCs", helper + "Outgoing RPCs"),
       (3, "import Raft", "import Foundation\nimport Raft"),
-      (8, "    termStart = log.lastIndex", "    trace()\n    termStart = log.lastIndex"),
+      (8, "    noOpIndex = log.lastIndex", "    trace()\n    noOpIndex = log.lastIndex"),
       (8, "  // MARK: - Reads on the leader", helper + "Reads on the leader"),
     ])
     defer { workbook.remove() }

@@ -19,7 +19,7 @@ import Testing
     let workbook = try CarryFixture.makeWorkbook(edits)
     defer { workbook.remove() }
     @Sendable func isBroken(_ code: String) -> Bool {
-      code.contains("[self.id]") && code.contains(": ReplicationChapter")
+      code.contains("[self.id]") && code.contains(": ReplicationContract")
     }
     // Nothing passes in the untouched chapter 4, so only its solution can reveal the problem.
     let evaluator = FakeEvaluator(

@@ -76,8 +76,8 @@ import Testing
       """)
     #expect(
       lines[0] == "Chapters/01-Tasks/State.swift:39: A `}` is missing above this line, in "
-        + "`readInTurn`. The `{` on line 33 is never closed.")
-    #expect(lines[1] == "public func readAtOnce(")
+        + "`readSequentially`. The `{` on line 33 is never closed.")
+    #expect(lines[1] == "public func readConcurrently(")
   }
 
   @Test func `the report points to an extra brace in step 1.1`() async throws {
@@ -93,7 +93,7 @@ import Testing
       """)
     #expect(
       lines[0]
-        == "Chapters/01-Tasks/State.swift:37: There's an extra `}` in `readInTurn`. The `}` on "
+        == "Chapters/01-Tasks/State.swift:37: There's an extra `}` in `readSequentially`. The `}` on "
         + "line 36 ends the function."
     )
     #expect(lines[1] == "return contents")

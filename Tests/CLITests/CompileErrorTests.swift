@@ -52,8 +52,8 @@ import Testing
 
   @Test(arguments: [
     (
-      "func readAtOnce", "func readTogether",
-      "4: readAtOnce is missing, but chapter 1 requires it. Run `swift run workbook diff 1` to see "
+      "func readConcurrently", "func readTogether",
+      "4: readConcurrently is missing, but chapter 1 requires it. Run `swift run workbook diff 1` to see "
         + "its signature."
     ),
     (
@@ -61,8 +61,8 @@ import Testing
       "67: value() can't throw, because it must always return a result. Remove `throws`."
     ),
     (
-      "func resetTimer() {", "func resetTimer() async {",
-      "93: resetTimer() can't be `async`. It's a handler, so it must run from start to finish "
+      "func restartTimer() {", "func restartTimer() async {",
+      "93: restartTimer() can't be `async`. It's a handler, so it must run from start to finish "
         + "without suspending."
     ),
   ])
@@ -79,7 +79,7 @@ import Testing
 
   @Test func `other errors come before missing requirements`() async throws {
     let workbook = try makeWorkbook([
-      (tasks.statePath, "func readAtOnce", "func readTogether"),
+      (tasks.statePath, "func readConcurrently", "func readTogether"),
       (tasks.statePath, "todo(\"1.3 Task groups\")", "return nil"),
     ])
     defer { workbook.remove() }
@@ -107,7 +107,7 @@ import Testing
 
   @Test(arguments: [
     "no type named 'State' in module 'Chapter01'",
-    "type 'State' does not conform to protocol 'TasksChapter'",
+    "type 'State' does not conform to protocol 'TasksContract'",
     "'State' is inaccessible due to 'internal' protection level",
   ])
   func `an unusable State is reported with the required declaration`(_ message: String) throws {
@@ -119,7 +119,7 @@ import Testing
     let log = "/home/me/workbook/\(runner):\(line):47: error: \(message)"
     #expect(
       errors(log, in: workbook) == [
-        "1: This file must declare `public actor State: TasksChapter` so that the graders can find "
+        "1: This file must declare `public actor State: TasksContract` so that the graders can find "
           + "your code."
       ])
     let other = log.replacing("01-Tasks", with: "02-Counter").replacing("01", with: "02")

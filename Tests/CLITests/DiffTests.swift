@@ -61,7 +61,7 @@ import Testing
         - Chapters/01-Tasks/State.swift   + Solutions/01-Tasks/State.swift
 
         1.1 Sequential awaits: differs
-          readInTurn(_:)
+          readSequentially(_:)
               var contents: [String] = []
               for name in names {
             -   contents += []
@@ -87,7 +87,7 @@ import Testing
     #expect(
       diff.lines(for: nil, style: .plain).suffix(9) == [
         "1.10 Amdahl's law: same", "Elsewhere: differs", "      …",
-        "      public actor State: TasksChapter {", "        let clock: any Clock<Duration>",
+        "      public actor State: TasksContract {", "        let clock: any Clock<Duration>",
         "    -   var mine = 0", "        let files: any Files", "        let disk: any Disk",
         "      …",
       ])
@@ -99,7 +99,7 @@ import Testing
     let renamed = ChapterDiff(chapter: tasks, learner: text, solution: solution)
     #expect(renamed.report(for: nil).steps.filter(\.differs).map(\.step) == ["1.3"])
     #expect(renamed.report(for: nil).elsewhere)
-    for broken in ["", "}}}}", "func readInTurn(", "public actor State { func sum() { if"] {
+    for broken in ["", "}}}}", "func readSequentially(", "public actor State { func sum() { if"] {
       let diff = ChapterDiff(chapter: tasks, learner: broken, solution: solution)
       #expect(!diff.report(for: nil).steps.contains { !$0.differs })
     }

@@ -110,7 +110,7 @@ import Testing
     #expect(await workbook.run("reset 1.1") == 1)
     #expect(
       workbook.errors.text.split(separator: "\n").joined(separator: " ")
-        == "Can't find the function readInTurn(_:) in Chapters/01-Tasks/State.swift. Run `swift "
+        == "Can't find the function readSequentially(_:) in Chapters/01-Tasks/State.swift. Run `swift "
         + "run workbook reset 1` to back up your file and restore the whole skeleton."
     )
     #expect(try workbook.read(tasks.statePath) == "public actor State {}")

@@ -45,7 +45,8 @@ import Testing
   @Test func `a function that ends at its type's brace isn't reset`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    let text = "actor State {\n  func readInTurn(_ a: [String]) {\n    if b {\n  }\n}\nenum C {}}"
+    let text =
+      "actor State {\n  func readSequentially(_ a: [String]) {\n    if b {\n  }\n}\nenum C {}}"
     try workbook.write(text, to: path)
     #expect(await workbook.run("reset 1.1") == 1)
     #expect(workbook.errors.text.hasPrefix("Can't tell where"))

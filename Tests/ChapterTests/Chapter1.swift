@@ -9,7 +9,7 @@ import Testing
   @Test func `1.5 Yielding`() async throws { try await grade("1.5") }
   @Test func `1.6 Continuations`() async throws { try await grade("1.6") }
   @Test func `1.7 Async streams`() async throws { try await grade("1.7") }
-  @Test func `1.8 Deadlines`() async throws { try await grade("1.8") }
+  @Test func `1.8 Timeouts`() async throws { try await grade("1.8") }
   @Test func `1.9 A restartable timer`() async throws { try await grade("1.9") }
   @Test func `1.10 Amdahl's law`() async throws { try await grade("1.10") }
 }

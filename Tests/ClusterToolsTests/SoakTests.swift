@@ -9,36 +9,39 @@ import Testing
   @Test(arguments: [
     (
       ClientOperation(
-        client: 3, .put(key: "k", value: "v"), called: 1, returned: 2, ending: .ok(.done)),
+        client: 3, .put(key: "k", value: "v"), callTime: 1, returnTime: 2, completion: .ok(.done)),
       #"{"call":1,"client":3,"expected":null,"key":"k","op":"put","outcome":"ok","#
         + #""result":null,"return":2,"value":"v"}"#
     ),
     (
-      ClientOperation(client: 3, .get(key: "k"), called: 1, returned: 2, ending: .ok(.value("v"))),
+      ClientOperation(
+        client: 3, .get(key: "k"), callTime: 1, returnTime: 2, completion: .ok(.value("v"))),
       #"{"call":1,"client":3,"expected":null,"key":"k","op":"get","outcome":"ok","#
         + #""result":"v","return":2,"value":null}"#
     ),
     (
-      ClientOperation(client: 3, .get(key: "k"), called: 1, returned: 2, ending: .ok(.value(nil))),
+      ClientOperation(
+        client: 3, .get(key: "k"), callTime: 1, returnTime: 2, completion: .ok(.value(nil))),
       #"{"call":1,"client":3,"expected":null,"key":"k","op":"get","outcome":"ok","#
         + #""result":null,"return":2,"value":null}"#
     ),
     (
       ClientOperation(
-        client: 3, .compareAndSet(key: "k", expected: "u", value: "v"), called: 1, returned: 2,
-        ending: .ok(.swapped(false))),
+        client: 3, .compareAndSet(key: "k", expected: "u", value: "v"), callTime: 1, returnTime: 2,
+        completion: .ok(.swapped(false))),
       #"{"call":1,"client":3,"expected":"u","key":"k","op":"cas","outcome":"ok","#
         + #""result":false,"return":2,"value":"v"}"#
     ),
     (
-      ClientOperation(client: 3, .delete(key: "k"), called: 1, returned: 2, ending: .failed),
+      ClientOperation(
+        client: 3, .delete(key: "k"), callTime: 1, returnTime: 2, completion: .failed),
       #"{"call":1,"client":3,"expected":null,"key":"k","op":"delete","outcome":"failed","#
         + #""result":null,"return":2,"value":null}"#
     ),
     (
       ClientOperation(
-        client: 3, .compareAndSet(key: "k", expected: nil, value: "v"), called: 1, returned: 2,
-        ending: .unknown),
+        client: 3, .compareAndSet(key: "k", expected: nil, value: "v"), callTime: 1, returnTime: 2,
+        completion: .unknown),
       #"{"call":1,"client":3,"expected":null,"key":"k","op":"cas","outcome":"unknown","#
         + #""result":null,"return":2,"value":"v"}"#
     ),
@@ -49,7 +52,7 @@ import Testing
 
   @Test func `a history is sorted by call time`() {
     let operations = [5, 2, 9].map {
-      ClientOperation(client: 1, .get(key: "k"), called: $0, returned: 10, ending: .unknown)
+      ClientOperation(client: 1, .get(key: "k"), callTime: $0, returnTime: 10, completion: .unknown)
     }
     let calls = ClientHistory(operations).jsonLines.split(separator: "\n")
       .map { $0.prefix { $0 != "," } }
@@ -68,8 +71,8 @@ import Testing
     #expect(timeline.lines.count == 6)
     timeline.add([
       ClientOperation(
-        client: 3, .put(key: "k", value: "v"), called: 3_500_000_000, returned: 3_512_000_000,
-        ending: .ok(.done))
+        client: 3, .put(key: "k", value: "v"), callTime: 3_500_000_000, returnTime: 3_512_000_000,
+        completion: .ok(.done))
     ])
     #expect(
       timeline.lines == [

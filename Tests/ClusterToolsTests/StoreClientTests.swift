@@ -21,8 +21,9 @@ import Testing
   }
 
   @Test func `a numbered command wraps its operation and returns the same answer`() {
-    let command = NumberedCommand(
-      client: 3, number: 8, firstAwaited: 6, .compareAndSet(key: "a", expected: "x", value: "z"))
+    let command = SessionCommand(
+      clientID: 3, sequenceNumber: 8, lowestInFlight: 6,
+      .compareAndSet(key: "a", expected: "x", value: "z"))
     let request = ClientRequest.command(command)
     #expect(request.redisArguments == ["ONCE", "3", "8", "6", "SET", "a", "z", "IFEQ", "x"])
     #expect(request.interpret(.null, from: "S1") == .answered(.swapped(false)))

@@ -6,16 +6,16 @@ import Synchronization
 import Testing
 
 /// A network that delivers every message immediately to servers in this process.
-private final class DirectNetwork<Server: RaftServer>: Network {
+private final class DirectNetwork<Server: ServerContract>: Network {
   private let servers = Mutex<[ServerID: Server]>([:])
 
   func add(_ id: ServerID, _ server: Server) { servers.withLock { $0[id] = server } }
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    guard let server = servers.withLock({ $0[peer] }) else { throw Unreachable(peer) }
+    guard let server = servers.withLock({ $0[peer] }) else { throw RPCTimeout(peer) }
     guard let request = request as? any RaftRequest,
       let reply = await server.deliver(AnyMessage(request))?.base as? R.Reply
-    else { throw Unreachable(peer) }
+    else { throw RPCTimeout(peer) }
     return reply
   }
 }
@@ -31,7 +31,7 @@ private final class RecordingTimer: RestartableTimer {
 }
 
 /// A cluster of `count` servers connected by a `DirectNetwork`.
-private struct Cluster<Server: RaftServer> {
+private struct Cluster<Server: ServerContract> {
   let servers: [Server]
   let electionTimers: [RecordingTimer]
   let heartbeatTimers: [RecordingTimer]
@@ -58,13 +58,13 @@ private struct Cluster<Server: RaftServer> {
 ///
 /// This calls the initializer through the protocol. If another file in the module calls it by the
 /// actor's name, Swift 6.3.1 may report "'nonisolated' on an actor's synchronous initializer".
-private func makeServer<Server: RaftServer>(
+private func makeServer<Server: ServerContract>(
   _: Server.Type, restoring saved: PersistentState = PersistentState()
 ) -> Server {
   Server(
     ServerSetup(
       id: 1, peers: [2, 3], network: DirectNetwork<Server>(), electionTimer: RecordingTimer(),
-      heartbeatTimer: RecordingTimer(), saved: saved))
+      heartbeatTimer: RecordingTimer(), persistedState: saved))
 }
 
 /// Tests that a conforming server behaves the way the contracts describe.
@@ -83,7 +83,7 @@ private func makeServer<Server: RaftServer>(
   @Test func `a single call to visit captures the reply, side effects, and server report`() async {
     let cluster = Cluster(ModelNode.self, 3)
     let timer = cluster.electionTimers[0]
-    let (reply, report, effects) = await cluster.servers[0].visit { server in
+    let (reply, report, effects) = await cluster.servers[0].withIsolation { server in
       let reply = server.receive(RequestVote(term: 4, candidateID: 2))
       return (reply, server.report, timer.calls)
     }
@@ -110,7 +110,7 @@ private func makeServer<Server: RaftServer>(
     for server in cluster.servers {
       #expect(await server.report.commitIndex == 1)
       var commits = server.commits.makeAsyncIterator()
-      #expect(await commits.next() == Commit(index: 1, term: 1, command: "x = 4"))
+      #expect(await commits.next() == CommittedEntry(index: 1, term: 1, command: "x = 4"))
     }
   }
 

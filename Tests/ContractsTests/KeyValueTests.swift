@@ -59,7 +59,7 @@ extension KeyValue.Operation {
 private struct CountingStore: StateMachine {
   var operationCount = 0
 
-  mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer {
+  mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Response {
     operationCount += 1
     return .done
   }

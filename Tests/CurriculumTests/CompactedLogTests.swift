@@ -14,7 +14,7 @@ import Testing
 /// Tests that earlier chapters' scenarios accept a correct server whose log has been compacted.
 @Suite(.concurrent) struct CompactedLogTests {
   private func verify<Base: ClusterScenario>(
-    _ scenario: Base, serverType: any RaftServer.Type, seeds: ClosedRange<UInt64>
+    _ scenario: Base, serverType: any ServerContract.Type, seeds: ClosedRange<UInt64>
   ) throws {
     for seed in seeds {
       let count = min(scenario.clusterSizes.lowerBound + 2, scenario.clusterSizes.upperBound)
@@ -84,9 +84,10 @@ private struct CompactingScenario<Base: ClusterScenario>: ClusterScenario {
     options.snapshotInterval = 1
     guard seed == 0, options.disks.isEmpty else { return }
     let snapshot = Snapshot(
-      lastIncludedIndex: 100, lastIncludedTerm: 1, servers: (1...count).map { ServerID($0) },
-      contents: KeyValue.Store().contents)
-    let disk = PersistentState(currentTerm: 1, log: Log([], after: 100, of: 1), snapshot: snapshot)
+      lastIncludedIndex: 100, lastIncludedTerm: 1, configuration: (1...count).map { ServerID($0) },
+      data: KeyValue.Store().serialize())
+    let disk = PersistentState(
+      currentTerm: 1, log: Log([], baseIndex: 100, baseTerm: 1), snapshot: snapshot)
     options.disks = Array(repeating: disk, count: count)
   }
 

@@ -13,7 +13,7 @@ import Testing
       + sample(HistoryEnumerator.overlapping(upTo: 4), every: 9)
     {
       let expected = BruteForceSearch.hasValidOrder(of: history) {
-        $0.answer != nil && $0.returned < $1.called
+        $0.response != nil && $0.returnTime < $1.callTime
       }
       counts[expected, default: 0] += 1
       #expect(ConsistencyOracle.isLinearizable(history) == expected, "\(history)")
@@ -27,7 +27,7 @@ import Testing
     var counts = [true: 0, false: 0]
     for history in sample(HistoryEnumerator.serial(upTo: 4, isSingleWriter: false), every: 3) {
       let expected = BruteForceSearch.hasValidOrder(of: history) {
-        $0.client == $1.client && $0.called < $1.called
+        $0.client == $1.client && $0.callTime < $1.callTime
       }
       counts[expected, default: 0] += 1
       #expect(ConsistencyOracle.isSequential(history) == expected, "\(history)")
@@ -89,9 +89,12 @@ import Testing
   }
 
   @Test func `normalizing drops failures, renumbers clients, and makes timestamps unique`() {
-    func get(_ client: Int, _ called: Int64, _ ending: ClientOperation.Ending) -> ClientOperation {
+    func get(_ client: Int, _ called: Int64, _ ending: ClientOperation.Completion)
+      -> ClientOperation
+    {
       ClientOperation(
-        client: client, .get(key: "x"), called: called, returned: called + 10, ending: ending)
+        client: client, .get(key: "x"), callTime: called, returnTime: called + 10,
+        completion: ending)
     }
     let history = ClientHistory([
       get(1, 0, .unknown), get(2, 10, .ok(.value(nil))), get(3, 10, .failed),
@@ -99,8 +102,8 @@ import Testing
     ]).normalized
     #expect(history.map(\.client) == [1, 2, 3])
     // Operations that share a timestamp overlap.
-    #expect(history.map(\.called) == [1, 2, 4])
-    #expect(history.map(\.returned) == [3, 5, 6])
+    #expect(history.map(\.callTime) == [1, 2, 4])
+    #expect(history.map(\.returnTime) == [3, 5, 6])
   }
 
   private func sample(_ histories: [History], every step: Int) -> [History] {
@@ -114,7 +117,7 @@ private enum BruteForceSearch {
     of history: [ClientOperation],
     where mustPrecede: (ClientOperation, ClientOperation) -> Bool
   ) -> Bool {
-    let pending = history.filter { $0.answer == nil }
+    let pending = history.filter { $0.response == nil }
     return (0..<1 << pending.count).contains { subsetMask in
       let omitted = pending.enumerated().filter { subsetMask >> $0.offset & 1 == 0 }.map(\.element)
       return permutations(of: history.filter { !omitted.contains($0) }).contains { order in
@@ -132,7 +135,7 @@ private enum BruteForceSearch {
       switch clientOperation.operation {
       case .put(let key, let value): values[key] = value
       case .get(let key):
-        if let answer = clientOperation.answer, answer != .value(values[key]) { return false }
+        if let answer = clientOperation.response, answer != .value(values[key]) { return false }
       default: return false
       }
     }

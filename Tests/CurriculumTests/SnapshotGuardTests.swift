@@ -12,7 +12,7 @@ import Testing
 @Suite(.concurrent) struct SnapshotGuardTests {
   @Test(arguments: [nil, "", " ", "two words", "\u{301}e", "\u{200D}"])
   func `a response round-trips through its text encoding`(_ value: String?) {
-    #expect(KeyValue.Answer(text: KeyValue.Answer.value(value).text) == .value(value))
+    #expect(KeyValue.Response(text: KeyValue.Response.value(value).text) == .value(value))
   }
 
   @Test func `a leader without clients persists and commits its own entry`() throws {

@@ -11,8 +11,8 @@ import Testing
 
   @Test func `each sequential read starts when the previous read ends`() throws {
     #expect(
-      try Timeline.lines(part: "readInTurn", width: 80) == [
-        #"readInTurn(["a", "b", "c", "d"])"#,
+      try Timeline.lines(part: "readSequentially", width: 80) == [
+        #"readSequentially(["a", "b", "c", "d"])"#,
         "  a  ████████████████                               0 s to 3 s",
         "  b                  █████                          3 s to 4 s",
         "  c                       ███████████               4 s to 6 s",
@@ -31,8 +31,8 @@ import Testing
   }
 
   @Test func `a call that never returns is reported`() throws {
-    let lines = try Timeline.lines(part: "readAtOnce", width: 80)
-    #expect(lines == [#"readAtOnce("a", "b", "c")"#, "  It never returned."])
+    let lines = try Timeline.lines(part: "readConcurrently", width: 80)
+    #expect(lines == [#"readConcurrently("a", "b", "c")"#, "  It never returned."])
   }
 
   @Test func `failed and canceled reads are labeled`() throws {
@@ -49,21 +49,24 @@ import Testing
   }
 }
 
-/// Implements `readInTurn` and `readAll`, and hangs in `readAtOnce`.
-private actor Reader: TasksChapter {
-  let files: any Files
+/// Implements `readSequentially` and `readAll`, and hangs in `readConcurrently`.
+private actor Reader: TasksContract {
+  let files: any AsyncFileSystem
 
-  init(clock: any Clock<Duration>, files: any Files, disk: any Disk, threads: any Threads) {
+  init(
+    clock: any Clock<Duration>, files: any AsyncFileSystem, disk: any BlockingDisk,
+    threads: any BlockingExecutor
+  ) {
     self.files = files
   }
 
-  func readInTurn(_ names: [String]) async throws -> [String] {
+  func readSequentially(_ names: [String]) async throws -> [String] {
     var contents: [String] = []
     for name in names { contents.append(try await files.read(name)) }
     return contents
   }
 
-  func readAtOnce(_: String, _: String, _: String) async throws -> [String] {
+  func readConcurrently(_: String, _: String, _: String) async throws -> [String] {
     try await withUnsafeThrowingContinuation { (_: UnsafeContinuation<[String], any Error>) in }
   }
 
@@ -81,11 +84,11 @@ private actor Reader: TasksChapter {
   func fulfill(with _: Int) -> Bool { todo("1.6") }
   func value() async -> Int { todo("1.6") }
   func countdown(from _: Int, every _: Duration) -> AsyncStream<Int> { todo("1.7") }
-  func withDeadline<Value: Sendable>(
+  func withTimeout<Value: Sendable>(
     _: Duration, _: @escaping @Sendable () async throws -> Value
   ) async throws -> Value { todo("1.8") }
   func startTimer(_: Duration, _: @escaping @Sendable () -> Void) { todo("1.9") }
-  func resetTimer() { todo("1.9") }
+  func restartTimer() { todo("1.9") }
   func stopTimer() { todo("1.9") }
   func speedup(parallel _: Double, workers _: Int) -> Double { todo("1.10") }
   func measuredSpeedup(of _: any Job, workers _: Int) async throws -> Double { todo("1.10") }

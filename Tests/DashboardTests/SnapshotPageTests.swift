@@ -35,9 +35,9 @@ import Tracing
       event(30, .called, 2, peer: 1, empty, state(.follower, last: 2, commit: 2, base: 2)),
     ]
     let entries = (1...3).map { LogEntry(term: 1, command: Command("put key\($0) \($0)")) }
-    events[0].log = Log.Change(kept: 0, appended: entries)
+    events[0].log = Log.Difference(lastCommonIndex: 0, appended: entries)
     let snapshot = Snapshot(
-      lastIncludedIndex: 2, lastIncludedTerm: 1, servers: [1, 2], contents: [])
+      lastIncludedIndex: 2, lastIncludedTerm: 1, configuration: [1, 2], data: [])
     events[3].message = .init(InstallSnapshot(term: 1, leaderID: 1, snapshot: snapshot))
     events[5].message = .init(InstallSnapshot.Reply(term: 1))
     (events[5].detail, events[5].installedSnapshotIndex) = ("InstallSnapshot", 2)

@@ -88,12 +88,12 @@ import Testing
 
   @Test func `a crash names the rule being checked but doesn't claim that it was violated`() {
     let violation = RuleViolation(
-      interruptedRule: rule, "readAtOnce() crashed: Index out of range.")
+      interruptedRule: rule, "readConcurrently() crashed: Index out of range.")
     #expect(
       formatted(StepResult(step: step, status: .crashed, violation: violation, position: position))
         == """
           ✗ 1.2  Concurrent reads
-                 readAtOnce() crashed: Index out of range.
+                 readConcurrently() crashed: Index out of range.
                  The grader was checking this rule: Independent files are read concurrently. (SE-0317)
                  Chapters/01-Tasks/State.swift:38    swift run workbook hint 1.2
                  Debug: swift run workbook check 1.2.at-once

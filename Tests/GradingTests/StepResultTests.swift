@@ -112,7 +112,7 @@ import Testing
   @Test(arguments: [
     (2, "2.7", "receive(_: Count.Reply, from: ServerID)"),
     (3, "3.5", "receive(_: AppendEntries.Reply, from: ServerID, to: AppendEntries)"),
-    (4, "4.1", "requestForVotes"), (4, "4.3", "leadershipWon"), (4, "4.9", "leadershipLost"),
+    (4, "4.1", "makeRequestVote"), (4, "4.3", "didBecomeLeader"), (4, "4.9", "didStepDown"),
   ])
   func `a failure points at the function that it names, not at the step's first`(
     _ number: Int, _ step: String, _ function: String

@@ -28,15 +28,15 @@ import Testing
   private func isCounterexample(_ reported: [ClientOperation], in history: ClientHistory) -> Bool {
     let others = history.operations.filter { !reported.contains($0) }
     func hasNoOrder(from start: Int64, _ values: [String?]) -> Bool {
-      let remaining = (others + reported.filter { $0.called < start })
-        .filter { $0.ending == .unknown || $0.returned >= start }.map(\.unanswered)
-      let completed = reported.filter { $0.called >= start }
+      let remaining = (others + reported.filter { $0.callTime < start })
+        .filter { $0.completion == .unknown || $0.returnTime >= start }.map(\.unanswered)
+      let completed = reported.filter { $0.callTime >= start }
       return values.allSatisfy {
         !BruteForceChecker.isLinearizable(completed + remaining, initialValue: $0)
       }
     }
     return hasNoOrder(from: .min, [nil])
-      || reported.contains { hasNoOrder(from: $0.called, [nil, "0", "1", "2"]) }
+      || reported.contains { hasNoOrder(from: $0.callTime, [nil, "0", "1", "2"]) }
   }
 
   @Test func `handles thousands of operations from forty clients, with many unknown outcomes`()
@@ -47,9 +47,9 @@ import Testing
     )
     .history(seed: 1)
     #expect(LinearizabilityChecker.result(for: history) == .linearizable)
-    let end = history.operations.map(\.returned).max() ?? 0
+    let end = history.operations.map(\.returnTime).max() ?? 0
     let put = try #require(
-      history.operations.first { $0.operation.key == "x" && $0.ending == .ok(.done) })
+      history.operations.first { $0.operation.key == "x" && $0.completion == .ok(.done) })
     guard case .put(_, let oldValue) = put.operation else {
       Issue.record("Expected a put, found \(put.operation).")
       return
@@ -57,10 +57,10 @@ import Testing
     let read = KeyValue.Operation.get(key: "x")
     history.operations += [
       ClientOperation(
-        client: 41, .put(key: "x", value: "last"), called: end + 1, returned: end + 2,
-        ending: .ok(.done)),
+        client: 41, .put(key: "x", value: "last"), callTime: end + 1, returnTime: end + 2,
+        completion: .ok(.done)),
       ClientOperation(
-        client: 42, read, called: end + 3, returned: end + 4, ending: .ok(.value(oldValue))),
+        client: 42, read, callTime: end + 3, returnTime: end + 4, completion: .ok(.value(oldValue))),
     ]
     guard case .violated(let violation) = LinearizabilityChecker.result(for: history) else {
       Issue.record("The stale read wasn't detected.")
@@ -77,10 +77,11 @@ extension ClientOperation {
   /// operation counts as failed.
   fileprivate var unanswered: ClientOperation {
     let hadNoEffect =
-      ending == .failed || ending == .ok(.swapped(false)) || ending == .ok(.deleted(false))
+      completion == .failed || completion == .ok(.swapped(false))
+      || completion == .ok(.deleted(false))
     return ClientOperation(
-      client: client, operation, called: called, returned: returned,
-      ending: hadNoEffect ? .failed : .unknown)
+      client: client, operation, callTime: callTime, returnTime: returnTime,
+      completion: hadNoEffect ? .failed : .unknown)
   }
 }
 
@@ -91,21 +92,21 @@ private enum BruteForceChecker {
   {
     var store = KeyValue.Store()
     if let value { _ = store.apply(.put(key: "x", value: value)) }
-    return canOrder(operations.filter { $0.ending != .failed }, store)
+    return canOrder(operations.filter { $0.completion != .failed }, store)
   }
 
   private static func canOrder(_ remaining: [ClientOperation], _ store: KeyValue.Store) -> Bool {
-    let completed = remaining.filter { $0.ending != .unknown }
+    let completed = remaining.filter { $0.completion != .unknown }
     if completed.isEmpty { return true }
     for (index, next) in remaining.enumerated() {
       // An operation can't go next if another operation returned before it was called.
-      if completed.contains(where: { $0.returned < next.called }) { continue }
+      if completed.contains(where: { $0.returnTime < next.callTime }) { continue }
       var after = store
       let response = after.apply(next.operation)
       // Like the real checker, check a delete's result only if the delete found nothing.
       let isConsistent =
-        next.ending == .unknown || next.ending == .ok(response)
-        || next.ending == .ok(.deleted(true))
+        next.completion == .unknown || next.completion == .ok(response)
+        || next.completion == .ok(.deleted(true))
       guard isConsistent else { continue }
       var rest = remaining
       rest.remove(at: index)

@@ -7,7 +7,7 @@ import Tracing
 
 /// Parses an operation such as "put 1" or "swap 1 2".
 func operation(
-  _ client: Int, _ words: String, _ time: ClosedRange<Int64>, _ outcome: ClientOperation.Ending,
+  _ client: Int, _ words: String, _ time: ClosedRange<Int64>, _ outcome: ClientOperation.Completion,
   key: String = "x"
 ) -> ClientOperation {
   let words = words.split(separator: " ").map(String.init)
@@ -20,12 +20,12 @@ func operation(
     default: .get(key: key)
     }
   return ClientOperation(
-    client: client, operation, called: time.lowerBound, returned: time.upperBound,
-    ending: outcome)
+    client: client, operation, callTime: time.lowerBound, returnTime: time.upperBound,
+    completion: outcome)
 }
 
 func succeeded(_ client: Int, _ words: String, _ time: ClosedRange<Int64>) -> ClientOperation {
-  let response: KeyValue.Answer =
+  let response: KeyValue.Response =
     words.hasPrefix("swap") ? .swapped(true) : words == "delete" ? .deleted(true) : .done
   return operation(client, words, time, .ok(response))
 }
@@ -114,11 +114,12 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
   }
 
   @Test(arguments: [
-    (ClientOperation.Ending.ok(.value("1")), "get x → “1”"), (.ok(.value(nil)), "get x → no value"),
+    (ClientOperation.Completion.ok(.value("1")), "get x → “1”"),
+    (.ok(.value(nil)), "get x → no value"),
     (.failed, "get x → rejected"), (.unknown, "get x → no response"),
   ])
   func `an operation's summary includes its result`(
-    _ outcome: ClientOperation.Ending, _ text: String
+    _ outcome: ClientOperation.Completion, _ text: String
   ) {
     #expect(operation(1, "get", 0...1, outcome).summary == text)
   }

@@ -27,7 +27,7 @@ struct CommitsOnHalfOfServers: ModelVariant {
 
 /// Commits an entry as soon as it's appended.
 struct CommitsWithoutQuorum: ModelVariant {
-  func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
+  func propose(_ command: Command, on server: inout ModelServer) -> ProposalResult {
     let proposal = server.propose(command)
     if case .accepted(let index, _) = proposal { server.commit(index) }
     return proposal
@@ -87,33 +87,42 @@ struct AppliesPastCommitIndex: ModelVariant {
 
 /// Publishes entries when they're appended instead of when they're committed.
 struct AppliesTooEarly: ModelVariant {
-  func publish(_: [Commit], on server: ModelServer, stateBefore before: ServerReport) -> [Commit] {
+  func publish(_: [CommittedEntry], on server: ModelServer, stateBefore before: ServerReport)
+    -> [CommittedEntry]
+  {
     server.commits(after: before.log.lastIndex, upTo: server.log.lastIndex)
   }
 }
 
 /// Publishes entries with the current term instead of their own.
 struct PublishesCurrentTerm: ModelVariant {
-  func publish(_ commits: [Commit], on server: ModelServer, stateBefore _: ServerReport) -> [Commit]
+  func publish(_ commits: [CommittedEntry], on server: ModelServer, stateBefore _: ServerReport)
+    -> [CommittedEntry]
   {
-    commits.map { Commit(index: $0.index, term: server.term, command: $0.command) }
+    commits.map { CommittedEntry(index: $0.index, term: server.term, command: $0.command) }
   }
 }
 
 struct AppliesWrongCommand: ModelVariant {
-  func publish(_ commits: [Commit], on _: ModelServer, stateBefore _: ServerReport) -> [Commit] {
-    commits.map { Commit(index: $0.index, term: $0.term, command: "?") }
+  func publish(_ commits: [CommittedEntry], on _: ModelServer, stateBefore _: ServerReport)
+    -> [CommittedEntry]
+  {
+    commits.map { CommittedEntry(index: $0.index, term: $0.term, command: "?") }
   }
 }
 
 struct SkipsACommit: ModelVariant {
-  func publish(_ commits: [Commit], on _: ModelServer, stateBefore _: ServerReport) -> [Commit] {
+  func publish(_ commits: [CommittedEntry], on _: ModelServer, stateBefore _: ServerReport)
+    -> [CommittedEntry]
+  {
     commits.filter { $0.index != 3 }
   }
 }
 
 struct RepeatsACommit: ModelVariant {
-  func publish(_ commits: [Commit], on _: ModelServer, stateBefore _: ServerReport) -> [Commit] {
+  func publish(_ commits: [CommittedEntry], on _: ModelServer, stateBefore _: ServerReport)
+    -> [CommittedEntry]
+  {
     commits.flatMap { $0.index == 3 ? [$0, $0] : [$0] }
   }
 }

@@ -81,7 +81,7 @@ struct CountsItselfInMatchIndex: ModelVariant {
 
 /// Sends a new entry without waiting for the next heartbeat.
 struct SendsImmediately: ModelVariant {
-  func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
+  func propose(_ command: Command, on server: inout ModelServer) -> ProposalResult {
     let proposal = server.propose(command)
     if case .accepted = proposal { server.heartbeatTimer = .fired }
     return proposal

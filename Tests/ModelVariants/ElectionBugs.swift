@@ -148,13 +148,13 @@ struct SendsWrongLeaderID: ModelVariant {
 
 struct SendsToItself: ModelVariant {
   func start(_ setup: ServerSetup) -> ModelServer {
-    ModelServer(setup.id, peers: setup.peers + [setup.id], saved: setup.saved)
+    ModelServer(setup.id, peers: setup.peers + [setup.id], saved: setup.persistedState)
   }
 }
 
 struct SendsToNonPeer: ModelVariant {
   func start(_ setup: ServerSetup) -> ModelServer {
-    ModelServer(setup.id, peers: setup.peers + [9], saved: setup.saved)
+    ModelServer(setup.id, peers: setup.peers + [9], saved: setup.persistedState)
   }
 }
 

@@ -103,7 +103,7 @@ struct ChangesItsOwnLog: ModelVariant {
 
 /// Gives new entries the next term instead of the current term.
 struct AppendsWithHigherTerm: ModelVariant {
-  func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
+  func propose(_ command: Command, on server: inout ModelServer) -> ProposalResult {
     let proposal = server.propose(command)
     if case .accepted(_, let term) = proposal {
       server.log.replaceLast(with: LogEntry(term: term.next, command: command))

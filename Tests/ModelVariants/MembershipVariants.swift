@@ -8,13 +8,13 @@ import Simulator
 /// Adds or removes one server at a time (Ongaro's dissertation, §4).
 struct ChangesMembership: ModelVariant {
   func start(_ setup: ServerSetup) -> ModelServer {
-    var server = ModelServer(setup.id, peers: setup.peers, saved: setup.saved)
-    server.useConfiguration(setup.founders)
+    var server = ModelServer(setup.id, peers: setup.peers, saved: setup.persistedState)
+    server.useConfiguration(setup.initialConfiguration)
     return server
   }
 
-  func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
-    guard let servers = command.servers else { return server.propose(command) }
+  func propose(_ command: Command, on server: inout ModelServer) -> ProposalResult {
+    guard let servers = command.configuration else { return server.propose(command) }
     // Until an entry from this term is committed, an earlier leader's change might be pending.
     guard server.log.term(at: server.report.commitIndex) == server.term else {
       return .refused(leader: server.report.leader)
@@ -30,8 +30,8 @@ struct ChangesMembership: ModelVariant {
 /// Starts a change before committing an entry from its own term (reported by Ongaro in 2015).
 struct ChangesMembershipTooSoon: ModelVariant {
   func start(_ setup: ServerSetup) -> ModelServer { ChangesMembership().start(setup) }
-  func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
-    command.servers.map { server.proposeConfiguration($0) } ?? server.propose(command)
+  func propose(_ command: Command, on server: inout ModelServer) -> ProposalResult {
+    command.configuration.map { server.proposeConfiguration($0) } ?? server.propose(command)
   }
   func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     ChangesMembership().afterHandler(on: &server, stateBefore: before)
@@ -40,12 +40,13 @@ struct ChangesMembershipTooSoon: ModelVariant {
 
 extension ModelServer {
   /// Appends a configuration entry, unless another change is in progress.
-  fileprivate mutating func proposeConfiguration(_ servers: [ServerID]) -> Proposal {
-    let last = log.entries.lastIndex { $0.command.servers != nil }.map { LogIndex($0 + 1) } ?? 0
+  fileprivate mutating func proposeConfiguration(_ servers: [ServerID]) -> ProposalResult {
+    let last =
+      log.entries.lastIndex { $0.command.configuration != nil }.map { LogIndex($0 + 1) } ?? 0
     guard report.role == .leader, last <= report.commitIndex else {
       return .refused(leader: report.leader)
     }
-    log.append(LogEntry(term: term, command: Command(servers: servers)))
+    log.append(LogEntry(term: term, command: Command(configuration: servers)))
     useConfiguration(servers)
     for peer in peers where report.nextIndex[peer] == nil {
       report.nextIndex[peer] = log.lastIndex.next
@@ -63,6 +64,6 @@ extension ModelServer {
 
 extension Log {
   fileprivate var servers: [ServerID]? {
-    entries.lazy.reversed().compactMap(\.command.servers).first
+    entries.lazy.reversed().compactMap(\.command.configuration).first
   }
 }

@@ -10,7 +10,7 @@ struct CompactsUncommittedEntries: ModelVariant {
   func shouldTakeSnapshot(_ server: ModelServer) -> Bool { true }
   func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
     guard server.log.baseIndex > 3 else { return }
-    server.log = Log([], after: server.log.lastIndex, of: server.log.lastTerm)
+    server.log = Log([], baseIndex: server.log.lastIndex, baseTerm: server.log.lastTerm)
   }
 }
 

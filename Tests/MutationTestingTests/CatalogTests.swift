@@ -15,7 +15,7 @@ import Testing
 
     ### reads-nothing: 1.1.contents
     A description of the bug.
-    ```diff readInTurn
+    ```diff readSequentially
     + return []
     ```
 
@@ -180,11 +180,11 @@ import Testing
       """
       ## Mutants
       ### one: 1.1.r
-      ```diff readInTurn
+      ```diff readSequentially
       + return []
       ```
       ### other: 1.1.r
-      ```diff readInTurn
+      ```diff readSequentially
       +
       +   return []
       ```

@@ -21,8 +21,8 @@ import Testing
     defer { workbook.remove() }
     let context = try workbook.withProducts()
     try workbook.write(
-      "## Mutants\n" + mutant("empty: 1.1.contents", function: "readInTurn", "return []")
-        + mutant("elsewhere: 1.2.contents", function: "readAtOnce", "does not compile"),
+      "## Mutants\n" + mutant("empty: 1.1.contents", function: "readSequentially", "return []")
+        + mutant("elsewhere: 1.2.contents", function: "readConcurrently", "does not compile"),
       to: catalogPath)
     func librariesNeeded(withGrader code: String) async throws -> Int {
       try workbook.write(code, to: "Sources/Grading/Grader.swift")
@@ -42,7 +42,7 @@ import Testing
     defer { workbook.remove() }
     let context = try workbook.withProducts()
     let entries = (1...3).map {
-      mutant("m\($0): 1.2.contents", function: "readInTurn", "[\"\($0)\"]")
+      mutant("m\($0): 1.2.contents", function: "readSequentially", "[\"\($0)\"]")
     }
     try workbook.write("## Mutants\n" + entries.joined(), to: catalogPath)
     #expect(await workbook.run("certify 1 --sample 3", in: context) == 1)
@@ -56,7 +56,7 @@ import Testing
     let originalSource = try workbook.read(Curriculum.chapters[0].statePath)
     for (phrase, code) in [("each file exactly once.", 0), ("each file twice.", 1)] {
       let entry = mutant(
-        "empty: 1.1.contents", function: "readInTurn", "- run: check 1.1", "- exit: 1",
+        "empty: 1.1.contents", function: "readSequentially", "- run: check 1.1", "- exit: 1",
         "- says: \(phrase)", "return []")
       try workbook.write("## Mutants\n" + entry, to: catalogPath)
       #expect(await workbook.run("certify 1 --only empty", in: context) == code)

@@ -90,7 +90,7 @@ import Testing
     }
     try workbook.write("- `2.1-logic-0000`: Because.\n", to: EquivalentMutants.path)
     try workbook.write(
-      "## Mutants\n### a: 2.1.range\n```diff losingSchedule\n+ []\n```\n",
+      "## Mutants\n### a: 2.1.range\n```diff lostUpdateInterleaving\n+ []\n```\n",
       to: "Tests/Mutants/02-Counter.md")
     let total = try GeneratedMutant.all(
       for: counterChapter, solution: TestWorkbook.solution(of: counterChapter)

@@ -55,12 +55,14 @@ import Testing
   {
     let plan = FaultPlan([(.zero, .crash(2)), (.zero, .crash(3))])
     let history = try history(3, seed: 2, plan: plan)
-    #expect(history.operations.allSatisfy { $0.ending == .failed })
+    #expect(history.operations.allSatisfy { $0.completion == .failed })
     for client in 1...3 {
       let clientOperations = history.operations.filter { $0.client == client }
       #expect(clientOperations.count > 1)
       #expect(
-        zip(clientOperations, clientOperations.dropFirst()).allSatisfy { $0.returned <= $1.called })
+        zip(clientOperations, clientOperations.dropFirst()).allSatisfy {
+          $0.returnTime <= $1.callTime
+        })
     }
   }
 

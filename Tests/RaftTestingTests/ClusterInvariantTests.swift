@@ -13,7 +13,7 @@ extension InvariantViolation {
 
 /// Runs one type of server under injected faults, once per seed, and returns the violations.
 private func violations(
-  serverType: (some RaftServer).Type, count: Int, persists: Bool = true,
+  serverType: (some ServerContract).Type, count: Int, persists: Bool = true,
   seeds: Range<UInt64> = 0..<40
 ) throws -> [InvariantViolation] {
   var options = ClusterOptions()

@@ -30,7 +30,7 @@ import Testing
 
 /// Runs one type of server under load and faults, once per seed. Each run ends by calling `finish`.
 private func outcomes(
-  serverType: (some RaftServer).Type, count: Int, seeds: Range<UInt64>,
+  serverType: (some ServerContract).Type, count: Int, seeds: Range<UInt64>,
   options: ClusterOptions,
   finish: @escaping @Sendable (Cluster) async throws -> Void = { _ in }
 ) throws -> [ClusterOutcome] {
@@ -58,7 +58,7 @@ private var unreliableOptions: ClusterOptions {
 /// Tests that correct servers commit and apply commands without violating any invariant.
 @Suite(.concurrent) struct CorrectLogVariantTests {
   private func expectNoViolations(
-    _ serverType: (some RaftServer).Type, _ count: Int, seeds: Range<UInt64> = 0..<6
+    _ serverType: (some ServerContract).Type, _ count: Int, seeds: Range<UInt64> = 0..<6
   ) throws {
     let outcomes = try outcomes(
       serverType: serverType, count: count, seeds: seeds, options: unreliableOptions
@@ -103,7 +103,7 @@ private var unreliableOptions: ClusterOptions {
 /// Tests that the log invariants catch buggy servers.
 @Suite(.concurrent) struct ClusterLogInvariantTests {
   private func violations(
-    serverType: (some RaftServer).Type, persists: Bool = true, seeds: Range<UInt64> = 0..<6
+    serverType: (some ServerContract).Type, persists: Bool = true, seeds: Range<UInt64> = 0..<6
   ) throws -> [InvariantViolation] {
     var options = unreliableOptions
     options.persistsBeforeSending = persists
@@ -114,7 +114,7 @@ private var unreliableOptions: ClusterOptions {
 
   /// Expects a violation of invariant `number` with a message that contains `fragment`.
   private func expectViolation(
-    _ number: Int, _ serverType: (some RaftServer).Type, containing fragment: String,
+    _ number: Int, _ serverType: (some ServerContract).Type, containing fragment: String,
     persists: Bool = true,
     location: SourceLocation = #_sourceLocation
   ) throws {
@@ -221,8 +221,8 @@ private var unreliableOptions: ClusterOptions {
     var history = LogHistory(servers: 3, initialMembers: [1, 2, 3])
     _ = history.update(1, to: log) { _, _, _ in }
     history.restore(
-      1, from: Snapshot(lastIncludedIndex: 2, lastIncludedTerm: 1, servers: [1, 2], contents: []))
-    _ = history.update(1, to: Log([], after: 2, of: 1)) { _, _, _ in }
+      1, from: Snapshot(lastIncludedIndex: 2, lastIncludedTerm: 1, configuration: [1, 2], data: []))
+    _ = history.update(1, to: Log([], baseIndex: 2, baseTerm: 1)) { _, _, _ in }
     _ = history.update(1, to: log) { _, _, _ in }
     #expect(history.configurations(of: 1).map(\.servers) == [[1, 2, 3], [1, 2]])
   }
@@ -243,7 +243,7 @@ private var unreliableOptions: ClusterOptions {
     }
     var options = ClusterOptions()
     options.disks = [disk(1, 2), disk(1, 2), disk(1), disk(1), disk(1, 3)]
-    func run(_ serverType: (some RaftServer).Type) throws -> ClusterOutcome {
+    func run(_ serverType: (some ServerContract).Type) throws -> ClusterOutcome {
       try ClusterRun(
         Array(repeating: serverType, count: 5), seed: 1, duration: .zero, options: options
       ).outcome { cluster in

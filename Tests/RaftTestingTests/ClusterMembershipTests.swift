@@ -16,7 +16,7 @@ import Testing
         // A leader must commit an entry from its own term before it can start a change.
         await cluster.propose(Command("\(number)"), to: leader)
         await cluster.run(for: .milliseconds(200))
-        let proposal = await cluster.propose(Command(servers: servers), to: leader)
+        let proposal = await cluster.propose(Command(configuration: servers), to: leader)
         guard case .accepted(let index, let term)? = proposal else { continue }
         let isCommitted = await cluster.wait(atMost: .seconds(2)) {
           $0.commitIndex >= index && $0.state(of: leader)?.currentTerm == term
@@ -59,7 +59,7 @@ import Testing
 
   /// Reproduces the 2015 membership bug. S1 adds S5, but only S5 receives the entry. S2 then
   /// commits the removal of S1. Finally, S1 is reelected under its five-server configuration.
-  private func reproduceMembershipBug(_ serverType: (some RaftServer).Type) throws
+  private func reproduceMembershipBug(_ serverType: (some ServerContract).Type) throws
     -> [InvariantViolation]
   {
     var options = ClusterOptions()
@@ -75,11 +75,11 @@ import Testing
       }
       await elect(1, among: [[1, 2, 3, 4]])
       cluster.apply(.partition([[1, 5], [2, 3, 4]]))
-      await cluster.propose(Command(servers: [1, 2, 3, 4, 5]), to: 1)
+      await cluster.propose(Command(configuration: [1, 2, 3, 4, 5]), to: 1)
       await cluster.run(for: .milliseconds(60))
       await elect(2, among: [[1, 5], [2, 3, 4]])
       cluster.apply(.partition([[1, 5], [2, 3], [4]]))
-      await cluster.propose(Command(servers: [2, 3, 4]), to: 2)
+      await cluster.propose(Command(configuration: [2, 3, 4]), to: 2)
       await cluster.run(for: .milliseconds(120))
       await elect(1, among: [[1, 4, 5], [2, 3]])
       await cluster.run(for: .seconds(1))

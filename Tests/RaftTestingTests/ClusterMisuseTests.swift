@@ -8,7 +8,8 @@ import Testing
 
 /// Tests that misusing the host is reported and doesn't hang the run.
 @Suite(.concurrent) struct ClusterMisuseTests {
-  private func misuses(_ serverType: (some RaftServer).Type, count: Int = 3) throws -> [HostMisuse]
+  private func misuses(_ serverType: (some ServerContract).Type, count: Int = 3) throws
+    -> [HostMisuse]
   {
     try ClusterRun(
       Array(repeating: serverType, count: count), seed: 5, duration: .seconds(5)

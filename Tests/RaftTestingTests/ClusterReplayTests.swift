@@ -9,7 +9,7 @@ import Tracing
 /// Tests that cluster runs are deterministic and don't leak memory.
 @Suite(.concurrent) struct ClusterReplayTests {
   private func run(
-    _ members: [any RaftServer.Type] = modelNodes(5), seed: UInt64, isTraced: Bool = true,
+    _ members: [any ServerContract.Type] = modelNodes(5), seed: UInt64, isTraced: Bool = true,
     seconds: Int = 5
   ) throws -> ClusterOutcome {
     var options = ClusterOptions()

@@ -5,7 +5,7 @@ import Simulator
 import Testing
 
 /// Returns `count` correct servers.
-func modelNodes(_ count: Int) -> [any RaftServer.Type] {
+func modelNodes(_ count: Int) -> [any ServerContract.Type] {
   Array(repeating: ModelNode.self, count: count)
 }
 

@@ -112,8 +112,12 @@ import Testing
       ])
     let entry = LogEntry(term: 2, command: "x")
     let compacted = LogTable(rows: [
-      .init(server: 1, role: .leader, term: 2, log: Log([entry], after: 3, of: 1), commitIndex: 4),
-      .init(server: 2, role: .follower, term: 2, log: Log([], after: 2, of: 1), commitIndex: 2),
+      .init(
+        server: 1, role: .leader, term: 2, log: Log([entry], baseIndex: 3, baseTerm: 1),
+        commitIndex: 4),
+      .init(
+        server: 2, role: .follower, term: 2, log: Log([], baseIndex: 2, baseTerm: 1), commitIndex: 2
+      ),
     ])
     #expect(
       compacted.lines() == [

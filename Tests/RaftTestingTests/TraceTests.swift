@@ -10,7 +10,7 @@ import Tracing
 
 /// Returns the trace of a run with faults, and its first violation.
 private func run(
-  _ serverType: (some RaftServer).Type, _ count: Int, seed: UInt64
+  _ serverType: (some ServerContract).Type, _ count: Int, seed: UInt64
 ) throws -> (trace: Trace, violation: InvariantViolation?) {
   var options = ClusterOptions()
   options.conditions = .unreliable
@@ -26,7 +26,7 @@ private func run(
 
 /// Returns the first run that violates the named invariant before any other invariant.
 private func violatingRun(
-  _ serverType: (some RaftServer).Type, _ count: Int, _ name: String
+  _ serverType: (some ServerContract).Type, _ count: Int, _ name: String
 ) throws -> (trace: Trace, event: Trace.Event, violation: InvariantViolation) {
   for seed in 0..<200 as Range<UInt64> {
     let (trace, violation) = try run(serverType, count, seed: seed)
@@ -51,7 +51,7 @@ private struct NotFound: Error {
     let trace = try run(VariantNode<TakesSnapshots>.self, 3, seed: 3).trace
     let requests = trace.events.compactMap { $0.message?.base as? InstallSnapshot }
     #expect(!requests.isEmpty)
-    #expect(requests.allSatisfy { $0.snapshot.contents.isEmpty })
+    #expect(requests.allSatisfy { $0.snapshot.data.isEmpty })
     #expect(SequenceDiagram(trace).lines(width: 120).contains { $0.contains("snapshot ") })
     #expect(try Trace(jsonLines: trace.jsonLines) == trace)
   }
@@ -98,7 +98,8 @@ private struct NotFound: Error {
       if event.kind == .started { logs[id] = [] }
       if let change = event.log {
         appendedCount += change.appended.count
-        logs[id] = Array(logs[id, default: []].prefix(change.kept.number)) + change.appended
+        logs[id] =
+          Array(logs[id, default: []].prefix(change.lastCommonIndex.number)) + change.appended
       }
       #expect(logs[id]?.count == after.lastIndex.number)
       #expect(logs[id]?.last?.term ?? 0 == after.lastTerm)
@@ -116,7 +117,7 @@ private struct NotFound: Error {
       let base = after.baseIndex?.number ?? 0
       if event.kind == .started { lastIndices[id] = 0 }
       lastIndices[id] =
-        event.log.map { $0.kept.number + $0.appended.count }
+        event.log.map { $0.lastCommonIndex.number + $0.appended.count }
         ?? max(lastIndices[id, default: 0], base)
       #expect(lastIndices[id] == after.lastIndex.number)
       if base > 0 { compactedCount += 1 }

@@ -16,7 +16,8 @@ import Testing
   /// Returns the full log, compacted through `base`.
   private func log(compactedThrough base: Int) -> Log {
     Log(
-      entries(from: base + 1), after: LogIndex(base), of: fullLog.term(at: LogIndex(base)) ?? 0)
+      entries(from: base + 1), baseIndex: LogIndex(base),
+      baseTerm: fullLog.term(at: LogIndex(base)) ?? 0)
   }
 
   @Test(arguments: 0...6) func `entries after the base keep their indexes`(base: Int) {
@@ -25,7 +26,7 @@ import Testing
     #expect(log.term(at: LogIndex(base)) == fullLog.term(at: LogIndex(base)))
     for index in (base + 1...8).map({ LogIndex($0) }) {
       #expect(log[index] == fullLog[index] && log.term(at: index) == fullLog.term(at: index))
-      #expect(log.place(at: index) == fullLog.place(at: index))
+      #expect(log.lookup(index) == fullLog.lookup(index))
       #expect(log.suffix(from: index) == fullLog.suffix(from: index))
       #expect(log.batch(from: index) == fullLog.batch(from: index))
     }
@@ -36,12 +37,12 @@ import Testing
   ) {
     let log = log(compactedThrough: base)
     for index in (1...base).map({ LogIndex($0) }) {
-      #expect(log.place(at: index) == .compacted && log[index] == nil)
+      #expect(log.lookup(index) == .compacted && log[index] == nil)
       // Returning later entries instead would make the caller assign them the wrong indexes.
       #expect(log.suffix(from: index).isEmpty && log.batch(from: index).isEmpty)
     }
     #expect(log.term(at: LogIndex(base - 1)) == nil)
-    #expect(log.place(at: 7) == .missing)
+    #expect(log.lookup(7) == .missing)
   }
 
   @Test(arguments: 0...4) func `a compacted log truncates and appends like the full log`(base: Int)
@@ -65,20 +66,20 @@ import Testing
     newBase: Int, oldBase: Int
   ) {
     let change = log(compactedThrough: newBase).changes(since: log(compactedThrough: oldBase))
-    #expect(change == Log.Change(kept: 6, appended: []))
+    #expect(change == Log.Difference(lastCommonIndex: 6, appended: []))
   }
 
   @Test func `entries compacted past the end of the old log count as kept`() {
     var shortLog = fullLog
     shortLog.truncate(after: 2)
     let change = log(compactedThrough: 4).changes(since: shortLog)
-    #expect(change == Log.Change(kept: 4, appended: entries(from: 5)))
+    #expect(change == Log.Difference(lastCommonIndex: 4, appended: entries(from: 5)))
   }
 
   @Test func `the base affects equality and survives encoding`() throws {
     let log = log(compactedThrough: 3)
     #expect(log != Log(entries(from: 4)))
-    #expect(Log([], after: 3, of: 2) != Log([], after: 3, of: 1))
+    #expect(Log([], baseIndex: 3, baseTerm: 2) != Log([], baseIndex: 3, baseTerm: 1))
     #expect(try JSONDecoder().decode(Log.self, from: JSONEncoder().encode(log)) == log)
   }
 }

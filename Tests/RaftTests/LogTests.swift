@@ -62,14 +62,14 @@ import Testing
     later.append(LogEntry(term: 4, command: "d"))
     #expect(
       later.changes(since: log)
-        == Log.Change(kept: 3, appended: [LogEntry(term: 4, command: "d")]))
+        == Log.Difference(lastCommonIndex: 3, appended: [LogEntry(term: 4, command: "d")]))
     var replaced = log
     replaced.truncate(after: 1)
     replaced.append(LogEntry(term: 5, command: "e"))
     #expect(
       replaced.changes(since: log)
-        == Log.Change(kept: 1, appended: [LogEntry(term: 5, command: "e")]))
-    #expect(log.changes(since: log) == Log.Change(kept: 3, appended: []))
+        == Log.Difference(lastCommonIndex: 1, appended: [LogEntry(term: 5, command: "e")]))
+    #expect(log.changes(since: log) == Log.Difference(lastCommonIndex: 3, appended: []))
   }
 
   @Test func `appending doesn't copy the log, even if earlier versions are still in use`() {

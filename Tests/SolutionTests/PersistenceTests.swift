@@ -12,7 +12,7 @@ import Testing
     let folder = ObservedFolder()
     let server = makeServer(State.self, folder)
     await folder.observe { file in
-      file == "snapshot.new" ? await server.visit { ($0.log, $0.saved.log) } : nil
+      file == "snapshot.new" ? await server.withIsolation { ($0.log, $0.durableState.log) } : nil
     }
     let entries = (1...12).map { LogEntry(term: 1, command: Command("put k\($0 % 3) \($0)")) }
     for (lastIndex, leaderCommit) in [(8, 0), (12, 6)] {
@@ -21,7 +21,7 @@ import Testing
           term: 1, leaderID: 2, entries: Array(entries.prefix(lastIndex)),
           leaderCommit: LogIndex(leaderCommit)))
       await server.takeSnapshot()
-      try await server.save()
+      try await server.persist()
     }
     let (log, saved) = try #require(await folder.observedLogs)
     #expect(log.baseIndex == 6 && log.lastIndex == 12)
@@ -31,7 +31,9 @@ import Testing
   @Test func `a leader whose term is older than the snapshot can't append entries`() async {
     let server = makeServer(State.self, ObservedFolder())
     // The power failed after the server saved a leader's snapshot, but before it saved the term.
-    await server.visit { ($0.currentTerm, $0.log) = (2, Log([], after: 3, of: 5)) }
+    await server.withIsolation {
+      ($0.currentTerm, $0.log) = (2, Log([], baseIndex: 3, baseTerm: 5))
+    }
     let entries = Array(repeating: LogEntry(term: 2, command: "no-op"), count: 4)
     let reply = await server.deliver(
       AnyMessage(AppendEntries(term: 2, leaderID: 2, entries: entries)))
@@ -40,16 +42,18 @@ import Testing
   }
 
   /// Creates a server through the protocol, as hosts do.
-  private func makeServer<Server: RaftServer>(_: Server.Type, _ folder: any DataFolder) -> Server {
+  private func makeServer<Server: ServerContract>(_: Server.Type, _ folder: any DataDirectory)
+    -> Server
+  {
     Server(
       ServerSetup(
         id: 1, peers: [2, 3], network: StubNetwork(), electionTimer: StubTimer(),
-        heartbeatTimer: StubTimer(), folder: folder))
+        heartbeatTimer: StubTimer(), directory: folder))
   }
 }
 
 /// A folder that stores nothing, and lets a test inspect the server before each write.
-private actor ObservedFolder: DataFolder {
+private actor ObservedFolder: DataDirectory {
   typealias Observer = @Sendable (_ file: String) async -> (log: Log, saved: Log)?
 
   private(set) var observedLogs: (log: Log, saved: Log)?
@@ -61,10 +65,10 @@ private actor ObservedFolder: DataFolder {
     observedLogs = await observer(file) ?? observedLogs
   }
   func read(_ file: String) -> [UInt8]? { nil }
-  func cut(_ file: String, to length: Int) {}
+  func truncate(_ file: String, to length: Int) {}
   func sync(_ file: String) {}
-  func replace(_ file: String, with temporary: String) {}
-  func syncFolder() {}
+  func rename(_ temporary: String, to file: String) {}
+  func syncDirectory() {}
 }
 
 private struct StubTimer: RestartableTimer {

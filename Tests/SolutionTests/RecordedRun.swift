@@ -133,7 +133,7 @@ struct RecordedEvent: Sendable {
   /// The number of entries that the event removes from the end of the server's log.
   var truncatedCount: Int {
     guard let before = traceEvent.before, let change = traceEvent.log else { return 0 }
-    return max(0, before.lastIndex.number - change.kept.number)
+    return max(0, before.lastIndex.number - change.lastCommonIndex.number)
   }
 
   /// The server's commit index after the event.
@@ -150,7 +150,7 @@ struct RecordedEvent: Sendable {
   }
 
   /// Whether a client gets this response. The trace records responses only as text.
-  func hasResponse(_ answer: KeyValue.Answer) -> Bool { hasOutcome(.applied(answer)) }
+  func hasResponse(_ answer: KeyValue.Response) -> Bool { hasOutcome(.applied(answer)) }
 
   func hasOutcome(_ outcome: Contracts.Outcome) -> Bool {
     guard traceEvent.kind == .answered else { return false }

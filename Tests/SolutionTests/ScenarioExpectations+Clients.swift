@@ -108,7 +108,7 @@ extension ScenarioExpectation {
 extension RecordedRun {
   /// The events in which a client's read returns a value.
   fileprivate var answeredReads: [RecordedEvent] {
-    var possibleAnswers: [KeyValue.Answer] = [.value(nil)]
+    var possibleAnswers: [KeyValue.Response] = [.value(nil)]
     var reads: [RecordedEvent] = []
     for event in events {
       // The last word of a write is the value that it stores.

@@ -88,7 +88,7 @@ extension ScenarioExpectation {
 extension RecordedRun {
   /// The configurations that leaders appended to their logs, in order.
   fileprivate var configurations: [[ServerID]] {
-    events.writes.flatMap(\.appendedEntries).compactMap(\.command.servers)
+    events.writes.flatMap(\.appendedEntries).compactMap(\.command.configuration)
   }
 }
 

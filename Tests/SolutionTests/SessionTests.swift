@@ -15,17 +15,18 @@ import Testing
 
   private func makeStore(
     chapter: Int, contents: [UInt8]? = nil
-  ) throws -> any SnapshotMachine {
-    let type: any SnapshotMachine.Type =
+  ) throws -> any SnapshottableStateMachine {
+    let type: any SnapshottableStateMachine.Type =
       chapter == 9 ? Solution09.SessionStore.self : Solution10.SessionStore.self
-    return try contents.map { try type.init(contents: $0) } ?? type.init()
+    return try contents.map { try type.init(serialized: $0) } ?? type.init()
   }
 
-  private func put(_ client: Int, _ number: Int, firstAwaited first: Int = 1, _ value: String)
+  private func put(_ client: Int, _ number: Int, lowestInFlight first: Int = 1, _ value: String)
     -> Command
   {
     let put = KeyValue.Operation.put(key: "x", value: value)
-    let command = NumberedCommand(client: client, number: number, firstAwaited: first, put)
+    let command = SessionCommand(
+      clientID: client, sequenceNumber: number, lowestInFlight: first, put)
     return ClientRequest.command(command).command
   }
 
@@ -45,7 +46,7 @@ import Testing
   func `a command that arrives out of order is applied exactly once`(_ chapter: Int) throws {
     var store = try makeStore(chapter: chapter)
     for command in [register, put(1, 2, "second")] { _ = store.apply(command) }
-    store = try self.makeStore(chapter: chapter, contents: store.contents)
+    store = try self.makeStore(chapter: chapter, contents: store.serialize())
     #expect(store.apply(put(1, 1, "first")) == .done)
     #expect(store.apply(put(1, 2, "second")) == .done)
     #expect(store.apply(.get(key: "x")) == .value("first"))
@@ -56,7 +57,7 @@ import Testing
     var store = try makeStore(chapter: chapter)
     let sizes = (1...2).map { _ in
       for _ in 1...1_100 { _ = store.apply(register) }
-      return store.contents.count
+      return store.serialize().count
     }
     #expect(sizes[1] < sizes[0] * 5 / 4)
     #expect(store.apply(put(1_200, 1, "evicted")) == .expired)
@@ -71,17 +72,18 @@ import Testing
     func random(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &rng) }
     var (store, model) = (try makeStore(chapter: chapter), Solution07.State.Machine())
     for round in 1...400 {
-      let firstAwaited = round / 20 + random(1...3)
+      let lowestInFlight = round / 20 + random(1...3)
       let swap = KeyValue.Operation.compareAndSet(
         key: "x", expected: random(0...3) == 0 ? nil : "\(random(1...2))", value: "\(random(1...2))"
       )
-      let numbered = NumberedCommand(
-        client: random(1...8), number: firstAwaited + random(0...3), firstAwaited: firstAwaited,
+      let numbered = SessionCommand(
+        clientID: random(1...8), sequenceNumber: lowestInFlight + random(0...3),
+        lowestInFlight: lowestInFlight,
         swap)
       let command = random(1...50) == 1 ? register : ClientRequest.command(numbered).command
       try #require(store.apply(command) == model.apply(command))
       if random(1...10) == 1 {
-        store = try self.makeStore(chapter: chapter, contents: store.contents)
+        store = try self.makeStore(chapter: chapter, contents: store.serialize())
       }
     }
   }
@@ -92,8 +94,8 @@ import Testing
     let file = StepRunner.root().appendingPathComponent(
       "Tests/Stored/chapter-\(chapter)/S2/snapshot")
     let restored = try makeStore(
-      chapter: chapter, contents: Snapshot([UInt8](Data(contentsOf: file))[4...]).contents)
-    for var store in [restored, try makeStore(chapter: chapter, contents: restored.contents)] {
+      chapter: chapter, contents: Snapshot([UInt8](Data(contentsOf: file))[4...]).data)
+    for var store in [restored, try makeStore(chapter: chapter, contents: restored.serialize())] {
       #expect(store.apply(.get(key: "colour")) == .value("dark blue"))
       #expect(store.apply(put(1, 2, "retried")) == .swapped(true))
       #expect(store.apply(put(1, 1, "late")) == .expired)

@@ -20,7 +20,7 @@ import Tracing
       state(1, lastIndex: lastIndex - 1), state(1, lastIndex: lastIndex)
     )
     let entry = LogEntry(term: 1, command: Command("\(lastIndex)"))
-    event.log = Log.Change(kept: LogIndex(lastIndex - 1), appended: [entry])
+    event.log = Log.Difference(lastCommonIndex: LogIndex(lastIndex - 1), appended: [entry])
     return event
   }
 
@@ -54,7 +54,7 @@ import Tracing
     try #require(tail.events.count == 3)
     let first = tail.events[0]
     #expect(first.kind == .changed && first.time == 8 && first.after == state(1, lastIndex: 7))
-    #expect(first.log?.kept == 0)
+    #expect(first.log?.lastCommonIndex == 0)
     #expect(first.log?.appended.map(\.command.text) == (1...7).map(String.init))
   }
 
@@ -64,7 +64,7 @@ import Tracing
     for index in 5..<9 { fullTrace.events[index].after?.baseIndex = 4 }
     #expect(try Trace(jsonLines: fullTrace.jsonLines) == fullTrace)
     let first = fullTrace.tail(2).events[0]
-    #expect(first.after?.baseIndex == 4 && first.log?.kept == 4)
+    #expect(first.after?.baseIndex == 4 && first.log?.lastCommonIndex == 4)
     #expect(first.log?.appended.map(\.command.text) == ["5", "6", "7"])
   }
 

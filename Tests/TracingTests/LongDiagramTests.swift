@@ -70,7 +70,7 @@ import Tracing
   @Test func `a trace's tail keeps the initial and compacted configurations`() throws {
     var persistent = PersistentState()
     persistent.snapshot = Snapshot(
-      lastIncludedIndex: 1, lastIncludedTerm: 1, servers: [1, 2], contents: [])
+      lastIncludedIndex: 1, lastIncludedTerm: 1, configuration: [1, 2], data: [])
     let start = Trace.Event(.started, 1) {
       ($0.after, $0.founders) = (Trace.State(ServerReport(persistent: persistent)), [1])
     }

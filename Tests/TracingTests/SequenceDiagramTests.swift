@@ -107,7 +107,7 @@ import Tracing
     let request = InstallSnapshot(
       term: 1, leaderID: 1,
       snapshot: Snapshot(
-        lastIncludedIndex: 4, lastIncludedTerm: 1, servers: [1, 2, 3], contents: []))
+        lastIncludedIndex: 4, lastIncludedTerm: 1, configuration: [1, 2, 3], data: []))
     for number in 50..<53 {
       let time = milliseconds(Int64(number) * 10)
       var sent = Trace.Event(time: time, .sent, 1, peer: 3, number: number)

@@ -102,7 +102,7 @@ struct DiagnosticExplainer {
 
   /// Returns where a type from `Raft` or `Contracts` is declared.
   ///
-  /// - Parameter type: The compiler's spelling, such as `any Account` or `KeyValue.Answer?`.
+  /// - Parameter type: The compiler's spelling, such as `any Account` or `KeyValue.Response?`.
   func declaration(of type: String) -> SourcePosition? {
     let name = type.replacing("any ", with: "").prefix { $0.isLetter || $0 == "." }
     guard name.first?.isUppercase == true else { return nil }

@@ -9,7 +9,7 @@ package import Server
 /// isn't thread-safe.
 package final class StoreClient {
   package enum Response: Hashable {
-    case answered(KeyValue.Answer)
+    case answered(KeyValue.Response)
     /// No server accepted the request, so it's safe to retry.
     case retryable(String)
     /// The request is invalid, and no server will ever accept it.
@@ -113,7 +113,7 @@ package protocol StoreRequest {
   var redisArguments: [String] { get }
 
   /// Decodes the store's answer. Returns nil if `value` isn't a valid response to this request.
-  func decodeAnswer(from value: RedisValue) -> KeyValue.Answer?
+  func decodeAnswer(from value: RedisValue) -> KeyValue.Response?
 }
 
 extension KeyValue.Operation: StoreRequest {
@@ -127,7 +127,7 @@ extension KeyValue.Operation: StoreRequest {
     }
   }
 
-  package func decodeAnswer(from value: RedisValue) -> KeyValue.Answer? {
+  package func decodeAnswer(from value: RedisValue) -> KeyValue.Response? {
     switch (self, value) {
     case (.get, .bytes(let bytes)): .value(String(decoding: bytes, as: UTF8.self))
     case (.get, .null): .value(nil)
@@ -145,12 +145,12 @@ extension ClientRequest: StoreRequest {
     switch self {
     case .register: ["REGISTER"]
     case .command(let command):
-      ["ONCE", "\(command.client)", "\(command.number)", "\(command.firstAwaited)"]
+      ["ONCE", "\(command.clientID)", "\(command.sequenceNumber)", "\(command.lowestInFlight)"]
         + command.operation.redisArguments
     }
   }
 
-  package func decodeAnswer(from value: RedisValue) -> KeyValue.Answer? {
+  package func decodeAnswer(from value: RedisValue) -> KeyValue.Response? {
     switch (self, value) {
     case (.register, .integer(let client)): .registered(client)
     case (.register, _): nil

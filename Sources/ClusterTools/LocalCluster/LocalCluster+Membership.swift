@@ -127,5 +127,5 @@ private struct ConfigurationRequest: StoreRequest {
 
   init(_ servers: [Int]) { redisArguments = ["SERVERS"] + servers.map { "\($0)" } }
 
-  func decodeAnswer(from value: RedisValue) -> KeyValue.Answer? { value == .ok ? .done : nil }
+  func decodeAnswer(from value: RedisValue) -> KeyValue.Response? { value == .ok ? .done : nil }
 }

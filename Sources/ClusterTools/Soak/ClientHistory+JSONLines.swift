@@ -4,7 +4,7 @@ internal import Server
 extension ClientHistory {
   /// The history as JSON Lines for external checkers, with one operation per line in call order.
   var jsonLines: String {
-    operations.sorted { ($0.called, $0.client) < ($1.called, $1.client) }
+    operations.sorted { ($0.callTime, $0.client) < ($1.callTime, $1.client) }
       .map { "\($0.json)\n" }.joined()
   }
 }
@@ -27,7 +27,7 @@ extension ClientOperation {
       case .compareAndSet(_, let old, let new): ("cas", new, old)
       }
     let (outcome, result): (String, JSON) =
-      switch ending {
+      switch completion {
       case .ok(.value(let found)): ("ok", JSON(found))
       case .ok(.swapped(let didChange)), .ok(.deleted(let didChange)): ("ok", .bool(didChange))
       case .ok: ("ok", .null)
@@ -35,9 +35,9 @@ extension ClientOperation {
       case .unknown: ("unknown", .null)
       }
     return .object([
-      ("call", .number(Int(called))), ("client", .number(client)), ("expected", JSON(expected)),
+      ("call", .number(Int(callTime))), ("client", .number(client)), ("expected", JSON(expected)),
       ("key", .string(operation.key)), ("op", .string(name)), ("outcome", .string(outcome)),
-      ("result", result), ("return", .number(Int(returned))), ("value", JSON(value)),
+      ("result", result), ("return", .number(Int(returnTime))), ("value", JSON(value)),
     ])
   }
 }

@@ -162,7 +162,7 @@ struct Soak: Sendable {
     else { throw WorkbookError("Can't read the leader's whole log.") }
     let commands = Set(log.map(\.command))
     let lostWrite = history.operations.first {
-      guard case .put = $0.operation, $0.ending == .ok(.done) else { return false }
+      guard case .put = $0.operation, $0.completion == .ok(.done) else { return false }
       return !commands.contains($0.operation.command.text)
     }
     guard let lostWrite else { return }

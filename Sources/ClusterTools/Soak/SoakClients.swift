@@ -46,11 +46,13 @@ final class SoakClients: Sendable {
       let completed = record(operation, client: clientID) {
         store.attempt(operation, timeout: Self.timeout)
       }.operation
-      if case .ok(.value(let value)) = completed.ending { lastReadValues[operation.key] = value }
+      if case .ok(.value(let value)) = completed.completion {
+        lastReadValues[operation.key] = value
+      }
       // An operation with an unknown outcome may take effect at any later time. Switch to a new
       // client ID, so that each client in the history has only one operation in flight.
-      if completed.ending == .unknown { clientID += Self.count }
-      if completed.ending == .failed { store.moveToNextServer() }
+      if completed.completion == .unknown { clientID += Self.count }
+      if completed.completion == .failed { store.moveToNextServer() }
       Thread.sleep(forTimeInterval: Double.random(in: 0..<0.02, using: &rng))
     }
   }
@@ -76,14 +78,14 @@ final class SoakClients: Sendable {
     let callTime = MonotonicClock.nanoseconds
     let response = send()
     let returnTime = MonotonicClock.nanoseconds
-    let outcome: ClientOperation.Ending =
+    let outcome: ClientOperation.Completion =
       switch response {
       case .answered(let answer): .ok(answer)
       case .retryable, .rejected: .failed
       case .unknown, .mismatched: .unknown
       }
     let finished = ClientOperation(
-      client: client, operation, called: callTime, returned: returnTime, ending: outcome)
+      client: client, operation, callTime: callTime, returnTime: returnTime, completion: outcome)
     operations.withLock { $0.append(finished) }
     return (finished, response)
   }

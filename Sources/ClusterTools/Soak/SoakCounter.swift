@@ -96,16 +96,16 @@ package final class SoakCounter: Sendable {
   private func runClient(using store: StoreClient) throws {
     var clientID: Int?
     var number = 0
-    func call(_ operation: KeyValue.Operation) throws -> KeyValue.Answer {
+    func call(_ operation: KeyValue.Operation) throws -> KeyValue.Response {
       if clientID == nil, case .registered(let id) = try send(ClientRequest.register, to: store) {
         clientID = id
       }
       number += 1
-      let command = NumberedCommand(
-        client: clientID ?? 0, number: number, firstAwaited: number, operation)
+      let command = SessionCommand(
+        clientID: clientID ?? 0, sequenceNumber: number, lowestInFlight: number, operation)
       let answer = try send(ClientRequest.command(command), to: store)
       guard answer == .expired else { return answer }
-      throw WorkbookError("Client \(command.client)'s session expired while it was still active.")
+      throw WorkbookError("Client \(command.clientID)'s session expired while it was still active.")
     }
     while threads.shouldContinue {
       let (get, minimum) = (KeyValue.Operation.get(key: Self.key), tally.withLock { $0.increments })
@@ -128,7 +128,8 @@ package final class SoakCounter: Sendable {
   }
 
   /// Retries a request until it gets an answer.
-  private func send(_ request: some StoreRequest, to store: StoreClient) throws -> KeyValue.Answer {
+  private func send(_ request: some StoreRequest, to store: StoreClient) throws -> KeyValue.Response
+  {
     let deadline = ContinuousClock.now + Self.retryTimeout
     while ContinuousClock.now < deadline {
       switch store.attempt(request, timeout: Self.attemptTimeout) {

@@ -33,9 +33,9 @@ final class SoakTimeline: Sendable {
   /// Adds the operations involved in a failure.
   func add(_ operations: [ClientOperation]) {
     for operation in operations {
-      let milliseconds = (operation.returned - operation.called) / 1_000_000
+      let milliseconds = (operation.returnTime - operation.callTime) / 1_000_000
       let text = "client \(operation.client): \(operation.summary), after \(milliseconds) ms"
-      events.withLock { $0.append(Event(time: operation.called, text: text, isOperation: true)) }
+      events.withLock { $0.append(Event(time: operation.callTime, text: text, isOperation: true)) }
     }
   }
 

@@ -21,11 +21,12 @@ package struct RecoveredState {
     // disk. If they conflict with the snapshot's last entry, discard everything after that entry.
     let isConsistent = overlap == 0 || overlap <= entries.count && entries[overlap - 1].term == term
     var state = metadata
-    state.log = Log(isConsistent ? Array(entries[overlap...]) : [], after: snapshotIndex, of: term)
+    state.log = Log(
+      isConsistent ? Array(entries[overlap...]) : [], baseIndex: snapshotIndex, baseTerm: term)
     return state
   }
 
-  package mutating func apply(_ change: Change) throws(MalformedDataError) {
+  package mutating func apply(_ change: WALChange) throws(MalformedDataError) {
     switch change {
     case .promise(let term, let votedFor):
       (metadata.currentTerm, metadata.votedFor) = (term, votedFor)

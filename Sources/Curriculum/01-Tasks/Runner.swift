@@ -6,6 +6,6 @@ internal import Solution01
 
 @main struct Runner: ChapterRunner {
   static let chapter = LinkedChapter(Chapter01.State.self, Solution01.State.self) {
-    (state: any TasksChapter.Type) in state.grader
+    (state: any TasksContract.Type) in state.grader
   }
 }

@@ -6,6 +6,6 @@ internal import Solution02
 
 @main struct Runner: ChapterRunner {
   static let chapter = LinkedChapter(Chapter02.State.self, Solution02.State.self) {
-    (state: any CounterChapter.Type) in state.grader
+    (state: any CounterContract.Type) in state.grader
   }
 }

@@ -9,6 +9,6 @@ internal import Tracing
 @main struct GradingRunner: ChapterRunner {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter03.State.self, Solution03.State.self) {
-    (state: any ElectionsChapter.Type) in state.grader
+    (state: any ElectionsContract.Type) in state.grader
   }
 }

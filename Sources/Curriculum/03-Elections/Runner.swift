@@ -7,6 +7,6 @@ internal import Solution03
 
 @main struct Runner: ClusterRunner {
   static let chapter = LinkedChapter(Chapter03.State.self, Solution03.State.self) {
-    (state: any ElectionsChapter.Type) in state.grader
+    (state: any ElectionsContract.Type) in state.grader
   }
 }

@@ -9,6 +9,6 @@ internal import Tracing
 @main struct GradingRunner: ChapterRunner {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter04.State.self, Solution04.State.self) {
-    (state: any ReplicationChapter.Type) in state.grader
+    (state: any ReplicationContract.Type) in state.grader
   }
 }

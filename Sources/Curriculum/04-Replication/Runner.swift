@@ -7,6 +7,6 @@ internal import Solution04
 
 @main struct Runner: ClusterRunner {
   static let chapter = LinkedChapter(Chapter04.State.self, Solution04.State.self) {
-    (state: any ReplicationChapter.Type) in state.grader
+    (state: any ReplicationContract.Type) in state.grader
   }
 }

@@ -9,6 +9,6 @@ internal import Tracing
 @main struct GradingRunner: ChapterRunner {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter05.State.self, Solution05.State.self) {
-    (state: any DisksChapter.Type) in state.grader
+    (state: any DisksContract.Type) in state.grader
   }
 }

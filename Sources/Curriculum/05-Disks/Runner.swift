@@ -7,6 +7,6 @@ internal import Solution05
 
 @main struct Runner: ClusterRunner {
   static let chapter = LinkedChapter(Chapter05.State.self, Solution05.State.self) {
-    (state: any DisksChapter.Type) in state.grader
+    (state: any DisksContract.Type) in state.grader
   }
 }

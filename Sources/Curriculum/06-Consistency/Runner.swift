@@ -9,6 +9,6 @@ internal import Tracing
 @main struct Runner: ChapterRunner {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter06.State.self, Solution06.State.self) {
-    (state: any ConsistencyChapter.Type) in state.grader
+    (state: any ConsistencyContract.Type) in state.grader
   }
 }

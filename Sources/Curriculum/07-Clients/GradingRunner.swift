@@ -9,6 +9,6 @@ internal import Tracing
 @main struct GradingRunner: ChapterRunner {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter07.State.self, Solution07.State.self) {
-    (state: any ClientsChapter.Type) in state.grader
+    (state: any ClientsContract.Type) in state.grader
   }
 }

@@ -7,10 +7,10 @@ internal import Solution07
 
 @main struct Runner: ClusterRunner {
   static let chapter = LinkedChapter(Chapter07.State.self, Solution07.State.self) {
-    (state: any ClientsChapter.Type) in state.grader
+    (state: any ClientsContract.Type) in state.grader
   }
 
   static func serverType(for state: Any) -> Any {
-    (state as? any ClientsChapter.Type)?.server ?? state
+    (state as? any ClientsContract.Type)?.server ?? state
   }
 }

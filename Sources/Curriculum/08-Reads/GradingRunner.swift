@@ -9,6 +9,6 @@ internal import Tracing
 @main struct GradingRunner: ChapterRunner {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter08.State.self, Solution08.State.self) {
-    (state: any ReadsChapter.Type) in state.grader
+    (state: any ReadsContract.Type) in state.grader
   }
 }

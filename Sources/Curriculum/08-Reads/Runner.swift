@@ -7,6 +7,6 @@ internal import Solution08
 
 @main struct Runner: ClusterRunner {
   static let chapter = LinkedChapter(Chapter08.State.self, Solution08.State.self) {
-    (state: any ReadsChapter.Type) in state.grader
+    (state: any ReadsContract.Type) in state.grader
   }
 }

@@ -9,6 +9,6 @@ internal import Tracing
 @main struct GradingRunner: ChapterRunner {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter09.State.self, Solution09.State.self) {
-    (state: any SnapshotsChapter.Type) in state.grader
+    (state: any SnapshotsContract.Type) in state.grader
   }
 }

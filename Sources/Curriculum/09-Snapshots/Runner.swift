@@ -7,6 +7,6 @@ internal import Solution09
 
 @main struct Runner: ClusterRunner {
   static let chapter = LinkedChapter(Chapter09.State.self, Solution09.State.self) {
-    (state: any SnapshotsChapter.Type) in state.grader
+    (state: any SnapshotsContract.Type) in state.grader
   }
 }

@@ -9,6 +9,6 @@ internal import Tracing
 @main struct GradingRunner: ChapterRunner {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter10.State.self, Solution10.State.self) {
-    (state: any MembershipChapter.Type) in state.grader
+    (state: any MembershipContract.Type) in state.grader
   }
 }

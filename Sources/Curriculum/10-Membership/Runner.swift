@@ -7,6 +7,6 @@ internal import Solution10
 
 @main struct Runner: ClusterRunner {
   static let chapter = LinkedChapter(Chapter10.State.self, Solution10.State.self) {
-    (state: any MembershipChapter.Type) in state.grader
+    (state: any MembershipContract.Type) in state.grader
   }
 }

@@ -28,7 +28,7 @@ public struct Chapter: Hashable, Sendable {
     (features.contains(.cluster) ? "Grading" : "") + serverRunnerName
   }
   /// The protocol in `Contracts` that the chapter's `State` conforms to.
-  public var contractName: String { "\(folder.dropFirst(3))Chapter" }
+  public var contractName: String { "\(folder.dropFirst(3))Contract" }
   /// All of the learner's files, starting with `State.swift`.
   public var paths: [String] { [statePath] + inheritedFiles.map(path(of:)) }
   /// The solution's counterparts of `paths`.

@@ -56,7 +56,7 @@ public final class ClientPool: @unchecked Sendable {
 
   /// The finished operations, in the order they were called.
   public var history: ClientHistory {
-    ClientHistory(finishedOperations.sorted { ($0.called, $0.client) < ($1.called, $1.client) })
+    ClientHistory(finishedOperations.sorted { ($0.callTime, $0.client) < ($1.callTime, $1.client) })
   }
 
   /// Stops the clients, and waits for their pending operations.
@@ -132,13 +132,13 @@ final class SimulatedClient: @unchecked Sendable {
     let ending = await submit(operation, retryingUntil: called + workload.retryTimeout)
     updateLastSeen(operation, ending)
     return ClientOperation(
-      client: number, operation, called: called.nanoseconds,
-      returned: cluster.now.nanoseconds, ending: ending)
+      client: number, operation, callTime: called.nanoseconds,
+      returnTime: cluster.now.nanoseconds, completion: ending)
   }
 
   private func submit(
     _ operation: KeyValue.Operation, retryingUntil deadline: Duration
-  ) async -> ClientOperation.Ending {
+  ) async -> ClientOperation.Completion {
     while cluster.now < deadline, !hasEnded, !cluster.shouldStop {
       await sleep(rng.int(in: workload.latency))
       let recipient = target(for: operation)
@@ -171,7 +171,8 @@ final class SimulatedClient: @unchecked Sendable {
     ServerID(max(id.number, 0) % cluster.servers.count + 1)
   }
 
-  private func updateLastSeen(_ operation: KeyValue.Operation, _ ending: ClientOperation.Ending) {
+  private func updateLastSeen(_ operation: KeyValue.Operation, _ ending: ClientOperation.Completion)
+  {
     switch (operation, ending) {
     case (.put(let key, let value), .ok),
       (.compareAndSet(let key, _, let value), .ok(.swapped(true))):

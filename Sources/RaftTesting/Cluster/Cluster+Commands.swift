@@ -19,7 +19,7 @@ extension Cluster {
   ///
   /// - Returns: Nil if the server is down, is paused, or doesn't accept commands.
   @discardableResult
-  public func propose(_ command: Command, to id: ServerID) async -> Proposal? {
+  public func propose(_ command: Command, to id: ServerID) async -> ProposalResult? {
     guard let incarnation = machine(id)?.incarnation, incarnation.isOpen else { return nil }
     return await incarnation.host?.propose(command)
   }
@@ -50,11 +50,13 @@ extension Cluster {
 }
 
 extension SimulatedHost {
-  func propose(_ command: Command) async -> Proposal? {
+  func propose(_ command: Command) async -> ProposalResult? {
     guard let commands else { return nil }
     // This call bypasses `submit`, so a server that persists its own state must be told to save.
-    defer { if let storage { incarnation.spawn { [server] in try? await storage.save(server) } } }
-    return await server.visit { server in
+    defer {
+      if let storage { incarnation.spawn { [server] in try? await storage.persist(server) } }
+    }
+    return await server.withIsolation { server in
       guard !incarnation.hasEnded, !machine.isPaused else { return nil }
       machine.raiseFloodLimitForCommand()
       let before = observe(server, recordsChange: true)
@@ -101,10 +103,10 @@ extension SimulatedHost {
   }
 }
 
-extension RaftServer {
+extension ServerContract {
   /// Accepts a command and starts serving it, with no suspension point in between.
   fileprivate func submit(
-    _ command: Command, requestID: Int, host: SimulatedHost<Self>, _ commands: Commands<Self>
+    _ command: Command, requestID: Int, host: SimulatedHost<Self>, _ commands: CommandHooks<Self>
   ) async {
     guard host.beginSubmission(command, requestID: requestID, server: self) else { return }
     let outcome = await commands.serve(self, command)

@@ -42,7 +42,7 @@ public final class Cluster: @unchecked Sendable {
 
   /// Starts every server as a follower. The servers may have different types.
   public init(
-    _ members: [any RaftServer.Type], simulation: Simulation, seed: UInt64,
+    _ members: [any ServerContract.Type], simulation: Simulation, seed: UInt64,
     options: ClusterOptions = ClusterOptions()
   ) {
     self.simulation = simulation
@@ -89,7 +89,7 @@ public final class Cluster: @unchecked Sendable {
   }
 
   /// Returns a server's current instance, or nil if it's down.
-  public func server(_ id: ServerID) -> (any RaftServer)? {
+  public func server(_ id: ServerID) -> (any ServerContract)? {
     machine(id)?.incarnation?.host?.anyServer
   }
 

@@ -119,8 +119,8 @@ public struct ClusterNarrator {
     guard let before = event.before else { return nil }
     let after = event.after ?? before
     var actions: [String] = []
-    if let change = event.log, change.kept < before.lastIndex {
-      let truncated = describeRange(change.kept.next, before.lastIndex)
+    if let change = event.log, change.lastCommonIndex < before.lastIndex {
+      let truncated = describeRange(change.lastCommonIndex.next, before.lastIndex)
       actions.append("truncates \(truncated)" + (event.peer.map { " to match \($0)'s log" } ?? ""))
     }
     if let installed {
@@ -130,7 +130,8 @@ public struct ClusterNarrator {
     if let change = event.log, !change.appended.isEmpty {
       let asLeader = after.role == .leader ? " as leader of term \(after.term)" : ""
       let source = event.peer.map { " from \($0)" } ?? asLeader
-      actions.append("appends \(describeRange(change.kept.next, after.lastIndex))\(source)")
+      actions.append(
+        "appends \(describeRange(change.lastCommonIndex.next, after.lastIndex))\(source)")
     }
     // An installed snapshot holds only committed entries, so don't report them as new commits.
     let previousCommit = max(before.commitIndex ?? 0, installed?.lastIncludedIndex ?? 0)

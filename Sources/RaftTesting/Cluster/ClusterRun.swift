@@ -6,7 +6,7 @@ public import Tracing
 ///
 /// A run is deterministic: the same values always produce the same outcome.
 public struct ClusterRun: Sendable {
-  public var members: [any RaftServer.Type]
+  public var members: [any ServerContract.Type]
   public var seed: UInt64
   public var plan: FaultPlan
   public var duration: Duration
@@ -14,7 +14,7 @@ public struct ClusterRun: Sendable {
   public var limits: SimulationLimits
 
   public init(
-    _ members: [any RaftServer.Type], seed: UInt64, plan: FaultPlan = .none, duration: Duration,
+    _ members: [any ServerContract.Type], seed: UInt64, plan: FaultPlan = .none, duration: Duration,
     options: ClusterOptions = ClusterOptions(),
     limits: SimulationLimits = SimulationLimits(maxSteps: 10_000_000)
   ) {

@@ -24,7 +24,7 @@ final class CommitConsumer: @unchecked Sendable {
     snapshotIndices.insert(index)
   }
 
-  func start(_ commits: AsyncStream<Commit>, incarnation: Incarnation) {
+  func start(_ commits: AsyncStream<CommittedEntry>, incarnation: Incarnation) {
     task = incarnation.spawn { [self] in
       for await commit in commits {
         while isBlocked(incarnation) { await suspend() }
@@ -60,7 +60,7 @@ final class CommitConsumer: @unchecked Sendable {
 
   private func suspend() async { await withUnsafeContinuation { continuation = $0 } }
 
-  private func process(_ commit: Commit, incarnation: Incarnation) {
+  private func process(_ commit: CommittedEntry, incarnation: Incarnation) {
     let isAfterGap = commit.index > lastConsumed && snapshotIndices.contains(commit.index.previous)
     let previousIndex = isAfterGap ? commit.index.previous : lastConsumed
     lastConsumed = commit.index
@@ -77,12 +77,13 @@ extension SimulatedHost {
 
 extension Cluster {
   /// Returns true if the invariant checker doesn't know yet that this entry is committed.
-  fileprivate func hasNotObserved(_ commit: Commit) -> Bool {
+  fileprivate func hasNotObserved(_ commit: CommittedEntry) -> Bool {
     options.checksInvariants && commit.index > invariants.commits.index
   }
 
-  fileprivate func recordCommit(_ commit: Commit, server id: ServerID, previousIndex last: LogIndex)
-  {
+  fileprivate func recordCommit(
+    _ commit: CommittedEntry, server id: ServerID, previousIndex last: LogIndex
+  ) {
     record(.applied(id, commit.command, at: commit.index))
     checkInvariants { $0.checkApplied(commit, server: id, previousIndex: last) }
     wakeWaiters()

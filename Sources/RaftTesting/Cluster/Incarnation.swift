@@ -148,7 +148,7 @@ extension Incarnation {
     if machine.isPaused { return machine.deferUntilResumed { [self] in timeOut(request) } }
     guard let waiting = pendingReplies.removeValue(forKey: request) else { return }
     cluster.record(Trace.Event(.unreachable, id, peer: waiting.peer, number: request))
-    waiting.continuation.resume(throwing: Unreachable(waiting.peer))
+    waiting.continuation.resume(throwing: RPCTimeout(waiting.peer))
     observeSoon()
   }
 }

@@ -5,7 +5,7 @@ public import Raft
 public enum HostCall: Hashable, Sendable {
   /// A call to the handler for a peer's request.
   case deliver(AnyMessage, from: ServerID, reply: AnyMessage)
-  case propose(Command, Proposal)
+  case propose(Command, ProposalResult)
 }
 
 /// A message in flight.

@@ -11,7 +11,7 @@ extension SimulatedHost {
   }
 
   /// Tells the server to take a snapshot if enough entries have been applied.
-  func takeSnapshot(using storage: Saving<Server>) {
+  func takeSnapshot(using storage: PersistenceHooks<Server>) {
     guard let takeSnapshot = storage.takeSnapshot, let interval = cluster.options.snapshotInterval
     else { return }
     incarnation.spawn { [self] in
@@ -70,13 +70,13 @@ extension SimulatedHost {
   }
 }
 
-extension RaftServer {
+extension ServerContract {
   fileprivate func open(
-    host: SimulatedHost<Self>, storage: Saving<Self>, onReady: @Sendable () -> Void
+    host: SimulatedHost<Self>, storage: PersistenceHooks<Self>, onReady: @Sendable () -> Void
   ) async {
     do {
-      try await storage.open(self)
-      if host.cluster.options.rewritesFiles { try await storage.rewrite(self) }
+      try await storage.recover(self)
+      if host.cluster.options.rewritesFiles { try await storage.compactWAL(self) }
     } catch {
       // Don't blame the server for an error caused by a crash or a disk failure.
       guard !host.incarnation.hasEnded, host.incarnation.folder?.hasFailed == false else { return }
@@ -100,7 +100,7 @@ extension RaftServer {
   }
 }
 
-extension DisksChapter {
+extension DisksContract {
   /// Returns the state that a server of this type recovers from `contents`.
   ///
   /// The server runs in a separate simulation, which ends before this method returns.
@@ -111,8 +111,8 @@ extension DisksChapter {
       let server = Self(
         ServerSetup(
           id: 1, peers: [], network: NoNetwork(), electionTimer: timer, heartbeatTimer: timer,
-          folder: SimulatedFolder(contents, simulation: simulation)))
-      try await server.open()
+          directory: SimulatedFolder(contents, simulation: simulation)))
+      try await server.recover()
       return await server.report.persistent
     }
   }

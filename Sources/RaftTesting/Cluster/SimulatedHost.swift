@@ -4,7 +4,7 @@ internal import Tracing
 
 /// A host with its server's type erased.
 protocol AnySimulatedHost: AnyObject, Sendable {
-  var anyServer: any RaftServer { get }
+  var anyServer: any ServerContract { get }
   var initialState: ServerState { get }
   /// Calls `onReady` after the server recovers its state, or immediately if it has no files.
   func open(onReady: @escaping @Sendable () -> Void)
@@ -18,7 +18,7 @@ protocol AnySimulatedHost: AnyObject, Sendable {
   /// Starts reading the server's commit stream, if it has one.
   func startConsumer()
   /// Calls `propose`. Returns nil if the server is down, is paused, or doesn't accept commands.
-  func propose(_ command: Command) async -> Proposal?
+  func propose(_ command: Command) async -> ProposalResult?
   /// Starts `submit` for a waiting client. Returns false if the server doesn't accept commands.
   func submit(_ command: Command, requestID: Int) -> Bool
   /// Persists the state and sends a request. Returns the message number, or nil after a crash.
@@ -29,17 +29,17 @@ protocol AnySimulatedHost: AnyObject, Sendable {
 ///
 /// Anything that doesn't need the server's type lives outside this generic class. Confined to the
 /// simulation's thread.
-final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Sendable {
+final class SimulatedHost<Server: ServerContract>: AnySimulatedHost, @unchecked Sendable {
   let server: Server
   let incarnation: Incarnation
-  let commands: Commands<Server>?
+  let commands: CommandHooks<Server>?
   /// Nil if this host persists state for its server.
-  let storage: Saving<Server>?
+  let storage: PersistenceHooks<Server>?
   var initialState: ServerState
 
   init(
-    _ incarnation: Incarnation, saved: PersistentState, commands: Commands<Server>?,
-    storage: Saving<Server>? = nil
+    _ incarnation: Incarnation, saved: PersistentState, commands: CommandHooks<Server>?,
+    storage: PersistenceHooks<Server>? = nil
   ) {
     self.incarnation = incarnation
     self.commands = commands
@@ -49,37 +49,40 @@ final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Send
         id: incarnation.id,
         peers: incarnation.cluster.initialMembers.filter { $0 != incarnation.id },
         network: incarnation, electionTimer: incarnation.electionTimer,
-        heartbeatTimer: incarnation.heartbeatTimer, saved: saved, folder: incarnation.folder,
-        lease: incarnation.lease, founders: incarnation.cluster.initialMembers,
+        heartbeatTimer: incarnation.heartbeatTimer, persistedState: saved,
+        directory: incarnation.folder,
+        lease: incarnation.lease, initialConfiguration: incarnation.cluster.initialMembers,
         clock: incarnation.clock))
     initialState = ServerState(ServerReport(persistent: saved))
   }
 
-  var anyServer: any RaftServer { server }
+  var anyServer: any ServerContract { server }
   var cluster: Cluster { incarnation.cluster }
   var machine: SimulatedMachine { incarnation.machine }
 
   func deliver(_ envelope: Envelope, twice: Bool) {
     if storage != nil { return handleAsync(envelope, twice: twice) }
-    incarnation.spawn { [self] in await server.visit { receive(envelope, twice: twice, on: $0) } }
+    incarnation.spawn { [self] in
+      await server.withIsolation { receive(envelope, twice: twice, on: $0) }
+    }
   }
 
   func fireTimer(_ kind: TimerKind, generation: Int) {
     incarnation.spawn { [self] in
-      await server.elapse(kind) { isDue(kind, generation: generation, on: $0) }
+      await server.timerFired(kind) { isDue(kind, generation: generation, on: $0) }
     }
   }
 
   func scheduleObservation() { incarnation.spawn { [self] in await observeNow() } }
 
   func observeNow() async {
-    await server.visit { server in
+    await server.withIsolation { server in
       if !incarnation.hasEnded { _ = observe(server, recordsChange: true) }
     }
   }
 
   func dispatch(_ request: AnyMessage, to peer: ServerID) async -> Int? {
-    await server.visit { server in
+    await server.withIsolation { server in
       guard !incarnation.hasEnded, machine.checkFloodLimit() else { return nil }
       let state = observe(server, recordsChange: true)
       return incarnation.send(request, to: peer, senderState: state, inReplyTo: nil)
@@ -89,21 +92,21 @@ final class SimulatedHost<Server: RaftServer>: AnySimulatedHost, @unchecked Send
 
 extension Incarnation {
   /// Returns a host that supports the server's capabilities: commands, its own files and snapshots.
-  func makeHost<Server: RaftServer>(
+  func makeHost<Server: ServerContract>(
     serverType type: Server.Type, saved: PersistentState
   ) -> any AnySimulatedHost {
-    func makeSnapshotHost<S: SnapshotsChapter>(_: S.Type) -> any AnySimulatedHost {
-      SimulatedHost<S>(self, saved: saved, commands: Commands(), storage: Saving<S>())
+    func makeSnapshotHost<S: SnapshotsContract>(_: S.Type) -> any AnySimulatedHost {
+      SimulatedHost<S>(self, saved: saved, commands: CommandHooks(), storage: PersistenceHooks<S>())
     }
-    func makeDiskHost<S: DisksChapter>(_: S.Type) -> any AnySimulatedHost {
-      SimulatedHost<S>(self, saved: saved, commands: Commands(), storage: Saving<S>())
+    func makeDiskHost<S: DisksContract>(_: S.Type) -> any AnySimulatedHost {
+      SimulatedHost<S>(self, saved: saved, commands: CommandHooks(), storage: PersistenceHooks<S>())
     }
-    func makeReplicationHost<S: ReplicationChapter>(_: S.Type) -> any AnySimulatedHost {
-      SimulatedHost<S>(self, saved: saved, commands: Commands())
+    func makeReplicationHost<S: ReplicationContract>(_: S.Type) -> any AnySimulatedHost {
+      SimulatedHost<S>(self, saved: saved, commands: CommandHooks())
     }
-    if let type = type as? any SnapshotsChapter.Type { return makeSnapshotHost(type) }
-    if let type = type as? any DisksChapter.Type { return makeDiskHost(type) }
-    if let type = type as? any ReplicationChapter.Type { return makeReplicationHost(type) }
+    if let type = type as? any SnapshotsContract.Type { return makeSnapshotHost(type) }
+    if let type = type as? any DisksContract.Type { return makeDiskHost(type) }
+    if let type = type as? any ReplicationContract.Type { return makeReplicationHost(type) }
     return SimulatedHost<Server>(self, saved: saved, commands: nil)
   }
 }
@@ -184,13 +187,13 @@ extension SimulatedHost {
 extension Incarnation: Network {
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     try Task.checkCancellation()
-    guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
+    guard let request = request as? any RaftRequest else { throw RPCTimeout(peer) }
     guard let number = await host?.dispatch(AnyMessage(request), to: peer) else {
       _ = try await waitForShutdown()
       throw CancellationError()
     }
     let reply = try await self.waitForReply(to: number, from: peer)
-    guard let reply = reply.base as? R.Reply else { throw Unreachable(peer) }
+    guard let reply = reply.base as? R.Reply else { throw RPCTimeout(peer) }
     return reply
   }
 }

@@ -7,9 +7,9 @@ internal import Tracing
 final class SimulatedMachine: @unchecked Sendable {
   let id: ServerID
   let peers: [ServerID]
-  private let serverType: any RaftServer.Type
+  private let serverType: any ServerContract.Type
   /// The server's type if it manages its own persistence, or nil if the host persists its state.
-  private let persistentServerType: (any DisksChapter.Type)?
+  private let persistentServerType: (any DisksContract.Type)?
   /// Cleared by `shutDown()` to break the reference cycle.
   private(set) var cluster: Cluster!
 
@@ -31,11 +31,11 @@ final class SimulatedMachine: @unchecked Sendable {
   /// If a crash is scheduled, the number of messages left to send before it happens.
   var messagesUntilCrash: Int?
 
-  init(id: ServerID, serverType: any RaftServer.Type, disk: PersistentState, cluster: Cluster) {
+  init(id: ServerID, serverType: any ServerContract.Type, disk: PersistentState, cluster: Cluster) {
     self.id = id
     self.disk = disk
     self.serverType = serverType
-    persistentServerType = serverType as? any DisksChapter.Type
+    persistentServerType = serverType as? any DisksContract.Type
     self.cluster = cluster
     peers = cluster.servers.filter { $0 != id }
   }

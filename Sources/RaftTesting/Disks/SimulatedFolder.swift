@@ -2,7 +2,7 @@ public import Contracts
 public import Simulator
 
 /// A data folder that simulates I/O errors and power failures. Confined to the simulation's thread.
-public final class SimulatedFolder: DataFolder, @unchecked Sendable {
+public final class SimulatedFolder: DataDirectory, @unchecked Sendable {
   public enum OperationFault: Hashable, Sendable {
     /// The operation throws. A failed write may be partly applied, and a failed sync loses data.
     case ioError
@@ -90,7 +90,7 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
     try await finishOperation(.write(file: file), latency: 5...50)
   }
 
-  nonisolated(nonsending) public func cut(_ file: String, to length: Int) async throws {
+  nonisolated(nonsending) public func truncate(_ file: String, to length: Int) async throws {
     if beginOperation() == nil { contents.truncate(file, to: length) }
     try await finishOperation(.truncate(file: file), latency: 5...50)
   }
@@ -107,13 +107,13 @@ public final class SimulatedFolder: DataFolder, @unchecked Sendable {
     }
   }
 
-  nonisolated(nonsending) public func replace(_ file: String, with source: String) async throws {
+  nonisolated(nonsending) public func rename(_ source: String, to file: String) async throws {
     let didRename = beginOperation() == nil && contents.replace(file, with: source)
     try await finishOperation(.rename(source: source), latency: 5...50)
     if !didRename { throw Failure(operation: "renaming \(source), which doesn't exist") }
   }
 
-  nonisolated(nonsending) public func syncFolder() async throws {
+  nonisolated(nonsending) public func syncDirectory() async throws {
     let fault = beginOperation()
     let names = contents.names
     try await finishOperation(.fsyncFolder, latency: syncLatency) {

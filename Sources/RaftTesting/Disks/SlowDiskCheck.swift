@@ -3,7 +3,7 @@ package import Grading
 internal import Raft
 internal import Simulator
 
-extension DisksChapter {
+extension DisksContract {
   /// Returns an advisory check that detects saves queuing up behind a slow disk.
   package static func keepsUpWithSlowDisk(rule id: String) -> Check {
     Check(id, "A save doesn't wait for changes made after the call.", call: "save()") { check in
@@ -15,7 +15,7 @@ extension DisksChapter {
             AppendEntries(
               term: 1, leaderID: 2, prevLogIndex: LogIndex(index - 1),
               prevLogTerm: index == 1 ? 0 : 1, entries: [LogEntry(term: 1, command: "no-op")]))
-          harness.simulation.spawn { isSaved[index] = (try? await harness.server.save()) != nil }
+          harness.simulation.spawn { isSaved[index] = (try? await harness.server.persist()) != nil }
           await harness.wait(until: harness.simulation.now + .milliseconds(5))
         }
         try check.expect(
@@ -26,7 +26,7 @@ extension DisksChapter {
       "if entries arrive faster than the disk can fsync, your saves queue up and replies fall "
         + "further and further behind. That doesn't fail this step. To fix it, have a save skip "
         + "the disk when its turn comes if `saved` already covers the state at the time of its call"
-        + (self is any SnapshotsChapter.Type ? " and no snapshot is due, as in step 5.11." : ".")
+        + (self is any SnapshotsContract.Type ? " and no snapshot is due, as in step 5.11." : ".")
     )
   }
 }

@@ -193,14 +193,14 @@ extension AppendEntries.Reply: Describable {
 }
 
 extension ReadIndex: Describable {
-  package var shortDescription: String { "ReadIndex(term \(term), reader \(readerID))" }
+  package var shortDescription: String { "ReadIndex(term \(term), reader \(followerID))" }
 }
 
 extension ReadIndex.Reply: Describable {
   package var shortDescription: String { "index \(index.shortDescription), term \(term)" }
 }
 
-extension Proposal: Describable {
+extension ProposalResult: Describable {
   package var shortDescription: String {
     switch self {
     case .accepted(let index, let term): "accepted at index \(index), term \(term)"

@@ -118,9 +118,11 @@ package struct IsUpToDateCall: HandlerCall {
 
 /// A call to `propose`.
 extension Command: HandlerCall {
-  package func perform(on server: inout ModelServer) -> Proposal { server.propose(self) }
+  package func perform(on server: inout ModelServer) -> ProposalResult { server.propose(self) }
 
-  package func record(_: Proposal, serverState _: ServerReport, in history: inout ClusterHistory) {
+  package func record(
+    _: ProposalResult, serverState _: ServerReport, in history: inout ClusterHistory
+  ) {
     history.commandCount += 1
   }
 

@@ -7,7 +7,7 @@ internal import Synchronization
 
 /// A chapter whose handlers are graded one transition at a time.
 package protocol HandlerChapter: Sendable {
-  associatedtype Server: RaftServer
+  associatedtype Server: ServerContract
 
   static var specification: Specification<Server> { get }
   /// The last step that's graded this way.

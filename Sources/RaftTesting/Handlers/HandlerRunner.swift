@@ -7,7 +7,7 @@ internal import Synchronization
 ///
 /// A transition is checked against the state that the server itself reported, never against a
 /// reference run. A server that makes a different but legal choice therefore still passes.
-struct HandlerRunner<Server: RaftServer>: Sendable {
+struct HandlerRunner<Server: ServerContract>: Sendable {
   let specification: Specification<Server>
   /// The step being graded. The rules of later steps aren't enforced yet.
   let step: Int
@@ -21,7 +21,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     guard let call = extended.begin(event) else { return nil }
     let timers = RecordedTimers()
     let server = makeServer(for: prefix, timers)
-    let execution: ExecutionPrefix? = await server.visit { [extended] server in
+    let execution: ExecutionPrefix? = await server.withIsolation { [extended] server in
       for transition in prefix.transitions {
         prefix.narrate(transition.call)
         replay(transition.call, on: server)
@@ -57,7 +57,7 @@ struct HandlerRunner<Server: RaftServer>: Sendable {
     -> ExecutionPrefix
   {
     let (initial, timers) = (ExecutionPrefix(start), RecordedTimers())
-    return await makeServer(for: initial, timers).visit { server in
+    return await makeServer(for: initial, timers).withIsolation { server in
       var execution = initial
       execution.report = server.report
       while let event = next(execution), let call = execution.begin(event),
@@ -159,7 +159,7 @@ extension HandlerRunner {
     guard let handler = specification.handler(for: call) else { return }
     timers.clearEffects()
     execution.narrate(call)
-    let output = await server.visit { handler.invoke(call, $0) }
+    let output = await server.withIsolation { handler.invoke(call, $0) }
     // A task may start another task and wait for it.
     for _ in 1...10 { await Task.yield() }
     // A task that applies committed entries may suspend after each one.

@@ -41,7 +41,7 @@ package struct RecordedTimers: Sendable {
   ) -> ServerSetup {
     ServerSetup(
       id: id, peers: peers, network: network, electionTimer: election, heartbeatTimer: heartbeat,
-      saved: saved)
+      persistedState: saved)
   }
 
   func clearEffects() {

@@ -3,7 +3,7 @@ internal import Grading
 internal import Raft
 
 /// A chapter's handlers: how to call each one, and the rules that it must satisfy.
-package struct Specification<Server: RaftServer>: Sendable {
+package struct Specification<Server: ServerContract>: Sendable {
   struct Handler<Call: HandlerCall>: Sendable {
     let transitionRules: [TransitionRule<Call>]
     /// The step that implements the handler, or 0 if the chapter starts with it implemented.
@@ -92,7 +92,7 @@ final class AnyTransition: Sendable {
 }
 
 /// Generates test cases by running the model, so that bugs in the learner's code can't affect them.
-package struct TestCaseGenerator<Server: RaftServer>: Sendable {
+package struct TestCaseGenerator<Server: ServerContract>: Sendable {
   let specification: Specification<Server>
   /// The step whose rules are being tested.
   package let step: Int

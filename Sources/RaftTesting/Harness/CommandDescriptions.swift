@@ -1,13 +1,13 @@
 package import Contracts
 package import Raft
 
-extension AppendEntries.Conflict {
+extension AppendEntries.ConflictHint {
   package var shortDescription: String {
     term.map { "term \($0), firstIndex \(firstIndex)" } ?? "no entry, firstIndex \(firstIndex)"
   }
 }
 
-extension Commit {
+extension CommittedEntry {
   package var shortDescription: String { "\(index)/\(term) \(command.text.abbreviated)" }
 }
 
@@ -21,7 +21,7 @@ extension Contracts.Outcome {
   }
 }
 
-extension KeyValue.Answer {
+extension KeyValue.Response {
   package var shortDescription: String {
     switch self {
     case .done: "done"
@@ -70,6 +70,6 @@ extension Array {
   }
 }
 
-extension [Commit] {
+extension [CommittedEntry] {
   package var abbreviated: String { isEmpty ? "nothing" : abbreviated(as: \.shortDescription) }
 }

@@ -7,7 +7,7 @@ internal import Tracing
 /// The heartbeat checks that chapters share: who sends heartbeats, to whom, and when.
 ///
 /// Starting in chapter 4, heartbeats also carry entries, so later chapters rerun these checks.
-package struct HeartbeatChecks<State: RaftServer> {
+package struct HeartbeatChecks<State: ServerContract> {
   /// The step that the rule IDs belong to.
   package let step: String
   /// The reply that peers send when a check doesn't need a particular reply.

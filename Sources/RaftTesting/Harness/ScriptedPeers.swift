@@ -43,7 +43,7 @@ package final class ScriptedPeers: Network {
 
     /// Returns a reply to AppendEntries. If the request is InstallSnapshot, the peer accepts it.
     package static func heartbeat(
-      success: Bool, term: Term? = nil, conflict: AppendEntries.Conflict? = nil,
+      success: Bool, term: Term? = nil, conflict: AppendEntries.ConflictHint? = nil,
       after delay: Duration = .zero
     ) -> Reply {
       Reply(delay: delay) { message in
@@ -91,7 +91,7 @@ package final class ScriptedPeers: Network {
   package var sentRPCs: [SentRPC<AnyMessage>] { rpcLog.withLock { $0 } }
 
   package func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
+    guard let request = request as? any RaftRequest else { throw RPCTimeout(peer) }
     let message = AnyMessage(request)
     let index = rpcLog.withLock {
       $0.append(SentRPC(message: message, peer: peer, time: simulation.now))
@@ -106,7 +106,7 @@ package final class ScriptedPeers: Network {
       try await wait(max(scripted.delay, .milliseconds(10)), rpcIndex: index)
       simulation.recordEvent(Trace.Event(.unreachable, sender, peer: peer, number: number))
       simulation.record("\(peer)", "is unreachable")
-      throw Unreachable(peer)
+      throw RPCTimeout(peer)
     }
     simulation.recordEvent(Trace.Event(.delivered, peer, peer: sender, number: number))
     let replyNumber = recordSent(reply, from: peer, to: sender, inReplyTo: number)
@@ -123,7 +123,7 @@ package final class ScriptedPeers: Network {
     simulation.record(
       "\(sender)", "receives \(reply.shortDescription) from \(peer), \(age) after the request")
     simulation.recordEvent(Trace.Event(.delivered, sender, peer: peer, number: replyNumber))
-    guard let value = reply.base as? R.Reply else { throw Unreachable(peer) }
+    guard let value = reply.base as? R.Reply else { throw RPCTimeout(peer) }
     return value
   }
 

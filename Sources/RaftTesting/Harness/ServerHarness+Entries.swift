@@ -46,13 +46,13 @@ extension SentRPC<AppendEntries> {
 extension ServerHarness {
   /// Records entries that the server has or is about to receive.
   package func remember(_ entries: [LogEntry], after index: LogIndex) {
-    if !entries.isEmpty { logFragments.value.append(Log(entries, after: index)) }
+    if !entries.isEmpty { logFragments.value.append(Log(entries, baseIndex: index)) }
   }
 
   /// Returns a copy of `log` with the entries that were compacted during this run restored.
   package func uncompacted(_ log: Log) -> Log {
     guard log.baseIndex > 0 else { return log }
-    let sent = sentAppendEntries.map { Log($0.message.entries, after: $0.message.prevLogIndex) }
+    let sent = sentAppendEntries.map { Log($0.message.entries, baseIndex: $0.message.prevLogIndex) }
     let fragments = logFragments.value + sent
     var (index, term, earlier) = (log.baseIndex, log.baseTerm, [LogEntry]())
     // A snapshot contains only committed entries. If several entries were seen at one index, pick

@@ -12,7 +12,7 @@ extension CheckContext {
   ///   - founders: The initial configuration, or nil for all servers.
   ///   - seeds: How many random schedules to try, or nil to run once with the default schedule.
   ///   - script: How the peers reply. By default, they're unreachable.
-  package func withServer<State: RaftServer>(
+  package func withServer<State: ServerContract>(
     _: State.Type, servers: Int = 3, id: ServerID = 1, saved: PersistentState = PersistentState(),
     disk: DiskContents? = nil, founders: [ServerID]? = nil, seeds: UInt64? = nil,
     peers script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() },
@@ -44,7 +44,7 @@ extension CheckContext {
 ///
 /// Like a real host, it starts each `async` method in its own task and doesn't wait for it. Checks
 /// therefore look at what the server sends and reports over time, not at when a call returns.
-package struct ServerHarness<State: RaftServer>: Sendable {
+package struct ServerHarness<State: ServerContract>: Sendable {
   package let simulation: Simulation
   package let id: ServerID
   package let peers: [ServerID]
@@ -73,8 +73,8 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     RunLog.narrate("\(id)", "starts")
     let setup = ServerSetup(
       id: id, peers: peers, network: network, electionTimer: timers.election,
-      heartbeatTimer: timers.heartbeat, saved: saved, folder: folder,
-      lease: lease.map { Lease(duration: $0) { simulation.now } }, founders: founders,
+      heartbeatTimer: timers.heartbeat, persistedState: saved, directory: folder,
+      lease: lease.map { Lease(duration: $0) { simulation.now } }, initialConfiguration: founders,
       clock: ServerClock { simulation.now })
     server = RunLog.withLabel("\(id)") { State(setup) }
     RunLog.label(server, as: "\(id)")
@@ -132,7 +132,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
     handler: String, _ call: @Sendable (isolated State) -> Result,
     describe: (inout Trace.Event, Result) -> Void = { _, _ in }
   ) async -> Result {
-    let (before, result, after) = await server.visit { ($0.report, call($0), $0.report) }
+    let (before, result, after) = await server.withIsolation { ($0.report, call($0), $0.report) }
     var event = Trace.Event.changed(id, handler: handler, from: before, to: after)
     describe(&event, result)
     network.record(event, for: id)
@@ -200,7 +200,7 @@ package struct ServerHarness<State: RaftServer>: Sendable {
   package var nonPeerRecipient: ServerID? { recipients.first { !peers.contains($0) } }
 }
 
-extension ServerHarness where State: SnapshotsChapter {
+extension ServerHarness where State: SnapshotsContract {
   /// Tells the server to take a snapshot, as a real host can at any time.
   package func takeSnapshot() async { await invoke(handler: "takeSnapshot") { $0.takeSnapshot() } }
 }

@@ -60,7 +60,9 @@ extension InvariantChecker {
     var index = min(replicatedIndex, log.lastIndex)
     // Also stop before any configuration entry that `logs` hasn't recorded yet.
     let lastSeen = logs.log(of: id).lastIndex
-    let configOffset = log.suffix(from: lastSeen.next).firstIndex { $0.command.servers != nil }
+    let configOffset = log.suffix(from: lastSeen.next).firstIndex {
+      $0.command.configuration != nil
+    }
     if let configOffset { index = min(index, LogIndex(lastSeen.number + configOffset)) }
     // `index` might now be an older term's entry, which can't be committed by counting replicas.
     if configOffset != nil || configurations.count > 1, log.term(at: index) != term { return }
@@ -144,7 +146,9 @@ extension InvariantChecker {
   }
 
   /// Checks an applied entry. `last` is where the previous entry, or a restored snapshot, ended.
-  mutating func checkApplied(_ commit: Commit, server id: ServerID, previousIndex last: LogIndex) {
+  mutating func checkApplied(
+    _ commit: CommittedEntry, server id: ServerID, previousIndex last: LogIndex
+  ) {
     if commit.index != last.next {
       report(
         .appliedInOrder,

@@ -10,16 +10,16 @@ extension InvariantChecker {
   @discardableResult
   mutating func checkLog(
     _ id: ServerID, state: ServerState, mayBeAhead: Bool = false
-  ) -> Log.Change {
+  ) -> Log.Difference {
     let log = state.log
     let isCompacted = log.baseIndex != logs.log(of: id).baseIndex
     var mismatches: [(LogIndex, LogEntry, LogHistory.Mismatch)] = []
     let change = logs.update(id, to: log) { mismatches.append(($0, $1, $2)) }
     if isCompacted { checkCompaction(id, state) }
     for (index, entry, mismatch) in mismatches { reportMismatch(id, index, entry, mismatch) }
-    var lastTerm = change.appended.isEmpty ? 0 : log.term(at: change.kept) ?? 0
+    var lastTerm = change.appended.isEmpty ? 0 : log.term(at: change.lastCommonIndex) ?? 0
     for (offset, entry) in change.appended.enumerated() {
-      let index = change.kept.number + offset + 1
+      let index = change.lastCommonIndex.number + offset + 1
       if entry.term < lastTerm {
         report(
           .logMatching, "The terms in \(id)'s log decrease at index \(index).", [id],

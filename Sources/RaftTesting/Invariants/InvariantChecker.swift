@@ -147,7 +147,7 @@ extension InvariantChecker {
         actual: "currentTerm \(after.currentTerm)")
     }
     if before.role == .leader || after.role == .leader {
-      checkLeadership(id, from: before, to: after, lastKeptIndex: change.kept)
+      checkLeadership(id, from: before, to: after, lastKeptIndex: change.lastCommonIndex)
     }
     checkIndices(id, from: before, to: after)
   }

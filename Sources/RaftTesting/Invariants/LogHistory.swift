@@ -73,16 +73,16 @@ struct LogHistory {
   mutating func restore(_ id: ServerID, from snapshot: Snapshot) {
     let last = snapshot.lastIncludedIndex
     observedLogs[id.number - 1].configurations.removeAll { $0.from <= last }
-    observedLogs[id.number - 1].configurations.insert((last, snapshot.servers), at: 0)
+    observedLogs[id.number - 1].configurations.insert((last, snapshot.configuration), at: 0)
   }
 
   /// Records a server's current log, and returns what changed.
   mutating func update(
     _ id: ServerID, to log: Log, onMismatch: (LogIndex, LogEntry, Mismatch) -> Void
-  ) -> Log.Change {
+  ) -> Log.Difference {
     let offset = id.number - 1
     let change = log.changes(since: observedLogs[offset].log)
-    let keptIndex = min(change.kept, rebase(offset, to: log))
+    let keptIndex = min(change.lastCommonIndex, rebase(offset, to: log))
     observedLogs[offset].log = log
     observedLogs[offset].numbers.removeLast(
       observedLogs[offset].numbers.count - (keptIndex.number - log.baseIndex.number))
@@ -94,12 +94,14 @@ struct LogHistory {
       observedLogs[offset].configurations = [(0, initialMembers)]
     }
     var index = keptIndex
-    for entry in keptIndex == change.kept ? change.appended : log.suffix(from: keptIndex.next) {
+    for entry in keptIndex == change.lastCommonIndex
+      ? change.appended : log.suffix(from: keptIndex.next)
+    {
       index = index.next
       let previous = observedLogs[offset].numbers.last ?? observedLogs[offset].base
       let (number, mismatch) = register(entry, at: index, previousPrefix: previous, server: id)
       observedLogs[offset].numbers.append(number)
-      if let servers = entry.command.servers {
+      if let servers = entry.command.configuration {
         observedLogs[offset].configurations.append((index, servers))
       }
       if let mismatch { onMismatch(index, entry, mismatch) }

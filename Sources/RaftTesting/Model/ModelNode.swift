@@ -8,12 +8,12 @@ public import Raft
 public typealias ModelNode = VariantNode<StandardModel>
 
 /// Connects a `ModelServer` and a variant to a host's network, timers and clients.
-public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationChapter {
+public actor VariantNode<Variant: ModelVariant>: ElectionsContract, ReplicationContract {
   private var variant = Variant()
   private var model: ModelServer
   private let setup: ServerSetup
-  private let commitContinuation: AsyncStream<Commit>.Continuation
-  public nonisolated let commits: AsyncStream<Commit>
+  private let commitContinuation: AsyncStream<CommittedEntry>.Continuation
+  public nonisolated let commits: AsyncStream<CommittedEntry>
   public private(set) var store = Variant.Store()
   private var clients: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
 
@@ -21,13 +21,13 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
     self.setup = setup
     model = variant.start(setup)
     (commits, commitContinuation) = AsyncStream.makeStream()
-    if let snapshot = setup.saved.snapshot { store = Self.restoredStore(from: snapshot) }
+    if let snapshot = setup.persistedState.snapshot { store = Self.restoredStore(from: snapshot) }
   }
 
   /// Restores the state machine. Assumes that the same `Store` type created the snapshot.
   private static func restoredStore(from snapshot: Snapshot) -> Variant.Store {
-    let machine = Variant.Store.self as? any SnapshotMachine.Type
-    return (try? machine?.init(contents: snapshot.contents)) as? Variant.Store ?? Variant.Store()
+    let machine = Variant.Store.self as? any SnapshottableStateMachine.Type
+    return (try? machine?.init(serialized: snapshot.data)) as? Variant.Store ?? Variant.Store()
   }
 
   public var report: ServerReport { model.report }
@@ -73,9 +73,9 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
       clients.removeValue(forKey: commit.index)?.resume(returning: .applied(result))
     }
     if !applied.isEmpty, variant.shouldTakeSnapshot(model),
-      let store = store as? any SnapshotMachine
+      let store = store as? any SnapshottableStateMachine
     {
-      model.takeSnapshot(contents: store.contents)
+      model.takeSnapshot(contents: store.serialize())
     }
   }
 
@@ -99,20 +99,22 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
     runHandler { $0.receive(reply, from: peer, to: request, on: &$1) }
   }
   public func deliver(_ request: AnyMessage) -> AnyMessage? {
-    guard let request = request.base as? InstallSnapshot else { return deliverOfFigure2(request) }
+    guard let request = request.base as? InstallSnapshot else { return dispatchCoreRPC(request) }
     return AnyMessage(runHandler { $0.receive(request, on: &$1) })
   }
   public func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
     guard let result = reply.base as? InstallSnapshot.Reply,
       let snapshot = request.base as? InstallSnapshot
-    else { return deliverOfFigure2(reply, from: peer, to: request) }
+    else { return dispatchCoreRPC(reply, from: peer, to: request) }
     runHandler { $1.receive(result, from: peer, to: snapshot) }
   }
   public func isUpToDate(_ request: RequestVote) -> Bool { model.isUpToDate(request) }
-  public func propose(_ command: Command) -> Proposal {
+  public func propose(_ command: Command) -> ProposalResult {
     runHandler { $0.propose(command, on: &$1) }
   }
-  public func entries(for peer: ServerID) -> AppendEntries { variant.entries(for: peer, on: model) }
+  public func makeAppendEntries(for peer: ServerID) -> AppendEntries {
+    variant.entries(for: peer, on: model)
+  }
   public func advanceCommitIndex() { runHandler { $1.advanceCommitIndex() } }
 
   // MARK: Outgoing RPCs
@@ -143,7 +145,7 @@ public actor VariantNode<Variant: ModelVariant>: ElectionsChapter, ReplicationCh
           }
           continue
         }
-        let request = entries(for: peer)
+        let request = makeAppendEntries(for: peer)
         group.addTask {
           guard let reply = try? await self.setup.network.send(request, to: peer) else { return }
           await self.receive(reply, from: peer, to: request)

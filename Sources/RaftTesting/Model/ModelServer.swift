@@ -104,7 +104,7 @@ extension ModelServer {
 // MARK: - Replication
 
 extension ModelServer {
-  public mutating func propose(_ command: Command) -> Proposal {
+  public mutating func propose(_ command: Command) -> ProposalResult {
     guard report.role == .leader else { return .refused(leader: report.leader) }
     log.append(LogEntry(term: term, command: command))
     advanceCommitIndex()
@@ -169,7 +169,7 @@ extension ModelServer {
       let (index, term) = (snapshot.lastIncludedIndex, snapshot.lastIncludedTerm)
       let isPrefix = log.term(at: index) == term
       report.persistent.snapshot = snapshot
-      log = Log(isPrefix ? log.suffix(from: index.next) : [], after: index, of: term)
+      log = Log(isPrefix ? log.suffix(from: index.next) : [], baseIndex: index, baseTerm: term)
       commit(index)
     }
     return InstallSnapshot.Reply(term: term)
@@ -188,9 +188,9 @@ extension ModelServer {
     let index = report.lastApplied
     guard index > log.baseIndex, let term = log.term(at: index) else { return }
     report.persistent.snapshot = Snapshot(
-      lastIncludedIndex: index, lastIncludedTerm: term, servers: ([id] + peers).sorted(),
-      contents: contents)
-    log = Log(log.suffix(from: index.next), after: index, of: term)
+      lastIncludedIndex: index, lastIncludedTerm: term, configuration: ([id] + peers).sorted(),
+      data: contents)
+    log = Log(log.suffix(from: index.next), baseIndex: index, baseTerm: term)
   }
 
   /// Records that a peer's log matches the leader's up to `index`.
@@ -220,10 +220,10 @@ extension ModelServer {
   }
 
   /// Returns the entries after `previous`, through `last`.
-  public func commits(after previous: LogIndex, upTo last: LogIndex) -> [Commit] {
+  public func commits(after previous: LogIndex, upTo last: LogIndex) -> [CommittedEntry] {
     stride(from: previous.number + 1, through: last.number, by: 1).compactMap { number in
       let index = LogIndex(number)
-      return log[index].map { Commit(index: index, term: $0.term, command: $0.command) }
+      return log[index].map { CommittedEntry(index: index, term: $0.term, command: $0.command) }
     }
   }
 }
@@ -246,12 +246,12 @@ extension Log {
   }
 
   /// Returns the conflict hint for a mismatch at `index` (end of §5.3).
-  fileprivate func conflictHint(at index: LogIndex) -> AppendEntries.Conflict {
+  fileprivate func conflictHint(at index: LogIndex) -> AppendEntries.ConflictHint {
     guard let term = term(at: index) else {
-      return AppendEntries.Conflict(term: nil, firstIndex: lastIndex.next)
+      return AppendEntries.ConflictHint(term: nil, firstIndex: lastIndex.next)
     }
     var first = index
     while first > 1, self.term(at: first.previous) == term { first = first.previous }
-    return AppendEntries.Conflict(term: term, firstIndex: first)
+    return AppendEntries.ConflictHint(term: term, firstIndex: first)
   }
 }

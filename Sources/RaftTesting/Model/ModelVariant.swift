@@ -27,7 +27,7 @@ public protocol ModelVariant: Sendable {
   func receive(
     _ reply: AppendEntries.Reply, from peer: ServerID, to request: AppendEntries,
     on server: inout ModelServer)
-  func propose(_ command: Command, on server: inout ModelServer) -> Proposal
+  func propose(_ command: Command, on server: inout ModelServer) -> ProposalResult
   func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries
 
   // MARK: Hooks
@@ -35,8 +35,10 @@ public protocol ModelVariant: Sendable {
   /// Runs after every handler. `before` is the server's state before that handler.
   func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport)
   /// Returns the commits to publish for newly applied entries.
-  func publish(_ commits: [Commit], on server: ModelServer, stateBefore before: ServerReport)
-    -> [Commit]
+  func publish(
+    _ commits: [CommittedEntry], on server: ModelServer, stateBefore before: ServerReport
+  )
+    -> [CommittedEntry]
   func sendsHeartbeats(_ server: ModelServer) -> Bool
   func shouldTakeSnapshot(_ server: ModelServer) -> Bool
 }
@@ -48,7 +50,7 @@ public struct StandardModel: ModelVariant {
 
 extension ModelVariant {
   public func start(_ setup: ServerSetup) -> ModelServer {
-    ModelServer(setup.id, peers: setup.peers, saved: setup.saved)
+    ModelServer(setup.id, peers: setup.peers, saved: setup.persistedState)
   }
   public func observe(_ term: Term, on server: inout ModelServer) { server.observe(term) }
   public func receive(_ request: RequestVote, on server: inout ModelServer) -> RequestVote.Reply {
@@ -78,15 +80,17 @@ extension ModelVariant {
   ) {
     server.receive(reply, from: peer, to: request)
   }
-  public func propose(_ command: Command, on server: inout ModelServer) -> Proposal {
+  public func propose(_ command: Command, on server: inout ModelServer) -> ProposalResult {
     server.propose(command)
   }
   public func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries {
     server.entries(for: peer)
   }
   public func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {}
-  public func publish(_ commits: [Commit], on server: ModelServer, stateBefore before: ServerReport)
-    -> [Commit]
+  public func publish(
+    _ commits: [CommittedEntry], on server: ModelServer, stateBefore before: ServerReport
+  )
+    -> [CommittedEntry]
   {
     commits
   }

@@ -23,14 +23,14 @@ enum SearchMove: Hashable, Sendable {
 }
 
 /// The chapter-specific handlers that the model checker calls.
-package struct SearchHandlers<Server: RaftServer>: Sendable {
+package struct SearchHandlers<Server: ServerContract>: Sendable {
   /// Builds the request that a leader sends to a peer when its heartbeat timer fires.
   let entries: @Sendable (isolated Server, _ id: ServerID, _ peer: ServerID) -> AppendEntries
   /// Nil if the chapter's servers don't accept commands.
-  let propose: (@Sendable (isolated Server, Command) -> Proposal)?
+  let propose: (@Sendable (isolated Server, Command) -> ProposalResult)?
 }
 
-extension SearchHandlers where Server: ElectionsChapter {
+extension SearchHandlers where Server: ElectionsContract {
   /// Chapter 3 has no handler that builds a heartbeat, because there's only one correct heartbeat.
   package static var elections: Self {
     Self(
@@ -40,9 +40,11 @@ extension SearchHandlers where Server: ElectionsChapter {
   }
 }
 
-extension SearchHandlers where Server: ReplicationChapter {
+extension SearchHandlers where Server: ReplicationContract {
   package static var replication: Self {
-    Self(entries: { server, _, peer in server.entries(for: peer) }, propose: { $0.propose($1) })
+    Self(
+      entries: { server, _, peer in server.makeAppendEntries(for: peer) },
+      propose: { $0.propose($1) })
   }
 }
 
@@ -86,7 +88,7 @@ final class ExecutionNode: @unchecked Sendable {
 /// A server is an actor, so it can't be copied or rewound. Instead, each sequence is run once and
 /// shared by all the runs that contain it. Most steps are cache hits, which makes the search fast.
 /// Confined to the simulation's thread.
-final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
+final class ExecutionTree<Server: ServerContract>: @unchecked Sendable {
   /// A message sent in some run.
   ///
   /// A sent message can be delivered at any later time, any number of times, or never. That models
@@ -119,7 +121,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     let cached = roots[disk]?.first { $0.server == id && $0.restarts == restarts }
     if let cached { return cached }
     RunLog.beginRun()
-    let report = await makeServer(id, disk: disk, RecordedTimers()).visit { $0.report }
+    let report = await makeServer(id, disk: disk, RecordedTimers()).withIsolation { $0.report }
     let node = ExecutionNode(
       id, disk: disk, restarts: restarts, report: report, isElectionTimerRunning: true)
     roots[disk, default: []].append(node)
@@ -134,7 +136,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
     let earlierMoves = sequence(first: parent) { $0.parent }.compactMap { $0.move }.reversed()
     let timers = RecordedTimers()
     RunLog.beginRun()
-    let node = await makeServer(parent.server, disk: parent.disk, timers).visit { server in
+    let node = await makeServer(parent.server, disk: parent.disk, timers).withIsolation { server in
       for move in earlierMoves { _ = perform(move, on: server, timers, restarts: parent.restarts) }
       let (sent, hostCall) = perform(move, on: server, timers, restarts: parent.restarts)
       let node = ExecutionNode(
@@ -163,7 +165,7 @@ final class ExecutionTree<Server: RaftServer>: @unchecked Sendable {
       if case .restart(let id) = move {
         servers[index] = makeServer(id, disk: await servers[index].report.persistent, timers)
       } else {
-        await servers[index].visit { _ = perform(move, on: $0, timers, restarts: 0) }
+        await servers[index].withIsolation { _ = perform(move, on: $0, timers, restarts: 0) }
       }
     }
   }

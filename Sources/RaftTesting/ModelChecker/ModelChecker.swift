@@ -34,7 +34,7 @@ package struct SearchSetup: Sendable {
 /// Two states are equivalent if (1) each server has handled the same calls, in any order, and
 /// reports the same state, (2) the same messages were sent, and (3) the remaining limits are equal.
 /// A call that neither changes the report nor sends a new message is treated as a no-op.
-struct ModelChecker<Server: RaftServer>: Sendable {
+struct ModelChecker<Server: ServerContract>: Sendable {
   struct Result: Sendable {
     /// The number of distinct states visited.
     var stateCount = 0

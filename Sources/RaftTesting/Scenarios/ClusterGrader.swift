@@ -4,7 +4,7 @@ internal import Raft
 
 /// A grader that also runs the chapter's servers in simulated clusters.
 package protocol ClusterGrader: SimulationProvider, SendableMetatype {
-  associatedtype Server: RaftServer
+  associatedtype Server: ServerContract
   associatedtype Scenario: ClusterScenario
 }
 
@@ -55,7 +55,7 @@ extension ClusterGrader {
       for (scenario, servers) in matrix {
         for count in servers {
           for position in 0..<count {
-            var members: [any RaftServer.Type] = Array(repeating: ModelNode.self, count: count)
+            var members: [any ServerContract.Type] = Array(repeating: ModelNode.self, count: count)
             members[position] = Server.self
             try ScenarioRun(scenario, members: members, seed: UInt64(position + 1))
               .grade(learnerID: ServerID(position + 1))

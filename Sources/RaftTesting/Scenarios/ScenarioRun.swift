@@ -30,7 +30,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
   private static var diagramRowCount: Int { 10 }
 
   let scenario: Scenario
-  let members: [any RaftServer.Type]
+  let members: [any ServerContract.Type]
   var seed: UInt64
   /// The subset of the random faults to inject, or nil for all of them.
   var selection: FaultSelection?
@@ -40,7 +40,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
   var manualFaults: ManualFaults?
 
   init(
-    _ scenario: Scenario, members: [any RaftServer.Type], seed: UInt64,
+    _ scenario: Scenario, members: [any ServerContract.Type], seed: UInt64,
     selection: FaultSelection? = nil, dropped: DroppedMessages? = nil,
     manualFaults: ManualFaults? = nil
   ) {

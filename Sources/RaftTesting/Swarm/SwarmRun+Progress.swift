@@ -116,7 +116,7 @@ extension SwarmRun {
     try await expect { [self] leader, _ in
       for id in healthyMembers(of: leader) where serversDueForSnapshot.contains(id) {
         guard let base = cluster.durableState(of: id)?.log.baseIndex, base <= bases[id.number - 1],
-          cluster.state(of: id) != nil, let server = cluster.server(id) as? any SnapshotsChapter
+          cluster.state(of: id) != nil, let server = cluster.server(id) as? any SnapshotsContract
         else { continue }
         cluster.spawn { [self] in
           if await !server.saveIfSnapshotIsDue() { serversDueForSnapshot.remove(id) }
@@ -258,11 +258,11 @@ private struct ReplicationProgress {
   }
 }
 
-extension SnapshotsChapter {
+extension SnapshotsContract {
   /// Gives the server a chance to take a snapshot, and returns whether one was due.
   fileprivate func saveIfSnapshotIsDue() async -> Bool {
     guard isSnapshotDue(), report.lastApplied > report.log.baseIndex else { return false }
-    try? await save()
+    try? await persist()
     return true
   }
 }

@@ -142,7 +142,7 @@ final class SwarmRun: @unchecked Sendable {
 
   private func requestSnapshot(_ id: ServerID) {
     guard let incarnation = cluster.machine(id)?.incarnation, incarnation.isOpen,
-      let server = cluster.server(id) as? any SnapshotsChapter
+      let server = cluster.server(id) as? any SnapshotsContract
     else { return }
     cluster.spawn {
       await incarnation.host?.observeNow()
@@ -186,7 +186,7 @@ final class SwarmRun: @unchecked Sendable {
       beginChange(leader: id, retryingFor: .milliseconds(rng.pick(1, 1, 60, world.timeout * 2)))
     }
     guard cluster.now < change.deadline, let members = requestedMembers(leader: id) else { return }
-    submit(Command(servers: members), to: id)
+    submit(Command(configuration: members), to: id)
   }
 
   func beginChange(leader: ServerID, retryingFor duration: Duration) {
@@ -271,12 +271,12 @@ final class SwarmRun: @unchecked Sendable {
   }
 }
 
-extension SnapshotsChapter {
+extension SnapshotsContract {
   fileprivate func takeSnapshot(in incarnation: Incarnation) async {
     guard !incarnation.hasEnded, !incarnation.machine.isPaused else { return }
     incarnation.observeSoon()
     takeSnapshot()
     // Ignore the error, because the machine stops a server whose disk fails.
-    try? await save()
+    try? await persist()
   }
 }

@@ -69,18 +69,19 @@ struct World: Sendable {
   /// Draws a world. Switching a feature off leaves the other features as they are.
   ///
   /// - Parameter kept: The numbers of the features that may be on, or nil for all of them.
-  init(seed: UInt64, servers: Int, of type: any RaftServer.Type, keeping kept: Set<Int>? = nil) {
+  init(seed: UInt64, servers: Int, of type: any ServerContract.Type, keeping kept: Set<Int>? = nil)
+  {
     var rng = SeededGenerator(seed: seed &* 0x5A4A_11ED_0B5E_55ED)
     serverCount = servers
-    hasLog = type is any ReplicationChapter.Type
-    hasDisks = type is any DisksChapter.Type
-    hasMembership = type is any MembershipChapter.Type
-    usesReadIndex = (type as? any ReplicationChapter.Type)?.readsAside ?? false
+    hasLog = type is any ReplicationContract.Type
+    hasDisks = type is any DisksContract.Type
+    hasMembership = type is any MembershipContract.Type
+    usesReadIndex = (type as? any ReplicationContract.Type)?.usesReadIndex() ?? false
     timeout = rng.pick(150, 150, 150, 150, 600)
     options.electionTimeout = timeout...2 * timeout
     options.rpcTimeout = .milliseconds(timeout * 10 / 3)
     options.floodLimit = 5_000
-    let hasSnapshots = type is any SnapshotsChapter.Type
+    let hasSnapshots = type is any SnapshotsContract.Type
     if usesReadIndex { features.insert(.readIndex) }
     for feature in Feature.allCases where feature != .readIndex {
       let isOn = rng.int(in: 1...100) <= percentage(with: feature, hasSnapshots: hasSnapshots)

@@ -48,7 +48,7 @@ extension RaftNode {
     }
     if let snapshot = report.persistent.snapshot {
       let index = JSON.number(snapshot.lastIncludedIndex.number)
-      let size = JSON.number(snapshot.contents.count)
+      let size = JSON.number(snapshot.data.count)
       fields.append(("snapshot", .object([("lastIncludedIndex", index), ("bytes", size)])))
     }
     let states = peers.linkStates.map { ("\($0.0.number)", JSON.string($0.1.rawValue)) }

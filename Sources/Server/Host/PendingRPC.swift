@@ -55,11 +55,11 @@ struct PeerNetwork: Network {
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     try Task.checkCancellation()
-    guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
+    guard let request = request as? any RaftRequest else { throw RPCTimeout(peer) }
     let rpc = PendingRPC(AnyMessage(request), peer: peer)
     await dispatch(rpc)
     defer { onEnd() }
-    guard let reply = try await rpc.reply().base as? R.Reply else { throw Unreachable(peer) }
+    guard let reply = try await rpc.reply().base as? R.Reply else { throw RPCTimeout(peer) }
     return reply
   }
 }

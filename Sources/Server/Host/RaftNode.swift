@@ -38,8 +38,9 @@ package final class RaftNode: @unchecked Sendable {
   ///   - persistence: Nil if the host persists the server's state.
   ///   - onReady: Called with the client and peer addresses once the server has recovered its state
   ///     and accepts requests.
-  package init<Server: RaftServer>(
-    _: Server.Type, chapter: Int, _ commands: Commands<Server>?, _ persistence: Saving<Server>?,
+  package init<Server: ServerContract>(
+    _: Server.Type, chapter: Int, _ commands: CommandHooks<Server>?,
+    _ persistence: PersistenceHooks<Server>?,
     environment: HostEnvironment,
     onReady: @escaping @Sendable (SocketAddress, SocketAddress) -> Void
   ) throws(SystemError) {

@@ -34,21 +34,21 @@ protocol AnyServerHost: AnyObject, Sendable {
   func stop()
 }
 
-/// Drives a `RaftServer`, delivering its messages, timers, and commands.
+/// Drives a `ServerContract`, delivering its messages, timers, and commands.
 ///
 /// Each event runs in a task whose preferred executor is the event loop, so handlers normally run
 /// on the loop's thread. Because the server is an actor, they can safely run on other threads too.
 /// The host's own mutable state is confined to the loop's thread.
-final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
+final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendable {
   private let server: Server
   private let loop: EventLoop
   private let storage: NodeStorage
   private let outbox: Outbox
   let electionTimer: HostTimer
   private let heartbeatTimer: HostTimer
-  private let commands: Commands<Server>?
+  private let commands: CommandHooks<Server>?
   /// The server's persistence hooks, or nil if the host persists the server's state.
-  private let persistence: Saving<Server>?
+  private let persistence: PersistenceHooks<Server>?
   private let sendRPC: @Sendable (PendingRPC) -> Void
   private let selfReference: Locked<ServerHost?>
   private let tracer: NodeTracer?
@@ -59,7 +59,8 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
 
   /// - Parameter sendRPC: Sends an RPC to its peer. Called on the event loop's thread.
   init(
-    _ environment: HostEnvironment, _ commands: Commands<Server>?, _ persistence: Saving<Server>?,
+    _ environment: HostEnvironment, _ commands: CommandHooks<Server>?,
+    _ persistence: PersistenceHooks<Server>?,
     sendRPC: @escaping @Sendable (PendingRPC) -> Void
   ) {
     let host = Locked<ServerHost?>(nil)
@@ -84,8 +85,9 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     server = Server(
       ServerSetup(
         id: id, peers: founders.filter { $0 != id }, network: network, electionTimer: electionTimer,
-        heartbeatTimer: heartbeatTimer, saved: storage.initialState, folder: storage.folder,
-        founders: founders, clock: environment.clock))
+        heartbeatTimer: heartbeatTimer, persistedState: storage.initialState,
+        directory: storage.folder,
+        initialConfiguration: founders, clock: environment.clock))
     host.withLock { $0 = self }
     if let commits = commands?.commits(server) {
       // Clients get their responses from `submit`, so nothing needs the commit stream. Cancel it,
@@ -98,18 +100,18 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
     Task(executorPreference: loop) { [self] in
       if let persistence, let folder = storage.folder {
         do {
-          try await persistence.open(server)
+          try await persistence.recover(server)
           let state = await server.report.persistent
           // Step 9.6 didn't always ask for this, and a migration may have installed a snapshot.
           if state.currentTerm < state.log.baseTerm { await server.observe(state.log.baseTerm) }
           if folder.forcesRewrite || state.isWorthRewriting(fileSize: folder.lastReadSize) {
-            try await persistence.rewrite(server)
+            try await persistence.compactWAL(server)
           }
         } catch {
           return folder.fail(error)
         }
       }
-      await server.visit { server in
+      await server.withIsolation { server in
         tracer?.begin(with: server.report)
         electionTimer.restart()
       }
@@ -118,8 +120,8 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   }
 
   var acceptsCommands: Bool { commands != nil }
-  var supportsLogFreeReads: Bool { commands?.readsAside ?? false }
-  var supportsMembershipChanges: Bool { server is any MembershipChapter }
+  var supportsLogFreeReads: Bool { commands?.usesReadIndex ?? false }
+  var supportsMembershipChanges: Bool { server is any MembershipContract }
 
   func stop() {
     electionTimer.stop()
@@ -152,7 +154,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
 
   private func handleExpiry(_ timer: HostTimer, generation: Int) {
     Task(executorPreference: loop) { [self] in
-      await server.elapse(timer.kind) { server in
+      await server.timerFired(timer.kind) { server in
         guard timer.isCurrent(generation) else { return false }
         traceExpiry(timer.kind, server: server)
         return true
@@ -162,7 +164,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
 
   func triggerElection(then completion: @escaping @Sendable (Bool) -> Void) {
     Task(executorPreference: loop) { [self] in
-      await server.elapse(.election) { server in
+      await server.timerFired(.election) { server in
         // Expire the timer while on the server's actor. Otherwise, a queued heartbeat could run
         // first and restart the timer.
         let wasRunning = electionTimer.expireEarly()
@@ -175,7 +177,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
 
   func fetchReport(then completion: @escaping @Sendable (ServerReport) -> Void) {
     Task(executorPreference: loop) { [self] in
-      await server.visit { server in
+      await server.withIsolation { server in
         let report = server.report
         outbox.send(afterPersisting: report.persistent) { completion(report) }
       }
@@ -183,7 +185,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   }
 
   private func dispatch(_ rpc: PendingRPC) async {
-    await server.visit { server in
+    await server.withIsolation { server in
       tracer?.observe(server.report)
       outbox.send(afterPersisting: server.report.persistent) { [self] in sendRPC(rpc) }
     }
@@ -203,7 +205,7 @@ final class ServerHost<Server: RaftServer>: AnyServerHost, @unchecked Sendable {
   private func saveForBackpressure() {
     Task(executorPreference: loop) { [self] in
       // If the disk fails, `DiskFolder` stops the server.
-      try? await persistence?.save(server)
+      try? await persistence?.persist(server)
       loop.perform { [self] in backpressure.saveDidFinish() }
     }
   }
@@ -245,13 +247,15 @@ extension ServerHost {
       // It takes a few turns of the event loop for a reply to reach its handler.
       loop.after(500_000) { [self] in
         isTraceUpdateScheduled = false
-        Task(executorPreference: loop) { await self.server.visit { tracer.observe($0.report) } }
+        Task(executorPreference: loop) {
+          await self.server.withIsolation { tracer.observe($0.report) }
+        }
       }
     }
   }
 }
 
-extension RaftServer {
+extension ServerContract {
   /// Routes a request to its handler. Some handlers persist the server's state themselves.
   ///
   /// If there's a reply, `completion` receives it before anything else can run on the actor.

@@ -16,10 +16,10 @@ struct ConfigurationTracker {
     let log = state.log
     // By the Log Matching Property, if the last scanned entry is unchanged, so are earlier entries.
     if log.term(at: lastScanned.index) != lastScanned.term {
-      (servers, lastScanned.index) = (state.snapshot?.servers ?? founders, log.baseIndex)
+      (servers, lastScanned.index) = (state.snapshot?.configuration ?? founders, log.baseIndex)
     }
     let newEntries = log.suffix(from: lastScanned.index.next)
-    servers = newEntries.reversed().lazy.compactMap(\.command.servers).first ?? servers
+    servers = newEntries.reversed().lazy.compactMap(\.command.configuration).first ?? servers
     lastScanned = (log.lastIndex, log.lastTerm)
   }
 }

@@ -61,7 +61,7 @@ final class OutgoingLink: @unchecked Sendable {
 
   func sendRPC(_ rpc: PendingRPC) {
     guard !isStopped, pendingRPCs.count < limits.maxPendingRPCs else {
-      return rpc.complete(with: .failure(Unreachable(peer)))
+      return rpc.complete(with: .failure(RPCTimeout(peer)))
     }
     let requestID = environment.traffic.nextRequestID()
     pendingRPCs[requestID] = rpc
@@ -69,7 +69,7 @@ final class OutgoingLink: @unchecked Sendable {
     let loss = transmit(rpc.request, requestID: requestID)
     environment.traffic.recordSent(rpc.request, requestID, to: peer, loss)
     let snapshot = (rpc.request.base as? InstallSnapshot)?.snapshot
-    let sentBytes = loss == nil ? snapshot?.contents.count ?? 0 : 0
+    let sentBytes = loss == nil ? snapshot?.data.count ?? 0 : 0
     let timeout = limits.replyTimeout + Int64(sentBytes) * limits.timeoutPerSnapshotByte
     environment.loop.after(timeout) { [weak self] in self?.timeOut(requestID) }
     // Send an empty heartbeat in place of a dropped snapshot, or the follower's election timer
@@ -87,7 +87,7 @@ final class OutgoingLink: @unchecked Sendable {
     let isSnapshot = snapshot != nil
     guard !queue.isFull, !isSnapshot || snapshotInFlight == nil else { return .dropped }
     // Check this first. Encoding such a snapshot for every heartbeat would stall the event loop.
-    if let snapshot, let warning = limits.warning(forSnapshotOfSize: snapshot.contents.count) {
+    if let snapshot, let warning = limits.warning(forSnapshotOfSize: snapshot.data.count) {
       environment.logThrottled("oversized \(peer)", "Can't send a snapshot to \(peer). \(warning)")
       return .dropped
     }
@@ -110,7 +110,7 @@ final class OutgoingLink: @unchecked Sendable {
     // With no request in flight, a silent peer isn't a sign of failure.
     if pendingRPCs.isEmpty, isEstablished { unreachableSince = nil }
     environment.traffic.recordTimeout(requestID, peer: peer)
-    rpc.complete(with: .failure(Unreachable(peer)))
+    rpc.complete(with: .failure(RPCTimeout(peer)))
   }
 
   private func removeRPC(_ requestID: Int) -> PendingRPC? {

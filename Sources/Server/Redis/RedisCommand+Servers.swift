@@ -37,7 +37,7 @@ extension RaftNode {
     try checkCapacity()
     call.client.markAsWrite()
     pendingCommandCount += 1
-    host.submit(Command(servers: servers), bypassingLog: false) { [self] outcome in
+    host.submit(Command(configuration: servers), bypassingLog: false) { [self] outcome in
       pendingCommandCount -= 1
       switch outcome {
       case .applied: call.respond(.ok)

@@ -20,7 +20,8 @@ extension RedisCommand {
       var innerCall = call
       innerCall.arguments.removeFirst(4)
       innerCall.attachSession = {
-        NumberedCommand(client: numbers[0], number: numbers[1], firstAwaited: numbers[2], $0)
+        SessionCommand(
+          clientID: numbers[0], sequenceNumber: numbers[1], lowestInFlight: numbers[2], $0)
       }
       let name = innerCall.keyword(at: 0)
       guard let command = storeCommands.first(where: { $0.name == name }) else {

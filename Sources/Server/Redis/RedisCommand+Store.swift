@@ -67,7 +67,7 @@ extension RaftNode {
   ///   - makeResponse: Converts the state machine's answer to a response.
   func submit(
     _ command: Command, isRead: Bool = false, _ call: RedisCommand.Call,
-    _ makeResponse: @escaping @Sendable (KeyValue.Answer) -> RedisValue
+    _ makeResponse: @escaping @Sendable (KeyValue.Response) -> RedisValue
   ) throws(RedisValue) {
     guard host.acceptsCommands else {
       throw .error(
@@ -97,7 +97,7 @@ extension RaftNode {
   }
 
   private static func redisValue(
-    answer: KeyValue.Answer, operation: KeyValue.Operation, checksExistenceOnly: Bool
+    answer: KeyValue.Response, operation: KeyValue.Operation, checksExistenceOnly: Bool
   ) -> RedisValue {
     switch (answer, operation) {
     case (.done, .put), (.swapped(true), .compareAndSet): .ok
@@ -112,7 +112,7 @@ extension RaftNode {
   }
 
   /// Returns the error response for an answer that doesn't match its operation.
-  static func errorResponse(for answer: KeyValue.Answer) -> RedisValue {
+  static func errorResponse(for answer: KeyValue.Response) -> RedisValue {
     switch answer {
     case .expired:
       .error("EXPIRED The session or command number has expired. This request had no effect.")

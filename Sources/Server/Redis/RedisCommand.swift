@@ -8,7 +8,7 @@ struct RedisCommand: Sendable {
     let client: RedisClient
     var respond: RedisClient.ResponseHandler
     /// Adds the session numbers from `ONCE` to an operation. Nil outside of `ONCE`.
-    var attachSession: (@Sendable (KeyValue.Operation) -> NumberedCommand)?
+    var attachSession: (@Sendable (KeyValue.Operation) -> SessionCommand)?
 
     /// Returns an argument in uppercase, for matching against command and option names.
     func keyword(at index: Int) -> String {

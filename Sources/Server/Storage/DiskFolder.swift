@@ -3,13 +3,13 @@ internal import Foundation
 internal import Platform
 internal import Synchronization
 
-/// A `DataFolder` on a real disk, for a server that manages its own files.
+/// A `DataDirectory` on a real disk, for a server that manages its own files.
 ///
 /// A single worker thread performs the operations in call order. Only that thread accesses `files`
 /// and `journal`. After a failure, the disk's contents are unknown, so every later operation fails
 /// too. The worker's queue needs no limit of its own: each caller awaits its operation, and the
 /// host limits the number of callers.
-final class DiskFolder: DataFolder, @unchecked Sendable {
+final class DiskFolder: DataDirectory, @unchecked Sendable {
   /// The maximum number of files. All of them are kept open.
   static let maxFileCount = 64
 
@@ -85,7 +85,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     guard let path = state.withLock({ $0.lastRead?.path }) else { return error }
     return switch error {
     case is SystemError, is StorageError: error
-    case let damage as Damage:
+    case let damage as CorruptionError:
       StorageError.corrupt(file: path, offset: damage.offset, reason: damage.reason)
     default: StorageError.unusable(file: path, reason: "\(error)")
     }
@@ -96,7 +96,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
   /// This exposes a server that sends messages before its state is durable.
   func blockSyncs() { state.withLock { $0.areSyncsBlocked = true } }
 
-  // MARK: - DataFolder
+  // MARK: - DataDirectory
 
   nonisolated(nonsending) func read(_ file: String) async throws -> [UInt8]? {
     try await run { [self] in
@@ -111,7 +111,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     try await run { [self] in try openOrCreate(file).append(bytes) }
   }
 
-  nonisolated(nonsending) func cut(_ file: String, to length: Int) async throws {
+  nonisolated(nonsending) func truncate(_ file: String, to length: Int) async throws {
     try await run { [self] in
       let file = try openOrCreate(file)
       guard try length < file.size else { return }
@@ -135,7 +135,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     }
   }
 
-  nonisolated(nonsending) func replace(_ file: String, with temporary: String) async throws {
+  nonisolated(nonsending) func rename(_ temporary: String, to file: String) async throws {
     try await run { [self] in
       guard try existingFile(temporary) != nil else {
         throw StorageError.missing(file: try url(temporary).path)
@@ -149,7 +149,7 @@ final class DiskFolder: DataFolder, @unchecked Sendable {
     }
   }
 
-  nonisolated(nonsending) func syncFolder() async throws {
+  nonisolated(nonsending) func syncDirectory() async throws {
     try await run { [self] in
       try DurableFile.sync(directory: folder)
       try journal?.didSyncFolder()

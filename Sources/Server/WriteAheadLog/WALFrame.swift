@@ -17,7 +17,7 @@ enum WALFrame {
   static let targetSize = 4 << 20
 
   /// Encodes a frame that will be written at `offset`.
-  static func encode(_ changes: [Change], at offset: Int) -> [UInt8] {
+  static func encode(_ changes: [WALChange], at offset: Int) -> [UInt8] {
     var writer = ByteWriter()
     for _ in 0..<3 { writer.put(fixed: 0) }
     for change in changes { writer.put(change) }
@@ -58,9 +58,9 @@ enum WALFrame {
     return .valid(payload: bytes[start..<end])
   }
 
-  static func changes(in payload: ArraySlice<UInt8>) throws(MalformedDataError) -> [Change] {
+  static func changes(in payload: ArraySlice<UInt8>) throws(MalformedDataError) -> [WALChange] {
     var reader = ByteReader(payload)
-    var changes: [Change] = []
+    var changes: [WALChange] = []
     while reader.count > 0 { changes.append(try reader.readChange()) }
     return changes
   }

@@ -101,7 +101,7 @@ final class WriteAheadLog {
     let header = ParsedLog.header(server: id)
     var size = header.count
     // Always record the base index, so that recovery can detect a missing snapshot.
-    let baseFrames: [[Change]] =
+    let baseFrames: [[WALChange]] =
       state.snapshot == nil ? [] : [[.entries([], after: state.log.baseIndex)]]
     let file = try DurableFile.replace("log", in: folder) { file in
       try file.append(header)
@@ -115,14 +115,14 @@ final class WriteAheadLog {
   }
 
   /// Returns the frames that turn one state into another. Equal states need no frames.
-  static func frames(from before: PersistentState, to after: PersistentState) -> [[Change]] {
-    var frames: [[Change]] = []
-    var changes: [Change] = []
+  static func frames(from before: PersistentState, to after: PersistentState) -> [[WALChange]] {
+    var frames: [[WALChange]] = []
+    var changes: [WALChange] = []
     if (after.currentTerm, after.votedFor) != (before.currentTerm, before.votedFor) {
       changes.append(.promise(term: after.currentTerm, votedFor: after.votedFor))
     }
     let change = after.log.changes(since: before.log)
-    var (lastIndex, remainingEntries) = (change.kept, change.appended[...])
+    var (lastIndex, remainingEntries) = (change.lastCommonIndex, change.appended[...])
     if remainingEntries.isEmpty, lastIndex < before.log.lastIndex {
       changes.append(.entries([], after: lastIndex))
     }

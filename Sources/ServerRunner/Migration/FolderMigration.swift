@@ -18,7 +18,7 @@ struct FolderMigration: Sendable {
   /// Migrates the folder if necessary, and records its version.
   ///
   /// - Throws: `StorageError`, before changing anything, if the data could change its meaning.
-  func run<State: DisksChapter>(for _: State.Type) async throws {
+  func run<State: DisksContract>(for _: State.Type) async throws {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
     let hasData = names.contains { !$0.hasPrefix(".") }
     // `DiskFolder` reports a folder that belongs to someone else.
@@ -29,7 +29,7 @@ struct FolderMigration: Sendable {
     let version = try FolderFormat(file: FolderFormat.fileName, in: folder)
     var plan = Plan()
     var target = FolderFormat.sessions
-    if let type = State.self as? any SnapshotsChapter.Type {
+    if let type = State.self as? any SnapshotsContract.Type {
       target = State.Store.folderFormat
       if hasData {
         guard let needed = try await makePlan(for: type, from: version) else { return }
@@ -63,7 +63,7 @@ struct FolderMigration: Sendable {
   }
 
   /// Returns the changes to make, or nil if the server is about to report that it can't recover.
-  private func makePlan<State: SnapshotsChapter>(for _: State.Type, from version: FolderFormat?)
+  private func makePlan<State: SnapshotsContract>(for _: State.Type, from version: FolderFormat?)
     async throws -> Plan?
   {
     let target = State.Store.folderFormat
@@ -90,7 +90,7 @@ struct FolderMigration: Sendable {
   }
 
   /// Returns the format of folders without a version, or nil if it makes no difference at all.
-  private func format(of cluster: StoredCluster<some SnapshotsChapter>) throws -> FolderFormat? {
+  private func format(of cluster: StoredCluster<some SnapshotsContract>) throws -> FolderFormat? {
     if let proven = cluster.provenFormat, let declaredFormat, proven != declaredFormat {
       throw rejection(
         "the cluster's files are from release \(proven.release), not \(declaredFormat.release)")
@@ -120,7 +120,7 @@ struct FolderMigration: Sendable {
     var newest: (index: LogIndex, bytes: [UInt8])?
     for peer in cluster.peerFolders {
       guard let bytes = try? [UInt8](Data(contentsOf: peer.appending(path: "snapshot"))),
-        let index = try? await own.reader.snapshot(in: bytes).lastIncludedIndex
+        let index = try? await own.reader.decodeSnapshot(bytes).lastIncludedIndex
       else { continue }
       if index > newest?.index ?? own.log.baseIndex { newest = (index, bytes) }
     }

@@ -42,14 +42,17 @@ struct LogTranslator<Store: StateMachine> {
     }
   }
 
-  private mutating func translate(_ command: NumberedCommand) -> Command {
-    if let last = lastResponses[command.client], command.number <= last.number { return "no-op" }
-    lastResponses[command.client] = (command.number, store.apply(command.operation))
+  private mutating func translate(_ command: SessionCommand) -> Command {
+    if let last = lastResponses[command.clientID], command.sequenceNumber <= last.number {
+      return "no-op"
+    }
+    lastResponses[command.clientID] = (command.sequenceNumber, store.apply(command.operation))
     let operation = command.operation.command
     let clientsWithSessions = (1..<registeredCount + 1).suffix(Self.maxSessions)
-    guard clientsWithSessions.contains(command.client) else { return operation }
-    let firstAwaited = (marksCommands ? "+" : "") + "\(command.number)"
-    return Command("once \(command.client) \(command.number) \(firstAwaited) \(operation)")
+    guard clientsWithSessions.contains(command.clientID) else { return operation }
+    let lowestInFlight = (marksCommands ? "+" : "") + "\(command.sequenceNumber)"
+    return Command(
+      "once \(command.clientID) \(command.sequenceNumber) \(lowestInFlight) \(operation)")
   }
 }
 

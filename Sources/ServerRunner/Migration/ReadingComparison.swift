@@ -30,7 +30,8 @@ struct ReadingComparison {
       case .command(let command):
         let isConflict = appliesInFormat1(command) != appliesInFormat2(command, at: time)
         if isConflict { conflictTerm = entry.term }
-        if isConflict || command.client != registeredCount || command.firstAwaited != command.number
+        if isConflict || command.clientID != registeredCount
+          || command.firstAwaited != command.sequenceNumber
         {
           affectsSessions = true
         }
@@ -50,18 +51,18 @@ struct ReadingComparison {
     sessions[registeredCount] = SessionRow(answers: [:], firstAwaited: 1, lastRequest: time)
   }
 
-  private mutating func appliesInFormat1(_ command: NumberedCommand) -> Bool {
-    if let last = lastNumbers[command.client], command.number <= last { return false }
-    lastNumbers[command.client] = command.number
+  private mutating func appliesInFormat1(_ command: SessionCommand) -> Bool {
+    if let last = lastNumbers[command.clientID], command.sequenceNumber <= last { return false }
+    lastNumbers[command.clientID] = command.sequenceNumber
     return true
   }
 
-  private mutating func appliesInFormat2(_ command: NumberedCommand, at time: Int) -> Bool {
-    guard var session = sessions.removeValue(forKey: command.client) else { return false }
-    defer { sessions[command.client] = session }
+  private mutating func appliesInFormat2(_ command: SessionCommand, at time: Int) -> Bool {
+    guard var session = sessions.removeValue(forKey: command.clientID) else { return false }
+    defer { sessions[command.clientID] = session }
     session.firstAwaited = max(session.firstAwaited, command.firstAwaited)
-    guard command.number >= session.firstAwaited else { return false }
+    guard command.sequenceNumber >= session.firstAwaited else { return false }
     session.lastRequest = time
-    return session.answers.updateValue(.done, forKey: command.number) == nil
+    return session.answers.updateValue(.done, forKey: command.sequenceNumber) == nil
   }
 }

@@ -7,7 +7,7 @@ internal import Server
 ///
 /// Servers that see the same folders reach the same conclusion. Each one records it before changing
 /// anything, for the servers that start later.
-struct StoredCluster<State: SnapshotsChapter> {
+struct StoredCluster<State: SnapshotsContract> {
   /// The server that's starting, and the peers whose folders are still at the same version.
   private(set) var servers: [StoredServer<State>]
   private(set) var peerFolders: [URL] = []
@@ -92,11 +92,11 @@ struct StoredCluster<State: SnapshotsChapter> {
   }
 
   private var wouldUseReadIndex: Bool {
-    guard State.self is any MembershipChapter.Type, library == nil else { return false }
+    guard State.self is any MembershipContract.Type, library == nil else { return false }
     #if os(Linux)
       // Here, any code but the reference solution would have left a library behind.
       if isLocalCluster { return true }
     #endif
-    return State.readsAside
+    return State.usesReadIndex()
   }
 }

@@ -3,7 +3,7 @@ internal import Foundation
 internal import Raft
 
 /// The contents of a server's folder, as the learner's own code reads them.
-struct StoredServer<State: SnapshotsChapter> {
+struct StoredServer<State: SnapshotsContract> {
   let reader: State
   let log: Log
   /// The servers of every configuration in the snapshot and the log.
@@ -14,26 +14,28 @@ struct StoredServer<State: SnapshotsChapter> {
   let snapshotFormat: FolderFormat?
   let readings: ReadingComparison
   /// The records of each write-ahead log, keyed by file name.
-  private(set) var logFiles: [String: [Change]] = [:]
+  private(set) var logFiles: [String: [WALChange]] = [:]
 
   /// Reads a folder without changing it.
   init(_ folder: URL) async throws {
     reader = State.makeReader(of: folder)
-    try await reader.open()
+    try await reader.recover()
     let state = await reader.report.persistent
-    let store = try state.snapshot.map { try State.Store(contents: $0.contents) } ?? State.Store()
+    let store = try state.snapshot.map { try State.Store(serialized: $0.data) } ?? State.Store()
     self.store = store
     log = state.log
-    members = Set(log.entries.flatMap { $0.command.servers ?? $0.command.bothLists?.new ?? [] })
-      .union(state.snapshot?.servers ?? [])
+    members = Set(
+      log.entries.flatMap { $0.command.configuration ?? $0.command.jointConfiguration?.new ?? [] }
+    )
+    .union(state.snapshot?.configuration ?? [])
     snapshotFormat = state.snapshot.flatMap { Self.format(of: $0, restoredAs: store) }
     readings = ReadingComparison(snapshotFormat == .sessions ? [] : log.entries, after: store)
     for name in try FileManager.default.contentsOfDirectory(atPath: folder.path)
     where !name.hasPrefix(".") && !name.hasSuffix(".new") {
       guard let data = try? Data(contentsOf: folder.appending(path: name)),
-        (try? await reader.snapshot(in: Array(data))) == nil
+        (try? await reader.decodeSnapshot(Array(data))) == nil
       else { continue }
-      logFiles[name] = try? await reader.records(in: Array(data)).changes
+      logFiles[name] = try? await reader.decodeRecords(Array(data)).changes
     }
   }
 
@@ -47,9 +49,9 @@ struct StoredServer<State: SnapshotsChapter> {
       return (sessions as? any Collection)?.isEmpty == false ? .sessions : .lastResponse
     }
     // Without any clients, only the reference solution's tag tells the formats apart.
-    let tag = bytes(of: ["v2"])
-    guard State.Store().contents.starts(with: tag) else { return nil }
-    return snapshot.contents.starts(with: tag) ? .sessions : .lastResponse
+    let tag = encodeStrings(["v2"])
+    guard State.Store().serialize().starts(with: tag) else { return nil }
+    return snapshot.data.starts(with: tag) ? .sessions : .lastResponse
   }
 
   /// Each batch of entries since the log file was last rewritten, and the term at the time.
@@ -72,7 +74,7 @@ struct StoredServer<State: SnapshotsChapter> {
     guard snapshotFormat != .sessions else { return [:] }
     var translator = LogTranslator(after: store)
     let commands = log.entries.map { translator.translate($0.command) }
-    func translated(_ change: Change) -> Change {
+    func translated(_ change: WALChange) -> WALChange {
       guard case .entries(let entries, let previous) = change else { return change }
       let translations = zip(previous.next.number..., entries).map { index, entry in
         // Recovery discards the entries that were compacted or overwritten.
@@ -85,7 +87,9 @@ struct StoredServer<State: SnapshotsChapter> {
     for (name, changes) in logFiles {
       let translations = changes.map(translated)
       guard translations != changes else { continue }
-      files[name] = await reader.visit { reader in translations.flatMap { reader.record(of: $0) } }
+      files[name] = await reader.withIsolation { reader in
+        translations.flatMap { reader.encodeRecord($0) }
+      }
     }
     return files
   }

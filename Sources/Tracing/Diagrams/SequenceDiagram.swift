@@ -171,8 +171,10 @@ extension Trace.Event {
     default:
       guard installedSnapshotIndex == nil else { return true }
       guard let log, let before else { return false }
-      return log.kept < before.lastIndex
-        || log.appended.contains { $0.command.servers != nil || $0.command.bothLists != nil }
+      return log.lastCommonIndex < before.lastIndex
+        || log.appended.contains {
+          $0.command.configuration != nil || $0.command.jointConfiguration != nil
+        }
     }
   }
 

@@ -152,17 +152,17 @@ import Testing
       let remaining = log.entries + leader.log.suffix(from: log.lastIndex.next)
       let restart = Int.random(in: 0...remaining.count, using: &rng)
       for (offset, entry) in remaining.enumerated() {
-        if offset == restart { store = try type(of: store).init(contents: store.contents) }
+        if offset == restart { store = try type(of: store).init(serialized: store.serialize()) }
         _ = store.apply(entry.command)
       }
-      contents.insert(store.contents)
+      contents.insert(store.serialize())
       expect(store, matches: ReleasedStore(format, applying: history))
     }
     // Equal stores also respond alike to every later command, and evict the same sessions.
     #expect(contents.count == 1)
   }
 
-  private func expect(_ store: any SnapshotMachine, matches model: ReleasedStore) {
+  private func expect(_ store: any SnapshottableStateMachine, matches model: ReleasedStore) {
     var store = store
     for (client, session) in model.sessions {
       let isRecent = (1..<model.registered + 1).suffix(1_000).contains(client)

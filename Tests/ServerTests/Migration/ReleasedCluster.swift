@@ -20,7 +20,7 @@ struct ReleasedCluster {
     self.isIsolated = isIsolated
   }
 
-  private var serverType: any SnapshotsChapter.Type {
+  private var serverType: any SnapshotsContract.Type {
     chapter == 9 ? Solution09.State.self : Solution10.State.self
   }
 
@@ -49,11 +49,11 @@ struct ReleasedCluster {
     if base > 0 {
       let bytes = Snapshot(
         lastIncludedIndex: LogIndex(base), lastIncludedTerm: entries[base - 1].term,
-        servers: [1, 2, 3], contents: ReleasedStore(format, applying: entries[..<base]).contents
+        configuration: [1, 2, 3], data: ReleasedStore(format, applying: entries[..<base]).contents
       ).bytes
       try Data(checksum(bytes).bytes + bytes).write(to: folder.appending(path: "snapshot"))
     }
-    var changes: [Change] = batchSize == nil ? [] : [.entries([], after: LogIndex(base))]
+    var changes: [WALChange] = batchSize == nil ? [] : [.entries([], after: LogIndex(base))]
     let size = batchSize ?? entries.count + 1
     for start in stride(from: base, to: entries.count, by: size) {
       let batch = Array(entries[start...].prefix(size))
@@ -62,7 +62,7 @@ struct ReleasedCluster {
     }
     let writer = serverType.makeReader(of: folder)
     var log = Data()
-    for change in changes { log += await writer.record(of: change) }
+    for change in changes { log += await writer.encodeRecord(change) }
     try log.write(to: folder.appending(path: "log"))
   }
 
@@ -72,14 +72,15 @@ struct ReleasedCluster {
       "1=127.0.0.1:1,2=127.0.0.1:2,3=127.0.0.1:3",
     ])
     let migration = FolderMigration(settings: settings, chapter: chapter, declaredFormat: format)
-    let server: any DisksChapter.Type = serverType
+    let server: any DisksContract.Type = serverType
     try await migration.run(for: server)
   }
 
   /// Returns the log that a server recovers, and its store as of the snapshot.
-  func open(_ id: Int) async throws -> (log: Log, store: any SnapshotMachine) {
-    func open(_ server: some SnapshotsChapter) async throws -> (Log, any SnapshotMachine) {
-      try await server.open()
+  func open(_ id: Int) async throws -> (log: Log, store: any SnapshottableStateMachine) {
+    func open(_ server: some SnapshotsContract) async throws -> (Log, any SnapshottableStateMachine)
+    {
+      try await server.recover()
       return await (server.report.log, server.store)
     }
     let server = serverType.makeReader(of: folder(id))
@@ -87,7 +88,7 @@ struct ReleasedCluster {
   }
 
   /// Returns the value of x once a server has applied its whole log.
-  func readX(_ id: Int) async throws -> KeyValue.Answer {
+  func readX(_ id: Int) async throws -> KeyValue.Response {
     var (log, store) = try await open(id)
     for entry in log.entries { _ = store.apply(entry.command) }
     return store.apply(.get(key: "x"))

@@ -30,7 +30,7 @@ struct ReleasedStore {
     return value
   }
 
-  private mutating func execute(_ operation: KeyValue.Operation) -> KeyValue.Answer {
+  private mutating func execute(_ operation: KeyValue.Operation) -> KeyValue.Response {
     keys.insert(String(operation.command.text.split(separator: " ")[1]))
     return store.apply(operation)
   }
@@ -46,22 +46,22 @@ struct ReleasedStore {
     sessions[registered] = SessionRow(answers: [:], firstAwaited: 1, lastRequest: requests)
   }
 
-  private mutating func apply(_ command: NumberedCommand) {
+  private mutating func apply(_ command: SessionCommand) {
     requests += 1
     if format == .lastResponse {
-      guard command.number > sessions[command.client]?.firstAwaited ?? 0 else { return }
-      let answers = [command.number: execute(command.operation)]
-      sessions[command.client] = .init(
-        answers: answers, firstAwaited: command.number, lastRequest: 0)
-    } else if var session = sessions[command.client] {
-      session.firstAwaited = max(session.firstAwaited, command.firstAwaited)
+      guard command.sequenceNumber > sessions[command.clientID]?.firstAwaited ?? 0 else { return }
+      let answers = [command.sequenceNumber: execute(command.operation)]
+      sessions[command.clientID] = .init(
+        answers: answers, firstAwaited: command.sequenceNumber, lastRequest: 0)
+    } else if var session = sessions[command.clientID] {
+      session.firstAwaited = max(session.firstAwaited, command.lowestInFlight)
       session.answers = session.answers.filter { $0.key >= session.firstAwaited }
-      if command.number >= session.firstAwaited {
+      if command.sequenceNumber >= session.firstAwaited {
         session.lastRequest = requests
-        session.answers[command.number] =
-          session.answers[command.number] ?? execute(command.operation)
+        session.answers[command.sequenceNumber] =
+          session.answers[command.sequenceNumber] ?? execute(command.operation)
       }
-      sessions[command.client] = session
+      sessions[command.clientID] = session
     }
   }
 
@@ -76,6 +76,6 @@ struct ReleasedStore {
       texts += session.answers.flatMap { ["\($0.key)", $0.value.text] }
     }
     for key in keys { texts += value(of: key).map { [key, $0] } ?? [] }
-    return bytes(of: texts)
+    return encodeStrings(texts)
   }
 }

@@ -30,7 +30,7 @@ import Testing
     }
     func snapshot(upTo lastIndex: LogIndex) -> InstallSnapshot {
       let snapshot = Snapshot(
-        lastIncludedIndex: lastIndex, lastIncludedTerm: 1, servers: [1, 2], contents: [1, 2, 3])
+        lastIncludedIndex: lastIndex, lastIncludedTerm: 1, configuration: [1, 2], data: [1, 2, 3])
       return InstallSnapshot(term: 1, leaderID: 1, snapshot: snapshot)
     }
     try await eventually("a connection") { peer.isEstablished.withLock { $0 } ? true : nil }
@@ -59,7 +59,7 @@ import Testing
     loop.start(threadName: "S1 and S2")
     defer { loop.stop() }
     let snapshot = Snapshot(
-      lastIncludedIndex: 1, lastIncludedTerm: 1, servers: [1, 2], contents: [1, 2, 3, 4])
+      lastIncludedIndex: 1, lastIncludedTerm: 1, configuration: [1, 2], data: [1, 2, 3, 4])
     let request = AnyMessage(InstallSnapshot(term: 1, leaderID: 1, snapshot: snapshot))
     let firstKind = try await eventually("a message") {
       loop.perform { link.sendRPC(PendingRPC(request, peer: 2)) }

@@ -120,7 +120,7 @@ final class TestCluster {
         settings[id]!, limits, loop: loop, chapter: chapter,
         rng: SeededGenerator(seed: UInt64(id.number)),
         log: log, onFailure: { log("\($0)") })
-      let commands: Commands<ModelNode>? = chapter > 3 ? Commands() : nil
+      let commands: CommandHooks<ModelNode>? = chapter > 3 ? CommandHooks() : nil
       let node = try RaftNode(
         ModelNode.self, chapter: chapter, commands, nil, environment: environment
       ) { _, _ in

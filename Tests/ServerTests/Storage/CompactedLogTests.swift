@@ -17,9 +17,9 @@ import Testing
   private func state(baseIndex base: LogIndex, _ terms: [Term]) -> PersistentState {
     let entries = terms.map { LogEntry(term: $0, command: "put x 1") }
     let snapshot = Snapshot(
-      lastIncludedIndex: base, lastIncludedTerm: 2, servers: [1, 2, 3], contents: [7])
+      lastIncludedIndex: base, lastIncludedTerm: 2, configuration: [1, 2, 3], data: [7])
     return PersistentState(
-      currentTerm: 4, votedFor: 2, log: Log(entries, after: base, of: base == 0 ? 0 : 2),
+      currentTerm: 4, votedFor: 2, log: Log(entries, baseIndex: base, baseTerm: base == 0 ? 0 : 2),
       snapshot: base == 0 ? nil : snapshot)
   }
 

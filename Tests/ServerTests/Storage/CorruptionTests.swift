@@ -120,7 +120,7 @@ import Testing
 
   @Test func `invalid changes are rejected even if their checksums match`() throws {
     let header = ParsedLog.header(server: 1)
-    let invalidFrames: [[Change]] = [
+    let invalidFrames: [[WALChange]] = [
       [.entries([], after: 1)], [.entries([], after: -1)], [.entries(entries(1, "a"), after: 1)],
     ]
     for changes in invalidFrames {

@@ -49,7 +49,7 @@ import Testing
   @Test func `an error names a renamed file by its new name`() async throws {
     let folder = try open()
     try await folder.append([1], to: "log.new")
-    try await folder.replace("log", with: "log.new")
+    try await folder.rename("log.new", to: "log")
     _ = try await folder.read("log")
     folder.fail(CancellationError())
     #expect(failures.value.first?.contains("/log and left it") == true)
@@ -71,17 +71,17 @@ import Testing
     #expect(try await folder.read("log") == nil)
     try await folder.append([1, 2, 3], to: "log")
     try await folder.append([4], to: "log")
-    try await folder.cut("log", to: 9)
+    try await folder.truncate("log", to: 9)
     #expect(try await folder.read("log") == [1, 2, 3, 4])
-    try await folder.cut("log", to: 2)
+    try await folder.truncate("log", to: 2)
     try await folder.append([5], to: "log")
     try await folder.sync("log")
     #expect(try await folder.read("log") == [1, 2, 5])
-    try await folder.cut("new", to: 0)
+    try await folder.truncate("new", to: 0)
     #expect(try await folder.read("new") == [])
     try await folder.append([6], to: "new")
-    try await folder.replace("log", with: "new")
-    try await folder.syncFolder()
+    try await folder.rename("new", to: "log")
+    try await folder.syncDirectory()
     try await folder.append([7], to: "log")
     #expect(try await folder.read("log") == [6, 7])
     #expect(try await folder.read("new") == nil)
@@ -106,7 +106,7 @@ import Testing
   @Test func `concurrent operations take effect in call order`() async throws {
     let folder = try open()
     for _ in 1...20 {
-      try await folder.cut("log", to: 0)
+      try await folder.truncate("log", to: 0)
       try await Caller().append(200, to: folder)
       #expect(try await folder.read("log") == Array(1...200))
     }
@@ -127,7 +127,7 @@ import Testing
     let path = scratch.folder.appendingPathComponent("none").path
     try await folder.sync("none")
     await #expect(throws: StorageError.missing(file: path)) {
-      try await folder.replace("log", with: "none")
+      try await folder.rename("none", to: "log")
     }
     await #expect(throws: StorageError.missing(file: path)) {
       try await folder.append([2], to: "log")
@@ -138,9 +138,9 @@ import Testing
 
   @Test func `the number of files is limited`() async throws {
     let folder = try open()
-    for number in 1...DiskFolder.maxFileCount { try await folder.cut("\(number)", to: 0) }
+    for number in 1...DiskFolder.maxFileCount { try await folder.truncate("\(number)", to: 0) }
     await #expect(throws: StorageError.tooManyFiles(folder: scratch.folder.path)) {
-      try await folder.cut("one more", to: 0)
+      try await folder.truncate("one more", to: 0)
     }
   }
 
@@ -164,8 +164,8 @@ import Testing
   }
 
   @Test(arguments: [
-    (Damage(at: 7, "a reason") as any Error, "is corrupt at byte 7: a reason."),
-    (Gap(after: 3, before: 5), "the log ends at index 3 but resumes at index 5."),
+    (CorruptionError(at: 7, "a reason") as any Error, "is corrupt at byte 7: a reason."),
+    (LogGapError(after: 3, before: 5), "the log ends at index 3 but resumes at index 5."),
   ])
   func `an error from the learner's code is reported with the file's path`(
     _ error: any Error, _ message: String
@@ -186,7 +186,7 @@ import Testing
     let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("synced".utf8), to: "log")
       try await folder.sync("log")
-      try await folder.syncFolder()
+      try await folder.syncDirectory()
       try await folder.append(Array("lost".utf8), to: "log")
     }
     #expect(files == ["log": "syncedlo"])
@@ -198,8 +198,8 @@ import Testing
     let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("synced".utf8), to: "log")
       try await folder.sync("log")
-      try await folder.syncFolder()
-      try await folder.cut("log", to: 2)
+      try await folder.syncDirectory()
+      try await folder.truncate("log", to: 2)
       try await folder.append(Array("1234".utf8), to: "log")
     }
     #expect(files == ["log": "sy12"])
@@ -209,7 +209,7 @@ import Testing
     let files = try await filesAfterPowerFailure { folder in
       try await folder.append(Array("old".utf8), to: "log")
       try await folder.sync("log")
-      try await folder.syncFolder()
+      try await folder.syncDirectory()
       try await folder.append(Array("new".utf8), to: "other")
       try await folder.sync("other")
     }
@@ -223,9 +223,9 @@ import Testing
       try await folder.sync("log")
       try await folder.append(Array("new".utf8), to: "draft")
       try await folder.sync("draft")
-      try await folder.syncFolder()
-      try await folder.replace("log", with: "draft")
-      if isSynced { try await folder.syncFolder() }
+      try await folder.syncDirectory()
+      try await folder.rename("draft", to: "log")
+      if isSynced { try await folder.syncDirectory() }
       try await folder.append(Array("er".utf8), to: "log")
       try await folder.sync("log")
     }

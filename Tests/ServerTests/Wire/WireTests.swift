@@ -27,12 +27,12 @@ import Testing
       requestID: 9,
       AnyMessage(
         AppendEntries.Reply(
-          term: 4, success: false, conflict: AppendEntries.Conflict(term: nil, firstIndex: 5)))),
+          term: 4, success: false, conflict: AppendEntries.ConflictHint(term: nil, firstIndex: 5)))),
     .raft(
       requestID: 9,
       AnyMessage(
         AppendEntries.Reply(
-          term: 4, success: false, conflict: AppendEntries.Conflict(term: 2, firstIndex: 5)))),
+          term: 4, success: false, conflict: AppendEntries.ConflictHint(term: 2, firstIndex: 5)))),
     .raft(requestID: 10, snapshot(Array(0...255))), .raft(requestID: 10, snapshot([])),
     .raft(requestID: 10, AnyMessage(InstallSnapshot.Reply(term: 4))),
   ]
@@ -42,7 +42,8 @@ import Testing
       InstallSnapshot(
         term: 4, leaderID: 2,
         snapshot: Snapshot(
-          lastIncludedIndex: 1_000_000, lastIncludedTerm: 3, servers: [1, 2, 3], contents: contents)
+          lastIncludedIndex: 1_000_000, lastIncludedTerm: 3, configuration: [1, 2, 3],
+          data: contents)
       ))
   }
 

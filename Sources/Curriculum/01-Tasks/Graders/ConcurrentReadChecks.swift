@@ -6,26 +6,28 @@ internal import Simulator
 /// Step 1.2: reading three files concurrently.
 extension TasksChecks {
   @Checks static var concurrentReadChecks: [Check] {
-    Checks.defaults(call: #"readAtOnce("a", "b", "c")"#, section: "chapter 1, Concurrent reads")
+    Checks.defaults(
+      call: #"readConcurrently("a", "b", "c")"#, section: "chapter 1, Concurrent reads")
 
     Check(
       "1.2.contents", "Each of the three files is read once, and its contents are returned.",
-      call: #"readAtOnce("a", "b", "c") or readAtOnce("a", "b", "a")"#
+      call: #"readConcurrently("a", "b", "c") or readConcurrently("a", "b", "a")"#
     ) { check in
       try runScenario(seeds: 3) { state, env in
-        let result = try await state.readAtOnce("a", "b", "c")
+        let result = try await state.readConcurrently("a", "b", "c")
         let namesRead = env.reads.map(\.name).sorted()
         try check.expect(
-          namesRead == ["a", "b", "c"], "readAtOnce didn't read each file exactly once.",
+          namesRead == ["a", "b", "c"], "readConcurrently didn't read each file exactly once.",
           expected: "reads \(files(["a", "b", "c"]))", actual: "reads \(files(namesRead))")
         try check.expect(
-          result.sorted() == contents(of: namesRead), "readAtOnce returned the wrong contents.",
+          result.sorted() == contents(of: namesRead),
+          "readConcurrently returned the wrong contents.",
           expected: "returns \(contents(of: namesRead))", actual: "returns \(result)")
       }
       try runScenario(seeds: 1) { state, _ in
         try check.expectReturned(
-          await state.readAtOnce("a", "b", "a"), contents(of: ["a", "b", "a"]),
-          "readAtOnce returned the wrong contents when file a was requested twice.")
+          await state.readConcurrently("a", "b", "a"), contents(of: ["a", "b", "a"]),
+          "readConcurrently returned the wrong contents when file a was requested twice.")
       }
     }
 
@@ -33,7 +35,7 @@ extension TasksChecks {
       check in
       try runScenario(seeds: 5, durations: ["a": .seconds(1), "b": .seconds(3), "c": .seconds(2)]) {
         state, env in
-        _ = try await state.readAtOnce("a", "b", "c")
+        _ = try await state.readConcurrently("a", "b", "c")
         try expectConcurrentReads(env: env, duration: .seconds(3), check)
       }
     }
@@ -43,8 +45,8 @@ extension TasksChecks {
       for order in [["a", "b", "c"], ["b", "c", "a"], ["c", "a", "b"], ["c", "b", "a"]] {
         try runScenario(seeds: 3, durations: durations(finishingInOrder: order)) { state, _ in
           try check.expectReturned(
-            await state.readAtOnce("a", "b", "c"), contents(of: ["a", "b", "c"]),
-            "readAtOnce returned the contents in the wrong order.")
+            await state.readConcurrently("a", "b", "c"), contents(of: ["a", "b", "c"]),
+            "readConcurrently returned the contents in the wrong order.")
         }
       }
     }
@@ -52,7 +54,7 @@ extension TasksChecks {
     Check("1.2.failure", "If a read fails, its error propagates to the caller.") { check in
       for missing in ["a", "b", "c"] {
         try runScenario(seeds: 2, missing: [missing]) { state, env in
-          let outcome = await env.outcome { try await state.readAtOnce("a", "b", "c") }
+          let outcome = await env.outcome { try await state.readConcurrently("a", "b", "c") }
           try check.expect(
             outcome, throws: .noSuchFile(missing),
             "File \(missing) is missing, but the caller didn't get the read's error.")
@@ -63,7 +65,7 @@ extension TasksChecks {
     Check("1.2.nothing-left", "No reads are still in flight when the call returns or throws.") {
       check in
       try runScenario(seeds: 5, durations: ["c": .seconds(5)], missing: ["b"]) { state, env in
-        let outcome = await env.outcome { try await state.readAtOnce("a", "b", "c") }
+        let outcome = await env.outcome { try await state.readConcurrently("a", "b", "c") }
         env.record("caller", "catches the error")
         await env.waitUntilIdle()
         try check.expect(
@@ -72,11 +74,11 @@ extension TasksChecks {
           expected: "no reads in flight", actual: "still reading \(files(env.readsInFlight))")
       }
       try checkAwaitsCleanup(check, durations: ["c": .seconds(5)]) {
-        try await $0.readAtOnce("a", "b", "c")
+        try await $0.readConcurrently("a", "b", "c")
       }
     }
 
-    canceledReadsCheck("1.2.cancelled") { try await $0.readAtOnce("a", "b", "c") }
+    canceledReadsCheck("1.2.cancelled") { try await $0.readConcurrently("a", "b", "c") }
   }
 
   /// Checks that every read started at 0 s, and that the call ended when the slowest read did.

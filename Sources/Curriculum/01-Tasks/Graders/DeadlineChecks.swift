@@ -10,7 +10,7 @@ extension TasksChecks {
 
     Check(
       "1.8.in-time", "A value produced before the deadline is returned immediately.",
-      call: "withDeadline(.milliseconds(1_500)) { /* returns 7 after 1.2 s */ }"
+      call: "withTimeout(.milliseconds(1_500)) { /* returns 7 after 1.2 s */ }"
     ) { check in
       // A one-year limit catches code that caps the deadline.
       try runScenario(seeds: 1) { state, env in
@@ -34,13 +34,13 @@ extension TasksChecks {
 
     Check(
       "1.8.own-error", "If the operation fails before the deadline, its own error propagates.",
-      call: "withDeadline(.seconds(3)) { /* throws NoSuchFile after 1 s */ }"
+      call: "withTimeout(.seconds(3)) { /* throws NoSuchFile after 1 s */ }"
     ) { check in
       // An operation can throw CancellationError on its own, with no cancellation or timeout.
       for error in [WorkbookError.noSuchFile("a") as any Error, CancellationError()] {
         try runScenario(seeds: 5) { state, env in
           let outcome = await env.outcome {
-            try await state.withDeadline(.seconds(3)) { () -> Int in
+            try await state.withTimeout(.seconds(3)) { () -> Int in
               try await env.clock.sleep(for: .seconds(1))
               throw error
             }
@@ -54,8 +54,8 @@ extension TasksChecks {
     }
 
     Check(
-      "1.8.exceeded", "If the deadline passes first, the call throws DeadlineExceeded.",
-      call: "withDeadline(.seconds(1)) { /* returns 7 after 3 s */ }"
+      "1.8.exceeded", "If the deadline passes first, the call throws TimeoutError.",
+      call: "withTimeout(.seconds(1)) { /* returns 7 after 3 s */ }"
     ) { check in
       for behavior in SimulatedOperation.CancellationBehavior.allCases {
         try runScenario(seeds: 5) { state, env in
@@ -68,23 +68,23 @@ extension TasksChecks {
             case .throwsAnotherError: " The canceled operation threw a custom error."
             }
           try check.expect(
-            outcome.error is DeadlineExceeded,
-            "The 1 s deadline passed, but the caller didn't get DeadlineExceeded.\(detail)",
-            expected: "throws DeadlineExceeded()", actual: outcome.summary)
+            outcome.error is TimeoutError,
+            "The 1 s deadline passed, but the caller didn't get TimeoutError.\(detail)",
+            expected: "throws TimeoutError()", actual: outcome.summary)
         }
       }
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(3))
         let outcome = await operation.runWithDeadline(.zero, state: state)
         try check.expect(
-          outcome.error is DeadlineExceeded, "The limit was 0 s, but the call didn't time out.",
-          expected: "throws DeadlineExceeded() at 0 s", actual: outcome.timedSummary)
+          outcome.error is TimeoutError, "The limit was 0 s, but the call didn't time out.",
+          expected: "throws TimeoutError() at 0 s", actual: outcome.timedSummary)
       }
     }
 
     Check(
       "1.8.cancels-loser", "At the deadline, the operation is canceled and the caller resumes.",
-      call: "withDeadline(.seconds(1)) { /* returns 7 after 9 s */ }"
+      call: "withTimeout(.seconds(1)) { /* returns 7 after 9 s */ }"
     ) { check in
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(9))
@@ -99,13 +99,13 @@ extension TasksChecks {
         try check.expect(
           outcome.time == .seconds(1),
           "The deadline passed at 1 s, but the caller had to wait until \(format(outcome.time)).",
-          expected: "throws DeadlineExceeded() at 1 s", actual: outcome.timedSummary)
+          expected: "throws TimeoutError() at 1 s", actual: outcome.timedSummary)
       }
     }
 
     Check(
-      "1.8.awaits-loser", "The operation finishes before withDeadline returns or throws.",
-      call: "withDeadline(.seconds(1)) { /* takes 9 s, or 500 ms to clean up if canceled */ }"
+      "1.8.awaits-loser", "The operation finishes before withTimeout returns or throws.",
+      call: "withTimeout(.seconds(1)) { /* takes 9 s, or 500 ms to clean up if canceled */ }"
     ) { check in
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(
@@ -124,7 +124,7 @@ extension TasksChecks {
 
     Check(
       "1.8.leaves-nothing", "Once the call returns or throws, no task is waiting for the deadline.",
-      call: "withDeadline(.seconds(60)) { /* returns 7 after 1 s */ }"
+      call: "withTimeout(.seconds(60)) { /* returns 7 after 1 s */ }"
     ) { check in
       try runWithSeeds(5) { simulation in
         let env = TasksEnvironment(simulation)
@@ -135,7 +135,7 @@ extension TasksChecks {
       }
       try runScenario(seeds: 5) { state, env in
         _ = await env.outcome {
-          try await state.withDeadline(.seconds(60)) { () -> Int in
+          try await state.withTimeout(.seconds(60)) { () -> Int in
             try await env.clock.sleep(for: .seconds(1))
             throw WorkbookError.noSuchFile("a")
           }
@@ -147,13 +147,13 @@ extension TasksChecks {
 
     Check(
       "1.8.independent", "Each call has its own deadline.",
-      call: "withDeadline(_:_:), called three times concurrently,"
+      call: "withTimeout(_:_:), called three times concurrently,"
     ) { check in
       try runScenario(seeds: 5) { state, env in
         let calls = [1, 2, 3].map { limit in
           Task {
             await env.outcome {
-              try await state.withDeadline(.seconds(limit)) {
+              try await state.withTimeout(.seconds(limit)) {
                 try await env.clock.sleep(for: .seconds(9))
               }
             }
@@ -165,7 +165,7 @@ extension TasksChecks {
           times == [.seconds(1), .seconds(2), .seconds(3)],
           "Three concurrent calls with limits of 1 s, 2 s, and 3 s ended at the wrong times.",
           expected: "end at 1 s, 2 s, and 3 s", actual: "end at " + list(times.map(format)))
-        let next = await env.outcome { try await state.withDeadline(.seconds(1)) { 7 } }
+        let next = await env.outcome { try await state.withTimeout(.seconds(1)) { 7 } }
         try check.expect(
           next, returns: 7, "After three calls timed out, the next call didn't return its result.")
       }
@@ -174,7 +174,7 @@ extension TasksChecks {
     Check(
       "1.8.cancelled",
       "Canceling the caller cancels the operation and isn't a timeout. Nothing outlives the call.",
-      call: "withDeadline(.seconds(3)) { … }, when canceled,"
+      call: "withTimeout(.seconds(3)) { … }, when canceled,"
     ) { check in
       try check.runCancelingAtEveryPoint(seeds: 24) {
         try await checkCancellation(TasksEnvironment($0), $1, check)
@@ -213,8 +213,8 @@ extension TasksChecks {
         [outcome.fact], expected: "operation finished", actual: "operation still running")
     }
     try check.expect(
-      outcome.time >= limit || !(outcome.error is DeadlineExceeded),
-      "\(context) and got DeadlineExceeded, but the limit was 3 s.",
+      outcome.time >= limit || !(outcome.error is TimeoutError),
+      "\(context) and got TimeoutError, but the limit was 3 s.",
       expected: "throws CancellationError()", actual: outcome.timedSummary)
     try await checkNoTaskSleeps(after: "\(context) and its call has ended", env, check)
   }

@@ -4,11 +4,12 @@ internal import Grading
 /// Step 1.1: reading files one at a time.
 extension TasksChecks {
   @Checks static var sequentialReadChecks: [Check] {
-    Checks.defaults(call: #"readInTurn(["a", "b", "c"])"#, section: "chapter 1, Sequential awaits")
+    Checks.defaults(
+      call: #"readSequentially(["a", "b", "c"])"#, section: "chapter 1, Sequential awaits")
 
     Check("1.1.one-at-a-time", "Each read starts when the previous read finishes.") { check in
       try runScenario(seeds: 3, durations: ["b": .seconds(2)]) { state, env in
-        _ = try await state.readInTurn(["a", "b", "c"])
+        _ = try await state.readSequentially(["a", "b", "c"])
         let reads = env.reads
         for (previous, next) in zip(reads, reads.dropFirst())
         where previous.end.map({ next.start < $0 }) ?? true {
@@ -26,11 +27,11 @@ extension TasksChecks {
 
     Check(
       "1.1.order", "The files are read in the order that they appear in the array.",
-      call: #"readInTurn(["c", "a", "b"])"#
+      call: #"readSequentially(["c", "a", "b"])"#
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let names = ["c", "a", "b"]
-        _ = try await state.readInTurn(names)
+        _ = try await state.readSequentially(names)
         let namesRead = env.reads.map(\.name)
         try check.expect(
           namesRead.sorted() != names.sorted() || namesRead == names,
@@ -41,30 +42,30 @@ extension TasksChecks {
 
     Check(
       "1.1.contents", "Each requested file is read once, and its contents are returned.",
-      call: #"readInTurn(["c", "a", "b"])"#
+      call: #"readSequentially(["c", "a", "b"])"#
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let names = ["c", "a", "b"]
-        let result = try await state.readInTurn(names)
+        let result = try await state.readSequentially(names)
         let namesRead = env.reads.map(\.name)
         try check.expect(
-          namesRead == names, "readInTurn didn't read each file exactly once.",
+          namesRead == names, "readSequentially didn't read each file exactly once.",
           expected: "reads \(files(names))", actual: "reads \(files(namesRead))")
         try check.expectReturned(
-          result, contents(of: names), "readInTurn returned the wrong contents.")
+          result, contents(of: names), "readSequentially returned the wrong contents.")
       }
       try runScenario(seeds: 1) { state, _ in
         try check.expectReturned(
-          await state.readInTurn(["a", "b", "a"]), contents(of: ["a", "b", "a"]),
-          "readInTurn returned the wrong contents when file a was requested twice.")
+          await state.readSequentially(["a", "b", "a"]), contents(of: ["a", "b", "a"]),
+          "readSequentially returned the wrong contents when file a was requested twice.")
       }
-      try checkCallsAreIndependent(check) { try await $0.readInTurn($1) }
+      try checkCallsAreIndependent(check) { try await $0.readSequentially($1) }
     }
 
     Check("1.1.failure", "An error propagates to the caller, and no further files are read.") {
       check in
       try runScenario(seeds: 3, missing: ["b"]) { state, env in
-        let outcome = await env.outcome { try await state.readInTurn(["a", "b", "c"]) }
+        let outcome = await env.outcome { try await state.readSequentially(["a", "b", "c"]) }
         let namesRead = env.reads.map(\.name)
         let problem = outcome.error == nil ? "returned normally" : "threw a different error"
         try check.expect(
@@ -78,12 +79,14 @@ extension TasksChecks {
       }
     }
 
-    Check("1.1.none", "An empty array causes no reads and returns [].", call: "readInTurn([])") {
+    Check(
+      "1.1.none", "An empty array causes no reads and returns [].", call: "readSequentially([])"
+    ) {
       check in
       try runScenario(seeds: 1) { state, env in
-        let result = try await state.readInTurn([])
+        let result = try await state.readSequentially([])
         try check.expect(
-          "readInTurn was given no names, but it read a file or returned a nonempty array.",
+          "readSequentially was given no names, but it read a file or returned a nonempty array.",
           equal: ComparedValue("returns", expected: [], actual: result),
           ComparedValue("reads", expected: [], actual: env.reads.map(\.name)))
       }
@@ -109,14 +112,14 @@ extension TasksChecks {
     }
   }
 
-  /// Checks that `readInTurn` throws and stops reading once a read is canceled.
+  /// Checks that `readSequentially` throws and stops reading once a read is canceled.
   ///
   /// The check also passes if canceling the caller doesn't cancel the read.
   private static func checkStopsAfterCanceledRead(
     _ env: TasksEnvironment, _ canceler: Canceler, _ check: CheckContext
   ) async throws {
     let outcome = await canceler.run(as: "caller") {
-      await env.outcome { try await env.makeState(State.self).readInTurn(["a", "b", "c"]) }
+      await env.outcome { try await env.makeState(State.self).readSequentially(["a", "b", "c"]) }
     }
     guard let index = env.reads.firstIndex(where: \.wasCanceled) else {
       guard outcome.error == nil else { return }

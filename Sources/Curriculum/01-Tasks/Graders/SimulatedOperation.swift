@@ -24,8 +24,8 @@ struct SimulatedOperation: Sendable {
       ?? "operation never canceled"
   }
 
-  func runWithDeadline(_ limit: Duration, state: some TasksChapter) async -> CallOutcome<Int> {
-    await env.outcome { try await state.withDeadline(limit) { try await run() } }
+  func runWithDeadline(_ limit: Duration, state: some TasksContract) async -> CallOutcome<Int> {
+    await env.outcome { try await state.withTimeout(limit) { try await run() } }
   }
 
   func run() async throws -> Int {

@@ -13,16 +13,20 @@ extension TasksChecks {
   /// The available timelines, in step order.
   ///
   /// Each timeline runs separately, because reaching an unimplemented step ends the process.
-  static var parts: [String] { ["readInTurn", "readAtOnce", "readAll", "readAll, c missing"] }
+  static var parts: [String] {
+    ["readSequentially", "readConcurrently", "readAll", "readAll, c missing"]
+  }
 
   static func lines(part: String, width: Int) throws -> [String] {
     let names = ["a", "b", "c", "d"]
     return switch part {
-    case "readInTurn":
-      timeline(title: "readInTurn(\(names))", width: width) { try await $0.readInTurn(names) }
-    case "readAtOnce":
-      timeline(title: #"readAtOnce("a", "b", "c")"#, width: width) {
-        try await $0.readAtOnce("a", "b", "c")
+    case "readSequentially":
+      timeline(title: "readSequentially(\(names))", width: width) {
+        try await $0.readSequentially(names)
+      }
+    case "readConcurrently":
+      timeline(title: #"readConcurrently("a", "b", "c")"#, width: width) {
+        try await $0.readConcurrently("a", "b", "c")
       }
     case "readAll":
       timeline(title: "readAll(\(names))", width: width) { try await $0.readAll(names) }

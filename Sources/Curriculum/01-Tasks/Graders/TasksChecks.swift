@@ -2,12 +2,12 @@ package import Contracts
 package import Grading
 internal import Platform
 
-extension TasksChapter {
+extension TasksContract {
   package static var grader: any ChapterGrader.Type { TasksChecks<Self>.self }
 }
 
 /// The grader for chapter 1.
-enum TasksChecks<State: TasksChapter>: SimulationProvider {
+enum TasksChecks<State: TasksContract>: SimulationProvider {
   /// Returns the checks for a step, in the order they run.
   ///
   /// Only the first failure is shown, so a check that pinpoints a bug must come before the checks

@@ -31,12 +31,13 @@ final class TasksEnvironment: Sendable {
   }
 
   /// Creates a `State` that uses this environment and, by default, the simulation's clock.
-  func makeState<State: TasksChapter>(_: State.Type, clock: (any Clock<Duration>)? = nil) -> State {
+  func makeState<State: TasksContract>(_: State.Type, clock: (any Clock<Duration>)? = nil) -> State
+  {
     State(clock: clock ?? simulation.clock, files: self, disk: self, threads: self)
   }
 }
 
-extension TasksEnvironment: Files {
+extension TasksEnvironment: AsyncFileSystem {
   struct FileRead: Sendable {
     let name: String
     let start: Duration
@@ -77,7 +78,7 @@ extension TasksEnvironment: Files {
   static func fileContents(_ name: String) -> String { "contents of \(name)" }
 }
 
-extension TasksEnvironment: Disk {
+extension TasksEnvironment: BlockingDisk {
   func readBlocking(_ name: String) throws -> String {
     record("disk", "reads \(name)")
     let isOnThread = block(for: durations[name] ?? .seconds(1))
@@ -92,7 +93,7 @@ extension TasksEnvironment: Disk {
   static func diskContents(_ name: String) -> String { "\(name) from the disk" }
 }
 
-extension TasksEnvironment: Threads {
+extension TasksEnvironment: BlockingExecutor {
   /// Runs `body` immediately, then sleeps for the time that `body` would have blocked.
   ///
   /// Other tasks run during the sleep. Like work on a real thread, the sleep can't be canceled.

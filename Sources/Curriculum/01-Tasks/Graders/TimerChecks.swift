@@ -31,7 +31,7 @@ extension TasksChecks {
     Check(
       "1.9.reset",
       "A reset restarts the timer, so the action runs one period after the last reset.",
-      call: "resetTimer()"
+      call: "restartTimer()"
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
@@ -39,8 +39,8 @@ extension TasksChecks {
         await state.startTimer(.seconds(3), recorder.action)
         for _ in 1...3 {
           try await env.clock.sleep(for: .seconds(2))
-          env.record("you", "resetTimer()")
-          await state.resetTimer()
+          env.record("you", "restartTimer()")
+          await state.restartTimer()
         }
         try await env.clock.sleep(for: .seconds(20))
         try recorder.expectFirings(
@@ -79,8 +79,8 @@ extension TasksChecks {
         env.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), new.action)
         try await env.clock.sleep(for: .seconds(1))
-        env.record("you", "resetTimer()")
-        await state.resetTimer()
+        env.record("you", "restartTimer()")
+        await state.restartTimer()
         try await env.clock.sleep(for: .seconds(8))
         try old.expectFirings(at: [], check, "A 5 s timer was replaced after 1 s.")
         try new.expectFirings(
@@ -137,15 +137,15 @@ extension TasksChecks {
 
     Check(
       "1.9.reset-wins",
-      "After resetTimer() returns, the action doesn't run until a full period has passed.",
-      call: "resetTimer(), called just as the timer fires,"
+      "After restartTimer() returns, the action doesn't run until a full period has passed.",
+      call: "restartTimer(), called just as the timer fires,"
     ) { check in
       @Sendable func verify(_ env: TasksEnvironment, resets: Int) async throws {
         let recorder = ActionRecorder(env)
         let earlyFirings = try await raceWithTimer(
-          recorder: recorder, callName: "resetTimer()", env: env
+          recorder: recorder, callName: "restartTimer()", env: env
         ) {
-          for _ in 1...resets { $0.resetTimer() }
+          for _ in 1...resets { $0.restartTimer() }
         }
         let laterTimes = recorder.times.dropFirst(earlyFirings)
         try check.expect(
@@ -220,7 +220,7 @@ extension TasksChecks {
     let state = env.makeState(State.self)
     await state.startTimer(.seconds(3), recorder.action)
     try await env.clock.sleep(for: .seconds(3))
-    let count = await state.visit { state in
+    let count = await state.withIsolation { state in
       call(state)
       env.record("you", "\(name) returned")
       return recorder.times.count

@@ -2,7 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Simulator
 
-extension CounterChapter {
+extension CounterContract {
   /// Increments once, recording the events on the actor so that they appear in their true order.
   func recordIncrement(pausing pause: SimulatedWait, into results: TaskResults<Int>) async {
     let oldValue = value
@@ -25,7 +25,7 @@ struct IncrementRun: Sendable {
   let pauseCounts: [Int]
   let duration: Duration
 
-  init<State: CounterChapter>(
+  init<State: CounterContract>(
     state: State, simulation: Simulation, tasks: Int, pause duration: Duration = .zero,
     firstPause: Duration? = nil
   ) async {

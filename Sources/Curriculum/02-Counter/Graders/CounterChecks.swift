@@ -3,12 +3,12 @@ package import Grading
 internal import Raft
 internal import Simulator
 
-extension CounterChapter {
+extension CounterContract {
   package static var grader: any ChapterGrader.Type { CounterChecks<Self>.self }
 }
 
 /// The grader for chapter 2.
-enum CounterChecks<State: CounterChapter>: SimulationProvider, ExplorationProvider {
+enum CounterChecks<State: CounterContract>: SimulationProvider, ExplorationProvider {
   static func checks(for step: StepID, extraRuns: Int = 0) -> [Check] {
     switch step {
     case "2.1": racePredictionChecks
@@ -26,9 +26,9 @@ enum CounterChecks<State: CounterChapter>: SimulationProvider, ExplorationProvid
   /// Creates a `State`, with defaults for the dependencies that a step doesn't use.
   static func makeState(
     id: ServerID = 1, peers: [ServerID] = [], network: any Network = NoNetwork(),
-    tickets: any Guarded = SimulatedMutex()
+    tickets: any IntMutex = SimulatedMutex()
   ) -> State {
-    State(id: id, peers: peers, network: network, tickets: tickets)
+    State(id: id, peers: peers, network: network, lastTicket: tickets)
   }
 }
 

@@ -6,7 +6,7 @@ internal import Simulator
 
 /// A cluster of servers that exchange counts over a network that loses, delays, duplicates, and
 /// reorders messages. The simulation's seed determines the faults.
-final class CounterCluster<State: CounterChapter>: Sendable {
+final class CounterCluster<State: CounterContract>: Sendable {
   /// An impossible count that a server held or sent.
   struct Violation: Sendable {
     let summary: String
@@ -55,7 +55,7 @@ final class CounterCluster<State: CounterChapter>: Sendable {
     for state in states { await state.exchange() }
     for (id, state) in zip(ids, states) {
       await inspect(id)
-      counters.value.append(await state.counters)
+      counters.value.append(await state.counts)
     }
   }
 
@@ -93,7 +93,7 @@ extension CounterCluster {
     func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
       guard let count = request as? Count,
         let reply = try await cluster.send(count, from: from, to: peer) as? R.Reply
-      else { throw Unreachable(peer) }
+      else { throw RPCTimeout(peer) }
       return reply
     }
   }
@@ -104,7 +104,7 @@ extension CounterCluster {
     await inspect(sender)
     validate(request, from: sender)
     record(sender, "sends \(request.value) to \(peer)")
-    guard let server = servers.value[peer], peer != sender else { throw Unreachable(peer) }
+    guard let server = servers.value[peer], peer != sender else { throw RPCTimeout(peer) }
     let (requestDelay, replyDelay) = (randomDelay(), randomDelay())
     let isLost = shouldInjectFault(percent: 20)
     let isReplyLost = shouldInjectFault(percent: 20)
@@ -114,7 +114,7 @@ extension CounterCluster {
     guard let delivery, !isReplyLost, requestDelay + replyDelay <= Self.replyTimeout else {
       try await simulation.clock.sleep(for: Self.replyTimeout)
       record(sender, "no reply from \(peer)")
-      throw Unreachable(peer)
+      throw RPCTimeout(peer)
     }
     let reply = await delivery.value
     try await simulation.clock.sleep(for: replyDelay)
@@ -129,9 +129,9 @@ extension CounterCluster {
   ) -> Task<Count.Reply, Never> {
     Task { [self] in
       try? await simulation.clock.sleep(for: delay)
-      let reply = await server.visit { server in
+      let reply = await server.withIsolation { server in
         let reply = server.receive(request)
-        validate(id, counters: server.counters)
+        validate(id, counters: server.counts)
         return reply
       }
       record(id, "receives \(request.value) from \(request.sender)" + (isDuplicate ? " again" : ""))
@@ -156,7 +156,7 @@ extension CounterCluster {
 
 extension CounterCluster {
   private func inspect(_ id: ServerID) async {
-    await servers.value[id]?.visit { validate(id, counters: $0.counters) }
+    await servers.value[id]?.withIsolation { validate(id, counters: $0.counts) }
   }
 
   private func validate(_ id: ServerID, counters: [ServerID: Int]) {

@@ -15,7 +15,7 @@ extension CounterChecks {
     Check("2.4.resumed", "A task that leaves the queue is resumed with CancellationError.") {
       check in
       try checkCanceledWaiter(check) {
-        .violatesRuleBecause("\($0), but its continuation was never resumed.", in: ["leaveQueue"])
+        .violatesRuleBecause("\($0), but its continuation was never resumed.", in: ["cancelWaiter"])
       }
     }
 
@@ -89,7 +89,7 @@ extension CounterChecks {
           try verifyOtherTasks(monitor)
         }
       }
-      // Task 2's `leaveQueue` can run late, after task 1 unlocks and tasks 3 and 4 arrive.
+      // Task 2's `cancelWaiter` can run late, after task 1 unlocks and tasks 3 and 4 arrive.
       try check.runSeeds(300, onDeadlock: lostLockPolicy) { simulation in
         let monitor = LockMonitor(makeState(), simulation: simulation)
         await simulation.runScheduled([
@@ -224,6 +224,6 @@ extension CounterChecks {
     throw check.violation(
       "Task \(number) was canceled while waiting, but \(problem).",
       expected: "held by tasks \(list(order))",
-      actual: "held by tasks \(list(monitor.acquisitionOrder.value))", function: "leaveQueue")
+      actual: "held by tasks \(list(monitor.acquisitionOrder.value))", function: "cancelWaiter")
   }
 }

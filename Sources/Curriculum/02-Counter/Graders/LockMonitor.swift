@@ -2,7 +2,7 @@ internal import Contracts
 internal import Simulator
 
 /// Records the order in which tasks acquire a `State`'s lock, and detects overlapping holders.
-final class LockMonitor<State: CounterChapter>: Sendable {
+final class LockMonitor<State: CounterContract>: Sendable {
   struct FailedAcquire: Sendable {
     let error: String
     let time: Duration
@@ -86,7 +86,7 @@ final class LockMonitor<State: CounterChapter>: Sendable {
   private func record(_ number: Int, _ text: String) { simulation.record("task \(number)", text) }
 }
 
-extension CounterChapter {
+extension CounterContract {
   /// Acquires the lock, holds it for `seconds`, and releases it.
   ///
   /// The events are recorded on the actor so that they appear in their true order.

@@ -18,10 +18,10 @@ extension CounterChecks {
           } else if received > 0 {
             _ = await state.receive(Count(sender: 2, value: received))
           }
-          let before = await state.counters
+          let before = await state.counts
           let expected = (before.values.max() ?? 0) + 1
           let count = await state.tick()
-          let ownCount = await state.counters[1]
+          let ownCount = await state.counts[1]
           try check.expect(
             count == expected
               ? "tick() returned \(count), but S1 didn't store that as its own count."
@@ -54,14 +54,14 @@ extension CounterChecks {
             actual: "\(reply)")
           let allCounts: [ServerID: Int] = [1: ownCount, 2: value]
           let expected = allCounts.filter { $0.value > 0 }
-          let afterRequest = await state.counters.filter { $0.value > 0 }
+          let afterRequest = await state.counts.filter { $0.value > 0 }
           try check.expect(
             afterRequest == expected, "S1's counters are wrong after a request from S2.",
             [Fact("received", "\(request)")], expected: list(expected), actual: list(afterRequest))
         }
         for value in [4, 30] {
           await state.receive(Count.Reply(value: value), from: 3)
-          let counters = await state.counters.filter { $0.value > 0 }
+          let counters = await state.counts.filter { $0.value > 0 }
           if counters == [1: ownCount, 2: 20, 3: value] { continue }
           throw check.violation(
             "S1's counters are wrong after a reply from S3.",
@@ -81,7 +81,7 @@ extension CounterChecks {
         for value in [5, 3, 5] {
           _ = await state.receive(Count(sender: 2, value: value))
           await state.receive(Count.Reply(value: value), from: 3)
-          let counters = await state.counters
+          let counters = await state.counts
           for peer in [ServerID(2), 3] where counters[peer] != 5 {
             let message = peer == 2 ? "Count(\(value) from S2)" : "Count.Reply(\(value)) from S3"
             throw check.violation(
@@ -106,7 +106,7 @@ extension CounterChecks {
         // S9 has a count but isn't a peer, so S1 must not send anything to it.
         for sender in [ServerID(2), 9] { _ = await state.receive(Count(sender: sender, value: 4)) }
         await state.exchange()
-        let counters = await state.counters
+        let counters = await state.counts
         let sent = network.sentRequests
         try check.expect(
           simulation.now >= .milliseconds(30) || sent.isEmpty,
@@ -134,7 +134,7 @@ extension CounterChecks {
       try check.runOnce { _ in
         let state = makeState(id: 1)
         await state.exchange()
-        let ownCount = await state.counters[1] ?? 0
+        let ownCount = await state.counts[1] ?? 0
         try check.expect(
           "S1 has no peers, and its first exchange didn't tick exactly once.",
           equal: ComparedValue("own count", expected: 1, actual: ownCount))
@@ -161,7 +161,7 @@ extension CounterChecks {
             for second in 1...3 {
               await simulation.sleep(untilSecond: second)
               try? await simulation.clock.sleep(for: .milliseconds(500))
-              observed[second] = await state.counters
+              observed[second] = await state.counts
               // Later replies must still be recorded, even though S1 has ticked again.
               _ = await state.tick()
             }

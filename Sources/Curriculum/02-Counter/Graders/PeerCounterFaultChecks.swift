@@ -17,7 +17,7 @@ extension CounterChecks {
         let network = ScriptedNetwork(simulation, scripts)
         let state = makeState(id: 1, peers: [2, 3, 4], network: network)
         await state.exchange()
-        let counters = await state.counters
+        let counters = await state.counts
         try check.expect(
           "S2 was unreachable, and S1 ended the exchange with the wrong counts for its peers.",
           equal: ComparedValue("count for S2:", expected: 0, actual: counters[2] ?? 0),

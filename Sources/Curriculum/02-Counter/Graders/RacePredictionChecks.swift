@@ -88,16 +88,16 @@ extension CounterChecks {
 // MARK: - A schedule that loses an update
 
 extension CounterChecks {
-  private static func losingSchedule() throws -> [CounterEvent] {
+  private static func lostUpdateInterleaving() throws -> [CounterEvent] {
     let simulation = Simulation(schedule: .inOrder, limits: .grading)
-    return try simulation.run { _ in await makeState().losingSchedule() }
+    return try simulation.run { _ in await makeState().lostUpdateInterleaving() }
   }
 
   @Checks private static var losingScheduleChecks: [Check] {
-    Checks.defaults(call: "losingSchedule()", section: "chapter 2, Predicting a race")
+    Checks.defaults(call: "lostUpdateInterleaving()", section: "chapter 2, Predicting a race")
 
     Check("2.1.legal", "Each task reads once and then writes once.") { check in
-      let order = try losingSchedule()
+      let order = try lostUpdateInterleaving()
       if let problem = validationError(in: order) {
         throw check.violation(
           problem, expected: "two or more tasks, each with a read and then a write",
@@ -107,7 +107,7 @@ extension CounterChecks {
 
     Check("2.1.loses", "An update is lost when two tasks read the same value and both write.") {
       check in
-      let order = try losingSchedule()
+      let order = try lostUpdateInterleaving()
       let replay = try RunLog.withSideRun { try ReadWaitWriteCounter.replay(order) }
       if replay.value == order.count / 2 {
         var violation = check.violation(

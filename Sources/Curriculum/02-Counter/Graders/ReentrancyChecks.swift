@@ -2,7 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Simulator
 
-extension CounterChapter {
+extension CounterContract {
   /// Calls `increment(upTo:asking:)` once, recording the events on the actor.
   func recordIncrement(
     upTo limit: Int, asking permission: SimulatedWait, into results: TaskResults<Bool>
@@ -23,7 +23,7 @@ struct BoundedIncrementRun: Sendable {
   let value: Int
   let duration: Duration
 
-  init<State: CounterChapter>(
+  init<State: CounterContract>(
     state: State, simulation: Simulation, limit: Int, answers: [Bool],
     delay duration: Duration = .zero, firstDelay: Duration? = nil
   ) async {

@@ -33,14 +33,14 @@ final class ScriptedNetwork: Network {
   }
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    guard let count = request as? Count else { throw Unreachable(peer) }
+    guard let count = request as? Count else { throw RPCTimeout(peer) }
     log.value.append(SentRequest(request: count, peer: peer, time: simulation.now))
     simulation.record("\(count.sender)", "sends \(count.value) to \(peer)")
-    guard let script = scripts[peer] else { throw Unreachable(peer) }
+    guard let script = scripts[peer] else { throw RPCTimeout(peer) }
     try await simulation.clock.sleep(for: script.delay)
     guard let value = script.reply, let reply = Count.Reply(value: value) as? R.Reply else {
       simulation.record("\(peer)", "is unreachable")
-      throw Unreachable(peer)
+      throw RPCTimeout(peer)
     }
     simulation.record("\(peer)", "replies \(value)")
     return reply

@@ -6,7 +6,7 @@ internal import Simulator
 ///
 /// Real threads can't be scheduled deterministically. Instead, whenever thread 1 unlocks the mutex,
 /// a check can run another simulated thread's entire call.
-final class SimulatedMutex: Guarded {
+final class SimulatedMutex: IntMutex {
   /// Whether a thread tried to lock the mutex while already holding it.
   let wasReentered = SharedVariable(false)
   let lockCount = SharedVariable(0)

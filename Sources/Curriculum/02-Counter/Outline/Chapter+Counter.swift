@@ -4,10 +4,10 @@ extension Chapter {
   static let counter = Chapter(
     2, "02-Counter", "Counter",
     [
-      Step("2.1", "Predicting a race", ["finalValues", "losingSchedule"]),
+      Step("2.1", "Predicting a race", ["finalValues", "lostUpdateInterleaving"]),
       Step("2.2", "Atomic updates", ["increment(pausing:)"]),
       Step("2.3", "Reentrancy", ["increment(upTo:asking:)"]),
-      Step("2.4", "An async lock", ["acquire", "release", "leaveQueue"]),
+      Step("2.4", "An async lock", ["acquire", "release", "cancelWaiter"]),
       Step("2.5", "A thread-safe counter", ["nextTicket"]),
       Step("2.6", "Lock ordering", ["transfer"]),
       Step("2.7", "A counter per peer", ["tick", "receive", "exchange"]),

@@ -5,7 +5,7 @@ internal import Raft
 internal import RaftTesting
 
 /// The grader for chapter 3.
-enum ElectionsChecks<State: ElectionsChapter>: ClusterGrader {
+enum ElectionsChecks<State: ElectionsContract>: ClusterGrader {
   typealias Server = State
   typealias Scenario = ElectionScenario
   private typealias Rules = HandlerChecks<ElectionRules<State>>

@@ -3,7 +3,7 @@ package import Grading
 internal import RaftTesting
 internal import Simulator
 
-extension ElectionsChapter {
+extension ElectionsContract {
   package static var grader: any ChapterGrader.Type { ElectionsChecks<Self>.self }
 }
 

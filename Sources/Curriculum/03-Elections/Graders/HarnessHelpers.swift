@@ -5,7 +5,7 @@ package import RaftTesting
 
 extension CheckContext {
   /// Runs `body` with a harness whose peers all give the same reply to every request.
-  package func withServer<State: RaftServer>(
+  package func withServer<State: ServerContract>(
     _: State.Type, servers: Int = 3, id: ServerID = 1, saved: PersistentState = PersistentState(),
     reply: ScriptedPeers.Reply,
     _ body: @escaping @Sendable (ServerHarness<State>) async throws -> Void

@@ -96,7 +96,7 @@ extension ReplicationChecks {
   }
 }
 
-extension ServerHarness where State: ReplicationChapter {
+extension ServerHarness where State: ReplicationContract {
   /// Makes `peer` receive and acknowledge every entry up to `index`.
   ///
   /// - Parameter advancingCommitIndex: Whether to call `advanceCommitIndex` afterward.
@@ -117,7 +117,7 @@ extension ServerHarness where State: ReplicationChapter {
           server.deliver(AnyMessage(reply), from: peer, to: AnyMessage(request))
           continue
         }
-        let request = server.entries(for: peer)
+        let request = server.makeAppendEntries(for: peer)
         let reply = AppendEntries.Reply(term: request.term, success: true)
         server.receive(reply, from: peer, to: request)
       }

@@ -75,14 +75,14 @@ extension ReplicationChecks {
 
   /// Returns the correct hint for a log with the given terms. See `AppendEntries.Conflict`.
   private static func expectedHint(logTerms terms: [Int], prevLogIndex index: Int)
-    -> AppendEntries.Conflict
+    -> AppendEntries.ConflictHint
   {
     guard index <= terms.count else {
-      return AppendEntries.Conflict(term: nil, firstIndex: LogIndex(terms.count + 1))
+      return AppendEntries.ConflictHint(term: nil, firstIndex: LogIndex(terms.count + 1))
     }
     let term = terms[index - 1]
     let firstIndex = (terms.firstIndex(of: term) ?? 0) + 1
-    return AppendEntries.Conflict(term: Term(term), firstIndex: LogIndex(firstIndex))
+    return AppendEntries.ConflictHint(term: Term(term), firstIndex: LogIndex(firstIndex))
   }
 
   /// Checks that S1 uses S2's hints to find where their logs match.

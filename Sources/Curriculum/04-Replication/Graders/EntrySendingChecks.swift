@@ -75,8 +75,8 @@ extension ReplicationChecks {
           // Stepping down on a rejection is a bug, but step 4.5's checks report it.
           guard await harness.server.report.role == .leader else { return }
           let start = simulation.now
-          let expected = await harness.server.visit { server in
-            harness.peers.map { server.entries(for: $0) }
+          let expected = await harness.server.withIsolation { server in
+            harness.peers.map { server.makeAppendEntries(for: $0) }
           }
           await harness.run(until: start + .milliseconds(160))
           for (peer, message) in zip(harness.peers, expected) {
@@ -144,10 +144,10 @@ extension ReplicationChecks {
       .unreachable(after: .milliseconds(20))
     }
     await harness.makeLeader()
-    await harness.server.visit { server in
+    await harness.server.withIsolation { server in
       _ = server.propose("x")
       for (peer, succeeds) in [(ServerID(2), true), (3, false)] {
-        let request = server.entries(for: peer)
+        let request = server.makeAppendEntries(for: peer)
         let reply = AppendEntries.Reply(term: request.term, success: succeeds)
         server.receive(reply, from: peer, to: request)
       }
@@ -204,7 +204,7 @@ extension ReplicationChecks {
   }
 }
 
-extension ServerHarness where State: ReplicationChapter {
+extension ServerHarness where State: ReplicationContract {
   /// Delivers the last peer's vote after S1 has already won.
   fileprivate func deliverLateVote() async {
     let report = await server.report

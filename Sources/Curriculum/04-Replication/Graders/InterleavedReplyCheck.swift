@@ -72,7 +72,7 @@ extension ReplicationChecks {
   }
 }
 
-extension ServerHarness where State: ReplicationChapter {
+extension ServerHarness where State: ReplicationContract {
   fileprivate func perform(_ action: String) async {
     switch action {
     case "heartbeat": fireHeartbeatTimer()

@@ -75,7 +75,7 @@ extension ReplicationChecks {
     return trace
   }
 
-  private static func serverTypes(_ servers: Int) -> [any RaftServer.Type] {
+  private static func serverTypes(_ servers: Int) -> [any ServerContract.Type] {
     Array(repeating: State.self, count: servers)
   }
 

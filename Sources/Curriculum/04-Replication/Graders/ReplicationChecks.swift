@@ -5,7 +5,7 @@ internal import RaftTesting
 internal import ServerHistories
 
 /// The grader for chapter 4.
-enum ReplicationChecks<State: ReplicationChapter>: ClusterGrader {
+enum ReplicationChecks<State: ReplicationContract>: ClusterGrader {
   typealias Server = State
   typealias Scenario = ReplicationScenario
 

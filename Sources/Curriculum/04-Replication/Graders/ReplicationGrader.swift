@@ -3,7 +3,7 @@ package import Grading
 internal import Platform
 internal import RaftTesting
 
-extension ReplicationChapter {
+extension ReplicationContract {
   package static var grader: any ChapterGrader.Type { ReplicationChecks<Self>.self }
 }
 

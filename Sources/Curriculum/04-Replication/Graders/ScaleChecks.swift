@@ -124,11 +124,11 @@ extension ReplicationChecks {
       let harness = ServerHarness<State>(simulation, servers: 3, saved: saved)
       for _ in 1...elections {
         await harness.makeLeader()
-        let lastRequest = await harness.server.visit { server in
-          var request = server.entries(for: 2)
+        let lastRequest = await harness.server.withIsolation { server in
+          var request = server.makeAppendEntries(for: 2)
           for _ in 0...server.report.log.lastIndex.number where request.prevLogIndex > 0 {
             server.receive(.init(term: request.term, success: false), from: 2, to: request)
-            request = server.entries(for: 2)
+            request = server.makeAppendEntries(for: 2)
           }
           return request
         }
@@ -143,7 +143,7 @@ extension ReplicationChecks {
   }
 }
 
-extension ServerHarness where State: ReplicationChapter {
+extension ServerHarness where State: ReplicationContract {
   /// Makes `peer` the leader of the next term, and has it send S1 an entry.
   fileprivate func depose(by peer: ServerID, followers: ModelFollowers) async {
     let term = await server.report.currentTerm.next

@@ -11,7 +11,7 @@ extension Log {
   }
 }
 
-extension ServerHarness where State: ReplicationChapter {
+extension ServerHarness where State: ReplicationContract {
   /// Creates a harness whose peers are unreachable.
   init(_ simulation: Simulation, servers: Int, saved: PersistentState = PersistentState()) {
     self.init(simulation, servers: servers, saved: saved) { _, _ in .unreachable() }
@@ -19,7 +19,7 @@ extension ServerHarness where State: ReplicationChapter {
 
   /// Passes a command to S1's `propose` handler and returns the result.
   @discardableResult
-  func propose(_ command: Command) async -> Proposal {
+  func propose(_ command: Command) async -> ProposalResult {
     simulation.record("client", "proposes \(command.text.abbreviated)")
     return await invoke(handler: "propose") {
       remember(command, for: $0)

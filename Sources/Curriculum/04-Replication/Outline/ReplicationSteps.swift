@@ -6,22 +6,22 @@ extension Chapter {
     [
       Step(
         "4.1", "The election restriction",
-        ["isUpToDate", "requestForVotes", "receive(_: RequestVote)", "becomeCandidate"]),
+        ["isUpToDate", "makeRequestVote", "receive(_: RequestVote)", "becomeCandidate"]),
       Step("4.2", "Accepting commands", ["propose"]),
       Step(
         "4.3", "Sending entries",
-        ["entries", "leadershipWon", "becomeLeader", "heartbeatIntervalElapsed"]),
-      Step("4.4", "The consistency check", ["takeEntries", "receive(_: AppendEntries)"]),
+        ["makeAppendEntries", "didBecomeLeader", "becomeLeader", "heartbeatIntervalElapsed"]),
+      Step("4.4", "The consistency check", ["appendEntries", "receive(_: AppendEntries)"]),
       Step(
         "4.5", "Handling replies",
         ["receive(_: AppendEntries.Reply, from: ServerID, to: AppendEntries)"]),
       Step("4.6", "The commit rule", ["advanceCommitIndex"]),
       Step("4.7", "Applying entries", ["applyCommitted"]),
       Step("4.8", "The key-value store", ["apply"]),
-      Step("4.9", "Responding to clients", ["submit", "leadershipLost"]),
+      Step("4.9", "Responding to clients", ["submit", "didStepDown"]),
       Step("4.10", "The cluster", []),
       Step(
-        "4.11", "Fast log backtracking", ["conflict", "backingUp"], isOptional: true,
+        "4.11", "Fast log backtracking", ["conflictHint", "nextIndex"], isOptional: true,
         fallbackField: "conflict"),
     ],
     inheritedFiles: [InheritedFile(name: "Elections.swift", chapter: 3)],

@@ -53,7 +53,7 @@ extension DisksChecks {
       call: "replay(changes)", count: 150, length: 16, properties: [.replaysInOrder, .reportsGap]
     ) { history in
       let server = State.offline()
-      var changes: [Change] = []
+      var changes: [WALChange] = []
       try await forEachSave(in: history, maxBatch: 1_100) { earlier, later, rng in
         let written = later.changes(since: earlier, using: &rng)
         history.record("S1 writes \(describeSequence(written))")
@@ -74,7 +74,7 @@ extension DisksChecks {
         let lost = remaining.remove(at: rng.nextIndex(below: changes.count))
         guard let gap = firstGap(in: remaining) else { return }
         let outcome = await Result.awaiting { try await server.replay(remaining) }
-        if case .failure(let error) = outcome, error as? Gap ?? gap == gap { return }
+        if case .failure(let error) = outcome, error as? LogGapError ?? gap == gap { return }
         try history.expect(
           false, .reportsGap,
           "replay(_:) \(outcome.isFailure ? "reported the wrong" : "missed a") gap in the log.",
@@ -100,7 +100,7 @@ extension DisksChecks {
     }
   }
 
-  private static func describeSequence(_ changes: [Change]) -> String {
+  private static func describeSequence(_ changes: [WALChange]) -> String {
     changes.isEmpty ? "none" : changes.map(\.shortDescription).joined(separator: ", then ")
   }
 
@@ -118,7 +118,7 @@ extension DisksChecks {
   }
 
   /// Returns the first gap, unless it's before a change with no entries, which needn't throw.
-  private static func firstGap(in changes: [Change]) -> Gap? {
+  private static func firstGap(in changes: [WALChange]) -> LogGapError? {
     var state = PersistentState()
     for change in changes {
       if let gap = change.gap(in: state.log) {
@@ -149,18 +149,18 @@ extension RandomHistory.Property {
     ids: ["5.4.gap"], in: "replay")
 }
 
-extension Change {
+extension WALChange {
   /// Returns the gap that applying this change would leave in `log`, if any.
-  fileprivate func gap(in log: Log) -> Gap? {
+  fileprivate func gap(in log: Log) -> LogGapError? {
     guard case .entries(_, let index) = self, index > log.lastIndex else { return nil }
-    return Gap(after: log.lastIndex, before: index.next)
+    return LogGapError(after: log.lastIndex, before: index.next)
   }
 }
 
 extension PersistentState {
   /// Returns one of the many lists of changes that turn `earlier` into this state.
-  func changes(since earlier: PersistentState, using rng: inout SeededGenerator) -> [Change] {
-    var changes: [Change] = []
+  func changes(since earlier: PersistentState, using rng: inout SeededGenerator) -> [WALChange] {
+    var changes: [WALChange] = []
     if currentTerm != earlier.currentTerm || votedFor != earlier.votedFor {
       if rng.oneIn(4), currentTerm != earlier.currentTerm {
         changes.append(.promise(term: currentTerm, votedFor: nil))

@@ -8,7 +8,7 @@ internal import Synchronization
 /// Runs the learner's server as S1, with a simulated disk and scripted peers.
 ///
 /// The harness records the server's states so that checks can compare them with what's on disk.
-final class DiskHarness<State: DisksChapter>: Sendable {
+final class DiskHarness<State: DisksContract>: Sendable {
   let folder: SimulatedFolder
   let base: ServerHarness<State>
   private let recordedStates = Mutex<[PersistentState]>([])
@@ -42,7 +42,7 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   /// Calls `save()` and records its start and end in the trace.
   func save(number: Int = 1) async throws {
     simulation.record("S1", "starts save \(number)")
-    do { try await server.save() } catch {
+    do { try await server.persist() } catch {
       simulation.record("S1", "save \(number) throws")
       throw error
     }
@@ -96,9 +96,9 @@ final class DiskHarness<State: DisksChapter>: Sendable {
   ) async -> PersistentState? {
     let files = contents.withSyncedDirectory.afterPowerFailure(survivingWrites: survivingWrites)
       .files
-    return await reader.visit { reader in
+    return await reader.withIsolation { reader in
       RunLog.withSideRun {
-        try? reader.replay(files.flatMap { try reader.records(in: $0.bytes).changes })
+        try? reader.replay(files.flatMap { try reader.decodeRecords($0.bytes).changes })
       }
     }
   }

@@ -3,7 +3,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-extension Change: Describable {
+extension WALChange: Describable {
   package var shortDescription: String {
     switch self {
     case .promise(let term, let votedFor):
@@ -18,11 +18,11 @@ extension Change: Describable {
 
 extension PersistentState: Describable {
   package var shortDescription: String {
-    Change.promise(term: currentTerm, votedFor: votedFor).shortDescription
+    WALChange.promise(term: currentTerm, votedFor: votedFor).shortDescription
       + ", log \(log.fullDescription)"
   }
 
-  mutating func apply(_ change: Change) {
+  mutating func apply(_ change: WALChange) {
     switch change {
     case .promise(let term, let votedFor): (currentTerm, self.votedFor) = (term, votedFor)
     case .entries(let entries, let index):
@@ -70,14 +70,14 @@ extension LogEntry {
   init(_ term: Term, _ text: String) { self.init(term: term, command: Command(text)) }
 }
 
-extension DisksChapter {
+extension DisksContract {
   /// Creates S1 without a harness. It can't reach its peers.
   static func offline(folder: SimulatedFolder? = nil) -> Self {
     let timer = RecordedTimer()
     return Self(
       ServerSetup(
         id: 1, peers: [2, 3], network: NoNetwork(), electionTimer: timer, heartbeatTimer: timer,
-        folder: folder))
+        directory: folder))
   }
 
   /// Calls the handlers that bring the server to `state`. Nothing is saved.
@@ -95,9 +95,9 @@ extension DisksChapter {
   ///
   /// Only that format gets records of a megabyte, because a correct reader for another format might
   /// exceed the time limit.
-  func usesChapterFormat(for change: Change = .promise(term: 1, votedFor: nil)) -> Bool {
+  func usesChapterFormat(for change: WALChange = .promise(term: 1, votedFor: nil)) -> Bool {
     let payload = change.bytes
-    return record(of: change) == recordHeader(length: payload.count) + checksum(payload).bytes
+    return encodeRecord(change) == recordHeader(length: payload.count) + checksum(payload).bytes
       + payload
   }
 }

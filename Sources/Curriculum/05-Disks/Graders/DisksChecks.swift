@@ -4,12 +4,12 @@ package import Grading
 internal import RaftTesting
 internal import ServerHistories
 
-extension DisksChapter {
+extension DisksContract {
   package static var grader: any ChapterGrader.Type { DisksChecks<Self>.self }
 }
 
 /// The checks for chapter 5.
-enum DisksChecks<State: DisksChapter>: ClusterGrader {
+enum DisksChecks<State: DisksContract>: ClusterGrader {
   typealias Server = State
   typealias Scenario = DisksScenario
 

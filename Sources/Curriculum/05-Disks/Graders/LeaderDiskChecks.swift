@@ -88,7 +88,7 @@ extension DisksChecks {
           message.base is RequestVote ? .vote(granted: true) : .heartbeat(success: true)
         }
         func expectNoCommit(_ summary: String) async throws {
-          try await harness.server.save()
+          try await harness.server.persist()
           await harness.base.run(for: .milliseconds(400))
           let index = await harness.server.report.commitIndex
           try check.expect(summary, equal: ComparedValue("commitIndex", expected: 0, actual: index))
@@ -162,7 +162,7 @@ extension DisksChecks {
         guard hasCommand else { continue }
         // A save may do more work after its fsync, so an entry counts only once `save` returns.
         simulation.spawn {
-          guard (try? await harness.server.save()) != nil else { return }
+          guard (try? await harness.server.persist()) != nil else { return }
           savedIndex.value = max(savedIndex.value, later.log.lastIndex)
         }
       }
@@ -178,7 +178,7 @@ extension DisksChecks {
       return message.base is RequestVote ? .vote(granted: true) : .heartbeat(success: true)
     }
     await harness.base.makeLeader()
-    try? await harness.server.save()
+    try? await harness.server.persist()
     await harness.base.run(for: .milliseconds(5))
     return harness
   }
@@ -218,10 +218,10 @@ extension DiskHarness {
   /// Has S1 save several entries, lets S2 overwrite them with one entry, and reelects S1.
   fileprivate func reelectWithShorterLog() async throws {
     for number in 1...5 { _ = await server.propose(Command("old \(number)")) }
-    try await server.save()
+    try await server.persist()
     await deliver(
       AppendEntries(term: 50, leaderID: 2, entries: [LogEntry(50, "new")]))
-    try await server.save()
+    try await server.persist()
     await base.makeLeader()
   }
 

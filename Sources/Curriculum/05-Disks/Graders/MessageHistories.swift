@@ -27,7 +27,7 @@ extension DisksChecks {
 }
 
 /// One random history of messages. It's confined to the simulation's thread.
-private final class MessageHistory<State: DisksChapter>: @unchecked Sendable {
+private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
   private enum Event: CaseIterable {
     case request, duplicate, heartbeat, lostRequest, election, wait
   }
@@ -131,12 +131,12 @@ private final class MessageHistory<State: DisksChapter>: @unchecked Sendable {
   private func receive(_ request: any RaftRequest) async {
     let message = AnyMessage(request)
     history.record("S1 receives \(message.shortDescription)")
-    let vote = await twin?.visit { twin in
+    let vote = await twin?.withIsolation { twin in
       RunLog.withSideRun { twin.deliver(message)?.base as? RequestVote.Reply }
     }
     history.simulation.spawn { [self] in
       noteDeparture(
-        message, reply: await Result.awaiting { try await harness.server.answer(message) })
+        message, reply: await Result.awaiting { try await harness.server.handleRequest(message) })
       departures[departures.count - 1].expectedVote = twin == nil ? nil : vote
     }
     await harness.base.wait(for: .nanoseconds(1))

@@ -5,7 +5,7 @@ internal import Simulator
 /// A file of records in the learner's format.
 struct RecordFile {
   private(set) var bytes: [UInt8] = []
-  private(set) var changes: [Change] = []
+  private(set) var changes: [WALChange] = []
   /// The offset of each record, followed by the file's length.
   private(set) var offsets: [Int] = [0]
 
@@ -13,7 +13,7 @@ struct RecordFile {
     "\(changes.count) \(changes.count == 1 ? "record" : "records") in \(bytes.count) bytes"
   }
 
-  mutating func append(_ record: [UInt8], for change: Change) {
+  mutating func append(_ record: [UInt8], for change: WALChange) {
     bytes += record
     changes.append(change)
     offsets.append(bytes.count)

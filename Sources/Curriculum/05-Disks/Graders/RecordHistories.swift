@@ -15,7 +15,9 @@ extension DisksChecks {
       try await forEachSave(in: history, maxBatch: 300) { earlier, later, rng in
         for change in later.changes(since: earlier, using: &rng) {
           let other = change.slightlyAltered(using: &rng)
-          let (first, second) = (await server.record(of: change), await server.record(of: other))
+          let (first, second) = (
+            await server.encodeRecord(change), await server.encodeRecord(other)
+          )
           let isSame = first == second
           try history.expect(
             first.count != second.count || zip(first, second).count { $0 != $1 } > 1,
@@ -56,7 +58,7 @@ extension DisksChecks {
     var file = RecordFile()
     try await forEachSave(in: history, maxBatch: 200) { earlier, later, rng in
       for change in later.changes(since: earlier, using: &rng) {
-        file.append(await server.record(of: change), for: change)
+        file.append(await server.encodeRecord(change), for: change)
       }
       history.record("S1 saves, and its file has \(file.summary)")
       try await expectRecords(in: file, tornAt: file.bytes.count, server, history)
@@ -75,11 +77,11 @@ extension DisksChecks {
   private static func readLargeRecords(in history: RandomHistory) async throws {
     let server = State.offline()
     var file = RecordFile()
-    @discardableResult func append(size: Int) async throws -> Change {
-      let change = Change.entries(
+    @discardableResult func append(size: Int) async throws -> WALChange {
+      let change = WALChange.entries(
         [LogEntry(1, String(repeating: "x", count: size))], after: LogIndex(file.changes.count))
       history.record("S1 saves a command of \(size) bytes")
-      file.append(await server.record(of: change), for: change)
+      file.append(await server.encodeRecord(change), for: change)
       try await expectRecords(in: file, tornAt: file.bytes.count, server, history)
       return change
     }
@@ -100,34 +102,37 @@ extension DisksChecks {
     // A torn write shows whether a length is accepted, without the cost of checksumming the record.
     for size in (21...30).map({ 1 << $0 + 1 }) {
       let start = recordHeader(length: size) + [UInt8](repeating: 1, count: 100)
-      let read = await Result.awaiting { try await server.records(in: start) }
+      let read = await Result.awaiting { try await server.decodeRecords(start) }
       try history.expect(
-        matches(read, [], length: 0), .ignoresTornWrite, "records(in:) didn't ignore a torn write.",
+        matches(read, [], validLength: 0), .ignoresTornWrite,
+        "records(in:) didn't ignore a torn write.",
         [
           Fact(
             "torn write", "another file has only \(start.count) of a record's \(size + 12) bytes")
         ],
-        expected: describeRead(count: 0, length: 0), actual: describeRead(read, written: []))
+        expected: describeRead(count: 0, validLength: 0), actual: describeRead(read, written: []))
     }
   }
 
   private static func expectRecords(
-    in file: RecordFile, tornAt length: Int, _ server: State, _ history: RandomHistory
+    in file: RecordFile, tornAt validLength length: Int, _ server: State, _ history: RandomHistory
   ) async throws {
     try await history.resetWatchdog()
-    let read = await Result.awaiting { try await server.records(in: Array(file.bytes[..<length])) }
+    let read = await Result.awaiting {
+      try await server.decodeRecords(Array(file.bytes[..<length]))
+    }
     try await history.resetWatchdog()
     let count = file.recordCount(upTo: length)
     try history.expect(
-      matches(read, Array(file.changes[..<count]), length: file.offsets[count]),
+      matches(read, Array(file.changes[..<count]), validLength: file.offsets[count]),
       length == file.offsets[count] ? .readsBack : .ignoresTornWrite,
       "records(in:) didn't return exactly the complete records.", file.facts(tornAt: length),
-      expected: describeRead(count: count, length: file.offsets[count]),
+      expected: describeRead(count: count, validLength: file.offsets[count]),
       actual: describeRead(read, written: file.changes))
   }
 
   private static func expectError(
-    for corruption: Corruption, in file: RecordFile, tornAt length: Int, _ server: State,
+    for corruption: Corruption, in file: RecordFile, tornAt validLength length: Int, _ server: State,
     _ history: RandomHistory
   ) async throws {
     let (index, count) = (corruption.index, file.recordCount(upTo: length))
@@ -135,16 +140,17 @@ extension DisksChecks {
     var bytes = Array(file.bytes[..<length])
     bytes.replaceSubrange(start..<file.offsets[index + 1], with: corruption.record)
     try await history.resetWatchdog()
-    let read = await Result.awaiting { try await server.records(in: bytes) }
+    let read = await Result.awaiting { try await server.decodeRecords(bytes) }
     if case .failure(let error) = read {
-      if corruption.allowsAnyError || (error as? Damage)?.offset == start { return }
+      if corruption.allowsAnyError || (error as? CorruptionError)?.offset == start { return }
     }
-    if corruption.mayLookTorn, matches(read, Array(file.changes[..<index]), length: start) {
+    if corruption.mayLookTorn, matches(read, Array(file.changes[..<index]), validLength: start) {
       return
     }
     // Some formats have padding, where corruption is harmless.
     try history.expect(
-      matches(read, Array(file.changes[..<count]), length: file.offsets[count]), .reportsCorruption,
+      matches(read, Array(file.changes[..<count]), validLength: file.offsets[count]),
+      .reportsCorruption,
       "records(in:) \(read.isFailure ? "threw the wrong error for" : "missed") a corrupt record.",
       file.facts(tornAt: length) + [
         Fact("corruption", "record \(index + 1), at offset \(start), \(corruption.description)")
@@ -152,24 +158,26 @@ extension DisksChecks {
       actual: describeRead(read, written: file.changes))
   }
 
-  private typealias ReadResult = Result<(changes: [Change], length: Int), any Error>
+  private typealias ReadResult = Result<(changes: [WALChange], validLength length: Int), any Error>
 
-  private static func matches(_ result: ReadResult, _ changes: [Change], length: Int) -> Bool {
-    (try? result.get()).map { $0.changes == changes && $0.length == length } ?? false
+  private static func matches(_ result: ReadResult, _ changes: [WALChange], validLength length: Int)
+    -> Bool
+  {
+    (try? result.get()).map { $0.changes == changes && $0.validLength == validLength } ?? false
   }
 
-  private static func describeRead(count: Int, length: Int) -> String {
+  private static func describeRead(count: Int, validLength length: Int) -> String {
     "\(count) \(count == 1 ? "change" : "changes"), length \(length)"
   }
 
   /// Describes a result of `records(in:)`, including the first change that differs from `written`.
-  private static func describeRead(_ read: ReadResult, written: [Change]) -> String {
+  private static func describeRead(_ read: ReadResult, written: [WALChange]) -> String {
     switch read {
     case .success(let read):
       let mismatch = zip(read.changes, written).first { $0 != $1 }
-      return describeRead(count: read.changes.count, length: read.length)
+      return describeRead(count: read.changes.count, validLength: read.validLength)
         + (mismatch.map { ", with “\($0.shortDescription)”, not “\($1.shortDescription)”" } ?? "")
-    case .failure(let error as Damage): return "throws Damage(at: \(error.offset), …)"
+    case .failure(let error as CorruptionError): return "throws Damage(at: \(error.offset), …)"
     case .failure(let error): return "throws \(error)"
     }
   }
@@ -200,9 +208,9 @@ extension RandomHistory.Property {
     ids: ["5.2.damage"], in: "records", "record")
 }
 
-extension Change {
+extension WALChange {
   /// Returns a change that differs from this one in a single value.
-  fileprivate func slightlyAltered(using rng: inout SeededGenerator) -> Change {
+  fileprivate func slightlyAltered(using rng: inout SeededGenerator) -> WALChange {
     let increase = rng.pick(1, 256, 65_536)
     switch self {
     case .promise(let term, let votedFor):

@@ -8,7 +8,7 @@ internal import Simulator
 ///
 /// Any call can be interrupted at any disk operation. Whenever one returns, a second server
 /// verifies what a power failure would leave.
-final class RecoveryHistory<State: DisksChapter>: @unchecked Sendable {
+final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
   enum Kind { case withoutFaults, interruptedSaves, withFaults, longLog }
 
   private let history: RandomHistory
@@ -59,7 +59,7 @@ final class RecoveryHistory<State: DisksChapter>: @unchecked Sendable {
       let isSaved = try await call(
         "save()", faultOdds: hasFaults && !rewrites ? 2 : 0, using: &rng
       ) {
-        try await $0.save()
+        try await $0.persist()
       }
       if isSaved { try await expectDurable() }
       if isSaved, !rewrites, rng.oneIn(3) { try await startFromBadFile(using: &rng) }
@@ -79,7 +79,7 @@ final class RecoveryHistory<State: DisksChapter>: @unchecked Sendable {
     if !rewrites { property = .remembers }
     await server.advance(to: states[0])
     guard await server.report.persistent == states[0] else { return }
-    try await server.save()
+    try await server.persist()
     if rewrites { try await restart(using: &rng) } else { try await expectDurable() }
   }
 
@@ -136,7 +136,7 @@ final class RecoveryHistory<State: DisksChapter>: @unchecked Sendable {
       let contents = writes.map { disk.afterPowerFailure(survivingWrites: $0) } ?? disk
       var isTorn = false
       for file in contents.files where hasFaults && !isTorn {
-        isTorn = (try? await server.records(in: file.bytes).length) != file.bytes.count
+        isTorn = (try? await server.decodeRecords(file.bytes).validLength) != file.bytes.count
       }
       history.record(
         (writes == nil ? "S1's process ends" : "the power fails")
@@ -158,7 +158,7 @@ final class RecoveryHistory<State: DisksChapter>: @unchecked Sendable {
   private func start(faultOdds: Int, using rng: inout SeededGenerator) async throws -> Bool {
     guard
       try await call(
-        "open()", faultOdds: rewrites ? 0 : faultOdds, using: &rng, { try await $0.open() })
+        "open()", faultOdds: rewrites ? 0 : faultOdds, using: &rng, { try await $0.recover() })
     else { return false }
     let report = await server.report
     let state = report.persistent
@@ -175,12 +175,13 @@ final class RecoveryHistory<State: DisksChapter>: @unchecked Sendable {
     if rewrites, kind == .longLog || !rng.oneIn(3) {
       states = [state]
       guard
-        try await call("rewrite()", faultOdds: faultOdds, using: &rng, { try await $0.rewrite() })
+        try await call(
+          "rewrite()", faultOdds: faultOdds, using: &rng, { try await $0.compactWAL() })
       else { return false }
       if kind == .withoutFaults { try await expectShortFile() }
     } else {
       // Every reply waits for a save, so it's enough if the state is durable after one.
-      guard try await call("save()", faultOdds: 0, using: &rng, { try await $0.save() }) else {
+      guard try await call("save()", faultOdds: 0, using: &rng, { try await $0.persist() }) else {
         return false
       }
     }
@@ -198,18 +199,19 @@ final class RecoveryHistory<State: DisksChapter>: @unchecked Sendable {
       let offset = rng.nextIndex(below: bytes.count)
       files[name]?[offset] ^= 1 << rng.int(in: 0...7)
       // Step 5.2 decides which corruption a format has to detect.
-      guard (try? await server.records(in: files[name] ?? [])) == nil else { return }
+      guard (try? await server.decodeRecords(files[name] ?? [])) == nil else { return }
       (problem, isReadable) = ("a bit flips in byte \(offset) of the file", true)
     } else if rng.oneIn(2) {
-      let gap = await server.record(
-        of: .entries([LogEntry(1, "x")], after: model.state.log.lastIndex.next))
+      let gap = await server.encodeRecord(
+        .entries([LogEntry(1, "x")], after: model.state.log.lastIndex.next))
       (files, problem, isReadable) = (
         files.mapValues { $0 + gap }, "the log in the file has a gap", true
       )
     }
     let copy = SimulatedFolder(DiskContents(files), simulation: history.simulation)
     copy.isReadable = { [isReadable] _ in isReadable }
-    let didThrow = await Result.awaiting { try await State.offline(folder: copy).open() }.isFailure
+    let didThrow = await Result.awaiting { try await State.offline(folder: copy).recover() }
+      .isFailure
     try history.expect(
       didThrow && files.allSatisfy { copy.contents[$0.key] == $0.value }, .corruption,
       "S1 \(didThrow ? "modified" : "started from") a corrupt or unreadable log file.",
@@ -241,7 +243,7 @@ final class RecoveryHistory<State: DisksChapter>: @unchecked Sendable {
     let probe = State.offline(
       folder: SimulatedFolder(contents.afterPowerFailure(), simulation: history.simulation))
     return await Result.awaiting {
-      try await probe.open()
+      try await probe.recover()
       return await probe.report.persistent
     }
   }
@@ -249,12 +251,12 @@ final class RecoveryHistory<State: DisksChapter>: @unchecked Sendable {
   /// Verifies the file's size, allowing one record each for the term, the vote, and every entry.
   private func expectShortFile() async throws {
     let state = states[0]
-    let promise = Change.promise(term: state.currentTerm, votedFor: state.votedFor)
+    let promise = WALChange.promise(term: state.currentTerm, votedFor: state.votedFor)
     var limit = 32
     for change in [promise, promise]
       + state.log.entries.map({ .entries([$0], after: state.log.lastIndex) })
     {
-      limit += await server.record(of: change).count
+      limit += await server.encodeRecord(change).count
     }
     let size = folder.contents.files.reduce(0) { $0 + $1.bytes.count }
     try history.expect(

@@ -25,7 +25,7 @@ extension DisksChecks {
 }
 
 /// One random history of saves. It's confined to the simulation's thread.
-private final class SaveHistory<State: DisksChapter>: @unchecked Sendable {
+private final class SaveHistory<State: DisksContract>: @unchecked Sendable {
   private enum Event: CaseIterable { case change, save, wait, awaitSave, cancel, diskError }
 
   /// The disk at a moment when the power might have failed.
@@ -133,7 +133,7 @@ private final class SaveHistory<State: DisksChapter>: @unchecked Sendable {
       defer { unfinishedSaves.remove(number - 1) }
       let (stateIndex, mustThrow) = (harness.states.count - 1, isErrorKnown)
       history.record("save \(number) starts")
-      let result = await Result.awaiting { try await harness.server.save() }
+      let result = await Result.awaiting { try await harness.server.persist() }
       history.record("save \(number) \(result.isFailure ? "throws" : "returns")")
       do {
         if case .failure(let error) = result {

@@ -4,14 +4,15 @@ extension Chapter {
   static let disks = Chapter(
     5, "05-Disks", "Disks",
     [
-      Step("5.1", "Encoding a record", ["record"]), Step("5.2", "Torn writes", ["records"]),
+      Step("5.1", "Encoding a record", ["encodeRecord"]),
+      Step("5.2", "Torn writes", ["decodeRecords"]),
       Step("5.3", "Computing changes", ["changes"]),
       Step("5.4", "Replaying the write-ahead log", ["replay"]),
-      Step("5.5", "Persisting state", ["save"]), Step("5.6", "Crash recovery", ["open"]),
-      Step("5.7", "Persisting before sending", ["answer", "send"]),
+      Step("5.5", "Persisting state", ["persist"]), Step("5.6", "Crash recovery", ["recover"]),
+      Step("5.7", "Persisting before sending", ["handleRequest", "send"]),
       Step("5.8", "The leader's own disk", ["advanceCommitIndex", "submit"]),
-      Step("5.9", "Rewriting the log file", ["rewrite"]), Step("5.10", "The cluster", []),
-      Step("5.11", "Group commit", ["save"], isOptional: true),
+      Step("5.9", "Rewriting the log file", ["compactWAL"]), Step("5.10", "The cluster", []),
+      Step("5.11", "Group commit", ["persist"], isOptional: true),
     ],
     inheritedFiles: [
       InheritedFile(name: "Elections.swift", chapter: 3),

@@ -30,7 +30,7 @@ extension [ClientOperation] {
   var numberedLines: [String] {
     enumerated().map { offset, operation in
       let number = String(repeating: " ", count: offset < 9 ? 1 : 0) + "\(offset + 1)"
-      let response = operation.answer.map { " → \(Trace.describe($0))" } ?? " (no response)"
+      let response = operation.response.map { " → \(Trace.describe($0))" } ?? " (no response)"
       return
         " \(number). client \(operation.client): \(operation.operation.command.text)\(response)"
         .escapingControlCharacters

@@ -5,7 +5,7 @@ internal import Platform
 internal import RaftTesting
 internal import Tracing
 
-extension ConsistencyChapter {
+extension ConsistencyContract {
   package static var grader: any ChapterGrader.Type { ConsistencyChecks<Self>.self }
 }
 
@@ -34,7 +34,9 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
     let histories = (1...10).map { generator.history(seed: $0).normalized }
     let start = MonotonicClock.nanoseconds
     for history in histories {
-      guard try State(steps: maxSteps).linearizationByKey(of: history) != nil else { return nil }
+      guard try State(searchBudget: maxSteps).linearizationByKey(of: history) != nil else {
+        return nil
+      }
     }
     return .lines(["\(Double(MonotonicClock.nanoseconds - start) / 1e6 / Double(histories.count))"])
   }
@@ -42,16 +44,16 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
   /// Returns a timeline that ends at the first violation, if any, and the checker's verdict.
   static func checkLinearizability(_ clientHistory: ClientHistory, width: Int) throws -> [String] {
     let history = clientHistory.normalized
-    let checker = State(steps: maxSteps)
+    let checker = State(searchBudget: maxSteps)
     let maxCount = 24
     var shownOperations = history
     var impossible: ClientOperation?
     var orderLines: [String] = []
     let verdict: String
     do {
-      impossible = try checker.firstImpossible(in: history)
+      impossible = try checker.firstViolation(in: history)
       if let impossible {
-        shownOperations = ConsistencyOracle.prefix(of: history, asOf: impossible.returned)
+        shownOperations = ConsistencyOracle.prefix(of: history, asOf: impossible.returnTime)
         verdict =
           "Your checker says this history isn't linearizable. The first response that no "
           + "order explains belongs to \(impossible.summary)."
@@ -64,7 +66,7 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
             ? "It found a valid order for all \(order.count) operations."
             : order.isEmpty ? "It has no operations to order." : "This order explains it:")
       }
-    } catch is Undecided {
+    } catch is BudgetExceeded {
       verdict = "Your checker gave up after \(maxSteps) steps, so this history is undecided."
     }
     let omittedCount = shownOperations.count - maxCount

@@ -7,7 +7,7 @@ internal import Simulator
 /// Nearly all of the checks run the learner's function on every history up to some size and compare
 /// the result with an oracle. The shortest histories come first, so a failure is small enough to
 /// verify by hand.
-enum ConsistencyChecks<State: ConsistencyChapter> {
+enum ConsistencyChecks<State: ConsistencyContract> {
   typealias History = [ClientOperation]
 
   static func checks(for step: StepID, extraRuns: Int = 0) -> [Check] {
@@ -48,19 +48,19 @@ enum ConsistencyChecks<State: ConsistencyChapter> {
         for testCase in cases() {
           RunLog.beginRun()
           do {
-            try body(check, State(steps: steps), testCase)
-          } catch is Undecided where !mayGiveUp {
+            try body(check, State(searchBudget: steps), testCase)
+          } catch is BudgetExceeded where !mayGiveUp {
             throw check.violation(
               "Your checker gave up too soon on this history.", history(testCase),
               actual: "Undecided after \(steps) steps", expected: "a result within the step limit")
-          } catch is Undecided {
+          } catch is BudgetExceeded {
           } catch var violation as RuleViolation {
             var (smallestCase, index) = (testCase, 0)
             while let smallerCase = shrinking(smallestCase)(index) {
               await Task.yield()
               RunLog.beginRun()
               do {
-                try body(check, State(steps: steps), smallerCase)
+                try body(check, State(searchBudget: steps), smallerCase)
                 index += 1
               } catch let smallerViolation as RuleViolation {
                 (violation, smallestCase) = (smallerViolation, smallerCase)

@@ -9,7 +9,7 @@ internal import RaftTesting
 package enum ConsistencyOracle {
   /// Returns whether `first` completed before `second` was called.
   package static func isBefore(_ first: ClientOperation, _ second: ClientOperation) -> Bool {
-    first.answer != nil && first.returned < second.called
+    first.response != nil && first.returnTime < second.callTime
   }
 
   /// Returns whether the history is linearizable.
@@ -18,19 +18,20 @@ package enum ConsistencyOracle {
   /// is checked again with `order(of:where:)`.
   package static func isLinearizable(_ history: [ClientOperation]) -> Bool {
     LinearizabilityChecker.result(for: ClientHistory(history)) == .linearizable
-      && Set(history.filter { $0.answer == .deleted(true) }.map(\.key)).allSatisfy { key in
+      && Set(history.filter { $0.response == .deleted(true) }.map(\.key)).allSatisfy { key in
         order(of: history.filter { $0.key == key }, where: isBefore) != nil
       }
   }
 
   /// Returns the operation whose response first makes the history nonlinearizable.
   package static func firstImpossibleOperation(in history: [ClientOperation]) -> ClientOperation? {
-    var answered = history.filter { $0.answer != nil }.sorted { $0.returned < $1.returned }[...]
+    var answered = history.filter { $0.response != nil }.sorted { $0.returnTime < $1.returnTime }[
+      ...]
     // Binary search works because a nonlinearizable prefix can't become linearizable later.
     var firstViolation: ClientOperation?
     while !answered.isEmpty {
       let middle = (answered.startIndex + answered.endIndex) / 2
-      if isLinearizable(prefix(of: history, asOf: answered[middle].returned)) {
+      if isLinearizable(prefix(of: history, asOf: answered[middle].returnTime)) {
         answered = answered[(middle + 1)...]
       } else {
         firstViolation = answered[middle]
@@ -42,7 +43,7 @@ package enum ConsistencyOracle {
 
   /// Returns the history as of `time`. Operations that return later are marked as pending.
   static func prefix(of history: [ClientOperation], asOf time: Int64) -> [ClientOperation] {
-    history.filter { $0.called <= time }.map { $0.returned <= time ? $0 : $0.unanswered }
+    history.filter { $0.callTime <= time }.map { $0.returnTime <= time ? $0 : $0.asPending }
   }
 
   package static func isSequential(_ history: [ClientOperation]) -> Bool {
@@ -62,7 +63,7 @@ package enum ConsistencyOracle {
       _ remaining: [ArraySlice<ClientOperation>], _ store: KeyValue.Store
     ) -> [ClientOperation]? {
       let next = remaining.compactMap(\.first)
-      if next.allSatisfy({ $0.answer == nil }) { return [] }
+      if next.allSatisfy({ $0.response == nil }) { return [] }
       let state = SearchState(remainingCounts: remaining.map(\.count), store: store)
       guard visited.insert(state).inserted else { return nil }
       for (client, operations) in remaining.enumerated() {
@@ -72,7 +73,9 @@ package enum ConsistencyOracle {
         var (stillRemaining, store) = (remaining, store)
         stillRemaining[client].removeFirst()
         let answer = store.apply(first.operation)
-        if first.answer == nil || first.answer == answer, let rest = search(stillRemaining, store) {
+        if first.response == nil || first.response == answer,
+          let rest = search(stillRemaining, store)
+        {
           return [first] + rest
         }
       }

@@ -20,13 +20,13 @@ package enum HistoryEnumerator {
   private static func extend(_ history: [ClientOperation], toLength count: Int)
     -> [[ClientOperation]]
   {
-    let inFlight = history.indices.filter { history[$0].returned == .max }
+    let inFlight = history.indices.filter { history[$0].returnTime == .max }
     if history.count == count, inFlight.isEmpty { return withAllReadResults(history) }
     let now = Int64(history.count * 2 - inFlight.count + 1)
     let put = KeyValue.Operation.put(key: "x", value: "\(history.count(where: \.isPut) + 1)")
     let calls = [(put, Int64.max), (put, now + 1), (.get(key: "x"), .max)].map { next, returned in
       ClientOperation(
-        client: history.count + 1, next, called: now, returned: returned, ending: .unknown)
+        client: history.count + 1, next, callTime: now, returnTime: returned, completion: .unknown)
     }
     let returns = inFlight.map { index in
       var history = history
@@ -42,7 +42,7 @@ package enum HistoryEnumerator {
     let values = [nil] + (0..<operations.count(where: \.isPut)).map { "\($0 + 1)" }
     return operations.reduce([[]]) { histories, next in
       let choices =
-        next.isPut ? [next] : values.map { next.completed(with: .value($0), at: next.returned) }
+        next.isPut ? [next] : values.map { next.completed(with: .value($0), at: next.returnTime) }
       return histories.flatMap { history in choices.map { history + [$0] } }
     }
   }
@@ -162,13 +162,14 @@ package enum HistoryEnumerator {
 extension ClientOperation {
   var isGet: Bool { if case .get = operation { true } else { false } }
 
-  func completed(with answer: KeyValue.Answer, at time: Int64) -> ClientOperation {
-    ClientOperation(client: client, operation, called: called, returned: time, ending: .ok(answer))
+  func completed(with answer: KeyValue.Response, at time: Int64) -> ClientOperation {
+    ClientOperation(
+      client: client, operation, callTime: callTime, returnTime: time, completion: .ok(answer))
   }
 
   /// Creates a completed operation with placeholder times, which `then(_:)` fills in.
-  init(_ client: Int, _ operation: KeyValue.Operation, _ answer: KeyValue.Answer) {
-    self.init(client: client, operation, called: 0, returned: 0, ending: .ok(answer))
+  init(_ client: Int, _ operation: KeyValue.Operation, _ answer: KeyValue.Response) {
+    self.init(client: client, operation, callTime: 0, returnTime: 0, completion: .ok(answer))
   }
 
   package static func put(_ client: Int, _ key: String, _ version: Int) -> ClientOperation {
@@ -182,20 +183,20 @@ extension ClientOperation {
 }
 
 extension [ClientOperation] {
-  var isComplete: Bool { allSatisfy { $0.answer != nil } }
+  var isComplete: Bool { allSatisfy { $0.response != nil } }
 
   /// Whether no two operations overlap.
-  var isSerial: Bool { zip(self, dropFirst()).allSatisfy { $0.returned < $1.called } }
+  var isSerial: Bool { zip(self, dropFirst()).allSatisfy { $0.returnTime < $1.callTime } }
 
   /// Returns this history followed by `others`, which run one at a time.
   package func then(_ others: [ClientOperation]) -> Self {
-    let start = last?.returned ?? 0
+    let start = last?.returnTime ?? 0
     return self
       + others.enumerated().map { index, original in
         let called = start + Int64(index * 2 + 1)
         return ClientOperation(
-          client: original.client, original.operation, called: called, returned: called + 1,
-          ending: original.ending)
+          client: original.client, original.operation, callTime: called, returnTime: called + 1,
+          completion: original.completion)
       }
   }
 }

@@ -9,7 +9,7 @@ extension ConsistencyChecks {
         id, statement, calling: "isBefore(first, second)",
         summary: {
           "isBefore says \($0[0].summary) \($1 ? "precedes" : "doesn't precede") \($0[1].summary)."
-        }, actual: { $0.isBefore($1[0], $1[1]) },
+        }, actual: { $0.precedes($1[0], $1[1]) },
         expected: { ConsistencyOracle.isBefore($0[0], $0[1]) },
         histories: {
           (HistoryEnumerator.overlapping(upTo: 2)
@@ -45,7 +45,7 @@ extension ConsistencyChecks {
         }, actual: { $0.explains($1) }, expected: { flaw($0) == nil },
         histories: {
           ([[]] + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false) + mixedHistories)
-            .flatMap { [$0, $0.map { $0.isGet ? $0 : $0.unanswered }] }
+            .flatMap { [$0, $0.map { $0.isGet ? $0 : $0.asPending }] }
             .filter { $0.isComplete == isComplete }
         })
     }

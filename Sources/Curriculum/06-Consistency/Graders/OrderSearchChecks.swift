@@ -23,7 +23,7 @@ extension ConsistencyChecks {
 
     func mustPrecede(_ first: ClientOperation, _ second: ClientOperation) -> Bool {
       self == .sequentialOrder
-        ? first.client == second.client && first.called < second.called
+        ? first.client == second.client && first.callTime < second.callTime
         : ConsistencyOracle.isBefore(first, second)
     }
   }
@@ -72,14 +72,14 @@ extension ConsistencyChecks {
         return "\(other.summary) must come before \(current.summary)"
       }
       let answer = store.apply(current.operation)
-      if let observed = current.answer, observed != answer {
+      if let observed = current.response, observed != answer {
         return "\(current.summary) would return \(quoted(answer)) instead of \(quoted(observed))"
       }
     }
-    return remaining.first { $0.answer != nil }.map { "\($0.summary) is missing" }
+    return remaining.first { $0.response != nil }.map { "\($0.summary) is missing" }
   }
 
-  private static func quoted(_ answer: KeyValue.Answer) -> String {
+  private static func quoted(_ answer: KeyValue.Response) -> String {
     if case .value = answer { Trace.describe(answer) } else { "“\(Trace.describe(answer))”" }
   }
 
@@ -147,13 +147,13 @@ extension ConsistencyChecks {
     histories: @escaping @Sendable () -> [History]
   ) -> Check {
     oracleCheck(
-      id, statement, calling: "firstImpossible(in: history)", steps: steps, mayGiveUp: mayGiveUp,
+      id, statement, calling: "firstViolation(in: history)", steps: steps, mayGiveUp: mayGiveUp,
       summary: { "Your checker \($1 == nil ? "missed a violation" : "blamed the wrong call")." },
-      actual: { try $0.firstImpossible(in: $1) },
+      actual: { try $0.firstViolation(in: $1) },
       expected: ConsistencyOracle.firstImpossibleOperation,
       // Include the time, because a client can repeat the same operation.
       describe: {
-        $0.map { "\($0.summary), which returned at time \($0.returned)" } ?? "nil (no violation)"
+        $0.map { "\($0.summary), which returned at time \($0.returnTime)" } ?? "nil (no violation)"
       }, shrinking: History.removingOperation, histories: histories)
   }
 
@@ -182,7 +182,7 @@ extension ConsistencyChecks {
         search: .sequentialOrder
       ) {
         HistoryEnumerator.serial(upTo: 3, isSingleWriter: false).map { history in
-          ClientHistory(history.map { $0.isPut && $0.version == 1 ? $0.unanswered : $0 }).normalized
+          ClientHistory(history.map { $0.isPut && $0.version == 1 ? $0.asPending : $0 }).normalized
         } + HistoryEnumerator.sampled(upTo: 4, clients: 2, pendingPercent: 40, stalePercent: 30)
       },
       searchCheck(

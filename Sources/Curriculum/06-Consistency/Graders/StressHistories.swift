@@ -31,7 +31,7 @@ enum StressHistories {
 
   /// Returns concurrent puts that get no response, followed by another client reading `values`.
   static func pendingPuts(_ clients: Int, thenReading values: [Int]) -> [ClientOperation] {
-    overlappingPuts(clients).map(\.unanswered).then(values.map { .get(clients + 1, "x", $0) })
+    overlappingPuts(clients).map(\.asPending).then(values.map { .get(clients + 1, "x", $0) })
   }
 
   /// Returns concurrent, successful swaps, each of which replaces the previous swap's value.
@@ -40,15 +40,16 @@ enum StressHistories {
   /// of the swaps may have taken effect.
   static func swapChain(_ clients: Int) -> [ClientOperation] {
     let get = ClientOperation(
-      client: clients + 1, .get(key: "x"), called: 0, returned: Int64(clients + 1),
-      ending: .ok(.value("0")))
+      client: clients + 1, .get(key: "x"), callTime: 0, returnTime: Int64(clients + 1),
+      completion: .ok(.value("0")))
     return [get]
       + (1...clients).map { client in
         ClientOperation(
           client: client,
           .compareAndSet(
             key: "x", expected: client > 1 ? "\(client - 1)" : nil, value: "\(client)"),
-          called: Int64(client), returned: Int64(clients + 1 + client), ending: .ok(.swapped(true)))
+          callTime: Int64(client), returnTime: Int64(clients + 1 + client),
+          completion: .ok(.swapped(true)))
       }
   }
 
@@ -68,8 +69,8 @@ enum StressHistories {
     (1...clients).map { client in
       ClientOperation(
         client: client, .put(key: key(client), value: "\(earlier + client)"),
-        called: Int64(earlier * 2 + client), returned: Int64(earlier * 2 + clients + client),
-        ending: .ok(.done))
+        callTime: Int64(earlier * 2 + client), returnTime: Int64(earlier * 2 + clients + client),
+        completion: .ok(.done))
     }
   }
 }
@@ -103,20 +104,23 @@ extension ClientHistory {
   /// Failed operations are dropped, a client that continues after a timeout gets a new ID, and
   /// every call and return has a distinct timestamp.
   package var normalized: [ClientOperation] {
-    let nonFailed = operations.filter { $0.ending != .failed }.sorted { $0.called < $1.called }
+    let nonFailed = operations.filter { $0.completion != .failed }.sorted {
+      $0.callTime < $1.callTime
+    }
     // On a tie, calls come before returns, so the operations count as concurrent.
     let events = nonFailed.indices
-      .flatMap { [(nonFailed[$0].called, 0, $0), (nonFailed[$0].returned, 1, $0)] }.sorted(by: <)
+      .flatMap { [(nonFailed[$0].callTime, 0, $0), (nonFailed[$0].returnTime, 1, $0)] }.sorted(
+        by: <)
     var times = nonFailed.map { _ in [Int64(0), 0] }
     for (index, event) in events.enumerated() { times[event.2][event.1] = Int64(index + 1) }
     let maxClientID = nonFailed.map(\.client).max() ?? 0
     var timeoutCounts: [Int: Int] = [:]
     return zip(nonFailed, times).map { operation, times in
       let client = operation.client + maxClientID * timeoutCounts[operation.client, default: 0]
-      if operation.answer == nil { timeoutCounts[operation.client, default: 0] += 1 }
+      if operation.response == nil { timeoutCounts[operation.client, default: 0] += 1 }
       return ClientOperation(
-        client: client, operation.operation, called: times[0], returned: times[1],
-        ending: operation.ending)
+        client: client, operation.operation, callTime: times[0], returnTime: times[1],
+        completion: operation.completion)
     }
   }
 }

@@ -8,7 +8,7 @@ extension ConsistencyChecks {
       oracleCheck(
         id, statement, calling: "keeps(.\(guarantee), history)",
         summary: { "Your checker wrongly says .\(guarantee) \($1 ? "holds" : "is violated")." },
-        actual: { $0.keeps(guarantee, $1) },
+        actual: { $0.satisfies(guarantee, $1) },
         expected: { ConsistencyOracle.satisfies(guarantee, $0) },
         shrinking: History.removingAndRenumbering,
         histories: {
@@ -50,9 +50,9 @@ extension ConsistencyChecks {
     _ id: String, _ statement: String, _ histories: @escaping @Sendable () -> [History]
   ) -> Check {
     oracleCheck(
-      id, statement, calling: "isCausal(history)",
+      id, statement, calling: "isCausallyConsistent(history)",
       summary: { "Your checker wrongly says this history \($1 ? "is" : "isn't") causal." },
-      actual: { $0.isCausal($1) }, expected: { ConsistencyOracle.satisfies(nil, $0) },
+      actual: { $0.isCausallyConsistent($1) }, expected: { ConsistencyOracle.satisfies(nil, $0) },
       shrinking: History.removingAndRenumbering, histories: histories)
   }
 

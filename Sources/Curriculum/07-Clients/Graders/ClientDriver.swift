@@ -6,7 +6,7 @@ internal import Simulator
 internal import Tracing
 
 /// Plays the learner's callers and a cluster in which any attempt can have any outcome.
-struct ClientDriver<State: ClientsChapter> {
+struct ClientDriver<State: ClientsContract> {
   private enum Event: CaseIterable {
     case start, startSeveral, succeed, fail, cancel, evict, settle, runSeries
   }
@@ -43,7 +43,7 @@ struct ClientDriver<State: ClientsChapter> {
     let joined: [ServerID] = stage.searchProperty == nil ? setup.pick([], [], [20], [20, 21]) : []
     cluster = servers + (stage == .newLeaders ? [20, 21] : joined)
     model = ClientModel(history, servers: servers, attempts: attempts, stage: stage)
-    client = State(servers: servers, network: model, attempts: attempts)
+    client = State(servers: servers, network: model, maxAttempts: attempts)
     tick = .milliseconds(setup.pick(25, 25, 11))
     nextClientID = setup.pick(0, 1, 1, 5, 1_000)
     for event in Event.allCases where event != .evict || numbersCommands {
@@ -123,15 +123,18 @@ struct ClientDriver<State: ClientsChapter> {
     guard model.numbersCommands else {
       let request: ClientRequest =
         rng.oneIn(4) && !isTaken(.register)
-        ? .register : .command(.init(client: 1, number: number, firstAwaited: 1, operation))
+        ? .register
+        : .command(.init(clientID: 1, sequenceNumber: number, lowestInFlight: 1, operation))
       if isNarrated { history.record("request \(number) starts: \(request.command.text)") }
-      return model.start(request) { await client.ask(request) }
+      return model.start(request) { await client.sendWithRetries(request) }
     }
     if isTaken(.placeholder(for: operation)) {
       operation = .random(keys: ["k\(number)"], using: &rng)
     }
     if isNarrated { history.record("call \(number) starts: \(operation.command.text)") }
-    return model.start(.placeholder(for: operation)) { [operation] in await client.call(operation) }
+    return model.start(.placeholder(for: operation)) { [operation] in
+      await client.execute(operation)
+    }
   }
 
   private func cancel(_ call: ClientModel.Call, _ moment: String = "") async throws {
@@ -229,7 +232,7 @@ struct ClientDriver<State: ClientsChapter> {
       defer { nextClientID += 1 }
       return .applied(.registered(nextClientID))
     }
-    if model.numbersCommands ? command.client < firstLiveID : rng.oneIn(5) {
+    if model.numbersCommands ? command.clientID < firstLiveID : rng.oneIn(5) {
       return .applied(.expired)
     }
     return switch command.operation {

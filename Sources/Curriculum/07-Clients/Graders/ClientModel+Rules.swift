@@ -75,7 +75,7 @@ extension ClientModel {
   }
 
   /// Checks what `ask` or `call` returned.
-  func verifyResult(_ result: KeyValue.Answer?, of call: Call) throws {
+  func verifyResult(_ result: KeyValue.Response?, of call: Call) throws {
     if call.isCanceled, result == nil { return }
     let expected = numbersCommands && call.response == .expired ? nil : call.response
     var (resultProperty, retryProperty) = (Property.finalResponse, Property.usesAttempts)
@@ -92,7 +92,7 @@ extension ClientModel {
       "The result of \(call.name) doesn't match what the servers sent.", facts(about: call),
       expected: expected?.shortDescription ?? "nil", actual: result?.shortDescription ?? "nil")
     let isExcused =
-      numbersCommands && call.command.map { expiredSessions.contains($0.client) } ?? hasSetback
+      numbersCommands && call.command.map { expiredSessions.contains($0.clientID) } ?? hasSetback
     try history.expect(
       call.response != nil || call.servers.count >= attempts || isExcused,
       retryProperty,
@@ -144,58 +144,60 @@ extension ClientModel {
       return call
     }
     call.command = command
-    let previous = owners.updateValue(call, forKey: [command.client, command.number])
+    let previous = owners.updateValue(call, forKey: [command.clientID, command.sequenceNumber])
     try history.expect(
       previous == nil, stage == .oneCallAtATime ? .numbering : .ownResponse,
       "The client used one sequence number for two calls.",
       (previous.map(facts) ?? []) + facts(about: call), expected: "an unused sequence number",
-      actual: "sequence number \(command.number) again")
-    let isExpired = call.expiredSessions.contains(command.client)
+      actual: "sequence number \(command.sequenceNumber) again")
+    let isExpired = call.expiredSessions.contains(command.clientID)
     try history.expect(
-      cutoffs[command.client] != nil && !isExpired, isExpired ? .expiredSession : .registers,
+      cutoffs[command.clientID] != nil && !isExpired, isExpired ? .expiredSession : .registers,
       "The client started \(call.name) with an ID that "
         + (isExpired ? "it knew had expired." : "no server had given it."), facts(about: call),
-      expected: "the ID of an open session", actual: "client \(command.client)")
+      expected: "the ID of an open session", actual: "client \(command.clientID)")
     if call.overlapping.isEmpty { hasSession = true }
-    cutoffs[command.client] = max(cutoffs[command.client] ?? .min, command.firstAwaited)
+    cutoffs[command.clientID] = max(cutoffs[command.clientID] ?? .min, command.lowestInFlight)
     try verifyStillAwaited(call)
     // A call that hasn't sent its command may hold any number.
-    let oldest = call.overlapping.reduce(command.number) {
-      min($0, calls[$1].command?.number ?? .min)
+    let oldest = call.overlapping.reduce(command.sequenceNumber) {
+      min($0, calls[$1].command?.sequenceNumber ?? .min)
     }
     try history.expect(
-      command.firstAwaited >= oldest,
+      command.lowestInFlight >= oldest,
       .movesOn,
-      "The firstAwaited of \(call.name) is lower than the number of any call in flight.",
-      facts(about: call), expected: "firstAwaited \(oldest)",
-      actual: "firstAwaited \(command.firstAwaited)")
+      "The lowestInFlight of \(call.name) is lower than the number of any call in flight.",
+      facts(about: call), expected: "lowestInFlight \(oldest)",
+      actual: "lowestInFlight \(command.lowestInFlight)")
     return call
   }
 
   /// Checks that the client hasn't let the servers discard a response that it still needs.
   func verifyStillAwaited(_ call: Call) throws {
-    guard let command = call.command, let cutoff = cutoffs[command.client], !call.isCanceled
+    guard let command = call.command, let cutoff = cutoffs[command.clientID], !call.isCanceled
     else { return }
     try history.expect(
-      cutoff <= command.number,
+      cutoff <= command.sequenceNumber,
       .stillAwaited,
       "The client stopped awaiting \(call.name) while it was still in flight.",
       facts(about: call)
         + (calls.first {
-          $0 !== call && $0.command?.client == command.client && $0.command?.firstAwaited == cutoff
+          $0 !== call && $0.command?.clientID == command.clientID
+            && $0.command?.lowestInFlight == cutoff
         }.map(facts) ?? []),
-      expected: "firstAwaited at most \(command.number)", actual: "firstAwaited \(cutoff)")
+      expected: "lowestInFlight at most \(command.sequenceNumber)",
+      actual: "lowestInFlight \(cutoff)")
   }
 }
 
 extension ClientRequest {
   /// Returns a request that identifies a call in step 7.5, before the client has numbered it.
   static func placeholder(for operation: KeyValue.Operation) -> ClientRequest {
-    .command(NumberedCommand(client: 0, number: 0, firstAwaited: 0, operation))
+    .command(SessionCommand(clientID: 0, sequenceNumber: 0, lowestInFlight: 0, operation))
   }
 }
 
-extension NumberedCommand {
+extension SessionCommand {
   /// The command as it appears in the log.
   var text: String { ClientRequest.command(self).command.text }
 }

@@ -6,7 +6,7 @@ internal import Simulator
 
 /// A network that holds each request until the history decides its outcome, and checks what the
 /// client sends and returns. Its state is confined to the simulation's thread.
-final class ClientModel: ClientNetwork, @unchecked Sendable {
+final class ClientModel: ClientTransport, @unchecked Sendable {
   /// One call to `ask` in step 7.4, or to `call` in step 7.5.
   final class Call: @unchecked Sendable {
     let name: String
@@ -15,7 +15,7 @@ final class ClientModel: ClientNetwork, @unchecked Sendable {
     /// The calls that were in flight at some point during this one.
     var overlapping: [Int] = []
     var task: Task<Void, Never>?
-    var command: NumberedCommand?
+    var command: SessionCommand?
     /// The servers that it contacted, with the outcome of each finished attempt. Nil is a timeout.
     var servers: [ServerID] = []
     var outcomes: [Contracts.Outcome?] = []
@@ -28,7 +28,7 @@ final class ClientModel: ClientNetwork, @unchecked Sendable {
 
     init(_ name: String, _ request: ClientRequest) { (self.name, self.request) = (name, request) }
 
-    var response: KeyValue.Answer? {
+    var response: KeyValue.Response? {
       if case .applied(let answer)?? = outcomes.last { answer } else { nil }
     }
   }
@@ -64,7 +64,7 @@ final class ClientModel: ClientNetwork, @unchecked Sendable {
   /// Whether the latest attempt succeeded.
   private var isLeaderKnown: Bool = false
 
-  /// The highest `firstAwaited` sent so far, for each ID that the client has received.
+  /// The highest `lowestInFlight` sent so far, for each ID that the client has received.
   var cutoffs: [Int: Int] = [:]
   /// The call that each client ID and sequence number belongs to.
   var owners: [[Int]: Call] = [:]
@@ -83,7 +83,7 @@ final class ClientModel: ClientNetwork, @unchecked Sendable {
 
   /// Runs `body` in a new task, and checks its result.
   func start(
-    _ request: ClientRequest, _ body: @escaping @Sendable () async -> KeyValue.Answer?
+    _ request: ClientRequest, _ body: @escaping @Sendable () async -> KeyValue.Response?
   ) -> Call {
     let index = calls.count
     let call = Call("\(numbersCommands ? "call" : "request") \(index + 1)", request)
@@ -121,7 +121,7 @@ final class ClientModel: ClientNetwork, @unchecked Sendable {
       isLeaderKnown = true
       recentLeaders.insert(attempt.server)
       if case .registered(let id) = answer { cutoffs[id] = .min }
-      if answer == .expired, let id = attempt.call?.command?.client {
+      if answer == .expired, let id = attempt.call?.command?.clientID {
         if attempt.call?.isCanceled == false { expiredSessions.insert(id) }
         (hasSession, hasSetback) = (false, true)
       }
@@ -130,7 +130,7 @@ final class ClientModel: ClientNetwork, @unchecked Sendable {
     }
     if let call = attempt.call { verify { try verifyStillAwaited(call) } }
     attempt.continuation.resume(
-      with: outcome.map { .success($0) } ?? .failure(Unreachable(attempt.server)))
+      with: outcome.map { .success($0) } ?? .failure(RPCTimeout(attempt.server)))
   }
 
   func send(_ request: ClientRequest, to server: ServerID) async throws -> Contracts.Outcome {
@@ -151,7 +151,7 @@ final class ClientModel: ClientNetwork, @unchecked Sendable {
     }
   }
 
-  func pause() async throws {
+  func backOff() async throws {
     pauseCount += 1
     defer { pauseCount -= 1 }
     try await history.simulation.pauseClient()

@@ -8,7 +8,7 @@ extension ClusterHarness {
   /// Runs a swarm test for clients: the seed draws a few faults, and they're never repaired.
   ///
   /// A quorum stays connected, so every client must get responses anyway.
-  func runClientSwarm(_ clientType: any ClientsChapter.Type, leader: ServerID) async throws
+  func runClientSwarm(_ clientType: any ClientsContract.Type, leader: ServerID) async throws
     -> [String]
   {
     var rng = SeededGenerator(seed: seed &* 0x5A4A_11ED_0B5E_55ED)
@@ -35,7 +35,7 @@ extension ClusterHarness {
     }
     let operations = await pendingOperations
     let description = conditions.isEmpty ? "no faults" : conditions.joined(separator: "; ")
-    if let stuck = operations.first(where: { $0.answer == nil }) {
+    if let stuck = operations.first(where: { $0.response == nil }) {
       throw Rule.availability.violation(
         "Client \(stuck.client) used up its attempts, although it could reach a quorum.",
         [Fact("conditions", description), Fact("call", stuck.operation.command.text)],

@@ -3,12 +3,12 @@ internal import Curriculum
 package import Grading
 internal import RaftTesting
 
-extension ClientsChapter {
+extension ClientsContract {
   package static var grader: any ChapterGrader.Type { ClientsChecks<Self>.self }
 }
 
 /// The checks for chapter 7.
-enum ClientsChecks<State: ClientsChapter>: ClusterGrader, ExplorationProvider {
+enum ClientsChecks<State: ClientsContract>: ClusterGrader, ExplorationProvider {
   typealias Server = VariantNode<SessionVariant<State>>
   typealias Scenario = ClientsScenario
 

@@ -17,16 +17,16 @@ extension ClientsChecks {
 }
 
 /// A correct server that uses the learner's state machine as its store.
-struct SessionVariant<State: ClientsChapter>: ModelVariant, ClientTypeProviding {
+struct SessionVariant<State: ClientsContract>: ModelVariant, ClientTypeProviding {
   typealias Store = State.Machine
-  static var clientType: any ClientsChapter.Type { State.self }
+  static var clientType: any ClientsContract.Type { State.self }
 }
 
 /// Exposes the learner's client type to scenarios, which have access only to the servers.
-protocol ClientTypeProviding { static var clientType: any ClientsChapter.Type { get } }
+protocol ClientTypeProviding { static var clientType: any ClientsContract.Type { get } }
 
 extension VariantNode: ClientTypeProviding where Variant: ClientTypeProviding {
-  static var clientType: any ClientsChapter.Type { Variant.clientType }
+  static var clientType: any ClientsContract.Type { Variant.clientType }
 }
 
 extension Rule {
@@ -93,24 +93,26 @@ extension ClusterHarness {
   }
 
   fileprivate func verifyRetryAfterLostResponse(
-    clientType type: any ClientsChapter.Type, leader: ServerID
+    clientType type: any ClientsContract.Type, leader: ServerID
   ) async throws -> [String] {
-    func client(dropping responses: Set<Int>) -> any ClientsChapter {
+    func client(dropping responses: Set<Int>) -> any ClientsContract {
       type.init(
         servers: [leader] + otherServers(excluding: leader),
-        network: SimulatedClientNetwork(cluster: cluster, droppedResponses: responses), attempts: 20
+        network: SimulatedClientNetwork(cluster: cluster, droppedResponses: responses),
+        maxAttempts: 20
       )
     }
     // Response 1 answers the registration, and response 2 answers the put.
     let (first, second) = (client(dropping: [2]), client(dropping: []))
-    let finalValue = await simulateLostResponse({ await first.call($0) }, { await second.call($0) })
+    let finalValue = await simulateLostResponse(
+      { await first.execute($0) }, { await second.execute($0) })
     if finalValue == .value("2") {
       return ["The first response to “put x 1” was lost, and its client retried."]
     }
     throw Rule.atMostOnce.violation(
       "x has the wrong value after a client retried a put whose response was lost.",
       [Fact("history", "put x 1 (response lost), put x 2, retry of put x 1, get x")],
-      expected: KeyValue.Answer.value("2").shortDescription,
+      expected: KeyValue.Response.value("2").shortDescription,
       actual: finalValue?.shortDescription ?? "nil", showsClientOperations: true)
   }
 }

@@ -24,7 +24,7 @@ extension RandomHistory.Property {
   static let longWait: Self = Self(
     "An awaited response is kept, no matter how many requests arrive.", "7.2.long")
   static let memory: Self = Self(
-    "Responses below the client's `firstAwaited` and evicted sessions use no memory.",
+    "Responses below the client's `lowestInFlight` and evicted sessions use no memory.",
     "7.2.memory", "7.3.memory")
   static let leastRecent: Self = Self(
     "The least recently used session is evicted. Registrations, commands, and duplicates all count "
@@ -81,7 +81,7 @@ extension RandomHistory.Property {
   static let ownResponse: Self = Self(
     "Calls can be concurrent, and each call gets its own response.", "7.5.its-own")
   static let stillAwaited: Self = Self(
-    "`firstAwaited` never exceeds the sequence number of a call that's in flight.", "7.5.awaited")
+    "`lowestInFlight` never exceeds the sequence number of a call that's in flight.", "7.5.awaited")
   static let movesOn: Self = Self(
     "A finished call is no longer awaited, whether it got a response or gave up.", "7.5.moves-on")
   static let expiredSession: Self = Self(

@@ -10,17 +10,17 @@ internal import Simulator
 /// If any command is applied twice, the final value doesn't match the number of increments.
 struct CounterWorkload: Sendable {
   private let cluster: Cluster
-  private let clients: [any ClientsChapter]
+  private let clients: [any ClientsContract]
   /// A separate client that reads the final value.
-  private let reader: any ClientsChapter
+  private let reader: any ClientsContract
 
-  init(_ clientType: any ClientsChapter.Type, cluster: Cluster, lossPercent: Int, seed: UInt64) {
+  init(_ clientType: any ClientsContract.Type, cluster: Cluster, lossPercent: Int, seed: UInt64) {
     self.cluster = cluster
-    func makeClient(_ number: UInt64) -> any ClientsChapter {
+    func makeClient(_ number: UInt64) -> any ClientsContract {
       clientType.init(
         servers: cluster.servers,
         network: SimulatedClientNetwork(
-          cluster: cluster, lossPercent: lossPercent, seed: seed &* 7 &+ number), attempts: 60)
+          cluster: cluster, lossPercent: lossPercent, seed: seed &* 7 &+ number), maxAttempts: 60)
     }
     clients = (1...3).map(makeClient)
     reader = makeClient(4)
@@ -37,16 +37,17 @@ struct CounterWorkload: Sendable {
   }
 
   private func increment(
-    using client: any ClientsChapter, number: Int, until end: Duration
+    using client: any ClientsContract, number: Int, until end: Duration
   ) async -> [ClientOperation] {
     var operations: [ClientOperation] = []
-    func call(_ operation: KeyValue.Operation) async -> KeyValue.Answer? {
+    func call(_ operation: KeyValue.Operation) async -> KeyValue.Response? {
       let start = cluster.now
-      let answer = await client.call(operation)
+      let answer = await client.execute(operation)
       operations.append(
         ClientOperation(
-          client: number, operation, called: start.nanoseconds, returned: cluster.now.nanoseconds,
-          ending: answer.map { .ok($0) } ?? .unknown))
+          client: number, operation, callTime: start.nanoseconds,
+          returnTime: cluster.now.nanoseconds,
+          completion: answer.map { .ok($0) } ?? .unknown))
       return answer
     }
     while cluster.now < end, !cluster.hasFailures {
@@ -63,17 +64,17 @@ struct CounterWorkload: Sendable {
   /// - Parameter isFaultFree: Whether the run had no faults. If so, every call must succeed.
   /// - Returns: Notes about the run.
   func verify(_ operations: [ClientOperation], isFaultFree: Bool) async throws -> [String] {
-    let operations = operations.sorted { $0.called < $1.called }
+    let operations = operations.sorted { $0.callTime < $1.callTime }
     let increments = operations.filter { $0.operation != .get(key: "counter") }
-    let confirmed = increments.count { $0.answer == .swapped(true) }
-    let unknown = increments.count { $0.answer == nil }
-    if isFaultFree, let unanswered = operations.first(where: { $0.answer == nil }) {
+    let confirmed = increments.count { $0.response == .swapped(true) }
+    let unknown = increments.count { $0.response == nil }
+    if isFaultFree, let unanswered = operations.first(where: { $0.response == nil }) {
       throw Rule.availability.violation(
         "A call returned no result in a run without faults.",
         [Fact("call", unanswered.operation.command.text)], expected: "a response", actual: "nil",
         showsClientOperations: true)
     }
-    let finalRead = await reader.call(.get(key: "counter"))
+    let finalRead = await reader.execute(.get(key: "counter"))
     guard case .value(let value) = finalRead else {
       throw Rule.availability.violation(
         "A client couldn't read the counter at the end of the run.", expected: "a value",

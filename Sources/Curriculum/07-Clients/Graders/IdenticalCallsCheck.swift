@@ -14,11 +14,12 @@ extension ClientsChecks {
       let create = KeyValue.Operation.compareAndSet(key: "x", expected: nil, value: "1")
       for operation in [.get(key: "x"), .put(key: "x", value: "1"), .delete(key: "x"), create] {
         try check.runSeeds(4) { simulation in
-          let client = State(servers: [1, 2, 3], network: EchoNetwork(simulation), attempts: 30)
+          let client = State(servers: [1, 2, 3], network: EchoNetwork(simulation), maxAttempts: 30)
           // Register first in half the runs. In the others, the five calls race to register.
-          if simulation.randomInt(below: 2) == 0 { _ = await client.call(.get(key: "y")) }
-          let results = TaskResults<KeyValue.Answer?>()
-          await runConcurrently(5) { number in { results[number] = await client.call(operation) } }
+          if simulation.randomInt(below: 2) == 0 { _ = await client.execute(.get(key: "y")) }
+          let results = TaskResults<KeyValue.Response?>()
+          await runConcurrently(5) { number in { results[number] = await client.execute(operation) }
+          }
           let count = Set(results.inOrder.compactMap(\.self)).count
           try check.expect(
             count == 5,
@@ -31,7 +32,7 @@ extension ClientsChecks {
 }
 
 /// A leader whose responses name their commands, so that a mix-up is visible.
-private struct EchoNetwork: ClientNetwork {
+private struct EchoNetwork: ClientTransport {
   private let simulation: Simulation
   private let lastID: SharedVariable<Int> = SharedVariable(0)
 
@@ -39,13 +40,13 @@ private struct EchoNetwork: ClientNetwork {
 
   func send(_ request: ClientRequest, to server: ServerID) async throws -> Contracts.Outcome {
     simulation.record("client", "sends to \(server): \(request.command.text)")
-    try await pause()
+    try await backOff()
     if case .command(let command) = request {
-      return .applied(.value("\(command.client)/\(command.number)"))
+      return .applied(.value("\(command.clientID)/\(command.sequenceNumber)"))
     }
     lastID.value += 1
     return .applied(.registered(lastID.value))
   }
 
-  func pause() async throws { try await simulation.pauseClient() }
+  func backOff() async throws { try await simulation.pauseClient() }
 }

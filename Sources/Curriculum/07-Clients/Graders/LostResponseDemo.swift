@@ -32,14 +32,14 @@ extension ClientsChecks {
 }
 
 extension ClusterHarness {
-  typealias ClientCall = @Sendable (KeyValue.Operation) async -> KeyValue.Answer?
+  typealias ClientCall = @Sendable (KeyValue.Operation) async -> KeyValue.Response?
 
   /// Client `first` sets x to 1, but its response is lost. Meanwhile, `second` sets x to 2.
   ///
   /// - Returns: The final value of x, which should be 2.
   func simulateLostResponse(
     _ first: @escaping ClientCall, _ second: ClientCall
-  ) async -> KeyValue.Answer? {
+  ) async -> KeyValue.Response? {
     async let put = first(.put(key: "x", value: "1"))
     await cluster.run(for: .milliseconds(120))
     _ = await second(.put(key: "x", value: "2"))

@@ -59,7 +59,7 @@ enum SessionStage: Comparable {
 }
 
 /// Generates the requests of well-behaved clients on a network that loses, delays and repeats them.
-private struct SessionTraffic<Machine: SessionMachine> {
+private struct SessionTraffic<Machine: SessionStateMachine> {
   private enum Event: CaseIterable {
     case register, send, delay, retry, replay, finish, impersonate
 
@@ -132,10 +132,12 @@ private struct SessionTraffic<Machine: SessionMachine> {
       let awaited = model.clients[index].awaited
       let command = rng.pick(from: awaited)
       // Other client libraries may update the cutoff when they retry.
-      let cutoff = model.step != "7.1" && rng.oneIn(2) ? awaited[0].number : command.firstAwaited
+      let cutoff =
+        model.step != "7.1" && rng.oneIn(2) ? awaited[0].sequenceNumber : command.lowestInFlight
       try model.deliver(
-        NumberedCommand(
-          client: command.client, number: command.number, firstAwaited: cutoff, command.operation),
+        SessionCommand(
+          clientID: command.clientID, sequenceNumber: command.sequenceNumber,
+          lowestInFlight: cutoff, command.operation),
         from: index)
     case .replay where !model.clients[index].sent.isEmpty:
       try model.deliver(rng.pick(from: model.clients[index].sent), from: index)
@@ -143,8 +145,9 @@ private struct SessionTraffic<Machine: SessionMachine> {
       model.clients[index].awaited.removeFirst(rng.int(in: 1...awaitedCount))
     case .impersonate:
       let number = rng.int(in: 1...3)
-      let command = NumberedCommand(
-        client: model.unassignedID, number: number, firstAwaited: model.step == "7.1" ? 1 : number,
+      let command = SessionCommand(
+        clientID: model.unassignedID, sequenceNumber: number,
+        lowestInFlight: model.step == "7.1" ? 1 : number,
         .random(using: &rng))
       try model.deliver(command, from: nil)
     case .retry, .replay, .finish: break
@@ -183,8 +186,9 @@ private struct SessionTraffic<Machine: SessionMachine> {
     model.isNarrating = false
     for index in model.clients.indices.suffix(300) {
       let sent = model.clients[index].sent
-      for command in sent.filter({ model.clients[index].responses[$0.number] != nil }).suffix(40)
-      where model.stage >= .duplicates && command.number >= model.clients[index].cutoff {
+      for command in sent.filter({ model.clients[index].responses[$0.sequenceNumber] != nil })
+        .suffix(40)
+      where model.stage >= .duplicates && command.sequenceNumber >= model.clients[index].cutoff {
         try model.deliver(command, from: index)
       }
       for key in index == model.sessions.first ? ["x", "y"] : ["x"] {

@@ -5,17 +5,17 @@ internal import RaftTesting
 internal import Simulator
 
 /// Applies requests to the learner's state machine and to a model, and compares the responses.
-struct SessionModel<Machine: SessionMachine> {
+struct SessionModel<Machine: SessionStateMachine> {
   /// What a client has sent, and what the servers should remember about it.
   struct Client {
     let id: Int
     var nextNumber: Int
     /// Every command so far. The network can deliver any of them, at any time.
-    var sent: [NumberedCommand] = []
+    var sent: [SessionCommand] = []
     /// The commands whose calls haven't finished, oldest first.
-    var awaited: [NumberedCommand] = []
-    var responses: [Int: KeyValue.Answer] = [:]
-    /// The highest `firstAwaited` that has reached the log.
+    var awaited: [SessionCommand] = []
+    var responses: [Int: KeyValue.Response] = [:]
+    /// The highest `lowestInFlight` that has reached the log.
     var cutoff: Int = 1
     var lastUse: Int
     /// Whether the client's latest request was below the cutoff, which may or may not count as use.
@@ -46,8 +46,8 @@ struct SessionModel<Machine: SessionMachine> {
 
   init(_ history: RandomHistory, step: StepID, stage: SessionStage, limit: Int) {
     (self.history, self.step, self.stage, self.limit) = (history, step, stage, limit)
-    machine = Machine(most: limit)
-    if stage == .twoServers { replica = Machine(most: limit) }
+    machine = Machine(maxSessions: limit)
+    if stage == .twoServers { replica = Machine(maxSessions: limit) }
     history.recordSetup("session limit", "\(limit)")
   }
 
@@ -81,11 +81,12 @@ struct SessionModel<Machine: SessionMachine> {
   }
 
   /// Starts a call, and returns its command without delivering it.
-  mutating func makeCommand(_ operation: KeyValue.Operation, from index: Int) -> NumberedCommand {
+  mutating func makeCommand(_ operation: KeyValue.Operation, from index: Int) -> SessionCommand {
     let number = clients[index].nextNumber
-    let command = NumberedCommand(
-      client: clients[index].id, number: number,
-      firstAwaited: step == "7.1" ? 1 : clients[index].awaited.first?.number ?? number, operation)
+    let command = SessionCommand(
+      clientID: clients[index].id, sequenceNumber: number,
+      lowestInFlight: step == "7.1" ? 1 : clients[index].awaited.first?.sequenceNumber ?? number,
+      operation)
     clients[index].nextNumber += increment
     clients[index].sent.append(command)
     clients[index].awaited.append(command)
@@ -93,16 +94,16 @@ struct SessionModel<Machine: SessionMachine> {
   }
 
   /// Applies a command from the client at `index`, or from an unregistered client if that's nil.
-  mutating func deliver(_ command: NumberedCommand, from index: Int?) throws {
+  mutating func deliver(_ command: SessionCommand, from index: Int?) throws {
     if let index {
       // If a client gave up on a command that never arrived, it's safe to apply it or to reject it.
-      let isUnapplied = clients[index].responses[command.number] == nil
-      if command.number < clients[index].cutoff, stage == .cutoffs || isUnapplied { return }
+      let isUnapplied = clients[index].responses[command.sequenceNumber] == nil
+      if command.sequenceNumber < clients[index].cutoff, stage == .cutoffs || isUnapplied { return }
       if stage == .eviction, clients[index].isEvicted { return }
     }
     let response = try apply(.command(command))
     func expect(
-      _ expected: KeyValue.Answer, _ property: RandomHistory.Property, _ remark: String = "",
+      _ expected: KeyValue.Response, _ property: RandomHistory.Property, _ remark: String = "",
       _ summary: @autoclosure () -> String
     ) throws {
       if isNarrating || response != expected {
@@ -116,16 +117,16 @@ struct SessionModel<Machine: SessionMachine> {
       let status = index == nil ? "never registered" : "should have been evicted"
       return try expect(
         .expired, index == nil ? .unknownClient : .evicted, "",
-        "Client \(command.client) \(status), but the response to its command wasn't `expired`.")
+        "Client \(command.clientID) \(status), but the response to its command wasn't `expired`.")
     }
-    clients[index].cutoff = max(clients[index].cutoff, command.firstAwaited)
-    clients[index].isLastUseAmbiguous = command.number < clients[index].cutoff
+    clients[index].cutoff = max(clients[index].cutoff, command.lowestInFlight)
+    clients[index].isLastUseAmbiguous = command.sequenceNumber < clients[index].cutoff
     // No client is waiting for this response, so any value is acceptable.
     if clients[index].isLastUseAmbiguous { return record("\(describe(command)) (late copy)") }
     clients[index].lastUse = requestCount
-    let cached = clients[index].responses[command.number]
+    let cached = clients[index].responses[command.sequenceNumber]
     var expected = cached ?? store.apply(command.operation)
-    clients[index].responses[command.number] = expected
+    clients[index].responses[command.sequenceNumber] = expected
     // A get changes nothing, so it's fine to execute a duplicate get.
     if case .get = command.operation, response == store.apply(command.operation) {
       expected = response
@@ -133,7 +134,7 @@ struct SessionModel<Machine: SessionMachine> {
     if response == .expired, clients.count > limit {
       try expect(
         expected, .leastRecent, "",
-        "Client \(command.client) should still have its session, but its command got `expired`.")
+        "Client \(command.clientID) should still have its session, but its command got `expired`.")
     } else if cached != nil {
       try expect(
         expected, stage.property, " (duplicate)",
@@ -146,9 +147,9 @@ struct SessionModel<Machine: SessionMachine> {
     }
   }
 
-  private mutating func apply(_ request: ClientRequest) throws -> KeyValue.Answer {
+  private mutating func apply(_ request: ClientRequest) throws -> KeyValue.Response {
     requestCount += 1
-    // A request also goes through `forgetAnswers`, which belongs to step 7.2.
+    // A request also goes through `discardResponses`, which belongs to step 7.2.
     if step == "7.1", case .command(let command) = request { return machine.apply(command) }
     let response = machine.apply(request)
     guard let other = replica?.apply(request) else { return response }
@@ -164,9 +165,10 @@ struct SessionModel<Machine: SessionMachine> {
     if isNarrating { history.record(text()) }
   }
 
-  private func describe(_ command: NumberedCommand) -> String {
+  private func describe(_ command: SessionCommand) -> String {
     guard step == "7.1" else { return command.text }
-    return "client \(command.client), command \(command.number): \(command.operation.command.text)"
+    return
+      "client \(command.clientID), command \(command.sequenceNumber): \(command.operation.command.text)"
   }
 }
 

@@ -5,7 +5,7 @@ internal import Simulator
 internal import Synchronization
 
 /// Connects a client to a simulated cluster, and can drop its requests and responses.
-final class SimulatedClientNetwork: ClientNetwork {
+final class SimulatedClientNetwork: ClientTransport {
   private let cluster: Cluster
   /// The percentage of requests and responses that are dropped at random.
   private let lossPercent: Int
@@ -36,7 +36,7 @@ final class SimulatedClientNetwork: ClientNetwork {
     let submission = await cluster.submit(command, to: server, timeout: Self.timeout)
     guard case .answered(let outcome) = submission else {
       await cluster.run(for: .milliseconds(5))
-      throw Unreachable(server)
+      throw RPCTimeout(server)
     }
     let isDropped = state.withLock { state in
       guard case .applied = outcome else { return false }
@@ -50,14 +50,14 @@ final class SimulatedClientNetwork: ClientNetwork {
     return outcome
   }
 
-  func pause() async throws {
+  func backOff() async throws {
     try Task.checkCancellation()
     await cluster.run(for: .milliseconds(20))
   }
 
   private func timeOut(waitingFor server: ServerID) async throws -> Contracts.Outcome {
     await cluster.run(for: Self.timeout)
-    throw Unreachable(server)
+    throw RPCTimeout(server)
   }
 
   private func random(below count: Int) -> Int { state.withLock { $0.rng.nextIndex(below: count) } }

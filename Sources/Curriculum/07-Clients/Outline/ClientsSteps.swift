@@ -4,10 +4,10 @@ extension Chapter {
   static let clients = Chapter(
     7, "07-Clients", "Clients",
     [
-      Step("7.1", "Deduplicating commands", ["apply(_: NumberedCommand)", "register"]),
-      Step("7.2", "Discarding responses", ["forgetAnswers", "apply(_: NumberedCommand)"]),
-      Step("7.3", "Evicting sessions", ["forgetClient", "register", "apply(_: NumberedCommand)"]),
-      Step("7.4", "Retrying", ["ask"]), Step("7.5", "Sequence numbers", ["call"]),
+      Step("7.1", "Deduplicating commands", ["apply(_: SessionCommand)", "register"]),
+      Step("7.2", "Discarding responses", ["discardResponses", "apply(_: SessionCommand)"]),
+      Step("7.3", "Evicting sessions", ["evictSession", "register", "apply(_: SessionCommand)"]),
+      Step("7.4", "Retrying", ["sendWithRetries"]), Step("7.5", "Sequence numbers", ["execute"]),
       Step("7.6", "The cluster", []),
     ], features: [.cluster, .keyValueStore, .sessions],
     simulation: .init(

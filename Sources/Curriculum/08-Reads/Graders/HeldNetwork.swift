@@ -33,7 +33,7 @@ final class HeldNetwork: Network, @unchecked Sendable {
   init(_ simulation: Simulation) { self.simulation = simulation }
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    guard let request = request as? any RaftRequest else { throw Unreachable(peer) }
+    guard let request = request as? any RaftRequest else { throw RPCTimeout(peer) }
     try Task.checkCancellation()
     let rpc = RPC(AnyMessage(request), to: peer, number: sentCount, time: simulation.now)
     sentCount += 1
@@ -45,7 +45,7 @@ final class HeldNetwork: Network, @unchecked Sendable {
     }
     if let reply = reply?.base as? R.Reply { return reply }
     try Task.checkCancellation()
-    throw Unreachable(peer)
+    throw RPCTimeout(peer)
   }
 
   /// Resumes the sender, whose call throws if `reply` is nil.

@@ -3,7 +3,7 @@ internal import Grading
 internal import RaftTesting
 internal import Simulator
 
-/// A call to `isStillLeader` that runs in the background.
+/// A call to `confirmLeadership` that runs in the background.
 struct LeadershipProbe: Sendable {
   fileprivate let results: TaskResults<Bool> = TaskResults()
 
@@ -11,7 +11,7 @@ struct LeadershipProbe: Sendable {
   var result: Bool? { results[1] }
 }
 
-extension ServerHarness where State: ReadsChapter {
+extension ServerHarness where State: ReadsContract {
   /// Returns a harness in which S1 has just been elected, and both of its peers reply.
   static func leader(in simulation: Simulation, lease: Duration? = nil, replyDelay: Duration) async
     -> ServerHarness
@@ -25,10 +25,10 @@ extension ServerHarness where State: ReadsChapter {
 
   var leadershipProbe: LeadershipProbe {
     let probe = LeadershipProbe()
-    simulation.record("client", "calls isStillLeader()")
+    simulation.record("client", "calls confirmLeadership()")
     simulation.spawn {
-      let result = await server.isStillLeader()
-      simulation.record("client", "isStillLeader(): \(result)")
+      let result = await server.confirmLeadership()
+      simulation.record("client", "confirmLeadership(): \(result)")
       probe.results[1] = result
     }
     return probe

@@ -19,7 +19,7 @@ extension ReadsChecks {
     Check(
       "8.9.at-once",
       "While its lease is valid, a leader returns true without contacting its peers.",
-      section: "dissertation, §6.4.1", call: "isStillLeader()"
+      section: "dissertation, §6.4.1", call: "confirmLeadership()"
     ) { check in
       try check.runOnce { simulation in
         let harness = await ServerHarness<State>.leader(

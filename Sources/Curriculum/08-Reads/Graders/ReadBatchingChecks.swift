@@ -9,7 +9,7 @@ extension ReadsChecks {
   @Checks static var readBatchingChecks: [Check] {
     Check(
       "8.8.one-round", "Concurrent leadership checks share a round of heartbeats.", section: "§8",
-      call: "isStillLeader()"
+      call: "confirmLeadership()"
     ) { check in
       try check.runOnce { simulation in
         let harness = await ServerHarness<State>.leader(

@@ -9,7 +9,7 @@ internal import Simulator
 /// Its state is confined to the simulation's thread.
 final class ReadCall: @unchecked Sendable {
   enum Kind {
-    case isStillLeader
+    case confirmLeadership
     case read(key: String)
     case readIndex(ReadIndex)
     case followerRead(key: String)
@@ -18,7 +18,7 @@ final class ReadCall: @unchecked Sendable {
   enum Result {
     case confirmed, failed
     case refused(leader: ServerID?)
-    case answer(KeyValue.Answer)
+    case answer(KeyValue.Response)
     case index(ReadIndex.Reply)
   }
 
@@ -56,7 +56,7 @@ final class ReadCall: @unchecked Sendable {
 
   var name: String {
     switch kind {
-    case .isStillLeader: "isStillLeader()"
+    case .confirmLeadership: "confirmLeadership()"
     case .read(let key): "read(\"\(key)\")"
     case .readIndex: "receive(ReadIndex(…))"
     case .followerRead(let key): "readAsFollower(\"\(key)\")"
@@ -76,7 +76,7 @@ final class ReadCall: @unchecked Sendable {
   /// The rule that the call violates if it doesn't succeed when it could.
   var progressRule: CallRule {
     switch kind {
-    case .isStillLeader: hasUnusualReply ? .countsEveryReply : .confirms
+    case .confirmLeadership: hasUnusualReply ? .countsEveryReply : .confirms
     case .read: .waitsForIndex
     case .readIndex: .validIndex
     case .followerRead: .freshValue
@@ -87,7 +87,7 @@ final class ReadCall: @unchecked Sendable {
     switch (result, kind) {
     case (nil, _): "still waiting"
     case (.confirmed, _): "true"
-    case (.failed, .isStillLeader): "false"
+    case (.failed, .confirmLeadership): "false"
     case (.failed, _): "unknown"
     case (.refused(let leader), _): Contracts.Outcome.refused(leader: leader).shortDescription
     case (.answer(let answer), _): answer.shortDescription
@@ -114,7 +114,7 @@ final class ReadCall: @unchecked Sendable {
     }
   }
 
-  func run(on server: some ReadsChapter) async {
+  func run(on server: some ReadsContract) async {
     func result(of outcome: Contracts.Outcome) -> Result {
       switch outcome {
       case .applied(let answer): .answer(answer)
@@ -123,7 +123,7 @@ final class ReadCall: @unchecked Sendable {
       }
     }
     switch kind {
-    case .isStillLeader: self.result = await server.isStillLeader() ? .confirmed : .failed
+    case .confirmLeadership: self.result = await server.confirmLeadership() ? .confirmed : .failed
     case .read(let key): self.result = result(of: await server.read(key))
     case .readIndex(let request): self.result = .index(await server.receive(request))
     case .followerRead(let key): self.result = result(of: await server.readAsFollower(key))

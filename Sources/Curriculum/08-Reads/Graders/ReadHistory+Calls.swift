@@ -14,17 +14,17 @@ extension ReadHistory {
       drawCall(), report: report, start: (now, round, network.sentCount, stores.count - 1))
     callCount += 1
     (call.number, call.isUnrecorded) = (callCount, isQuiet)
-    call.isQueued = !calls.isEmpty || lastAnsweredRound < round
+    call.isQueued = !calls.isEmpty || confirmedRound < round
     for other in calls { other.hasCompetition = true }
     for rpc in acknowledged.values { call.note(rpc.reply, to: rpc, lease: lease) }
     if case .readIndex(let request) = call.kind {
       // The sender was in its term after its own read began. A stale request may be rejected.
-      if request.term == report.currentTerm { call.witnesses.insert(request.readerID) }
+      if request.term == report.currentTerm { call.witnesses.insert(request.followerID) }
       call.mayFail = request.term != report.currentTerm
       highestTerm = max(highestTerm, request.term)
       for other in calls { other.precedesRequest = true }
       record(
-        "\(request.readerID)'s ReadIndex request for term \(request.term) reaches S1 "
+        "\(request.followerID)'s ReadIndex request for term \(request.term) reaches S1 "
           + "(call \(callCount)).")
     } else {
       record("A client calls \(call.name) on S1 (call \(callCount)).")
@@ -45,20 +45,20 @@ extension ReadHistory {
   }
 
   private func drawCall() -> ReadCall.Kind {
-    if step == 3 || stage == .leadershipChecks { return .isStillLeader }
+    if step == 3 || stage == .leadershipChecks { return .confirmLeadership }
     let key = rng.pick("a", "a", "a", "b")
     if step >= 6, !isLeader, !rng.oneIn(step == 6 ? 4 : 2) { return .followerRead(key: key) }
     if step >= 6, !peers.isEmpty, !rng.oneIn(3), let peer = models[rng.pick(from: peers)] {
       // The request may have been delayed, or come from a peer that has moved on to a higher term.
       let terms = termsWon.filter { $0 == peer.term || $0 < min(peer.term, report.currentTerm) }
       if peer.term > report.currentTerm, !termsWon.isEmpty, rng.oneIn(3) {
-        return .readIndex(ReadIndex(term: peer.term, readerID: peer.id))
+        return .readIndex(ReadIndex(term: peer.term, followerID: peer.id))
       } else if let last = terms.last {
         let term = rng.pick(last, last, rng.pick(from: terms))
-        return .readIndex(ReadIndex(term: term, readerID: peer.id))
+        return .readIndex(ReadIndex(term: term, followerID: peer.id))
       }
     }
-    return rng.oneIn(step == 4 ? 8 : 2) ? .isStillLeader : .read(key: key)
+    return rng.oneIn(step == 4 ? 8 : 2) ? .confirmLeadership : .read(key: key)
   }
 
   /// Throws a violation of `rule` unless the condition is true. `problem` follows the call's name.
@@ -97,7 +97,7 @@ extension ReadHistory {
     }
     let isConfirmed = quorum.isReached(by: call.witnesses.count + 1)
     var needsSameTerm = !isConfirmed
-    if case .isStillLeader = call.kind { needsSameTerm = true }
+    if case .confirmLeadership = call.kind { needsSameTerm = true }
     try expect(
       !needsSameTerm || before.role == .leader && before.currentTerm == term, .stepsDown, call,
       "succeeded, although S1 had lost its leadership during the call.", expected: "failure")
@@ -131,7 +131,9 @@ extension ReadHistory {
     let committed = call.start.commitIndex
     switch (call.kind, call.result) {
     case (.read(let key), .answer(let answer)), (.followerRead(let key), .answer(let answer)):
-      let values = (committed..<stores.count).map { KeyValue.Answer.value(value(of: key, at: $0)) }
+      let values = (committed..<stores.count).map {
+        KeyValue.Response.value(value(of: key, at: $0))
+      }
       var rule = CallRule.freshValue
       if call.isFollowerRead {
         if call.indexes.allSatisfy({ $0.term < report.currentTerm }) { rule = .oldIndex }
@@ -178,7 +180,7 @@ extension ReadHistory {
     case _ where !isLeader:
       try expectFinished(
         call, call.report.role == .leader ? .stepsDown : .leaderOnly, "S1 isn't the leader")
-    case .isStillLeader
+    case .confirmLeadership
     where call.report.currentTerm == report.currentTerm && round > call.start.round
       && !call.isQueued && quorum.isReached(by: call.responders.count + 1):
       try expectFinished(call, nil, "a quorum has acknowledged a round that began after it")

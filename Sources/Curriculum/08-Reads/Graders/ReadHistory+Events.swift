@@ -260,7 +260,7 @@ extension ReadHistory {
   /// Replaces `heartbeatIntervalElapsed` in the steps before it's written.
   private func sendEntries(_ server: isolated State) {
     for peer in peers where isLeader && report.nextIndex[peer] ?? 1 > report.log.baseIndex {
-      let request = server.entries(for: peer)
+      let request = server.makeAppendEntries(for: peer)
       history.simulation.spawn { [network] in
         guard let reply = try? await network.send(request, to: peer) else { return }
         await server.receive(reply, from: peer, to: request)

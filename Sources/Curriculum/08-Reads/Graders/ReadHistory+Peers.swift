@@ -26,7 +26,7 @@ extension ReadHistory {
     case let request as ReadIndex:
       model.observe(request.term)
       let isConfirmed = model.report.role == .leader && model.term == latestLeader.term
-      let index = max(model.report.commitIndex, latestLeader.termStart)
+      let index = max(model.report.commitIndex, latestLeader.noOpIndex)
       return AnyMessage(ReadIndex.Reply(term: model.term, index: isConfirmed ? index : nil))
     default: return nil
     }

@@ -9,7 +9,7 @@ internal import Simulator
 /// The models follow Raft's rules, so S1 sees only what a real cluster could send it. They also
 /// determine what's committed, even when S1 doesn't know. All state is confined to the simulation's
 /// thread.
-final class ReadHistory<State: ReadsChapter>: @unchecked Sendable {
+final class ReadHistory<State: ReadsContract>: @unchecked Sendable {
   let history: RandomHistory
   /// The number of the step being checked, such as 3 for step 8.3. Later steps aren't called.
   let step: Int
@@ -30,7 +30,7 @@ final class ReadHistory<State: ReadsChapter>: @unchecked Sendable {
   /// When each server's promise not to vote expires.
   var promises: [ServerID: Duration] = [:]
   /// The term of the latest leader, and the index of its no-op if it's a model.
-  var latestLeader: (term: Term, termStart: LogIndex) = (0, 0)
+  var latestLeader: (term: Term, noOpIndex: LogIndex) = (0, 0)
   /// The contents of the store at each committed index.
   private(set) var stores: [KeyValue.Store] = [KeyValue.Store()]
   private(set) var committedLog: Log = Log()
@@ -66,7 +66,7 @@ final class ReadHistory<State: ReadsChapter>: @unchecked Sendable {
 
   var now: Duration { history.simulation.now }
   var isLeader: Bool { report.role == .leader }
-  var lastAnsweredRound: Int {
+  var confirmedRound: Int {
     (peers.map { answered[$0] ?? 0 } + [round]).quorumValue
   }
 
@@ -109,7 +109,7 @@ final class ReadHistory<State: ReadsChapter>: @unchecked Sendable {
     server = State(
       ServerSetup(
         id: 1, peers: peers, network: network, electionTimer: timers.election,
-        heartbeatTimer: timers.heartbeat, saved: saved,
+        heartbeatTimer: timers.heartbeat, persistedState: saved,
         lease: lease.map { Lease(duration: $0) { simulation.now } },
         clock: ServerClock { simulation.now }))
   }

@@ -13,7 +13,7 @@ enum ReadStage: Comparable {
   /// S1 first leads for long enough to reach any limit on rounds.
   case longTerm
   case oneCallAtATime
-  /// The only call is `isStillLeader`.
+  /// The only call is `confirmLeadership`.
   case leadershipChecks
   /// S1 follows a leader that keeps committing writes.
   case follower
@@ -60,7 +60,7 @@ extension ReadHistory {
     heartbeatEffect = timers.heartbeat.takeEffect()
     if let heartbeatEffect { isHeartbeatDue = heartbeatEffect == .fired }
     let timerEffect = timers.election.takeEffect()
-    if timerEffect != nil { sinceTimeout = (lastAnsweredRound, []) }
+    if timerEffect != nil { sinceTimeout = (confirmedRound, []) }
     try history.expect(
       report.currentTerm >= highestTerm, .adoptsTerm, "S1 ignored a higher term in a message.",
       expected: "term \(highestTerm)", actual: "term \(report.currentTerm)")
@@ -106,7 +106,7 @@ extension ReadHistory {
       try history.expect(
         CallRule.freshValue.property(for: .followerRead(key: "")),
         "S1 asked for a read index under another server's ID.",
-        equal: ComparedValue("readerID", expected: 1, actual: rpc.request.sender))
+        equal: ComparedValue("followerID", expected: 1, actual: rpc.request.sender))
     }
     let index = report.commitIndex
     try history.expect(

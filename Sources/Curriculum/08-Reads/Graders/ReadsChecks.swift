@@ -3,12 +3,12 @@ internal import Curriculum
 package import Grading
 internal import RaftTesting
 
-extension ReadsChapter {
+extension ReadsContract {
   package static var grader: any ChapterGrader.Type { ReadsChecks<Self>.self }
 }
 
 /// The checks for chapter 8.
-enum ReadsChecks<State: ReadsChapter>: ClusterGrader {
+enum ReadsChecks<State: ReadsContract>: ClusterGrader {
   typealias Server = State
   typealias Scenario = ReadsScenario
 

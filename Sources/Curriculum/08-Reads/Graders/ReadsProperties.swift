@@ -4,23 +4,23 @@ internal import Grading
 extension RandomHistory.Property {
   static let noOp: Self = Self(
     "A new leader begins its term by appending an entry.", section: "§8", ids: ["8.1.own-entry"],
-    in: "beginTerm")
+    in: "appendNoOp")
   static let harmlessNoOp: Self = Self(
     "The entry that begins a term doesn't change the store.", section: "§8",
-    ids: ["8.1.no-command"], in: "beginTerm")
+    ids: ["8.1.no-command"], in: "appendNoOp")
   static let commitsAlone: Self = Self(
     "In a one-server cluster, a new leader commits its log at once.", section: "§8",
-    ids: ["8.1.alone"], in: "beginTerm")
+    ids: ["8.1.alone"], in: "appendNoOp")
   static let coversEarlierTerms: Self = Self(
     "A read waits for at least every entry from before the leader's term, because a new leader "
       + "doesn't know yet which of those entries are committed.", section: "§8",
-    ids: ["8.2.own-entry"], in: "readIndex", "beginTerm")
+    ids: ["8.2.own-entry"], in: "readIndex", "appendNoOp")
   static let coversCommitted: Self = Self(
     "The read index covers every committed entry, because a client may have seen its result.",
     section: "§8", ids: ["8.2.commit-index"], in: "readIndex")
   static let withinLog: Self = Self(
     "The read index is never past the end of the leader's log, or a read could wait forever.",
-    section: "§8", ids: ["8.2.in-the-log"], in: "readIndex", "beginTerm")
+    section: "§8", ids: ["8.2.in-the-log"], in: "readIndex", "appendNoOp")
 }
 
 /// The rules of heartbeats, timers, and terms.
@@ -32,13 +32,13 @@ extension RandomHistory.Property {
     section: "§5.2", in: "heartbeatIntervalElapsed")
   static let staysLeader: Self = Self(
     "A leader that hears from a quorum stays leader, even if its peers reply slowly.",
-    section: checkQuorum, ids: ["8.5.slow-peers"], in: "leaderTimeoutElapsed")
+    section: checkQuorum, ids: ["8.5.slow-peers"], in: "checkQuorum")
   static let stepsDown: Self = Self(
     "A leader that doesn't hear from a quorum steps down. Its election timer keeps running in "
-      + "either role.", section: checkQuorum, in: "leaderTimeoutElapsed")
+      + "either role.", section: checkQuorum, in: "checkQuorum")
   static let keepsState: Self = Self(
     "A leader that steps down becomes a follower, and keeps its log and its vote.",
-    section: checkQuorum, ids: ["8.5.keeps-all"], in: "leaderTimeoutElapsed")
+    section: checkQuorum, ids: ["8.5.keeps-all"], in: "checkQuorum")
   static let keepsTimer: Self = Self(
     "Reads don't restart the election timer, or a busy server would never time out.",
     section: checkQuorum, ids: ["8.5.timer", "8.6.timer"])
@@ -133,10 +133,10 @@ enum CallRule: CaseIterable {
   func property(for kind: ReadCall.Kind) -> RandomHistory.Property {
     let ((ids, statement), section) = (definition, "§8; dissertation, §6.4")
     return switch kind {
-    case .isStillLeader:
+    case .confirmLeadership:
       .init(
-        statement, section: section, ids: ids, in: "isStillLeader", "heartbeatIntervalElapsed",
-        "noteAnswer")
+        statement, section: section, ids: ids, in: "confirmLeadership", "heartbeatIntervalElapsed",
+        "recordAck")
     case .read: .init(statement, section: section, ids: ids, in: "read")
     case .readIndex: .init(statement, section: section, ids: ids, in: "receive(_: ReadIndex)")
     case .followerRead: .init(statement, section: section, ids: ids, in: "readAsFollower")
@@ -148,6 +148,6 @@ extension RandomHistory.Property {
   /// The rules of all steps, in the order in which `rules` lists them.
   static let all: [Self] =
     [.noOp, .harmlessNoOp, .commitsAlone, .coversEarlierTerms, .coversCommitted, .withinLog]
-    + CallRule.allCases.map { $0.property(for: .isStillLeader) }
+    + CallRule.allCases.map { $0.property(for: .confirmLeadership) }
     + [.staysLeader, .keepsState, .keepsTimer, .adoptsTerm, .repliesWithTerm]
 }

@@ -4,17 +4,17 @@ extension Chapter {
   static let reads = Chapter(
     8, "08-Reads", "Reads",
     [
-      Step("8.1", "The no-op entry", ["beginTerm"]), Step("8.2", "The read index", ["readIndex"]),
+      Step("8.1", "The no-op entry", ["appendNoOp"]), Step("8.2", "The read index", ["readIndex"]),
       Step(
         "8.3", "Confirming leadership",
-        ["isStillLeader", "heartbeatIntervalElapsed", "noteAnswer"]),
+        ["confirmLeadership", "heartbeatIntervalElapsed", "recordAck"]),
       Step("8.4", "Serving reads", ["read"]),
-      Step("8.5", "CheckQuorum", ["leaderTimeoutElapsed"]),
+      Step("8.5", "CheckQuorum", ["checkQuorum"]),
       Step("8.6", "Follower reads", ["receive(_: ReadIndex)", "readAsFollower"]),
       Step("8.7", "The cluster", []),
-      Step("8.8", "Batching reads", ["isStillLeader"], isOptional: true),
+      Step("8.8", "Batching reads", ["confirmLeadership"], isOptional: true),
       Step(
-        "8.9", "Leader leases", ["isStillLeader", "heartbeatIntervalElapsed"], isOptional: true),
+        "8.9", "Leader leases", ["confirmLeadership", "heartbeatIntervalElapsed"], isOptional: true),
     ],
     inheritedFiles: [
       InheritedFile(name: "Elections.swift", chapter: 3),

@@ -25,7 +25,7 @@ extension SnapshotsChecks {
         try check.expect(
           "Taking a snapshot advanced S1's matchIndex for S2, which hasn't replied yet.", [history],
           equal: ComparedValue("matchIndex", expected: 0, actual: report.matchIndex[2] ?? 0))
-        let request = await harness.server.entries(for: 2)
+        let request = await harness.server.makeAppendEntries(for: 2)
         await harness.server.receive(
           AppendEntries.Reply(term: 2, success: true), from: 2, to: request)
         let reportAfterReply = await harness.server.report

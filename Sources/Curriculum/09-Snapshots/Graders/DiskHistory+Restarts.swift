@@ -104,8 +104,8 @@ extension DiskHistory {
     var files = harness.disk().files
     guard let index = files.indices.randomElement(using: &rng) else { return }
     let (name, intact) = files[index]
-    let isSnapshot = (try? await harness.server.snapshot(in: intact)) != nil
-    let recordCount = (try? await harness.server.records(in: intact))?.changes.count ?? 0
+    let isSnapshot = (try? await harness.server.decodeSnapshot(intact)) != nil
+    let recordCount = (try? await harness.server.decodeRecords(intact))?.changes.count ?? 0
     var (fault, isReadable, isCorrupt) = ("a bit was flipped in “\(name)”", true, true)
     switch rng.int(in: 1...4) {
     case 1 where isSnapshot && files.count == 2:
@@ -121,7 +121,7 @@ extension DiskHistory {
       // Corrupt the first of several records, because a corrupt last one looks like a torn write.
       guard recordCount > 1 else { return }
       files[index].bytes[5] ^= 4
-      isCorrupt = (try? await harness.server.records(in: files[index].bytes)) == nil
+      isCorrupt = (try? await harness.server.decodeRecords(files[index].bytes)) == nil
     }
     let copy = SimulatedFolder(DiskContents(namedFiles: files), simulation: history.simulation)
     var wasRead = false
@@ -147,14 +147,14 @@ extension DiskHistory {
     let end = saved.snapshot?.lastIncludedIndex.number ?? 0
     let (first, last) = (rng.pick(end + 1, max(1, end)), end + rng.pick(0, 0, 1, 3))
     let next = last + rng.pick(2, 2, 3, 9)
-    let gap = Gap(after: LogIndex(last), before: LogIndex(next))
+    let gap = LogGapError(after: LogIndex(last), before: LogIndex(next))
     let indexes = stride(from: first, through: last, by: 1) + [next]
     let entry = LogEntry(term: saved.snapshot?.lastIncludedTerm ?? 1, command: "no-op")
     var actual = "no error"
     do {
       _ = try await harness.server.replay(indexes.map { .entries([entry], after: .init($0 - 1)) })
     } catch {
-      if error as? Gap == gap { return }
+      if error as? LogGapError == gap { return }
       actual = "threw a different error: \(error)"
     }
     try history.expect(

@@ -5,7 +5,7 @@ internal import RaftTesting
 internal import Simulator
 
 /// Histories in which a follower saves and compacts while its disk fails or corrupts its files.
-struct DiskHistory<State: SnapshotsChapter> {
+struct DiskHistory<State: SnapshotsContract> {
 
   private enum Event: CaseIterable { case vote, put, get, overwrite, apply, applyOne, compact }
 
@@ -26,7 +26,7 @@ struct DiskHistory<State: SnapshotsChapter> {
       count: count, length: 7, properties: RandomHistory.Property.diskRules
     ) { history in
       var run = Self(history)
-      if step == "9.6" { try await run.harness.server.open() }
+      if step == "9.6" { try await run.harness.server.recover() }
       for var rng in history.events {
         await run.change(using: &rng)
         if step == "9.5", rng.oneIn(5) { return try await run.failSave(using: &rng) }
@@ -96,7 +96,7 @@ struct DiskHistory<State: SnapshotsChapter> {
   {
     history.record("S1 saves")
     let state = await harness.persistentState
-    let moments = try await folder.crashPoints { try await harness.server.save() }
+    let moments = try await folder.crashPoints { try await harness.server.persist() }
     let disk = folder.contents.withSyncedDirectory.afterPowerFailure()
     let states = await harness.server.recoverableStates(from: disk)
     let isDurable = states.contains(where: state.isEquivalent)
@@ -136,7 +136,7 @@ struct DiskHistory<State: SnapshotsChapter> {
     folder.faults[folder.operationCount + operation] = .ioError
     // An I/O error can drop unsynced data for good, so later saves must fail too.
     for call in ["first", "second"] {
-      let didSucceed = (try? await harness.server.save()) != nil
+      let didSucceed = (try? await harness.server.persist()) != nil
       try history.expect(
         !didSucceed || !folder.hasFailed, .failed, "The \(call) `save` reported success.",
         expected: "`save` throws", actual: "`save` returns")

@@ -4,15 +4,15 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-extension SnapshotsChapter {
+extension SnapshotsContract {
   /// Returns every state that a server could recover from a disk.
   ///
   /// Solutions choose their own file names, so this tries every file that decodes as a log, both on
   /// its own and with every file that decodes as a snapshot.
   func recoverableStates(from contents: DiskContents) -> [PersistentState] {
     let files = contents.files.map(\.bytes)
-    let snapshots = RunLog.withSideRun { files.compactMap { try? snapshot(in: $0) } }
-    let logs = RunLog.withSideRun { files.compactMap { try? records(in: $0).changes } }
+    let snapshots = RunLog.withSideRun { files.compactMap { try? decodeSnapshot($0) } }
+    let logs = RunLog.withSideRun { files.compactMap { try? decodeRecords($0).changes } }
     return ([nil] + snapshots).flatMap { snapshot in
       logs.compactMap { changes in
         try? changes.reduce(into: RecoveredState(snapshot: snapshot)) { try $0.apply($1) }.state
@@ -28,10 +28,10 @@ extension SnapshotsChapter {
 
   private func describeFile(_ bytes: [UInt8]) -> String {
     if bytes.isEmpty { return "empty" }
-    if let snapshot = try? snapshot(in: bytes) {
+    if let snapshot = try? decodeSnapshot(bytes) {
       return "a snapshot through index \(snapshot.lastIncludedIndex)"
     }
-    guard let changes = try? records(in: bytes).changes, !changes.isEmpty else {
+    guard let changes = try? decodeRecords(bytes).changes, !changes.isEmpty else {
       return "neither a snapshot nor a log"
     }
     var metadata = "no term or vote"
@@ -101,7 +101,7 @@ extension DiskContents {
   }
 }
 
-extension ServerHarness where State: SnapshotsChapter {
+extension ServerHarness where State: SnapshotsContract {
   /// Returns the disk as it would be after a power failure right now.
   func disk(survivingWrites writes: DiskContents.SurvivingWrites = .nothing) -> DiskContents {
     folder?.contents.afterPowerFailure(survivingWrites: writes) ?? DiskContents()
@@ -117,7 +117,9 @@ extension ServerHarness where State: SnapshotsChapter {
     else {
       return false
     }
-    return await server.visit { $0.recoverableStates(from: disk).contains { $0.includes(state) } }
+    return await server.withIsolation {
+      $0.recoverableStates(from: disk).contains { $0.includes(state) }
+    }
   }
 
   var persistentState: PersistentState { get async { await server.report.persistent } }
@@ -131,7 +133,7 @@ extension ServerHarness where State: SnapshotsChapter {
     let harness = ServerHarness(simulation, servers: peers.count + 1, folder: folder) { _, _ in
       .unreachable()
     }
-    try await harness.server.open()
+    try await harness.server.recover()
     return harness
   }
 }

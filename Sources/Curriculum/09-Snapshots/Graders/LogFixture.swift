@@ -31,10 +31,10 @@ enum LogFixture {
   }
 
   static func sessionCommand(
-    _ client: Int, _ number: Int, firstAwaited first: Int? = nil, _ operation: KeyValue.Operation
+    _ client: Int, _ number: Int, lowestInFlight first: Int? = nil, _ operation: KeyValue.Operation
   ) -> Command {
-    let command = NumberedCommand(
-      client: client, number: number, firstAwaited: first ?? number, operation)
+    let command = SessionCommand(
+      clientID: client, sequenceNumber: number, lowestInFlight: first ?? number, operation)
     return ClientRequest.command(command).command
   }
 
@@ -45,15 +45,15 @@ enum LogFixture {
   }
 
   static let unreadableSnapshot = Snapshot(
-    lastIncludedIndex: 6, lastIncludedTerm: term(at: 6), servers: [1, 2, 3],
-    contents: [UInt8](repeating: 0xFF, count: 50))
+    lastIncludedIndex: 6, lastIncludedTerm: term(at: 6), configuration: [1, 2, 3],
+    data: [UInt8](repeating: 0xFF, count: 50))
 
-  static func snapshot<Store: SnapshotMachine>(
+  static func snapshot<Store: SnapshottableStateMachine>(
     upTo last: Int, term: Term? = nil, storeType _: Store.Type
   ) -> Snapshot {
     Snapshot(
       lastIncludedIndex: LogIndex(last), lastIncludedTerm: term ?? Self.term(at: last),
-      servers: [1, 2, 3], contents: store(upTo: last, type: Store.self).contents)
+      configuration: [1, 2, 3], data: store(upTo: last, type: Store.self).serialize())
   }
 }
 
@@ -97,16 +97,16 @@ extension CheckContext {
   }
 
   /// Expects a snapshot's contents to reflect exactly the entries that it claims to cover.
-  func expectStore<Store: SnapshotMachine>(
+  func expectStore<Store: SnapshottableStateMachine>(
     in snapshot: Snapshot, storeType _: Store.Type, history: String
   ) throws {
     try expectStore(
-      try? Store(contents: snapshot.contents), upTo: snapshot.lastIncludedIndex,
+      try? Store(serialized: snapshot.data), upTo: snapshot.lastIncludedIndex,
       named: "The store in the snapshot", history: history)
   }
 }
 
-extension ServerHarness where State: SnapshotsChapter {
+extension ServerHarness where State: SnapshotsContract {
   /// Has S2 extend S1's log through index `last`, with `commit` as `leaderCommit`.
   @discardableResult
   func replicate(through last: Int, commitIndex commit: Int) async -> AppendEntries.Reply? {
@@ -128,9 +128,9 @@ extension ServerHarness where State: SnapshotsChapter {
   /// Has S1 save a snapshot at index 3, and then the entries through `last`.
   func saveSnapshotAndLog(through last: Int, commitIndex commit: Int) async throws {
     await takeSnapshot(at: 3, lastIndex: 4)
-    try await server.save()
+    try await server.persist()
     await replicate(through: last, commitIndex: commit)
-    try await server.save()
+    try await server.persist()
   }
 }
 

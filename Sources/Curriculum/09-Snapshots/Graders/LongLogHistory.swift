@@ -7,7 +7,7 @@ internal import Simulator
 /// Histories in which each event adds hundreds or thousands of entries to a log with a small store.
 ///
 /// They find limits that short logs never reach, and they test the compaction policy.
-struct LongLogHistory<State: SnapshotsChapter> {
+struct LongLogHistory<State: SnapshotsContract> {
   /// The most applied entries that a server may keep after it's asked whether a snapshot is due.
   private static var maxApplied: Int { 25_000 }
 
@@ -102,11 +102,11 @@ struct LongLogHistory<State: SnapshotsChapter> {
   /// Saves, and expects the compacted entries to be gone from the disk.
   private func save() async throws {
     history.record("S1 saves")
-    try await harness.server.save()
+    try await harness.server.persist()
     let base = await harness.log.baseIndex.number
     var count = 0
     for file in harness.folder?.contents.files ?? [] {
-      let changes = (try? await harness.server.records(in: file.bytes).changes) ?? []
+      let changes = (try? await harness.server.decodeRecords(file.bytes).changes) ?? []
       for case .entries(let entries, let index) in changes {
         count += min(entries.count, max(0, base - index.number))
       }
@@ -117,12 +117,12 @@ struct LongLogHistory<State: SnapshotsChapter> {
   }
 
   private mutating func losePowerWhileCompacting(using rng: inout SeededGenerator) async throws {
-    try await harness.server.open()
+    try await harness.server.recover()
     await receive(rng.int(in: 1_100...1_150), uncommitted: 1_090)
-    try await harness.server.save()
+    try await harness.server.persist()
     await harness.takeSnapshot()
     let server = harness.server
-    let points = try await harness.folder?.crashPoints { try await server.save() }
+    let points = try await harness.folder?.crashPoints { try await server.persist() }
     let disk = points?.first { $0.operation == .fsyncFolder }?.disk
     history.record("S1 saves, takes a snapshot, loses power while saving it, and restarts")
     harness = try await harness.restarted(disk: disk?.afterPowerFailure() ?? harness.disk())
@@ -138,7 +138,7 @@ struct LongLogHistory<State: SnapshotsChapter> {
     if restarting {
       await receive(count, uncommitted: .max / 2)
       history.record("S1 saves and restarts")
-      try await harness.server.save()
+      try await harness.server.persist()
       harness = try await harness.restarted(disk: harness.disk())
     }
     await receive(restarting ? 0 : count, uncommitted: rng.pick(0, 2, 300))
@@ -164,7 +164,7 @@ struct LongLogHistory<State: SnapshotsChapter> {
     await receive(rng.int(in: 20...50), uncommitted: 0)
     history.record("S1 takes a snapshot, and starts to save it")
     await harness.takeSnapshot()
-    history.simulation.spawn { [harness] in try? await harness.server.save() }
+    history.simulation.spawn { [harness] in try? await harness.server.persist() }
     await harness.wait(for: .microseconds(rng.int(in: 1...3_000)))
     for count in [300, 1_000, Self.maxApplied] where await !harness.server.isSnapshotDue() {
       await receive(count, uncommitted: 0)
@@ -187,14 +187,14 @@ struct LongLogHistory<State: SnapshotsChapter> {
     var bases: Set<LogIndex> = []
     for _ in 0..<3 * Self.maxApplied / 100 where bases.count < 3 {
       await harness.run(for: .milliseconds(10))
-      await harness.server.visit { server in
+      await harness.server.withIsolation { server in
         for _ in 1...100 { _ = server.propose("get k1") }
         let (log, term) = (server.report.log, server.report.currentTerm)
         let request = AppendEntries(
           term: term, leaderID: 1, prevLogIndex: log.lastIndex, prevLogTerm: log.lastTerm)
         server.receive(AppendEntries.Reply(term: term, success: true), from: 3, to: request)
       }
-      try await harness.server.save()
+      try await harness.server.persist()
       let report = await harness.server.report
       applied = report.lastApplied.number
       bases.insert(report.log.baseIndex)
@@ -220,7 +220,7 @@ struct LongLogHistory<State: SnapshotsChapter> {
   }
 
   private func takeSnapshotIfDue() async -> Bool {
-    await harness.server.visit { server in
+    await harness.server.withIsolation { server in
       guard server.isSnapshotDue() else { return false }
       server.takeSnapshot()
       return true

@@ -35,7 +35,7 @@ extension SnapshotsChecks {
           if simulation.randomInt(below: 2) == 0 { await harness.takeSnapshot() }
           let state = await harness.persistentState
           simulation.spawn {
-            if (try? await harness.server.save()) != nil { savedStates[number] = state }
+            if (try? await harness.server.persist()) != nil { savedStates[number] = state }
           }
           await harness.wait(
             until: simulation.now + .microseconds(simulation.randomInt(below: 6_000)))
@@ -45,7 +45,7 @@ extension SnapshotsChecks {
           let disk =
             harness.folder?.contents.withSyncedDirectory
             .afterPowerFailure(survivingWrites: writes) ?? DiskContents()
-          let (files, recovered) = await harness.server.visit {
+          let (files, recovered) = await harness.server.withIsolation {
             ($0.fileFacts(of: disk), $0.recoverableStates(from: disk).last)
           }
           try check.expect(
@@ -63,7 +63,7 @@ extension SnapshotsChecks {
         for number in 1...2 {
           await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
           if number == 2 { await harness.takeSnapshot() }
-          try await harness.server.save()
+          try await harness.server.persist()
         }
         let commitIndex = await harness.server.report.commitIndex
         try check.expect(
@@ -81,9 +81,9 @@ extension SnapshotsChecks {
           await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
           if takesSnapshot { await harness.takeSnapshot() }
           let (state, request) = (
-            await harness.persistentState, await harness.server.entries(for: 2)
+            await harness.persistentState, await harness.server.makeAppendEntries(for: 2)
           )
-          harness.simulation.spawn { try? await harness.server.save() }
+          harness.simulation.spawn { try? await harness.server.persist() }
           for _ in 1...500 where await harness.server.report.commitIndex == 6 {
             await harness.wait(until: harness.simulation.now + .microseconds(100))
             await harness.server.receive(
@@ -106,7 +106,7 @@ extension SnapshotsChecks {
           await harness.replicate(through: last + 2, commitIndex: last)
           if last == 26_000 { await harness.makeLeader() }
           let isDue = await harness.server.isSnapshotDue()
-          try await harness.server.save()
+          try await harness.server.persist()
           let report = await harness.server.report
           try check.expect(
             "A snapshot was due, but `save` didn't take it.", [report.stateFact],

@@ -193,12 +193,12 @@ extension SnapshotsChecks {
   }
 }
 
-extension ServerHarness where State: SnapshotsChapter {
+extension ServerHarness where State: SnapshotsContract {
   /// Delivers rejections from S2 until S1 has backtracked to the start of its log.
   func rejectEntries() async {
     await invoke(handler: "rejections from S2") { server in
-      while server.snapshot(for: 2) == nil, server.report.nextIndex[2] ?? 1 > 1 {
-        let request = server.entries(for: 2)
+      while server.makeInstallSnapshot(for: 2) == nil, server.report.nextIndex[2] ?? 1 > 1 {
+        let request = server.makeAppendEntries(for: 2)
         server.receive(
           AppendEntries.Reply(term: request.term, success: false), from: 2, to: request)
       }

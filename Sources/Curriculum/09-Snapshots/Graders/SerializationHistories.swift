@@ -19,7 +19,7 @@ extension SnapshotsChecks {
 }
 
 /// Two stores that apply the same commands. Only one of them is ever serialized and restored.
-private struct StorePair<Store: SnapshotMachine> {
+private struct StorePair<Store: SnapshottableStateMachine> {
   private enum Event: CaseIterable {
     case register, command, retry, plainOperation, restore, damage
   }
@@ -27,7 +27,7 @@ private struct StorePair<Store: SnapshotMachine> {
   private struct Client {
     let id: Int
     var nextNumber: Int = 1
-    var firstAwaited: Int = 1
+    var lowestInFlight: Int = 1
   }
 
   private static var maxSessions: Int { 1_000 }
@@ -44,7 +44,7 @@ private struct StorePair<Store: SnapshotMachine> {
   private let history: RandomHistory
   private var original: Store = Store(), restored: Store = Store()
   private var clients: [Client] = []
-  private var sentCommands: [NumberedCommand] = []
+  private var sentCommands: [SessionCommand] = []
   private let keys: [String], values: [String], events: [Event]
   private let testsEviction: Bool, isCrowded: Bool
   /// The property to blame from now on, whatever the command.
@@ -97,8 +97,8 @@ private struct StorePair<Store: SnapshotMachine> {
       try apply(command, as: "a retry of ")
     }
     for client in clients {
-      let read = NumberedCommand(
-        client: client.id, number: client.nextNumber, firstAwaited: client.nextNumber,
+      let read = SessionCommand(
+        clientID: client.id, sequenceNumber: client.nextNumber, lowestInFlight: client.nextNumber,
         .get(key: "x"))
       try apply(read, as: "")
     }
@@ -129,11 +129,12 @@ private struct StorePair<Store: SnapshotMachine> {
       let operations: [KeyValue.Operation] = [
         .put(key: "k\(id)", value: value), .get(key: "k\(id)"),
       ]
-      let command = NumberedCommand(client: id, number: 1, firstAwaited: 1, operations[0])
+      let command = SessionCommand(
+        clientID: id, sequenceNumber: 1, lowestInFlight: 1, operations[0])
       try apply(command, as: "")
       // A client's next command reads its value back.
       sentCommands += [
-        command, NumberedCommand(client: id, number: 2, firstAwaited: 1, operations[1]),
+        command, SessionCommand(clientID: id, sequenceNumber: 2, lowestInFlight: 1, operations[1]),
       ]
     }
   }
@@ -142,31 +143,31 @@ private struct StorePair<Store: SnapshotMachine> {
   private func decodeDamaged(using rng: inout SeededGenerator) throws {
     var inputs = [
       ([UInt8](repeating: 0xFF, count: 50), "fifty 0xFF bytes"),
-      (bytes(of: ["these", "are", "words"]), "three arbitrary strings"),
+      (encodeStrings(["these", "are", "words"]), "three arbitrary strings"),
     ]
-    if !Store().contents.isEmpty { inputs.append(([], "an empty array")) }
+    if !Store().serialize().isEmpty { inputs.append(([], "an empty array")) }
     // The rest applies only to a format that uses one string per key, value and response.
     var store = Store()
     _ = store.apply(.put(key: "k", value: "v"))
-    if let strings = try? texts(in: store.contents), strings.suffix(2) == ["k", "v"] {
-      inputs.append((bytes(of: strings.dropLast()), "contents whose last key has no value"))
+    if let strings = try? decodeStrings(store.serialize()), strings.suffix(2) == ["k", "v"] {
+      inputs.append((encodeStrings(strings.dropLast()), "contents whose last key has no value"))
     }
-    let done = KeyValue.Answer.done.text
-    if let strings = try? texts(in: original.contents), strings.contains(done),
+    let done = KeyValue.Response.done.text
+    if let strings = try? decodeStrings(original.serialize()), strings.contains(done),
       !(keys + values).contains(done)
     {
       let changed = strings.map { $0 == done ? "nonsense" : $0 }
-      inputs.append((bytes(of: changed), "contents with the response “nonsense”"))
+      inputs.append((encodeStrings(changed), "contents with the response “nonsense”"))
     }
     let (contents, name) = rng.pick(from: inputs)
     try history.expect(
-      (try? Store(contents: contents)) == nil, .notAStore, "`init(contents:)` accepted \(name).",
+      (try? Store(serialized: contents)) == nil, .notAStore, "`init(contents:)` accepted \(name).",
       expected: "throws", actual: "returned a store")
   }
 
   private mutating func restore() throws {
     history.record("the store is serialized and restored")
-    do { restored = try Store(contents: restored.contents) } catch {
+    do { restored = try Store(serialized: restored.serialize()) } catch {
       try history.expect(
         false, .decodes, "The store couldn't decode its own contents.",
         expected: "`init(contents:)` returns a store", actual: "`init(contents:)` throws \(error)")
@@ -174,7 +175,7 @@ private struct StorePair<Store: SnapshotMachine> {
   }
 
   @discardableResult
-  private mutating func register() throws -> KeyValue.Answer {
+  private mutating func register() throws -> KeyValue.Response {
     try apply(ClientRequest.register.command, .clients, "a registration")
   }
 
@@ -183,10 +184,10 @@ private struct StorePair<Store: SnapshotMachine> {
     var client = clients[index]
     // A client may have several commands in flight, and may have given up on many others.
     if rng.oneIn(12) { client.nextNumber += rng.pick(8, 255, 65_536) }
-    let oldest = max(client.firstAwaited, client.nextNumber - 16)
-    client.firstAwaited = rng.pick(oldest, rng.int(in: oldest...client.nextNumber))
-    let command = NumberedCommand(
-      client: client.id, number: client.nextNumber, firstAwaited: client.firstAwaited,
+    let oldest = max(client.lowestInFlight, client.nextNumber - 16)
+    client.lowestInFlight = rng.pick(oldest, rng.int(in: oldest...client.nextNumber))
+    let command = SessionCommand(
+      clientID: client.id, sequenceNumber: client.nextNumber, lowestInFlight: client.lowestInFlight,
       randomOperation(using: &rng))
     client.nextNumber += 1
     clients[index] = client
@@ -197,7 +198,7 @@ private struct StorePair<Store: SnapshotMachine> {
     try apply(command, as: "")
   }
 
-  private mutating func retry(_ command: NumberedCommand) throws {
+  private mutating func retry(_ command: SessionCommand) throws {
     history.record("a retry arrives for \(command.narration)")
     try apply(command, as: "a retry of ")
   }
@@ -209,8 +210,10 @@ private struct StorePair<Store: SnapshotMachine> {
       .compareAndSet(key: key, expected: rng.pick(nil, rng.pick(from: values)), value: value))
   }
 
-  private mutating func apply(_ command: NumberedCommand, as prefix: String) throws {
-    let isLatest = sentCommands.last { $0.client == command.client }?.number == command.number
+  private mutating func apply(_ command: SessionCommand, as prefix: String) throws {
+    let isLatest =
+      sentCommands.last { $0.clientID == command.clientID }?.sequenceNumber
+      == command.sequenceNumber
     try apply(
       ClientRequest.command(command).command, isLatest ? .answers : .sessions,
       prefix + command.narration)
@@ -219,7 +222,7 @@ private struct StorePair<Store: SnapshotMachine> {
   @discardableResult
   private mutating func apply(
     _ command: Command, _ property: RandomHistory.Property, _ description: @autoclosure () -> String
-  ) throws -> KeyValue.Answer {
+  ) throws -> KeyValue.Response {
     let (expected, actual) = (original.apply(command), restored.apply(command))
     try history.expect(
       suspect ?? (actual == .expired ? .answers : property),
@@ -230,32 +233,32 @@ private struct StorePair<Store: SnapshotMachine> {
   }
 }
 
-extension NumberedCommand {
+extension SessionCommand {
   fileprivate var narration: String {
-    "client \(client)'s command \(number), `\(operation.shortDescription)`, with firstAwaited "
-      + "\(firstAwaited)"
+    "client \(clientID)'s command \(sequenceNumber), `\(operation.shortDescription)`, with lowestInFlight "
+      + "\(lowestInFlight)"
   }
 }
 
 extension RandomHistory.Property {
   fileprivate static let values: Self = Self(
     "Every key and value survives serialization.", section: "§7", ids: ["9.1.values"],
-    in: "makeContents", "init")
+    in: "serialize", "init")
   fileprivate static let answers: Self = Self(
     "A snapshot includes the cached responses, so a retry gets its original response.",
-    section: "§7", ids: ["9.1.answers"], in: "makeContents", "init")
+    section: "§7", ids: ["9.1.answers"], in: "serialize", "init")
   fileprivate static let clients: Self = Self(
     "A restored store never reuses a client ID.", section: "§7", ids: ["9.1.clients"],
-    in: "makeContents", "init")
+    in: "serialize", "init")
   fileprivate static let eviction: Self = Self(
     "The restored store evicts the same sessions as the original.", section: "§7",
-    ids: ["9.1.eviction"], in: "makeContents", "init")
+    ids: ["9.1.eviction"], in: "serialize", "init")
   fileprivate static let sessions: Self = Self(
     "A restored store behaves like the original after any history.", section: "§7",
-    ids: ["9.1.all"], in: "makeContents", "init")
+    ids: ["9.1.all"], in: "serialize", "init")
   fileprivate static let notAStore: Self = Self(
     "`init(contents:)` throws if the bytes aren't a valid store.", section: "§7",
-    ids: ["9.1.no-store"], in: "makeContents", "init")
+    ids: ["9.1.no-store"], in: "serialize", "init")
   fileprivate static let decodes: Self = Self(
-    "A store can decode its own contents.", section: "§7", in: "makeContents", "init")
+    "A store can decode its own contents.", section: "§7", in: "serialize", "init")
 }

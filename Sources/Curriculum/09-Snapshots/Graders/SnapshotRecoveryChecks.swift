@@ -22,7 +22,7 @@ extension SnapshotsChecks {
           actual: "term \(report.currentTerm), votedFor \(report.votedFor.shortDescription), "
             + report.snapshotDescription)
         await harness.replicate(through: 3, commitIndex: 2)
-        try await harness.server.save()
+        try await harness.server.persist()
         let recovered = try await harness.restarted(disk: harness.disk()).server.report
         try check.expect(
           "S1 started with no files and saved three entries, but lost them in a power failure.",
@@ -45,15 +45,15 @@ extension SnapshotsChecks {
           for offset in conflicting.indices {
             await harness.deliver(
               AppendEntries(term: term, leaderID: 3, entries: Array(conflicting[...offset])))
-            try await harness.server.save()
+            try await harness.server.persist()
           }
           await harness.deliver(
             RequestVote(term: 5, candidateID: 3, lastLogIndex: 99, lastLogTerm: 4))
-          try await harness.server.save()
+          try await harness.server.persist()
           let oldDisk = harness.disk()
           let secondServer = try await harness.restarted(disk: DiskContents())
           await secondServer.takeSnapshot(at: 6, lastIndex: 6)
-          try await secondServer.server.save()
+          try await secondServer.server.persist()
           // Any file that only the second server has must belong to its snapshot.
           let snapshotFiles = secondServer.disk().files.filter { oldDisk[$0.name] == nil }
           let restarted = try await harness.restarted(
@@ -76,7 +76,7 @@ extension SnapshotsChecks {
               actual: "\(report.currentTerm), votedFor \(report.votedFor.shortDescription)"))
           // If S1 left the conflicting entries in the file, a restart would drop the new ones too.
           await restarted.replicate(through: 8, commitIndex: 6)
-          try await restarted.server.save()
+          try await restarted.server.persist()
           let recovered = try await restarted.restarted(disk: restarted.disk()).server.report
           try check.expect(
             "S1 recovered from a conflicting log file, but then lost the new entries 7 and 8.",
@@ -100,15 +100,15 @@ extension SnapshotsChecks {
       }
     }.asAdvisory(
       "your server starts if it has a snapshot and no log, although it has lost its term and its "
-        + "vote. It should throw `MissingLog`.")
+        + "vote. It should throw `MissingWALError`.")
 
     Check("9.6.goes-on", "A server never restarts in a term below its snapshot's.") { check in
       try withOpenServer(check) { harness in
         await harness.deliver(RequestVote(term: 1, candidateID: 3, lastLogIndex: 0, lastLogTerm: 0))
-        try await harness.server.save()
+        try await harness.server.persist()
         let oldDisk = harness.disk()
         await harness.takeSnapshot(at: 6, lastIndex: 6)
-        try await harness.server.save()
+        try await harness.server.persist()
         let snapshotFiles = harness.disk().files.filter { oldDisk[$0.name] == nil }
         let disk = DiskContents(namedFiles: oldDisk.files + snapshotFiles)
         guard let state = try? await harness.restarted(disk: disk).persistentState else { return }
@@ -127,7 +127,7 @@ extension SnapshotsChecks {
     _ body: @escaping @Sendable (ServerHarness<State>) async throws -> Void
   ) throws {
     try check.withServer(State.self, disk: DiskContents()) {
-      try await $0.server.open()
+      try await $0.server.recover()
       try await body($0)
     }
   }

@@ -4,12 +4,12 @@ package import Grading
 internal import RaftTesting
 internal import ServerHistories
 
-extension SnapshotsChapter {
+extension SnapshotsContract {
   package static var grader: any ChapterGrader.Type { SnapshotsChecks<Self>.self }
 }
 
 /// The checks for chapter 9.
-enum SnapshotsChecks<State: SnapshotsChapter>: ClusterGrader {
+enum SnapshotsChecks<State: SnapshotsContract>: ClusterGrader {
   typealias Server = State
   typealias Scenario = SnapshotsScenario
 

@@ -4,13 +4,13 @@ extension Chapter {
   static let snapshots = Chapter(
     9, "09-Snapshots", "Snapshots",
     [
-      Step("9.1", "Serializing the store", ["makeContents", "init(contents:)"]),
+      Step("9.1", "Serializing the store", ["serialize", "init(serialized:)"]),
       Step("9.2", "Taking a snapshot", ["takeSnapshot"]),
       Step("9.3", "When to compact", ["isSnapshotDue"]),
-      Step("9.4", "Appending after compaction", ["withoutCompacted"]),
-      Step("9.5", "Persisting a snapshot", ["save"]),
-      Step("9.6", "Recovering from a snapshot", ["open", "replay"]),
-      Step("9.7", "Sending a snapshot", ["snapshot(for: ServerID)", "heartbeatIntervalElapsed"]),
+      Step("9.4", "Appending after compaction", ["droppingCompactedEntries"]),
+      Step("9.5", "Persisting a snapshot", ["persist"]),
+      Step("9.6", "Recovering from a snapshot", ["recover", "replay"]),
+      Step("9.7", "Sending a snapshot", ["makeInstallSnapshot", "heartbeatIntervalElapsed"]),
       Step("9.8", "Installing a snapshot", ["receive(_: InstallSnapshot)"]),
       Step(
         "9.9", "Handling the snapshot reply",

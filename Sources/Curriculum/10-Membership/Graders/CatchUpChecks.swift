@@ -32,7 +32,8 @@ extension MembershipChecks {
         _ = await harness.requestChange(to: [1, 2, 3, 4], until: .milliseconds(200))
         let history = "a client asked to add S4, which never replied"
         try check.expect(
-          await harness.server.mayChange(to: [1, 2]), "`mayChange(to: [S1, S2])` returned false.",
+          await harness.server.canChangeConfiguration(to: [1, 2]),
+          "`mayChange(to: [S1, S2])` returned false.",
           [Fact("history", "S1 leads S1, S2 and S3; \(history)")], expected: "true", actual: "false"
         )
         try await expectJoin(check, harness, [1, 2, 3, 5], followers, history)
@@ -49,7 +50,7 @@ extension MembershipChecks {
           await harness.deliverEntryFromS3(after: 3, command: "servers 1 2 3 5")
           await harness.makeLeader()
           await harness.acknowledge(from: [2, 3, 5])
-          if addsS6First { _ = await harness.server.teach(6) }
+          if addsS6First { _ = await harness.server.catchUp(6) }
           try await expectJoin(
             check, harness, [1, 2, 3, 5, 4], followers,
             "S4 acknowledged 11 entries, another leader removed it, and S1 was elected again"

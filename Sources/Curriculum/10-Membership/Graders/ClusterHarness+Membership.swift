@@ -32,10 +32,10 @@ extension ClusterHarness {
     let others = initialMembers.filter { $0 != firstLeader }
     // Commit an entry first. Otherwise, S5 would count as caught up and join before the partition.
     try await replicate("put x 1", on: initialMembers)
-    await cluster.propose(Command(servers: initialMembers + [5]), to: firstLeader)
+    await cluster.propose(Command(configuration: initialMembers + [5]), to: firstLeader)
     await cluster.run(for: .milliseconds(200))
     cluster.apply(.partition([[firstLeader, 5], others]))
-    await cluster.propose(Command(servers: initialMembers + [5]), to: firstLeader)
+    await cluster.propose(Command(configuration: initialMembers + [5]), to: firstLeader)
     await cluster.wait(atMost: .seconds(3)) { $0.latestLeader.map(others.contains) == true }
     guard let secondLeader = cluster.latestLeader, others.contains(secondLeader) else {
       throw Rule.election.violation(
@@ -44,7 +44,7 @@ extension ClusterHarness {
     }
     let followers = others.filter { $0 != secondLeader }
     cluster.apply(.partition([[firstLeader, 5], [secondLeader, followers[0]], [followers[1]]]))
-    await cluster.propose(Command(servers: others), to: secondLeader)
+    await cluster.propose(Command(configuration: others), to: secondLeader)
     _ = await cluster.submit("put x 2", to: secondLeader, timeout: .milliseconds(100))
     cluster.apply(.partition([[firstLeader, 5, followers[1]], [secondLeader, followers[0]]]))
     await cluster.wait(atMost: .seconds(3)) { $0.latestLeader == firstLeader }
@@ -62,7 +62,7 @@ extension ClusterHarness {
     let firstLeader = try await waitForLeader("after the cluster started")
     let secondLeader: ServerID = firstLeader == 1 ? 2 : 1
     try await replicate("put x 1", on: [1, 2])
-    await cluster.propose(Command(servers: [1, 2, 3]), to: firstLeader)
+    await cluster.propose(Command(configuration: [1, 2, 3]), to: firstLeader)
     for _ in 1...10 where cluster.latestLeader != secondLeader {
       cluster.apply(.partition([[firstLeader, 3], [secondLeader]]))
       await cluster.run(for: .milliseconds(700))
@@ -71,7 +71,7 @@ extension ClusterHarness {
       await cluster.run(for: .milliseconds(60))
     }
     for _ in 1...50 where cluster.latestLeader == secondLeader {
-      await cluster.propose(Command(servers: [firstLeader]), to: secondLeader)
+      await cluster.propose(Command(configuration: [firstLeader]), to: secondLeader)
       await cluster.run(for: .milliseconds(20))
     }
     // The disk is idle after this wait, so the next two operations write the new term and fsync it.

@@ -6,12 +6,12 @@ internal import RaftTesting
 internal import ServerHistories
 internal import Simulator
 
-extension MembershipChapter {
+extension MembershipContract {
   package static var grader: any ChapterGrader.Type { MembershipChecks<Self>.self }
 }
 
 /// The checks for chapter 10.
-enum MembershipChecks<State: MembershipChapter>: ClusterGrader {
+enum MembershipChecks<State: MembershipContract>: ClusterGrader {
   typealias Server = State
   typealias Scenario = MembershipScenario
 
@@ -55,14 +55,14 @@ enum MembershipChecks<State: MembershipChapter>: ClusterGrader {
   private static func hasJointQuorums(_ simulation: Simulation) async -> Bool {
     let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in .unreachable() }
     await harness.replicate(["servers 1 2 3 then 4"])
-    return await !harness.server.isMajority([1, 2, 3])
+    return await !harness.server.isQuorum([1, 2, 3])
   }
 
-  /// Ends step 10.11 before its joint histories if `goOnWithNewServers` isn't written yet.
+  /// Ends step 10.11 before its joint histories if `leaveJointConfiguration` isn't written yet.
   private static var jointReadsPreparation: Check {
     Check(
       "10.11.answered", "A joint quorum can confirm the leader, too.", section: "§6",
-      call: "goOnWithNewServers()",
+      call: "leaveJointConfiguration()",
       preparation: { check in
         try check.withServer(State.self, disk: DiskContents()) { harness in
           guard await hasJointQuorums(harness.simulation) else { return }

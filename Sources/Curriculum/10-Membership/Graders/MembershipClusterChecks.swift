@@ -91,7 +91,7 @@ extension MembershipScenario: ClusterScenario {
       case .jointConsensus:
         let others = harness.servers.filter { !founders.contains($0) }
         try await harness.changeConfiguration(
-          to: others, jointCommand: Command(servers: founders, then: others))
+          to: others, jointCommand: Command(jointConfigurationFrom: founders, to: others))
         for id in founders { harness.cluster.apply(.crash(id)) }
       case .removedServer: try await removeFollower(harness)
       case .partialPartition:
@@ -158,7 +158,9 @@ extension MembershipScenario: ClusterScenario {
           let members = harness.cluster.members(of: leader)
           let others = members.filter { $0 != id }
           let new = others.count < members.count ? others : members + [id]
-          if case .accepted? = await harness.cluster.propose(Command(servers: new), to: leader) {
+          if case .accepted? = await harness.cluster.propose(
+            Command(configuration: new), to: leader)
+          {
             break
           }
         }
@@ -179,7 +181,7 @@ extension Cluster {
   /// Returns whether the latest configuration in a server's log is committed.
   fileprivate func hasCommittedConfiguration(_ id: ServerID) -> Bool {
     guard let log = state(of: id)?.log else { return false }
-    let offset = log.entries.lastIndex { $0.command.servers != nil }
+    let offset = log.entries.lastIndex { $0.command.configuration != nil }
     guard let offset else { return true }
     return hasCommitted(LogIndex(log.baseIndex.number + offset + 1), term: log.entries[offset].term)
   }
@@ -187,8 +189,8 @@ extension Cluster {
   /// Returns the latest configuration that a server knows about.
   func members(of id: ServerID) -> [ServerID] {
     guard let state = state(of: id) else { return [] }
-    return state.log.entries.reversed().lazy.compactMap(\.command.servers).first
-      ?? state.persistent.snapshot?.servers
+    return state.log.entries.reversed().lazy.compactMap(\.command.configuration).first
+      ?? state.persistent.snapshot?.configuration
       ?? Array(servers.prefix(options.initialMemberCount ?? .max))
   }
 }
@@ -198,7 +200,7 @@ extension ClusterHarness {
   ///
   /// - Parameter joint: The joint configuration to propose, or nil for a single-server change.
   func changeConfiguration(to new: [ServerID], jointCommand joint: Command? = nil) async throws {
-    let command = joint ?? Command(servers: new)
+    let command = joint ?? Command(configuration: new)
     let timeout = cluster.options.maxElectionTimeout * 20
     let deadline = cluster.now + timeout
     while cluster.now < deadline, !cluster.hasFailures {

@@ -40,7 +40,7 @@ extension MembershipHistory {
   func saveOwnEntries() async throws {
     repeat {
       durableCount = await server.report.log.lastIndex.number
-      try await server.save()
+      try await server.persist()
     } while await durableCount < server.report.log.lastIndex.number
   }
 
@@ -94,7 +94,7 @@ extension MembershipHistory {
   }
 
   func read(using rng: inout SeededGenerator) async throws {
-    try expect(.noEntry, "usesReadIndex()", returned: State.readsAside, expected: true)
+    try expect(.noEntry, "usesReadIndex()", returned: State.usesReadIndex(), expected: true)
     try await save()
     let (count, isAlone) = (harness.network.sentRPCs.count, latest.isQuorum([1]))
     var property = RandomHistory.Property.readAnswered

@@ -39,7 +39,7 @@ extension MembershipHistory {
       latest.isJoint ? .jointElection : .votes, "S1 miscounted its votes.", facts,
       equal: ComparedValue(
         "role", expected: latest.isQuorum(voters) ? .leader : .candidate, actual: report.role))
-    try await beginTerm()
+    try await appendNoOp()
   }
 
   func receiveVote(from peer: ServerID, for request: RequestVote) async {
@@ -49,7 +49,7 @@ extension MembershipHistory {
   }
 
   /// Updates the model if S1 has just won an election.
-  func beginTerm() async throws {
+  func appendNoOp() async throws {
     guard isLeader else { return }
     leadership = MembershipLeaderModel()
     try await observe()
@@ -223,7 +223,7 @@ extension MembershipHistory {
     // After a slow round, it takes another call to finish a fast one.
     var hasCaughtUp = false
     let before = await server.report
-    for _ in 1...3 where !hasCaughtUp { hasCaughtUp = await server.teach(id) }
+    for _ in 1...3 where !hasCaughtUp { hasCaughtUp = await server.catchUp(id) }
     report = await server.report
     if isBehind(id) { try expect(.waits, "teach(\(id))", returned: hasCaughtUp, expected: false) }
     if leadership.acknowledged[id] == terms.count {

@@ -56,7 +56,7 @@ extension MembershipHistory {
     return poll
   }
 
-  /// Calls `wouldWin()` or fires the election timer, and may interrupt S1 while it waits.
+  /// Calls `requestPreVotes()` or fires the election timer, and may interrupt S1 while it waits.
   func runPreVote(isTimeout: Bool, using rng: inout SeededGenerator) async throws {
     if isTimeout, isMember, !latest.isQuorum([1]), rng.oneIn(4) {
       candidacy = await server.becomeCandidate()
@@ -66,7 +66,8 @@ extension MembershipHistory {
     let (poll, before, count) = (makePoll(using: &rng), report, harness.network.sentRPCs.count)
     let grants = poll.grants.sorted { $0.key < $1.key }.map { "\($0) after \($1) ms" }
     history.record(
-      (isTimeout ? "S1's election timer fires" : "S1 calls `wouldWin()`") + "; pre-votes granted: "
+      (isTimeout ? "S1's election timer fires" : "S1 calls `requestPreVotes()`")
+        + "; pre-votes granted: "
         + (grants.isEmpty ? "none" : grants.joined(separator: ", "))
         + (poll.ahead.map { "; \($0.peer) replies with term \($0.term)" } ?? ""))
     let (start, result) = (now, TaskResults<(wins: Bool, time: Duration)>())
@@ -74,7 +75,8 @@ extension MembershipHistory {
       harness.fireElectionTimer()
       contact?.time = nil
     } else {
-      harness.simulation.spawn { [self] in result[1] = (await server.wouldWin(), now - start) }
+      harness.simulation.spawn { [self] in result[1] = (await server.requestPreVotes(), now - start)
+      }
     }
     await harness.wait(for: .milliseconds(2))
     if !isTimeout { try checkRequests(after: count) }
@@ -120,7 +122,7 @@ extension MembershipHistory {
     {
       history.record("meanwhile, every peer's vote for term \(candidacy.term) arrives")
       for peer in peers { await receiveVote(from: peer, for: candidacy) }
-      try await beginTerm()
+      try await appendNoOp()
       return isLeader ? .alreadyLeader : nil
     }
     if rng.oneIn(5) { return try await sendEntries(using: &rng) ? .abandons : nil }
@@ -155,11 +157,12 @@ extension MembershipHistory {
     if !wins, 2 * poll.grants.count + 2 > latest.voters.count { property = .preVoteList }
     try history.expect(
       result?.wins == wins, latest.isJoint ? .jointElection : property,
-      "`wouldWin()` didn't return \(wins).", facts, expected: "\(wins)",
+      "`requestPreVotes()` didn't return \(wins).", facts, expected: "\(wins)",
       actual: result?.wins.description ?? "still waiting")
     guard let winTime = poll.winTime, let time = result?.time else { return }
     try history.expect(
-      time < .milliseconds(winTime + 10), .promptly, "`wouldWin()` kept waiting with a quorum.",
+      time < .milliseconds(winTime + 10), .promptly,
+      "`requestPreVotes()` kept waiting with a quorum.",
       expected: "returns after \(winTime) ms", actual: "after \(ResultFormatter.describe(time))")
   }
 
@@ -186,7 +189,7 @@ extension MembershipHistory {
         lastLogTerm: before.log.lastTerm)
       try await saveOwnEntries()
       report = await server.report
-      try await beginTerm()
+      try await appendNoOp()
     }
   }
 }

@@ -17,7 +17,7 @@ extension MembershipHistory {
       let property: RandomHistory.Property =
         latest.isJoint
         ? .jointElection : !isMember ? .notMember : latest.old.contains(1) ? .member : .leaving
-      try expect(property, "isMember()", returned: await server.isMember(), expected: isMember)
+      try expect(property, "isMember()", returned: await server.canCampaign(), expected: isMember)
     }
     if [6, 8, 10].contains(step) {
       for _ in 1...2 { try await checkPreVote(using: &rng) }
@@ -27,7 +27,9 @@ extension MembershipHistory {
   private func checkConfigurations(using rng: inout SeededGenerator) async throws {
     let first = report.persistent.snapshot?.lastIncludedIndex.number ?? 0
     for index in [terms.count, rng.int(in: first...terms.count), first] {
-      let (expected, actual) = (configuration(at: index), await server.servers(upTo: .init(index)))
+      let (expected, actual) = (
+        configuration(at: index), await server.configuration(at: .init(index))
+      )
       if actual.sorted() == expected.old.sorted() { continue }
       var property: RandomHistory.Property = expected.index == 0 ? .founders : .latest
       if expected != latest { property = .ownIndex }
@@ -49,7 +51,7 @@ extension MembershipHistory {
         let voters = extra.union(order.prefix(count))
         try expect(
           latest.isJoint ? .jointQuorum : extra.isEmpty ? .majority : .strangers,
-          "isMajority(\(voters.sorted()))", returned: await server.isMajority(voters),
+          "isMajority(\(voters.sorted()))", returned: await server.isQuorum(voters),
           expected: latest.isQuorum(voters))
       }
     }
@@ -71,29 +73,29 @@ extension MembershipHistory {
     // A removed leader may reject every change.
     if expected, !latest.old.contains(1) { return }
     try expect(
-      property, "mayChange(to: \(new))", returned: await server.mayChange(to: new),
+      property, "mayChange(to: \(new))", returned: await server.canChangeConfiguration(to: new),
       expected: expected)
   }
 
   // MARK: - Votes
 
-  /// Checks `hearsLeader()`, and returns its result.
+  /// Checks `hasActiveLeader()`, and returns its result.
   func checkHearsLeader() async throws -> Bool {
-    let hearsLeader = await server.hearsLeader()
+    let hasActiveLeader = await server.hasActiveLeader()
     let time = contact?.term == report.currentTerm ? contact?.time : nil
     // The first edition let a server trust a silent leader until its own timer fired.
-    if !isLeader, let time, now - time > .milliseconds(149) { return hearsLeader }
+    if !isLeader, let time, now - time > .milliseconds(149) { return hasActiveLeader }
     let expected = isLeader || time != nil
-    if expected, !hearsLeader {
+    if expected, !hasActiveLeader {
       let request = PreVote(term: 900, candidateID: 7, lastLogIndex: 9_000, lastLogTerm: 900)
       let isGranted = await server.receive(request).voteGranted
       try expect(
-        isGranted ? .loyal : .undisturbed, "hearsLeader()", returned: false, expected: true)
+        isGranted ? .loyal : .undisturbed, "hasActiveLeader()", returned: false, expected: true)
     }
     try expect(
-      step < 8 ? .grants : .forgets, "hearsLeader()", returned: hearsLeader,
+      step < 8 ? .grants : .forgets, "hasActiveLeader()", returned: hasActiveLeader,
       expected: expected)
-    return hearsLeader
+    return hasActiveLeader
   }
 
   private func checkPreVote(using rng: inout SeededGenerator) async throws {
@@ -104,7 +106,7 @@ extension MembershipHistory {
     let request = PreVote(
       term: term, candidateID: rng.pick(2, 3, 4, 5, 6), lastLogIndex: LogIndex(lastIndex),
       lastLogTerm: Term(lastTerm))
-    let hearsLeader = try await checkHearsLeader()
+    let hasActiveLeader = try await checkHearsLeader()
     _ = (harness.timers.election.takeEffect(), harness.timers.heartbeat.takeEffect())
     let reply = await server.receive(request)
     report = await server.report
@@ -118,7 +120,7 @@ extension MembershipHistory {
     var objection: RandomHistory.Property?
     if (lastTerm, lastIndex) < (ownTerm, terms.count) { objection = .logBehind }
     if term < before.currentTerm { objection = .staleTerm }
-    if hearsLeader { objection = .loyal }
+    if hasActiveLeader { objection = .loyal }
     let isOutsider = !latest.voters.isSuperset(of: [1, request.candidateID])
     if isOutsider, isBasic { return }
     try history.expect(
@@ -130,18 +132,18 @@ extension MembershipHistory {
   }
 
   func requestVote(using rng: inout SeededGenerator) async throws {
-    let (before, hearsLeader) = (report, try await checkHearsLeader())
+    let (before, hasActiveLeader) = (report, try await checkHearsLeader())
     let request = RequestVote(
       term: Term(before.currentTerm.number + rng.pick(1, 1, 7)), candidateID: rng.pick(2, 3, 6),
       lastLogIndex: report.log.lastIndex, lastLogTerm: report.log.lastTerm)
     history.record("\(request.candidateID) requests S1's vote in term \(request.term)")
     let reply = await server.deliver(AnyMessage(request))?.base as? RequestVote.Reply
     report = await server.report
-    if hearsLeader { try expectState(before, .undisturbed, "S1 didn't ignore the candidate.") }
+    if hasActiveLeader { try expectState(before, .undisturbed, "S1 didn't ignore the candidate.") }
     try history.expect(
-      hearsLeader ? .undisturbed : .anybody, "S1 answered the candidate incorrectly.", facts,
+      hasActiveLeader ? .undisturbed : .anybody, "S1 answered the candidate incorrectly.", facts,
       equal: ComparedValue(
-        "voteGranted", expected: !hearsLeader, actual: reply?.voteGranted == true)
+        "voteGranted", expected: !hasActiveLeader, actual: reply?.voteGranted == true)
     )
   }
 

@@ -16,7 +16,9 @@ struct Configuration: Equatable {
   var voters: Set<ServerID> { old.union(new) }
 
   var command: Command {
-    isJoint ? Command(servers: old.sorted(), then: new.sorted()) : Command(servers: old.sorted())
+    isJoint
+      ? Command(jointConfigurationFrom: old.sorted(), to: new.sorted())
+      : Command(configuration: old.sorted())
   }
 
   func isQuorum(_ servers: some Sequence<ServerID>) -> Bool {
@@ -28,7 +30,7 @@ struct Configuration: Equatable {
 ///
 /// Unlike `ServerHistory`, it also fires S1's timers. S1 always has its leader's whole log. The
 /// history is confined to the simulation's thread.
-final class MembershipHistory<State: MembershipChapter>: @unchecked Sendable {
+final class MembershipHistory<State: MembershipContract>: @unchecked Sendable {
   enum Event: CaseIterable {
     case entries, snapshot, election, command, save, acknowledgment, commit, change, teach, pause
     case heartbeats, voteRequest, preVote, timeout, read
@@ -186,8 +188,10 @@ final class MembershipHistory<State: MembershipChapter>: @unchecked Sendable {
 
   func append(_ entry: LogEntry) {
     terms.append(entry.term)
-    guard let old = entry.command.servers ?? entry.command.bothLists?.old else { return }
-    let new = entry.command.bothLists?.new ?? []
+    guard let old = entry.command.configuration ?? entry.command.jointConfiguration?.old else {
+      return
+    }
+    let new = entry.command.jointConfiguration?.new ?? []
     configurations.append(Configuration(old: Set(old), new: Set(new), index: terms.count))
   }
 
@@ -229,7 +233,7 @@ final class MembershipHistory<State: MembershipChapter>: @unchecked Sendable {
     {
       let snapshot = Snapshot(
         lastIncludedIndex: LogIndex(terms.count), lastIncludedTerm: term,
-        servers: latest.old.sorted(), contents: State.Store().contents)
+        configuration: latest.old.sorted(), data: State.Store().serialize())
       request = AnyMessage(InstallSnapshot(term: term, leaderID: leader, snapshot: snapshot))
       (commit, installedCount) = (terms.count, terms.count)
       history.record("\(leader) sends a snapshot of \(latest.old.listed) at index \(commit)")

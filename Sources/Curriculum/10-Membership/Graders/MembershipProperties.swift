@@ -92,28 +92,28 @@ extension RandomHistory.Property {
     section: "dissertation, §9.6", ids: ["10.6.anybody"], in: "receive(_: PreVote)")
   static let loyal: Self = Self(
     "A server rejects every pre-vote if it's the leader or has a current leader.",
-    section: "dissertation, §4.2.3", ids: ["10.6.leader"], in: "hearsLeader")
+    section: "dissertation, §4.2.3", ids: ["10.6.leader"], in: "hasActiveLeader")
   static let undisturbed: Self = Self(
     "A server with a current leader ignores a candidate's higher term.",
-    section: "dissertation, §4.2.3", ids: ["10.6.undisturbed"], in: "hearsLeader")
+    section: "dissertation, §4.2.3", ids: ["10.6.undisturbed"], in: "hasActiveLeader")
   static let question: Self = Self(
     "A pre-vote carries the sender's term and last log position.", section: "dissertation, §9.6",
-    ids: ["10.7.question"], in: "wouldWin")
+    ids: ["10.7.question"], in: "requestPreVotes")
   static let preVoteQuorum: Self = Self(
     "A pre-vote succeeds if and only if a quorum grants it.", section: "dissertation, §9.6",
-    ids: ["10.7.majority"], in: "wouldWin")
+    ids: ["10.7.majority"], in: "requestPreVotes")
   static let promptly: Self = Self(
     "A server asks all peers concurrently, and doesn't wait for slow peers.",
-    section: "dissertation, §9.6", ids: ["10.7.at-once"], in: "wouldWin")
+    section: "dissertation, §9.6", ids: ["10.7.at-once"], in: "requestPreVotes")
   static let preVoteList: Self = Self(
     "Like votes, pre-votes are counted against the latest configuration.",
-    section: "dissertation, §9.6", ids: ["10.7.list"], in: "wouldWin")
+    section: "dissertation, §9.6", ids: ["10.7.list"], in: "requestPreVotes")
   static let fromScratch: Self = Self(
     "A pre-vote counts only in the round in which it was granted.", section: "dissertation, §9.6",
-    ids: ["10.7.anew"], in: "wouldWin")
+    ids: ["10.7.anew"], in: "requestPreVotes")
   static let higherTerm: Self = Self(
     "A server adopts a higher term from a pre-vote reply.", section: "dissertation, §9.6",
-    ids: ["10.7.later-term"], in: "wouldWin")
+    ids: ["10.7.later-term"], in: "requestPreVotes")
   static let stands: Self = Self(
     "A server that wins the pre-vote starts an election in the next term.",
     section: "dissertation, §9.6", ids: ["10.8.stands"], in: "electionTimeoutElapsed")
@@ -146,13 +146,13 @@ extension RandomHistory.Property {
     section: "dissertation, §6.2", ids: ["10.10.steps-down"], in: "electionTimeoutElapsed")
   static let jointEnds: Self = Self(
     "After the joint configuration is committed, the leader appends the new one.", section: "§6",
-    ids: ["10.10.follows"], in: "goOnWithNewServers")
+    ids: ["10.10.follows"], in: "leaveJointConfiguration")
   static let jointFirst: Self = Self(
     "The joint configuration commits before the new one is added.", section: "§6",
-    ids: ["10.10.committed-first"], in: "goOnWithNewServers")
+    ids: ["10.10.committed-first"], in: "leaveJointConfiguration")
   static let jointInherited: Self = Self(
     "A new leader completes a change that its predecessor started.", section: "§6",
-    ids: ["10.10.another-leader"], in: "goOnWithNewServers")
+    ids: ["10.10.another-leader"], in: "leaveJointConfiguration")
   static let jointQuorum: Self = Self(
     "During joint consensus, a quorum is a majority of each configuration.", section: "§6",
     ids: ["10.10.both"], in: "isMajority")
@@ -164,19 +164,19 @@ extension RandomHistory.Property {
     ids: ["10.10.elects"], in: "isMajority")
   static let readAnswered: Self = Self(
     "A read is answered once a quorum confirms the leader.", section: "dissertation, §6.4",
-    ids: ["10.11.answered"], in: "noteAnswer")
+    ids: ["10.11.answered"], in: "recordAck")
   static let readVoters: Self = Self(
     "Only the voters of the current configuration can confirm the leader.",
-    section: "dissertation, §6.4", ids: ["10.11.voters"], in: "noteAnswer")
+    section: "dissertation, §6.4", ids: ["10.11.voters"], in: "recordAck")
   static let formerVoters: Self = Self(
     "Removed servers don't count toward a read's quorum.", section: "dissertation, §6.4",
-    ids: ["10.11.removed"], in: "noteAnswer")
+    ids: ["10.11.removed"], in: "recordAck")
   static let lateReply: Self = Self(
     "A reply to an old round doesn't override a newer reply.", section: "dissertation, §6.4",
-    ids: ["10.11.late-reply"], in: "noteAnswer")
+    ids: ["10.11.late-reply"], in: "recordAck")
   static let jointUnderLoad: Self = Self(
     "A leader completes a joint change even while commands keep arriving.", section: "§6",
-    ids: ["10.10.cluster"], in: "goOnWithNewServers")
+    ids: ["10.10.cluster"], in: "leaveJointConfiguration")
   static let noEntry: Self = Self(
     "A read adds nothing to the log.", section: "dissertation, §6.4", ids: ["10.11.no-entry"],
     in: "usesReadIndex")
@@ -187,7 +187,7 @@ extension RandomHistory.Property {
     "Repeated calls to `teach` don't erase a new server's progress, however slow it is.",
     section: "dissertation, §4.2.1", in: "teach")
   static let follower: Self = Self(
-    "A follower stores and commits what its leader sends.", section: "§5.3", in: "takeEntries")
+    "A follower stores and commits what its leader sends.", section: "§5.3", in: "appendEntries")
 
   static let withRuleIDs: [Self] = [
     .founders, .latest, .ownIndex, .overwritten, .compacted, .installed, .majority, .strangers,

@@ -19,10 +19,10 @@ extension MembershipChecks {
         try check.withServer(State.self, disk: DiskContents()) { harness in
           await harness.replicate(["put x 1"], commitIndex: 1)
           await harness.takeSnapshot()
-          try await harness.server.save()
+          try await harness.server.persist()
           await harness.replicate(["servers 1 2"], commitIndex: 2)
           await harness.takeSnapshot()
-          let servers = await harness.server.servers(upTo: 2).sorted()
+          let servers = await harness.server.configuration(at: 2).sorted()
           try check.expect(
             servers == [1, 2], "`servers(upTo: 2)` didn't return the new snapshot's configuration.",
             [Fact("history", "S1 saved a snapshot, received “servers 1 2”, and took another")],
@@ -37,12 +37,14 @@ extension MembershipChecks {
     Check(
       "10.2.never-back",
       "The commit index never decreases, even if the new quorum is further behind.",
-      preparation: { try $0.withServer(State.self) { _ = await $0.server.mayChange(to: [1, 3]) } },
+      preparation: {
+        try $0.withServer(State.self) { _ = await $0.server.canChangeConfiguration(to: [1, 3]) }
+      },
       { check in
         try check.withServer(State.self, disk: DiskContents()) { harness in
           await harness.becomeLeader([1, 2, 3])
           await harness.propose(4)
-          try await harness.server.save()
+          try await harness.server.persist()
           await harness.acknowledge(from: [2])
           _ = await harness.requestChange(to: [1, 3])
           let commitIndex = await harness.server.report.commitIndex
@@ -55,14 +57,14 @@ extension MembershipChecks {
 
     Check(
       "10.2.newcomer", "A non-voting member doesn't count toward a quorum.",
-      preparation: { try $0.withServer(State.self) { _ = await $0.server.teach(7) } },
+      preparation: { try $0.withServer(State.self) { _ = await $0.server.catchUp(7) } },
       { check in
         try check.withServer(State.self, disk: DiskContents()) { harness in
           await harness.becomeLeader([1, 2, 3])
           await harness.propose(1)
-          try await harness.server.save()
+          try await harness.server.persist()
           for newcomer in [4, 5, 6] as [ServerID] {
-            _ = await harness.server.teach(newcomer)
+            _ = await harness.server.catchUp(newcomer)
             await harness.acknowledge(from: [newcomer])
           }
           let commitIndex = await harness.server.report.commitIndex
@@ -76,22 +78,22 @@ extension MembershipChecks {
   static var silentLeader: Check {
     Check(
       "10.6.leader", "A server trusts its leader for the minimum election timeout.",
-      section: "dissertation, §4.2.3", call: "hearsLeader()"
+      section: "dissertation, §4.2.3", call: "hasActiveLeader()"
     ) { check in
       try check.withServer(State.self) { harness in
         await harness.replicate([])
         await harness.wait(until: .milliseconds(160))
         try check.expect(
-          await !harness.server.hearsLeader(), "S1 still trusts its leader after 160 ms.",
+          await !harness.server.hasActiveLeader(), "S1 still trusts its leader after 160 ms.",
           expected: "false", actual: "true")
       }
     }.asAdvisory(
       "your server trusts its leader until its own timer fires. That's safe, but elections are "
-        + "quicker if `hearsLeader()` returns false after the minimum election timeout.")
+        + "quicker if `hasActiveLeader()` returns false after the minimum election timeout.")
   }
 
   @Checks static var jointConsensus: [Check] {
-    Checks.defaults(call: "goOnWithNewServers()", section: "§6")
+    Checks.defaults(call: "leaveJointConfiguration()", section: "§6")
 
     Check(
       "10.10.old-notes", "A server's acknowledgments from an earlier term don't count.",
@@ -99,10 +101,10 @@ extension MembershipChecks {
     ) { check in
       try check.withServer(State.self, servers: 5, disk: DiskContents()) { harness in
         await harness.becomeLeader([1, 2, 3])
-        _ = await harness.server.teach(4)
+        _ = await harness.server.catchUp(4)
         await harness.propose(9)
         await harness.acknowledge(from: [4])
-        _ = await harness.server.teach(5)
+        _ = await harness.server.catchUp(5)
         await harness.deliverEntryFromS3(after: 2)
         await harness.makeLeader()
         await harness.acknowledge(from: [2, 3])
@@ -120,7 +122,7 @@ extension MembershipChecks {
   }
 
   @Checks static var reads: [Check] {
-    Checks.defaults(call: "noteAnswer(of: server, in: number)", section: "dissertation, §6.4")
+    Checks.defaults(call: "recordAck(of: server, in: number)", section: "dissertation, §6.4")
 
     Check(
       "10.11.ends", "A follower that loses its leader rejects its pending reads.",

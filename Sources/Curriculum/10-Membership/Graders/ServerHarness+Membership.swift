@@ -5,7 +5,7 @@ internal import Simulator
 internal import Tracing
 
 /// Setup for chapter 10's checks. S2 starts as the leader of term 9, with entries from term 8.
-extension ServerHarness where State: MembershipChapter {
+extension ServerHarness where State: MembershipContract {
   /// Has S2 append `commands` to S1's log, with `commit` as `leaderCommit`.
   func replicate(_ commands: [Command], commitIndex commit: Int = 0) async {
     let log = await log
@@ -41,10 +41,10 @@ extension ServerHarness where State: MembershipChapter {
   ///
   /// - Parameter committingOwnEntry: Whether S1 also commits an entry from its own term.
   func becomeLeader(_ servers: [ServerID], committingOwnEntry: Bool = true) async {
-    await replicate([Command(servers: servers)], commitIndex: 1)
+    await replicate([Command(configuration: servers)], commitIndex: 1)
     await runElection(voters: servers.filter { $0 != 1 })
     guard committingOwnEntry else { return }
-    try? await server.save()
+    try? await server.persist()
     await acknowledge(from: servers)
   }
 
@@ -74,8 +74,8 @@ extension ServerHarness where State: MembershipChapter {
 
   /// Proposes a configuration change, and returns whether S1 accepted it.
   func requestChange(to servers: [ServerID]) async -> Bool {
-    let proposal = await invoke(handler: "propose") { $0.propose(Command(servers: servers)) }
-    try? await server.save()
+    let proposal = await invoke(handler: "propose") { $0.propose(Command(configuration: servers)) }
+    try? await server.persist()
     if case .accepted = proposal { return true }
     return false
   }

@@ -4,19 +4,19 @@ extension Chapter {
   static let membership = Chapter(
     10, "10-Membership", "Membership",
     [
-      Step("10.1", "The current configuration", ["servers(upTo: LogIndex)"]),
-      Step("10.2", "Quorums", ["isMajority", "advanceCommitIndex"]),
-      Step("10.3", "Single-server changes", ["mayChange"]),
-      Step("10.4", "Catching up a new server", ["teach"]),
-      Step("10.5", "Joining and leaving", ["isMember"]),
-      Step("10.6", "Granting pre-votes", ["hearsLeader", "receive(_: PreVote)"]),
-      Step("10.7", "Requesting pre-votes", ["wouldWin"]),
+      Step("10.1", "The current configuration", ["configuration"]),
+      Step("10.2", "Quorums", ["isQuorum", "advanceCommitIndex"]),
+      Step("10.3", "Single-server changes", ["canChangeConfiguration"]),
+      Step("10.4", "Catching up a new server", ["catchUp"]),
+      Step("10.5", "Joining and leaving", ["canCampaign"]),
+      Step("10.6", "Granting pre-votes", ["hasActiveLeader", "receive(_: PreVote)"]),
+      Step("10.7", "Requesting pre-votes", ["requestPreVotes"]),
       Step("10.8", "The election timeout", ["electionTimeoutElapsed"]),
       Step("10.9", "The cluster", []),
       Step(
-        "10.10", "Joint consensus", ["goOnWithNewServers", "isMajority", "isMember"],
+        "10.10", "Joint consensus", ["leaveJointConfiguration", "isQuorum", "canCampaign"],
         isOptional: true),
-      Step("10.11", "Reads during reconfiguration", ["noteAnswer"], isOptional: true),
+      Step("10.11", "Reads during reconfiguration", ["recordAck"], isOptional: true),
     ],
     inheritedFiles: [
       InheritedFile(name: "Given.swift", chapter: nil),
@@ -27,7 +27,8 @@ extension Chapter {
           .init("becomeCandidate", step: "3.4", needsAdapting: false),
           .init("becomeLeader", step: "3.4"), .init("receive", step: "3.5"),
           .init(
-            "stand", step: "3.6", formerlyNamed: "electionTimeoutElapsed", needsAdapting: false),
+            "startElection", step: "3.6", formerlyNamed: "electionTimeoutElapsed",
+            needsAdapting: false),
           .init("propose", step: "4.2"), .init("send", step: "5.7"), .init("submit", step: "5.8"),
           .init("readAsFollower", step: "8.6"), .init("takeSnapshot", step: "9.2"),
           .init("heartbeatIntervalElapsed", step: "9.7"),
@@ -39,7 +40,7 @@ extension Chapter {
       InheritedFile(name: "Sessions.swift", chapter: 7, isAddedAfterRelease: true),
       InheritedFile(
         name: "Reads.swift", chapter: 8,
-        missingNames: ["answered", "answeredBefore", "leaderTimeoutElapsed"],
+        missingNames: ["confirmedRoundAtLastCheck", "checkQuorum"],
         isAddedAfterRelease: true),
       InheritedFile(name: "Snapshots.swift", chapter: 9),
     ],

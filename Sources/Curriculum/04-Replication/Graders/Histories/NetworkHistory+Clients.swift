@@ -27,7 +27,7 @@ struct SubmittedCommands {
   var lastCommand: Command?
   var store: KeyValue.Store = KeyValue.Store()
   /// The answer to each entry that `store` has applied.
-  var answers: [KeyValue.Answer] = []
+  var answers: [KeyValue.Response] = []
 
   /// Returns a command. Unless it's the only one in its event, it differs from the others.
   mutating func makeCommand(isAlone: Bool, using rng: inout SeededGenerator) -> Command {

@@ -7,7 +7,7 @@ internal import Simulator
 /// The task that reads `commits`, and what it has read.
 struct CommitConsumerModel {
   var task: Task<Void, Never>?
-  var commits: [Commit] = []
+  var commits: [CommittedEntry] = []
 
 }
 
@@ -175,7 +175,7 @@ extension NetworkHistory {
     guard consumer.task != nil, !isGone else { return }
     let commits = consumer.commits
     let expected = log.entries.prefix(report.commitIndex.number).enumerated().map {
-      Commit(index: LogIndex($0 + 1), term: $1.term, command: $1.command)
+      CommittedEntry(index: LogIndex($0 + 1), term: $1.term, command: $1.command)
     }
     if commits == expected { return }
     let count = zip(commits, expected).prefix { $0 == $1 }.count
@@ -190,7 +190,7 @@ extension NetworkHistory {
       { .reapplies } else if kind != .calm && commits.count > expected.count {
         .interleavedCommits
       } else { kind == .large ? .slowConsumer : byRole }
-    func describe(_ commit: Commit?) -> String {
+    func describe(_ commit: CommittedEntry?) -> String {
       commit.map { "index \($0.index), term \($0.term), command \($0.command.quoted)" }
         ?? "no more commits"
     }

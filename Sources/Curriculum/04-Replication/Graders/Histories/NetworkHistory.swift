@@ -35,7 +35,7 @@ enum NetworkHistoryKind {
 ///
 /// `ServerHistory` calls only handlers. This one also runs the heartbeat timer and the `async`
 /// methods, in clusters of any size. It's confined to the simulation's thread.
-final class NetworkHistory<State: ReplicationChapter>: @unchecked Sendable {
+final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   private enum Event: CaseIterable {
     case command, burst, stream, wait, link, takeover, race, cancel
   }
@@ -233,7 +233,9 @@ final class NetworkHistory<State: ReplicationChapter>: @unchecked Sendable {
       kind != .calm && rng.oneIn(2)
       ? [min(storedIndex, otherCommitIndex), otherCommitIndex] : [otherCommitIndex]
     let requests = leaderCommits.map { request(after: keptIndex, leaderCommit: $0) }
-    await harness.server.visit { server in for request in requests { _ = server.receive(request) } }
+    await harness.server.withIsolation { server in
+      for request in requests { _ = server.receive(request) }
+    }
     otherLeader = leader
   }
 

@@ -142,13 +142,13 @@ extension RandomHistory.Property {
     ids: ["4.9.followers-apply"], in: "applyCommitted")
   static let unknownOutcome: Self = Self(
     "If a leader is deposed before it sees the commit, the outcome is \"unknown\".", section: "§8",
-    ids: ["4.9.unknown"], in: "leadershipLost")
+    ids: ["4.9.unknown"], in: "didStepDown")
   static let comesThrough: Self = Self(
     "A deposed leader's command may still commit. The response must be its result or \"unknown\".",
-    section: "§8", ids: ["4.9.comes-through"], in: "leadershipLost")
+    section: "§8", ids: ["4.9.comes-through"], in: "didStepDown")
   static let leadsAgain: Self = Self(
     "A client gets the result of its own entry, matched by index and term.", section: "§8",
-    ids: ["4.9.leads-again"], in: "leadershipLost")
+    ids: ["4.9.leads-again"], in: "didStepDown")
   static let sameCommand: Self = Self(
     "If clients submit identical commands, each command is applied and answered separately.",
     section: "§8", ids: ["4.9.same-command"], in: "submit", "applyCommitted")

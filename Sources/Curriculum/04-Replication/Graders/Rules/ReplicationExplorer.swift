@@ -3,7 +3,7 @@ internal import Raft
 internal import RaftTesting
 
 /// Generates chapter 4's test cases by following short paths to each kind of state.
-struct ReplicationExplorer<Server: ReplicationChapter> {
+struct ReplicationExplorer<Server: ReplicationContract> {
   /// The values that distinguish one test case from another. The key ignores the sender's ID and
   /// keeps only the relative order of terms.
   private struct CaseKey: Hashable {

@@ -5,7 +5,7 @@ package import RaftTesting
 package import Simulator
 
 /// Generates test cases for the handlers in steps 4.1 through 4.7.
-package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
+package enum ReplicationRules<Server: ReplicationContract>: HandlerChapter {
   package static var specification: Specification<Server> {
     // Test the commit rule in isolation before testing the handlers that call it.
     Specification(chapter: 4)
@@ -16,17 +16,19 @@ package enum ReplicationRules<Server: ReplicationChapter>: HandlerChapter {
       .withHandler(ReplicationTransitions.voting, step: 1) { $1.receive($0) }
       .withHandler(
         ReplicationTransitions.startingElection, step: { $0.isSingleServer ? 3 : 1 },
-        functions: ["requestForVotes", "leadershipWon"]
+        functions: ["makeRequestVote", "didBecomeLeader"]
       ) { $1.becomeCandidate() }
       .withHandler(ReplicationTransitions.proposing, step: 2) { $1.propose($0) }
-      // Counting votes belongs to chapter 3, but a winning vote runs step 4.3's `leadershipWon`.
+      // Counting votes belongs to chapter 3, but a winning vote runs step 4.3's `didBecomeLeader`.
       .withHandler(
         ReplicationTransitions.countingVotes, step: { $0.winsElection ? 3 : 0 },
-        functions: ["leadershipWon"]
+        functions: ["didBecomeLeader"]
       ) {
         $1.receive($0.reply, from: $0.peer, to: $0.request)
       }
-      .withHandler(ReplicationTransitions.buildingRequests, step: 3) { $1.entries(for: $0.peer) }
+      .withHandler(ReplicationTransitions.buildingRequests, step: 3) {
+        $1.makeAppendEntries(for: $0.peer)
+      }
       .withHandler(ReplicationTransitions.receivingEntries, step: 4) { $1.receive($0) }
       .withHandler(ReplicationTransitions.handlingReplies, step: 5) {
         $1.receive($0.reply, from: $0.peer, to: $0.request)

@@ -15,7 +15,7 @@ extension ReplicationTransitions {
     ElectionTransitions.trailingHeartbeatRules("4.4")
     applyRules(
       "4.7.follower-applies",
-      "A follower applies what it commits, so takeEntries calls applyCommitted.")
+      "A follower applies what it commits, so appendEntries calls applyCommitted.")
   }
 
   private static let acceptingLeader: [TransitionRule<AppendEntries>] = transitionRules {

@@ -170,7 +170,7 @@ extension TransitionField where Call == EntriesCall {
 extension Transition<Command> {
   fileprivate var isRejected: Bool { if case .refused = output { true } else { false } }
 
-  fileprivate var allowedRejections: [Proposal] {
+  fileprivate var allowedRejections: [ProposalResult] {
     let actualLeader = before.leader == nil ? [history.leaders[before.currentTerm]] : []
     return ([before.leader] + actualLeader).map { .refused(leader: $0) }
   }

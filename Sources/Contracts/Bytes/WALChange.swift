@@ -4,14 +4,14 @@ public import Raft
 ///
 /// Applying all the changes in order to a new server reproduces the current state. Changes are
 /// idempotent: applying a change twice in a row has the same effect as applying it once.
-public enum Change: Hashable, Sendable {
+public enum WALChange: Hashable, Sendable {
   /// Sets the current term and the vote in that term, if any (Raft, §5.2).
   case promise(term: Term, votedFor: ServerID?)
   /// Replaces everything in the log after the given index with these entries (Raft, §5.3).
   case entries([LogEntry], after: LogIndex)
 }
 
-extension Change {
+extension WALChange {
   fileprivate enum Kind: UInt8 {
     case promise = 1
     case entries
@@ -35,15 +35,15 @@ extension Change {
 }
 
 extension ByteWriter {
-  package mutating func put(_ change: Change) {
+  package mutating func put(_ change: WALChange) {
     switch change {
     case .promise(let term, let votedFor):
-      put(byte: Change.Kind.promise.rawValue)
+      put(byte: WALChange.Kind.promise.rawValue)
       put(term.number)
       put(votedFor != nil)
       if let votedFor { put(votedFor.number) }
     case .entries(let entries, let index):
-      put(byte: Change.Kind.entries.rawValue)
+      put(byte: WALChange.Kind.entries.rawValue)
       put(index.number)
       put(entries)
     }
@@ -59,8 +59,8 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-  package mutating func readChange() throws(MalformedDataError) -> Change {
-    switch Change.Kind(rawValue: try readByte()) {
+  package mutating func readChange() throws(MalformedDataError) -> WALChange {
+    switch WALChange.Kind(rawValue: try readByte()) {
     case .promise:
       let term = Term(try readInt())
       return .promise(term: term, votedFor: try readBool() ? ServerID(try readInt()) : nil)

@@ -2,7 +2,7 @@ public import Raft
 
 /// The requirements for your `State` in chapter 8: reads that bypass the log but are never stale
 /// (Raft, §8).
-public protocol ReadsChapter: ReplicationChapter {
+public protocol ReadsContract: ReplicationContract {
   /// Returns the last index that this leader must apply before it serves a read that starts now.
   func readIndex() -> LogIndex
 
@@ -12,7 +12,7 @@ public protocol ReadsChapter: ReplicationChapter {
   ///
   /// - Returns: True if the server stayed leader throughout the call, and a quorum confirmed its
   ///   leadership after the call began. False if it isn't the leader or loses its leadership.
-  func isStillLeader() async -> Bool
+  func confirmLeadership() async -> Bool
 
   /// Performs a linearizable read of `key` without appending to the log.
   ///
@@ -28,8 +28,8 @@ public protocol ReadsChapter: ReplicationChapter {
   func readAsFollower(_ key: String) async -> Outcome
 }
 
-extension ReadsChapter {
-  public static var readsAside: Bool { true }
+extension ReadsContract {
+  public static func usesReadIndex() -> Bool { true }
 
   /// Serves reads on any server without using the log, and submits all other commands as usual.
   public func serve(_ command: Command) async -> Outcome {
@@ -39,7 +39,7 @@ extension ReadsChapter {
     return isFollower ? await readAsFollower(key) : await read(key)
   }
 
-  public func answer(_ request: AnyMessage) async -> AnyMessage? {
+  public func handleRequest(_ request: AnyMessage) async -> AnyMessage? {
     guard let request = request.base as? ReadIndex else { return deliver(request) }
     return AnyMessage(await receive(request))
   }

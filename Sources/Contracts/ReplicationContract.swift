@@ -1,7 +1,7 @@
 public import Raft
 
 /// The requirements for your `State` in chapter 4: a server that replicates its log (§5.3, §5.4).
-public protocol ReplicationChapter: RaftServer {
+public protocol ReplicationContract: ServerContract {
   associatedtype Store: StateMachine
 
   /// The state machine: a key-value store that reflects every command this server has applied.
@@ -10,16 +10,16 @@ public protocol ReplicationChapter: RaftServer {
   /// The committed entries in log order, each delivered once per run of the server (§5.3).
   ///
   /// The consumer may be slow or stop reading, so handlers and replies must never wait for it.
-  nonisolated var commits: AsyncStream<Commit> { get }
+  nonisolated var commits: AsyncStream<CommittedEntry> { get }
 
   // MARK: Synchronous methods
 
   /// Returns whether the candidate's log is at least as up to date as this server's (§5.4.1).
   func isUpToDate(_ request: RequestVote) -> Bool
   /// Appends a client's command to the log, if this server is the leader.
-  func propose(_ command: Command) -> Proposal
+  func propose(_ command: Command) -> ProposalResult
   /// Returns the next request to send to `peer`.
-  func entries(for peer: ServerID) -> AppendEntries
+  func makeAppendEntries(for peer: ServerID) -> AppendEntries
   /// Commits the log through the last current-term entry that a quorum has stored (§5.4.2).
   func advanceCommitIndex()
 
@@ -38,16 +38,16 @@ public protocol ReplicationChapter: RaftServer {
   func serve(_ command: Command) async -> Outcome
 
   /// Whether `serve` handles reads without appending to the log.
-  static var readsAside: Bool { get }
+  static func usesReadIndex() -> Bool
 }
 
-extension ReplicationChapter {
-  public static var readsAside: Bool { false }
+extension ReplicationContract {
+  public static func usesReadIndex() -> Bool { false }
   public func serve(_ command: Command) async -> Outcome { await submit(command) }
 }
 
 /// A committed log entry and its index. `term` is the entry's term, not the server's current term.
-public struct Commit: Hashable, Codable, Sendable {
+public struct CommittedEntry: Hashable, Codable, Sendable {
   public let index: LogIndex
   public let term: Term
   public let command: Command
@@ -60,7 +60,7 @@ public struct Commit: Hashable, Codable, Sendable {
 }
 
 /// A server's immediate response to a proposed command (Raft, §8).
-public enum Proposal: Hashable, Codable, Sendable {
+public enum ProposalResult: Hashable, Codable, Sendable {
   /// The leader appended the command. The command is committed if and only if an entry with this
   /// index and term is committed.
   case accepted(index: LogIndex, term: Term)

@@ -3,12 +3,12 @@
 ///
 /// Each client performs one operation at a time and stops if it doesn't get a response. No two
 /// calls or returns in a history have the same timestamp.
-public protocol ConsistencyChapter: Sendable {
+public protocol ConsistencyContract: Sendable {
   /// Creates a checker whose searches throw `Undecided` after trying `steps` operations.
-  init(steps: Int)
+  init(searchBudget: Int)
 
   /// Returns whether `first` completed before `second` was called (step 6.1).
-  func isBefore(_ first: ClientOperation, _ second: ClientOperation) -> Bool
+  func precedes(_ first: ClientOperation, _ second: ClientOperation) -> Bool
 
   /// Returns whether this order produces the responses that the clients received (step 6.2).
   func explains(_ order: [ClientOperation]) -> Bool
@@ -17,16 +17,16 @@ public protocol ConsistencyChapter: Sendable {
   func linearization(of history: [ClientOperation]) throws -> [ClientOperation]?
 
   /// Returns the first operation whose response breaks linearizability, if any (step 6.4).
-  func firstImpossible(in history: [ClientOperation]) throws -> ClientOperation?
+  func firstViolation(in history: [ClientOperation]) throws -> ClientOperation?
 
   /// Returns a valid order that preserves each client's own order, if any exists (step 6.5).
   func sequentialOrder(of history: [ClientOperation]) throws -> [ClientOperation]?
 
   /// Returns whether every read in the history satisfies the session guarantee (step 6.6).
-  func keeps(_ guarantee: SessionGuarantee, _ history: [ClientOperation]) -> Bool
+  func satisfies(_ guarantee: SessionGuarantee, _ history: [ClientOperation]) -> Bool
 
   /// Returns whether the history is causally consistent (step 6.7).
-  func isCausal(_ history: [ClientOperation]) -> Bool
+  func isCausallyConsistent(_ history: [ClientOperation]) -> Bool
 
   /// Returns the strongest model that all the histories satisfy (step 6.8).
   func strongestModel(of histories: [[ClientOperation]]) throws -> ConsistencyModel
@@ -36,7 +36,7 @@ public protocol ConsistencyChapter: Sendable {
 }
 
 /// An error thrown when a search runs out of steps before it knows whether a valid order exists.
-public struct Undecided: Error, Hashable {
+public struct BudgetExceeded: Error, Hashable {
   public init() {}
 }
 
@@ -70,8 +70,9 @@ public enum ConsistencyModel: Int, CaseIterable, Comparable, Sendable {
 
 extension ClientOperation {
   /// A copy of this operation as it looked before the client received a response.
-  public var unanswered: ClientOperation {
-    ClientOperation(client: client, operation, called: called, returned: returned, ending: .unknown)
+  public var asPending: ClientOperation {
+    ClientOperation(
+      client: client, operation, callTime: callTime, returnTime: returnTime, completion: .unknown)
   }
 }
 
@@ -84,7 +85,7 @@ extension ClientOperation {
 
   /// The number that this operation wrote or read, or 0 if the key had no value.
   public var version: Int {
-    switch (operation, answer) {
+    switch (operation, response) {
     case (.put(_, let value), _), (.get, .value(let value?)): Int(value) ?? 0
     default: 0
     }

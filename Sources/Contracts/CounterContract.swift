@@ -5,13 +5,13 @@ public import Raft
 /// Some methods are `async` even though their critical sections need no `await`. If they were
 /// synchronous, the compiler would rule out the race conditions that this chapter is about.
 /// Starting in chapter 3, handlers are synchronous for exactly that reason.
-public protocol CounterChapter: Actor {
-  init(id: ServerID, peers: [ServerID], network: any Network, tickets: any Guarded)
+public protocol CounterContract: Actor {
+  init(id: ServerID, peers: [ServerID], network: any Network, lastTicket: any IntMutex)
 
   /// Returns the counter's possible values after `tasks` non-atomic increments (step 2.1).
   func finalValues(tasks: Int) -> ClosedRange<Int>
   /// Returns an interleaving of two tasks that loses one of their increments (step 2.1).
-  func losingSchedule() -> [CounterEvent]
+  func lostUpdateInterleaving() -> [CounterEvent]
 
   /// The counter's current value.
   var value: Int { get }
@@ -36,7 +36,7 @@ public protocol CounterChapter: Actor {
   // MARK: Exchanging counts with peers (step 2.7)
 
   /// The highest known count for each server.
-  var counters: [ServerID: Int] { get }
+  var counts: [ServerID: Int] { get }
   /// Sets this server's count to one more than the highest known count, and returns the new count.
   func tick() -> Int
   func receive(_ request: Count) -> Count.Reply
@@ -77,7 +77,7 @@ public protocol Permission: Sendable {
 ///
 /// This protocol lets the grader track who holds the lock. In your own projects, use
 /// `Synchronization.Mutex`.
-public protocol Guarded: Sendable {
+public protocol IntMutex: Sendable {
   /// Acquires the mutex, calls `body` with the integer, and releases the mutex.
   ///
   /// The mutex isn't reentrant, so calling this method from inside `body` deadlocks.

@@ -5,7 +5,7 @@ public import Raft
 /// The host calls handlers inside `visit`, and persists `report.persistent` before it sends a
 /// handler's reply. It runs each `async` method in a separate task and keeps delivering events
 /// without waiting for that task to finish.
-public protocol RaftServer: Actor {
+public protocol ServerContract: Actor {
   /// Creates a follower, restoring any state that was persisted before a restart.
   init(_ setup: ServerSetup)
 
@@ -40,7 +40,7 @@ public protocol RaftServer: Actor {
   /// methods. A chapter that adds RPCs replaces the defaults in its own protocol extension.
   func deliver(_ request: AnyMessage) -> AnyMessage?
   /// Handles a request whose reply may take time. By default, this calls `deliver`.
-  func answer(_ request: AnyMessage) async throws -> AnyMessage?
+  func handleRequest(_ request: AnyMessage) async throws -> AnyMessage?
   /// The host's entry point for a request. By default, this calls `answer`. Chapter 10 overrides
   /// it, because the `answer` inherited from chapter 5 doesn't handle reads.
   func route(_ request: AnyMessage) async throws -> AnyMessage?

@@ -2,13 +2,13 @@
 ///
 /// Writes go to the operating system's page cache first. A power failure can lose them entirely or
 /// keep just a prefix, cut off at any byte. Call `sync` to make a file's contents durable, and
-/// `syncFolder` to make the name of a new or replaced file durable.
+/// `syncDirectory` to make the name of a new or replaced file durable.
 ///
 /// Operations take effect in the order they're called, even if the calls overlap.
 /// They all throw if the disk fails.
 ///
 /// A file name can't contain a slash or start with a dot.
-public protocol DataFolder: Sendable {
+public protocol DataDirectory: Sendable {
   /// Returns the contents of a file, or nil if it doesn't exist.
   nonisolated(nonsending) func read(_ file: String) async throws -> [UInt8]?
 
@@ -16,7 +16,7 @@ public protocol DataFolder: Sendable {
   nonisolated(nonsending) func append(_ bytes: [UInt8], to file: String) async throws
 
   /// Truncates a file to its first `length` bytes, creating an empty file if there is none.
-  nonisolated(nonsending) func cut(_ file: String, to length: Int) async throws
+  nonisolated(nonsending) func truncate(_ file: String, to length: Int) async throws
 
   /// Makes all earlier writes to a file durable, like `fsync`.
   ///
@@ -27,22 +27,22 @@ public protocol DataFolder: Sendable {
   /// Renames the temporary file `draft` to `file`, replacing `file` if it already exists.
   ///
   /// The rename is atomic: after a power failure, `file` has either the old or the new contents.
-  nonisolated(nonsending) func replace(_ file: String, with draft: String) async throws
+  nonisolated(nonsending) func rename(_ draft: String, to file: String) async throws
 
   /// Makes the directory's file names durable, like calling `fsync` on the directory.
-  nonisolated(nonsending) func syncFolder() async throws
+  nonisolated(nonsending) func syncDirectory() async throws
 }
 
 /// A placeholder for chapters 3 and 4, where the host persists the server's state.
-struct NoFolder: DataFolder {
+struct NoFolder: DataDirectory {
   struct UnavailableError: Error, CustomStringConvertible {
     var description: String { "This server has no data folder. Its host persists its state." }
   }
 
   func read(_ file: String) async throws -> [UInt8]? { throw UnavailableError() }
   func append(_ bytes: [UInt8], to file: String) async throws { throw UnavailableError() }
-  func cut(_ file: String, to length: Int) async throws { throw UnavailableError() }
+  func truncate(_ file: String, to length: Int) async throws { throw UnavailableError() }
   func sync(_ file: String) async throws { throw UnavailableError() }
-  func replace(_ file: String, with draft: String) async throws { throw UnavailableError() }
-  func syncFolder() async throws { throw UnavailableError() }
+  func rename(_ draft: String, to file: String) async throws { throw UnavailableError() }
+  func syncDirectory() async throws { throw UnavailableError() }
 }

@@ -4,13 +4,13 @@ internal import Platform
 internal import Raft
 internal import Tracing
 
-extension DisksChapter {
+extension DisksContract {
   /// Returns a server that can only read a folder. It has no peers or timers.
   static func makeReader(of folder: URL) -> Self {
     Self(
       ServerSetup(
         id: 1, peers: [], network: NoNetwork(), electionTimer: NoTimer(), heartbeatTimer: NoTimer(),
-        folder: ReadOnlyFolder(folder: folder)))
+        directory: ReadOnlyFolder(folder: folder)))
   }
 
   /// Describes each record in a server's files, using the learner's code to parse them.
@@ -23,18 +23,18 @@ extension DisksChapter {
     let server = makeReader(of: folder)
     var isIntact = true
     let names = try FileManager.default.contentsOfDirectory(atPath: folder.path)
-    let snapshotServer = server as? any SnapshotsChapter
+    let snapshotServer = server as? any SnapshotsContract
     // A compacted log needs its snapshot, which `open` loads. Any error resurfaces in the listing.
-    if snapshotServer != nil { try? await server.open() }
+    if snapshotServer != nil { try? await server.recover() }
     for name in names.sorted() where !name.hasPrefix(".") {
       let bytes = try await readOnlyFolder.read(name) ?? []
       output("\(name), \(bytes.count) bytes")
       if snapshotServer != nil, name.hasSuffix(".new") {
         output("  An unfinished temporary file. The server ignores it.")
-      } else if let snapshot = try? await snapshotServer?.snapshot(in: bytes) {
+      } else if let snapshot = try? await snapshotServer?.decodeSnapshot(bytes) {
         output(snapshot.summary)
       } else {
-        isIntact = await server.visit { $0.listRecords(bytes, output) } && isIntact
+        isIntact = await server.withIsolation { $0.listRecords(bytes, output) } && isIntact
       }
     }
     return isIntact
@@ -42,7 +42,7 @@ extension DisksChapter {
 }
 
 /// A folder that ignores all writes.
-private struct ReadOnlyFolder: DataFolder {
+private struct ReadOnlyFolder: DataDirectory {
   let folder: URL
 
   func read(_ file: String) async throws -> [UInt8]? {
@@ -50,10 +50,10 @@ private struct ReadOnlyFolder: DataFolder {
   }
 
   func append(_ bytes: [UInt8], to file: String) async throws {}
-  func cut(_ file: String, to length: Int) async throws {}
+  func truncate(_ file: String, to length: Int) async throws {}
   func sync(_ file: String) async throws {}
-  func replace(_ file: String, with temporary: String) async throws {}
-  func syncFolder() async throws {}
+  func rename(_ temporary: String, to file: String) async throws {}
+  func syncDirectory() async throws {}
 }
 
 private struct NoTimer: RestartableTimer {
@@ -62,21 +62,21 @@ private struct NoTimer: RestartableTimer {
   func fire() {}
 }
 
-extension DisksChapter {
+extension DisksContract {
   /// Outputs one line per record, and returns whether the bytes could be read to the end.
   fileprivate func listRecords(_ bytes: [UInt8], _ output: (String) -> Void) -> Bool {
     func show(at offset: Int, _ text: String) {
       output("\(offset)".rightAligned(to: 10) + "  " + text)
     }
-    func showAll(_ changes: [Change]) {
+    func showAll(_ changes: [WALChange]) {
       var offset = 0
       for change in changes {
         show(at: offset, change.summary)
-        offset += record(of: change).count
+        offset += encodeRecord(change).count
       }
     }
     do {
-      let (changes, length) = try records(in: bytes)
+      let (changes, length) = try decodeRecords(bytes)
       showAll(changes)
       if length < bytes.count {
         show(at: length, "a torn write of \(bytes.count - length) bytes, which `open` truncates")
@@ -84,9 +84,9 @@ extension DisksChapter {
       let state = try replay(changes)
       output("  Recovered state: \(state.summary).")
       return true
-    } catch let damage as Damage {
+    } catch let damage as CorruptionError {
       // The records before the corruption are still readable.
-      if let (changes, _) = try? records(in: Array(bytes.prefix(max(0, damage.offset)))) {
+      if let (changes, _) = try? decodeRecords(Array(bytes.prefix(max(0, damage.offset)))) {
         showAll(changes)
       }
       show(at: damage.offset, "corrupt: \(damage.reason)")
@@ -98,7 +98,7 @@ extension DisksChapter {
   }
 }
 
-extension Change {
+extension WALChange {
   fileprivate var summary: String {
     switch self {
     case .promise(let term, let votedFor): PersistentState.summary(term, votedFor)
@@ -131,6 +131,6 @@ extension PersistentState {
 extension Snapshot {
   fileprivate var summary: String {
     "  A snapshot through index \(lastIncludedIndex) (term \(lastIncludedTerm)): "
-      + "\(contents.count) bytes."
+      + "\(data.count) bytes."
   }
 }

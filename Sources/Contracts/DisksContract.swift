@@ -6,46 +6,46 @@ public import Raft
 /// The host waits for `open` to return before it starts timers or delivers messages. It then passes
 /// each request to `answer` and sends the reply. If `open` or `answer` throws, or the disk fails,
 /// the host stops the server.
-public protocol DisksChapter: ReplicationChapter {
+public protocol DisksContract: ReplicationContract {
   // MARK: Synchronous methods
 
   /// Encodes a change as a write-ahead log record that `records(in:)` can decode.
-  func record(of change: Change) -> [UInt8]
+  func encodeRecord(_ change: WALChange) -> [UInt8]
 
   /// Returns the changes in a write-ahead log and their length in bytes, ignoring any torn write.
   ///
   /// - Throws: `Damage` if the file has corruption that a power failure can't explain.
-  func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int)
+  func decodeRecords(_ bytes: [UInt8]) throws -> (changes: [WALChange], validLength: Int)
 
   /// Returns the changes that turn `earlier` into `later`, or an empty array if they're equal.
-  func changes(from earlier: PersistentState, to later: PersistentState) -> [Change]
+  func changes(from earlier: PersistentState, to later: PersistentState) -> [WALChange]
 
   /// Returns the state that results from applying `changes` to a new server.
   ///
   /// - Throws: `Gap` if a change adds entries beyond the end of the log.
-  func replay(_ changes: [Change]) throws -> PersistentState
+  func replay(_ changes: [WALChange]) throws -> PersistentState
 
   // MARK: Async methods
 
   /// Recovers the server's state from disk. If there are no files, the server starts fresh.
-  func open() async throws
+  func recover() async throws
 
   /// Persists the server's state, and returns once every change made before the call is durable.
   ///
   /// - Throws: An error if the disk fails during this call or has ever failed before.
-  func save() async throws
+  func persist() async throws
 
   /// Passes a request to its handler, and returns the reply once the server's state is durable.
-  func answer(_ request: AnyMessage) async throws -> AnyMessage?
+  func handleRequest(_ request: AnyMessage) async throws -> AnyMessage?
 
   /// Replaces the write-ahead log with a new file that contains only the current state.
   ///
   /// The host may call this after `open` and before the first request.
-  func rewrite() async throws
+  func compactWAL() async throws
 }
 
 /// An error indicating file corruption that a power failure couldn't have caused.
-public struct Damage: Error, Hashable, Sendable, CustomStringConvertible {
+public struct CorruptionError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The byte offset where the unreadable record starts.
   public let offset: Int
   public let reason: String
@@ -59,7 +59,7 @@ public struct Damage: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 /// An error indicating that entries are missing between the end of the log and the next change.
-public struct Gap: Error, Hashable, Sendable, CustomStringConvertible {
+public struct LogGapError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The index of the last entry before the gap.
   public let last: LogIndex
   /// The index of the first entry after the gap.

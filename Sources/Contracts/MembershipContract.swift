@@ -5,28 +5,28 @@ public import Raft
 ///
 /// A command such as "servers 1 2 3" sets the configuration, starting at its index. If the change
 /// can't start yet, the leader rejects the command and the client retries.
-public protocol MembershipChapter: SnapshotsChapter {
+public protocol MembershipContract: SnapshotsContract {
   // MARK: Synchronous methods
 
   /// Returns the configuration in effect at `index`.
-  func servers(upTo index: LogIndex) -> [ServerID]
+  func configuration(at index: LogIndex) -> [ServerID]
 
   /// Returns whether `voters` form a quorum of the current configuration.
-  func isMajority(_ voters: Set<ServerID>) -> Bool
+  func isQuorum(_ voters: Set<ServerID>) -> Bool
 
   /// Returns whether this leader can start changing to the configuration `new` right now.
-  func mayChange(to new: [ServerID]) -> Bool
+  func canChangeConfiguration(to new: [ServerID]) -> Bool
 
   /// Starts or continues replicating to a non-voting member, and returns whether it has caught up.
-  func teach(_ newcomer: ServerID) -> Bool
+  func catchUp(_ newcomer: ServerID) -> Bool
 
   /// Returns whether this server is a member. Membership lasts until its removal is committed.
-  func isMember() -> Bool
+  func canCampaign() -> Bool
 
   /// Returns whether this server is the leader, or believes that there's a current leader.
   ///
   /// While this is true, the server neither grants votes nor adopts a candidate's higher term.
-  func hearsLeader() -> Bool
+  func hasActiveLeader() -> Bool
 
   /// Tells the sender whether this server would vote for it. No state changes.
   func receive(_ request: PreVote) -> PreVote.Reply
@@ -34,16 +34,16 @@ public protocol MembershipChapter: SnapshotsChapter {
   // MARK: Async methods
 
   /// Requests a pre-vote from every peer, and returns true as soon as a quorum has agreed.
-  func wouldWin() async -> Bool
+  func requestPreVotes() async -> Bool
 }
 
-extension MembershipChapter {
+extension MembershipContract {
   public func deliver(_ request: AnyMessage) -> AnyMessage? {
     switch request.base {
     case let request as PreVote: AnyMessage(receive(request))
-    case is RequestVote where hearsLeader():
+    case is RequestVote where hasActiveLeader():
       AnyMessage(RequestVote.Reply(term: report.currentTerm, voteGranted: false))
-    default: deliverOfSnapshots(request)
+    default: dispatchSnapshotRPC(request)
     }
   }
 }
@@ -51,16 +51,16 @@ extension MembershipChapter {
 /// Joint consensus (§6) changes several servers at once with a command such as "servers 1 2 3 then
 /// 4 5 6". Both configurations apply until a later entry contains only the new configuration.
 extension Command {
-  public init(servers old: [ServerID], then new: [ServerID]) {
-    self.init(Command(servers: old).text + " then" + new.map { " \($0.number)" }.joined())
+  public init(jointConfigurationFrom old: [ServerID], to new: [ServerID]) {
+    self.init(Command(configuration: old).text + " then" + new.map { " \($0.number)" }.joined())
   }
 
   /// The old and new configurations, or nil if this isn't a joint configuration.
-  public var bothLists: (old: [ServerID], new: [ServerID])? {
+  public var jointConfiguration: (old: [ServerID], new: [ServerID])? {
     guard text.hasPrefix("servers ") else { return nil }
     let parts = text.split(separator: " then ")
-    guard parts.count == 2, let old = Command(String(parts[0])).servers,
-      let new = Command("servers \(parts[1])").servers
+    guard parts.count == 2, let old = Command(String(parts[0])).configuration,
+      let new = Command("servers \(parts[1])").configuration
     else { return nil }
     return (old, new)
   }

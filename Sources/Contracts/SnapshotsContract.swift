@@ -4,7 +4,7 @@ public import Raft
 /// oldest entries with a snapshot (Raft, §7).
 ///
 /// `report.persistent` contains the snapshot and the log entries after it.
-public protocol SnapshotsChapter: DisksChapter where Store: SnapshotMachine {
+public protocol SnapshotsContract: DisksContract where Store: SnapshottableStateMachine {
   /// Takes a snapshot of everything applied so far, and removes those entries from the log.
   ///
   /// The host can call this at any time, and calls `save` immediately afterward.
@@ -16,15 +16,15 @@ public protocol SnapshotsChapter: DisksChapter where Store: SnapshotMachine {
   /// Decodes the snapshot stored in a file.
   ///
   /// - Throws: `Damage` if the file is corrupt.
-  func snapshot(in bytes: [UInt8]) throws -> Snapshot
+  func decodeSnapshot(_ bytes: [UInt8]) throws -> Snapshot
 
   /// Returns a copy of `request`, minus the entries that this server's snapshot already covers.
   ///
   /// This is called when the request starts before the first entry in the log.
-  func withoutCompacted(_ request: AppendEntries) -> AppendEntries
+  func droppingCompactedEntries(_ request: AppendEntries) -> AppendEntries
 
   /// Returns an `InstallSnapshot` request if `peer` needs compacted entries, or nil otherwise.
-  func snapshot(for peer: ServerID) -> InstallSnapshot?
+  func makeInstallSnapshot(for peer: ServerID) -> InstallSnapshot?
 
   /// Installs a snapshot from the leader.
   ///
@@ -33,33 +33,33 @@ public protocol SnapshotsChapter: DisksChapter where Store: SnapshotMachine {
   func receive(_ reply: InstallSnapshot.Reply, from peer: ServerID, to request: InstallSnapshot)
 }
 
-extension SnapshotsChapter {
-  public func deliver(_ request: AnyMessage) -> AnyMessage? { deliverOfSnapshots(request) }
+extension SnapshotsContract {
+  public func deliver(_ request: AnyMessage) -> AnyMessage? { dispatchSnapshotRPC(request) }
 
   /// Passes a request to its handler. A snapshot that can't be decoded gets no reply.
-  public func deliverOfSnapshots(_ request: AnyMessage) -> AnyMessage? {
+  public func dispatchSnapshotRPC(_ request: AnyMessage) -> AnyMessage? {
     switch request.base {
     case let request as AppendEntries:
       // After a power failure, `baseTerm` can be higher than `currentTerm`. Don't trim a request
       // from a term below `baseTerm`, because its entries might conflict with the snapshot.
       let log = report.log
       let canTrim = request.prevLogIndex < log.baseIndex && request.term >= log.baseTerm
-      return AnyMessage(receive(canTrim ? withoutCompacted(request) : request))
+      return AnyMessage(receive(canTrim ? droppingCompactedEntries(request) : request))
     case let request as InstallSnapshot: return (try? receive(request)).map { AnyMessage($0) }
-    default: return deliverOfFigure2(request)
+    default: return dispatchCoreRPC(request)
     }
   }
 
   public func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
     guard let reply = reply.base as? InstallSnapshot.Reply,
       let request = request.base as? InstallSnapshot
-    else { return deliverOfFigure2(reply, from: peer, to: request) }
+    else { return dispatchCoreRPC(reply, from: peer, to: request) }
     receive(reply, from: peer, to: request)
   }
 }
 
 /// An error indicating that a server has a snapshot but no log file.
-public struct MissingLog: Error, Hashable, Sendable, CustomStringConvertible {
+public struct MissingWALError: Error, Hashable, Sendable, CustomStringConvertible {
   public let file: String
 
   public init(_ file: String) { self.file = file }
@@ -75,12 +75,12 @@ extension Snapshot {
   /// The snapshot encoded as bytes.
   public var bytes: [UInt8] {
     var writer = ByteWriter()
-    writer.reserve(contents.count + 64)
+    writer.reserve(data.count + 64)
     writer.put(lastIncludedIndex.number)
     writer.put(lastIncludedTerm.number)
-    writer.put(unsigned: UInt64(servers.count))
-    for server in servers { writer.put(server.number) }
-    writer.put(contents)
+    writer.put(unsigned: UInt64(configuration.count))
+    for server in configuration { writer.put(server.number) }
+    writer.put(data)
     return writer.bytes
   }
 
@@ -94,14 +94,14 @@ extension Snapshot {
     var servers: [ServerID] = []
     for _ in 0..<count { servers.append(ServerID(try reader.readInt())) }
     self.init(
-      lastIncludedIndex: index, lastIncludedTerm: term, servers: servers,
-      contents: try reader.readBytes())
+      lastIncludedIndex: index, lastIncludedTerm: term, configuration: servers,
+      data: try reader.readBytes())
     try reader.expectEnd()
   }
 }
 
 /// Encodes an array of strings as bytes, prefixing each string with its length.
-public func bytes(of texts: [String]) -> [UInt8] {
+public func encodeStrings(_ texts: [String]) -> [UInt8] {
   var writer = ByteWriter()
   writer.reserve(texts.reduce(0) { $0 + $1.utf8.count + 3 })
   for text in texts { writer.put(text) }
@@ -111,14 +111,14 @@ public func bytes(of texts: [String]) -> [UInt8] {
 /// Decodes the strings encoded by `bytes(of:)`.
 ///
 /// - Throws: An error if the bytes are truncated or weren't produced by `bytes(of:)`.
-public func texts(in bytes: some Collection<UInt8>) throws -> [String] {
+public func decodeStrings(_ bytes: some Collection<UInt8>) throws -> [String] {
   var reader = ByteReader(Array(bytes)[...])
   var texts: [String] = []
   while reader.count > 0 { texts.append(try reader.readString()) }
   return texts
 }
 
-extension KeyValue.Answer {
+extension KeyValue.Response {
   /// The response encoded as a string for a snapshot, such as "value 3" or "done".
   public var text: String {
     switch self {

@@ -2,18 +2,20 @@
 ///
 /// The clock, files, disk, and threads are injected so that the grader can simulate them. A
 /// three-second wait then takes no real time, and every run is repeatable.
-public protocol TasksChapter: Actor {
-  init(clock: any Clock<Duration>, files: any Files, disk: any Disk, threads: any Threads)
+public protocol TasksContract: Actor {
+  init(
+    clock: any Clock<Duration>, files: any AsyncFileSystem, disk: any BlockingDisk,
+    threads: any BlockingExecutor)
 
   // MARK: - Reading files
 
   /// Reads the files one at a time, stopping at the first error (step 1.1).
-  func readInTurn(_ names: [String]) async throws -> [String]
+  func readSequentially(_ names: [String]) async throws -> [String]
 
   /// Reads three files concurrently and returns their contents in argument order (step 1.2).
   ///
   /// No reads are still in flight when this method returns or throws.
-  func readAtOnce(_ first: String, _ second: String, _ third: String) async throws -> [String]
+  func readConcurrently(_ first: String, _ second: String, _ third: String) async throws -> [String]
 
   /// Reads all the files concurrently and returns their contents in order (step 1.3).
   ///
@@ -46,11 +48,11 @@ public protocol TasksChapter: Actor {
 
   // MARK: - Deadlines and timers
 
-  /// Runs `operation`, throwing `DeadlineExceeded` if it takes longer than `limit` (step 1.8).
+  /// Runs `operation`, throwing `TimeoutError` if it takes longer than `limit` (step 1.8).
   ///
   /// Errors from the operation propagate. The operation has always finished by the time this method
   /// returns or throws. If it finishes exactly at the deadline, either result is acceptable.
-  func withDeadline<Value: Sendable>(
+  func withTimeout<Value: Sendable>(
     _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
   ) async throws -> Value
 
@@ -63,7 +65,7 @@ public protocol TasksChapter: Actor {
   ///
   /// It also starts a timer that has stopped or already fired, although the grader doesn't
   /// require that.
-  func resetTimer()
+  func restartTimer()
 
   /// Stops the timer (step 1.9). After this method returns, the action can't run unless the timer
   /// is restarted.
@@ -79,19 +81,19 @@ public protocol TasksChapter: Actor {
 }
 
 /// A file system with asynchronous reads, which don't block a thread.
-public protocol Files: Sendable {
+public protocol AsyncFileSystem: Sendable {
   /// Returns the contents of a file, suspending the calling task until they're available.
   func read(_ name: String) async throws -> String
 }
 
 /// A disk with a blocking API.
-public protocol Disk: Sendable {
+public protocol BlockingDisk: Sendable {
   /// Returns the contents of a file. This **blocks** the calling thread until the read finishes.
   func readBlocking(_ name: String) throws -> String
 }
 
 /// Dedicated threads for running blocking code.
-public protocol Threads: Sendable {
+public protocol BlockingExecutor: Sendable {
   /// Runs `body` on its own thread, suspending the calling task until `body` finishes.
   func run<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value
 }
@@ -114,6 +116,6 @@ public protocol Job: Sendable {
 }
 
 /// An error indicating that an operation didn't finish before its deadline.
-public struct DeadlineExceeded: Error, Hashable, Sendable {
+public struct TimeoutError: Error, Hashable, Sendable {
   public init() {}
 }

@@ -1,49 +1,17 @@
-public import Raft
-
-// This file supports solutions written for the first editions of chapters 9 and 10. New solutions
-// don't need any of it.
-
-/// Defaults for the members that chapter 10's first skeleton didn't declare.
-///
-/// The provided files refer to these members. A newer `State` declares its own versions. An older
-/// `State` has `readsAside` set to false, so the code that uses these defaults never runs.
-extension MembershipChapter {
-  public var termStart: LogIndex {
-    get { 0 }
-    set {}
-  }
-
-  public var round: Int {
-    get { 0 }
-    set {}
-  }
-
-  public var lastAnsweredRound: Int {
-    get { 0 }
-    set {}
-  }
-
-  public var readers: [CheckedContinuation<Void, Never>] {
-    get { [] }
-    set {}
-  }
-
-  public func noteAnswer(of server: ServerID, in number: Int) {}
-  public func newcomerReplied() {}
-}
+internal import Raft
 
 /// Converts between a chapter 7 session and a row of `SessionStore.last`.
 ///
 /// The first edition of step 9.1 stored one row per client: its last sequence number and response.
 /// A session holds more data, so it's packed into the response. Sequence number 0 marks such a row.
 public struct SessionRow {
-  public typealias Row = (number: Int, answer: KeyValue.Answer)
+  public typealias Row = (number: Int, answer: KeyValue.Response)
 
-  public var answers: [Int: KeyValue.Answer] = [:]
+  public var answers: [Int: KeyValue.Response] = [:]
   public var firstAwaited = 1
   public var lastRequest: Int
 
-  public init(answers: [Int: KeyValue.Answer], firstAwaited: Int, lastRequest: Int) {
+  public init(answers: [Int: KeyValue.Response], firstAwaited: Int, lastRequest: Int) {
     self.answers = answers
     self.firstAwaited = firstAwaited
     self.lastRequest = lastRequest
@@ -83,7 +51,7 @@ public struct SessionRow {
     else { return nil }
     (firstAwaited, lastRequest) = (first, last)
     while let number = words.popFirst().flatMap({ Int($0) }) {
-      answers[number] = words.popFirst().flatMap(KeyValue.Answer.init(text:))
+      answers[number] = words.popFirst().flatMap(KeyValue.Response.init(text:))
     }
   }
 }
