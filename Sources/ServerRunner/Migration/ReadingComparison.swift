@@ -31,7 +31,7 @@ struct ReadingComparison {
         let isConflict = appliesInFormat1(command) != appliesInFormat2(command, at: time)
         if isConflict { conflictTerm = entry.term }
         if isConflict || command.clientID != registeredCount
-          || command.firstAwaited != command.sequenceNumber
+          || command.lowestInFlight != command.sequenceNumber
         {
           affectsSessions = true
         }
@@ -60,7 +60,7 @@ struct ReadingComparison {
   private mutating func appliesInFormat2(_ command: SessionCommand, at time: Int) -> Bool {
     guard var session = sessions.removeValue(forKey: command.clientID) else { return false }
     defer { sessions[command.clientID] = session }
-    session.firstAwaited = max(session.firstAwaited, command.firstAwaited)
+    session.firstAwaited = max(session.firstAwaited, command.lowestInFlight)
     guard command.sequenceNumber >= session.firstAwaited else { return false }
     session.lastRequest = time
     return session.answers.updateValue(.done, forKey: command.sequenceNumber) == nil

@@ -115,7 +115,7 @@ extension DisksChecks {
   }
 
   private static func expectRecords(
-    in file: RecordFile, tornAt validLength length: Int, _ server: State, _ history: RandomHistory
+    in file: RecordFile, tornAt length: Int, _ server: State, _ history: RandomHistory
   ) async throws {
     try await history.resetWatchdog()
     let read = await Result.awaiting {
@@ -132,7 +132,7 @@ extension DisksChecks {
   }
 
   private static func expectError(
-    for corruption: Corruption, in file: RecordFile, tornAt validLength length: Int, _ server: State,
+    for corruption: Corruption, in file: RecordFile, tornAt length: Int, _ server: State,
     _ history: RandomHistory
   ) async throws {
     let (index, count) = (corruption.index, file.recordCount(upTo: length))
@@ -158,16 +158,16 @@ extension DisksChecks {
       actual: describeRead(read, written: file.changes))
   }
 
-  private typealias ReadResult = Result<(changes: [WALChange], validLength length: Int), any Error>
+  private typealias ReadResult = Result<(changes: [WALChange], validLength: Int), any Error>
 
-  private static func matches(_ result: ReadResult, _ changes: [WALChange], validLength length: Int)
+  private static func matches(_ result: ReadResult, _ changes: [WALChange], validLength: Int)
     -> Bool
   {
     (try? result.get()).map { $0.changes == changes && $0.validLength == validLength } ?? false
   }
 
-  private static func describeRead(count: Int, validLength length: Int) -> String {
-    "\(count) \(count == 1 ? "change" : "changes"), length \(length)"
+  private static func describeRead(count: Int, validLength: Int) -> String {
+    "\(count) \(count == 1 ? "change" : "changes"), validLength \(validLength)"
   }
 
   /// Describes a result of `records(in:)`, including the first change that differs from `written`.
