@@ -187,20 +187,19 @@ struct FeedbackLoop {
   /// Saves the reference solution as the learner's file, with a new statement in `step`.
   private func edit(step: String, chapter: Chapter) throws {
     let edited = try Self.editing(
-      step: step, in: read(cloneFolder.appending(path: chapter.solutionPath)))
+      step: step, in: chapter.solution { try read(cloneFolder.appending(path: $0)) })
     try write(edited, to: cloneFolder.appending(path: chapter.statePath))
   }
 
-  /// Returns the solution without its markers and with a unique statement at the start of `step`.
+  /// Returns the solution with a unique statement at the start of `step`.
   ///
-  /// - Throws: `WorkbookError` if the solution has no marker for the step.
-  static func editing(step: String, in solution: String) throws -> String {
-    let source = try MarkedSource(solution)
+  /// - Throws: `WorkbookError` if the solution has no function for the step.
+  static func editing(step: String, in source: ReferenceSolution) throws -> String {
     guard let targetRegion = source.regions.first(where: { $0.step == step }) else {
-      throw WorkbookError("Can't edit step \(step): the solution has no `// BEGIN \(step)` marker.")
+      throw WorkbookError("Can't edit step \(step): Steps.md doesn't list it.")
     }
     return source.replacingBodies { region in
-      (region == targetRegion ? ["\(region.indent)_ = String(\(uniqueNumber()))"] : [])
+      (region.body == targetRegion.body ? ["\(region.indent)_ = String(\(uniqueNumber()))"] : [])
         + source.lines[region.body]
     }
   }

@@ -1,7 +1,7 @@
 package import Foundation
 package import Grading
 package import Platform
-internal import SwiftSource
+package import SwiftSource
 
 /// The environment that a command runs in, including the workbook's files, a console, and a clock.
 package struct CommandContext: Sendable {
@@ -117,12 +117,8 @@ extension CommandContext {
     FileWatcher { files(of: chapter).allPaths.map(url) }
   }
 
-  /// Reads a chapter's reference solution and parses its markers.
-  func solution(of chapter: Chapter) throws -> MarkedSource {
-    let text = try read(chapter.solutionPath)
-    do { return try MarkedSource(text) } catch {
-      throw WorkbookError("\(chapter.solutionPath), \(error)")
-    }
+  package func solution(of chapter: Chapter) throws -> ReferenceSolution {
+    try chapter.solution(reading: read)
   }
 
   /// Returns the files that a learner starts with: the skeleton and any inherited files.

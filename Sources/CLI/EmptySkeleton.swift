@@ -10,13 +10,13 @@ struct EmptySkeleton {
 
   /// The doc comment for a file's first type.
   private let preface: [String]
-  /// The `todo` for each function, keyed by its signature.
-  private var todos: [String: String] = [:]
+  /// The TODO comments and `todo` for each function, keyed by its signature.
+  private var todos: [String: [String]] = [:]
   /// The fallback `todo` (from the first step) and the commit stream's `todo` (from step 4.7).
   private let firstTodo, streamTodo: String
 
   /// - Parameter solutions: The chapter's solution, followed by its predecessors' solutions.
-  init(chapter: Chapter, _ solutions: [MarkedSource]) {
+  init(chapter: Chapter, _ solutions: [ReferenceSolution]) {
     let title = chapter.folder.dropFirst(3)
     preface = [
       "/// Chapter \(chapter.number), with your own design. Only the public interface is declared "
@@ -28,11 +28,11 @@ struct EmptySkeleton {
     streamTodo = regions.first { $0.step == "4.7" }?.todo ?? firstTodo
     for solution in solutions {
       for region in solution.regions {
-        let lines = solution.lines[..<region.begin]
+        let lines = solution.lines[..<region.body.lowerBound]
         guard let start = lines.lastIndex(where: Self.isMember) else { continue }
         // If a chapter reimplements an inherited function, its own step takes precedence.
         let signature = Self.joined(lines[start...])
-        todos[signature] = todos[signature] ?? region.todo
+        todos[signature] = todos[signature] ?? region.skeleton
       }
     }
   }
@@ -77,7 +77,7 @@ struct EmptySkeleton {
     let line = member[open].prefix { $0 != "{" } + "{"
     let signature = member[..<open] + [String(line)]
     guard !member[0].hasPrefix("  public init(") else { return signature.dropLast() + [line + "}"] }
-    return signature + [todos[Self.joined(signature)] ?? firstTodo, "  }"]
+    return signature + (todos[Self.joined(signature)] ?? [firstTodo]) + ["  }"]
   }
 
   private static func isMember(_ line: String) -> Bool {

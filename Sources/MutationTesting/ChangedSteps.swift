@@ -45,8 +45,8 @@ struct ChangedSteps {
         ? nil : chapter.steps.filter { step in added.contains { $0.step == step } }
     }
     if path == chapter.solutionPath {
-      let (oldBodies, newBodies) = (bodies(in: change.oldText), bodies(in: change.newText))
-      return chapter.steps.filter { oldBodies[$0.number] != newBodies[$0.number] }
+      let (old, new) = (SourceFile(change.oldText), SourceFile(change.newText))
+      return chapter.steps.filter { code(of: $0, in: old) != code(of: $0, in: new) }
     }
     if path.hasPrefix("Sources/Curriculum/\(chapter.folder)/Graders/") {
       // Rule IDs start with the step number, so they tell us which steps to certify first.
@@ -81,13 +81,8 @@ struct ChangedSteps {
       })
   }
 
-  /// Returns the code between a solution's markers, by step number.
-  private static func bodies(in solution: String) -> [String: String] {
-    guard let marked = try? MarkedSource(solution) else { return [:] }
-    let bodies = marked.regions.map {
-      ($0.step, marked.lines[$0.body].joined(separator: "\n").withoutCommentLines)
-    }
-    return Dictionary(bodies, uniquingKeysWith: +)
+  private static func code(of step: Step, in solution: SourceFile) -> [[String]] {
+    solution.functions.filter { step.functions.contains(where: $0.matches) }.map(\.tokens.code)
   }
 }
 

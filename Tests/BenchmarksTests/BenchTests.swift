@@ -99,7 +99,7 @@ import Testing
     let solution = try String(
       contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
     let edited = try FeedbackLoop.editing(step: step, in: solution)
-    let original = try MarkedSource(solution).withoutMarkers
+    let original = try ReferenceSolution(solution).text
     let changes = edited.split(separator: "\n").difference(from: original.split(separator: "\n"))
     #expect(changes.insertions.count == 1 && changes.removals.isEmpty)
     #expect(try FeedbackLoop.editing(step: step, in: solution) != edited)

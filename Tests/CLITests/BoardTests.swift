@@ -108,7 +108,7 @@ import Testing
     defer { other.remove() }
     let tasks = Curriculum.chapters[0]
     try other.write(
-      try MarkedSource(try TestWorkbook.solution(of: tasks)).withoutMarkers, to: tasks.statePath)
+      try TestWorkbook.solution(of: tasks), to: tasks.statePath)
     #expect(await workbook.run("diff 1.1 --of \(other.url.path)") == 0)
     #expect(workbook.output.text.hasPrefix("1.1 Sequential awaits: same\n"))
     // A long folder name makes the line wrap.

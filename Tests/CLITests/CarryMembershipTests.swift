@@ -16,7 +16,7 @@ import Testing
   {
     let workbook = try TestWorkbook()
     for chapter in Curriculum.chapters[2...8] {
-      var text = try MarkedSource(try TestWorkbook.solution(of: chapter)).withoutMarkers
+      var text = try TestWorkbook.solution(of: chapter)
       for edit in edits where edit.chapter == chapter.number {
         #expect(text.components(separatedBy: edit.old).count == 2, "\(edit.old)")
         text = text.replacing(edit.old, with: edit.new)

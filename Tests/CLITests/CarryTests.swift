@@ -220,7 +220,7 @@ enum CarryFixture {
     ".workbook/backups/04-Replication/Elections.2026-11-20T21-15-07.swift"
 
   static func learnerSource(_ changes: [(String, String)] = []) throws -> String {
-    var text = try MarkedSource(try TestWorkbook.solution(of: elections)).withoutMarkers
+    var text = try TestWorkbook.solution(of: elections)
     for (old, new) in changes {
       #expect(text.components(separatedBy: old).count == 2, "\(old)")
       text = text.replacingOccurrences(of: old, with: new)

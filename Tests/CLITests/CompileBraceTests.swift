@@ -10,9 +10,8 @@ import Testing
 /// Tests that the report points to a missing or extra brace rather than to the errors it causes.
 @Suite(.concurrent) struct CompileBraceTests {
   private func solution(_ path: String) throws -> String {
-    try MarkedSource(
-      String(contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(path), encoding: .utf8)
-    ).withoutMarkers
+    try String(
+      contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(path), encoding: .utf8)
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))

@@ -11,7 +11,7 @@ import Testing
   private let tasks = Curriculum.chapters[0]
 
   private func editedSolution(_ changes: [(String, String)]) throws -> String {
-    var text = try MarkedSource(try TestWorkbook.solution(of: tasks)).withoutMarkers
+    var text = try TestWorkbook.solution(of: tasks)
     for (old, new) in changes {
       #expect(text.contains(old))
       text = text.replacingOccurrences(of: old, with: new)
@@ -24,7 +24,7 @@ import Testing
     defer { workbook.remove() }
     for chapter in Curriculum.chapters {
       try workbook.write(
-        try MarkedSource(try TestWorkbook.solution(of: chapter)).withoutMarkers,
+        try TestWorkbook.solution(of: chapter),
         to: chapter.statePath)
       #expect(await workbook.run("diff \(chapter.number)") == 0)
     }
@@ -82,7 +82,7 @@ import Testing
     ])
     let diff = ChapterDiff(
       chapter: tasks, learner: text,
-      solution: try MarkedSource(try TestWorkbook.solution(of: tasks)))
+      solution: try TestWorkbook.reference(for: tasks))
     #expect(diff.steps.allSatisfy { $0.state == .same })
     #expect(
       diff.lines(for: nil, style: .plain).suffix(9) == [
@@ -94,7 +94,7 @@ import Testing
   }
 
   @Test func `files that don't compile can be compared`() throws {
-    let solution = try MarkedSource(try TestWorkbook.solution(of: tasks))
+    let solution = try TestWorkbook.reference(for: tasks)
     let text = try editedSolution([("public func readAll(_ names", "public func readAl(_ names")])
     let renamed = ChapterDiff(chapter: tasks, learner: text, solution: solution)
     #expect(renamed.report(for: nil).steps.filter(\.differs).map(\.step) == ["1.3"])
@@ -118,7 +118,7 @@ import Testing
     ])
     let diff = ChapterDiff(
       chapter: tasks, learner: text,
-      solution: try MarkedSource(try TestWorkbook.solution(of: tasks)))
+      solution: try TestWorkbook.reference(for: tasks))
     #expect(diff.steps.allSatisfy { $0.state == .same })
     #expect(diff.elsewhere.isEmpty)
   }

@@ -120,7 +120,7 @@ import Testing
 
   @Test(.fastPath) func `a helper file needs no imports, and may name its module`() async throws {
     try await withBuiltWorkbook { workbook, context in
-      let solution = try context.solution(of: tasks).withoutMarkers
+      let solution = try context.solution(of: tasks).text
       try #require(solution.contains("Task.yield()"))
       try workbook.write(
         solution.replacing("Task.yield()", with: "Chapter01.breathe()"), to: tasks.statePath)

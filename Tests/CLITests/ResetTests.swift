@@ -77,7 +77,7 @@ import Testing
   @Test func `resetting one step leaves the others alone`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    let solution = try MarkedSource(try TestWorkbook.solution(of: tasks)).withoutMarkers
+    let solution = try TestWorkbook.solution(of: tasks)
     try workbook.write(solution, to: tasks.statePath)
     #expect(await workbook.run("reset 1.6") == 0)
     let text = try workbook.read(tasks.statePath)
@@ -96,7 +96,7 @@ import Testing
       defer { workbook.remove() }
       let skeleton = try workbook.read(chapter.statePath)
       try workbook.write(
-        try MarkedSource(try TestWorkbook.solution(of: chapter)).withoutMarkers,
+        try TestWorkbook.solution(of: chapter),
         to: chapter.statePath)
       for step in chapter.steps { #expect(await workbook.run("reset \(step.number)") == 0) }
       #expect(try workbook.read(chapter.statePath) == skeleton)
@@ -124,89 +124,5 @@ import Testing
     #expect(
       workbook.errors.text
         == "Solutions/01-Tasks/State.swift, line 3: END 1.2 doesn't match BEGIN 1.1 on line 2\n")
-  }
-}
-
-@Suite(.concurrent) struct SkeletonTests {
-  private let solution = """
-    func one() -> Int {
-      // BEGIN 1.1 Sequential awaits
-      let a = 1
-      return a
-      // END 1.1
-    }
-
-    func two() {
-        // BEGIN 1.2 Concurrent reads
-        // END 1.2
-    }
-
-    """
-
-  @Test func `a marked body becomes one todo`() throws {
-    #expect(
-      try MarkedSource(solution).skeleton == """
-        func one() -> Int {
-          todo("1.1 Sequential awaits")
-        }
-
-        func two() {
-            todo("1.2 Concurrent reads")
-        }
-
-        """)
-  }
-
-  @Test func `stripping removes only the markers`() throws {
-    #expect(
-      try MarkedSource(solution).withoutMarkers == """
-        func one() -> Int {
-          let a = 1
-          return a
-        }
-
-        func two() {
-        }
-
-        """)
-  }
-
-  @Test(arguments: [
-    ("x\n// BEGIN 1.1 A\n", "line 2: BEGIN 1.1 A has no END"),
-    ("// END 1.1\n", "line 1: END 1.1 has no BEGIN"),
-    ("// BEGIN 1.1 A\n// END 1.2\n", "line 2: END 1.2 doesn't match BEGIN 1.1 on line 1"),
-    (
-      "// BEGIN 1.1 A\n// BEGIN 1.2 B\n",
-      "line 2: BEGIN 1.2 B is nested inside 1.1 A, which starts on line 1"
-    ),
-  ])
-  func `invalid markers are reported by line number`(_ text: String, _ problem: String) {
-    let error = #expect(throws: WorkbookError.self) { try MarkedSource(text).skeleton }
-    #expect(error?.description == problem)
-  }
-
-  @Test func `markers appear only in functions, and every coding step is marked`() throws {
-    for chapter in Curriculum.chapters {
-      let text = try TestWorkbook.solution(of: chapter)
-      let source = try MarkedSource(text)
-      let file = SourceFile(text)
-      for region in source.regions { #expect(region.function != nil) }
-      // Skip steps that only extend an earlier step's function, since they have no markers.
-      let codingSteps = chapter.steps.filter { step in
-        step.functions.first.map { chapter.step(implementing: $0) == step } ?? false
-      }
-      #expect(Set(source.regions.map(\.heading)) == Set(codingSteps.map(\.heading)))
-      for step in codingSteps {
-        let marked = source.regions.filter { $0.step == step.number }
-          .compactMap(\.function)
-        // After its first function, a step may list functions from earlier steps, and names that
-        // only alternative designs use.
-        for (index, name) in step.functions.enumerated() {
-          if index > 0, chapter.step(implementing: name) != step { continue }
-          let line = file.line(of: name)
-          #expect(line == nil ? index > 0 : marked.contains { file.line(of: $0) == line })
-        }
-      }
-    }
   }
 }

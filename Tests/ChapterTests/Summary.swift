@@ -39,7 +39,7 @@ import Testing
       try String(contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
     }
     func todoCount(_ text: String) -> Int { text.components(separatedBy: "todo(\"").count - 1 }
-    let skeleton = try MarkedSource(readFile(chapter.solutionPath)).skeleton
+    let skeleton = try chapter.solution(reading: readFile).skeleton
     return try todoCount(readFile(chapter.statePath)) >= todoCount(skeleton)
   }
 }

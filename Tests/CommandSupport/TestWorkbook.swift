@@ -42,9 +42,11 @@ struct TestWorkbook {
   private static let initialFiles = Result {
     var files = ["Package.swift": "// the manifest"]
     for chapter in Curriculum.chapters {
-      let solution = try solution(of: chapter)
-      files[chapter.solutionPath] = solution
-      files[chapter.statePath] = try MarkedSource(solution).skeleton
+      let solution = try reference(for: chapter)
+      files[chapter.solutionPath] = solution.text
+      files[chapter.stepsPath] = try String(
+        contentsOf: repositoryRoot.appendingPathComponent(chapter.stepsPath), encoding: .utf8)
+      files[chapter.statePath] = solution.skeleton
       for inherited in chapter.inheritedFiles {
         let path = chapter.solutionPath(of: inherited)
         let solved = try String(
@@ -59,6 +61,10 @@ struct TestWorkbook {
   static func solution(of chapter: Chapter) throws -> String {
     try String(
       contentsOf: repositoryRoot.appendingPathComponent(chapter.solutionPath), encoding: .utf8)
+  }
+
+  static func reference(for chapter: Chapter) throws -> ReferenceSolution {
+    try chapter.solution(in: repositoryRoot)
   }
 
   func remove() { try? FileManager.default.removeItem(at: url) }

@@ -75,7 +75,7 @@ import Testing
 
   @Test func `applying an entry also strips the solution's markers`() throws {
     let solution = SourceFile(
-      try MarkedSource(TestWorkbook.solution(of: tasksChapter)).withoutMarkers)
+      try TestWorkbook.solution(of: tasksChapter))
     let mutants = Catalog(Self.text, file: "M.md").mutants
     let texts = try mutants.map { try $0.applied(to: solution) }
     #expect(!texts.contains { $0.contains("// BEGIN") || $0.contains("todo(") })

@@ -108,7 +108,7 @@ import Testing
       #expect(mutants.count > 5 * chapter.steps.count)
       #expect(Set(mutants.map(\.id)).count == mutants.count)
       #expect(Set(mutants.map(\.source)).count == mutants.count)
-      let skeleton = try MarkedSource(solution).skeleton.split(separator: "\n")
+      let skeleton = try ReferenceSolution(solution).skeleton.split(separator: "\n")
       for mutant in mutants {
         // Every line of the skeleton must still be there, in order.
         var remainingLines = mutant.source.split(separator: "\n")[...]

@@ -17,7 +17,7 @@ import Testing
     let name: Comment
     let plain: Submission
     let edited: Submission
-    let solution: MarkedSource
+    let solution: ReferenceSolution
     let rng: SeededGenerator
 
     var chapter: Chapter { plain.chapter }
@@ -41,7 +41,7 @@ import Testing
     return variants.shuffled(using: &rng).prefix(Sweep.isExhaustive ? .max : 3).compactMap {
       variant in
       // Skip the variants that change an inherited file.
-      guard let text = try? variant.applied(to: SourceFile(solution.withoutMarkers)) else {
+      guard let text = try? variant.applied(to: SourceFile(solution.text)) else {
         return nil
       }
       var plain = solved
@@ -60,7 +60,7 @@ import Testing
     return Dictionary(all.map { ($0.key, [$0.code]) }) { $0.union($1) }
   }
 
-  private func keys(of step: Step, in solution: MarkedSource) -> Set<String> {
+  private func keys(of step: Step, in solution: ReferenceSolution) -> Set<String> {
     Set(
       solution.regions.filter { $0.step == step.number }.compactMap {
         solution.source.declaration(containingLine: $0.begin)?.key

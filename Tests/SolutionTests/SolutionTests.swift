@@ -81,7 +81,7 @@ extension Chapter {
   @Test("match what's generated from the solution", arguments: Curriculum.chapters.map(\.number))
   func areUpToDate(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
-    #expect(try text(chapter.statePath) == MarkedSource(text(chapter.solutionPath)).skeleton)
+    #expect(try text(chapter.statePath) == chapter.solution(reading: text).skeleton)
     for file in chapter.inheritedFiles {
       let path = chapter.path(of: file)
       #expect(try text(path) == text(chapter.solutionPath(of: file)))

@@ -10,22 +10,23 @@ extension Trait where Self == ConditionTrait {
   }
 }
 
-/// Whether every skeleton still has a `todo` for each marked region of its solution.
+/// Whether every skeleton still has a `todo` for each function in its `Steps.md`.
 ///
 /// Git can't answer this, because learners commit their work.
 private let areChaptersUntouched: Bool = {
   let root = URL(fileURLWithPath: #filePath)
     .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-  func count(_ marker: String, in path: String) -> Int {
+  func lines(of path: String) -> [Substring] {
     let text = try? String(contentsOf: root.appendingPathComponent(path), encoding: .utf8)
-    return (text ?? "").components(separatedBy: marker).count - 1
+    return (text ?? "").split(whereSeparator: \.isNewline)
   }
   let folders = try? FileManager.default.contentsOfDirectory(
     atPath: root.appendingPathComponent("Chapters").path)
   return (folders ?? []).allSatisfy { folder in
-    let solution = "Solutions/\(folder)/State.swift"
-    // A region that specifies its own skeleton code gets no `todo`.
-    let regions = count("// BEGIN ", in: solution) - count(", skeleton: ", in: solution)
-    return count("todo(\"", in: "Chapters/\(folder)/State.swift") >= regions
+    let steps = lines(of: "Solutions/\(folder)/Steps.md")
+    let functions = Set(steps.filter { $0.hasPrefix("### ") }).count
+    let placeholders = steps.count { $0.hasPrefix("The skeleton starts with") }
+    let todos = lines(of: "Chapters/\(folder)/State.swift").count { $0.contains("todo(\"") }
+    return todos >= functions - placeholders
   }
 }()

@@ -11,7 +11,7 @@ struct ChapterCarry {
   private let context: CommandContext
   private let verifier: RewriteVerifier
   private let rewrite: ChapterRewrite
-  private let solution: MarkedSource
+  private let solution: ReferenceSolution
   private let sources: [Int: CarrySource]
   /// The learner's files and the solution's, by name.
   private var learnerFiles: [String: String] = [:]

@@ -49,10 +49,10 @@ extension FunctionCarrier {
     if let later = functions.first(where: { $0.key == key }) { return .replaced(by: later.step) }
     for (name, file) in solutionSources {
       guard let function = file.declarations.first(where: { $0.key == key }) else { continue }
-      let heading = file.lines[function.lines].lazy
-        .compactMap { $0.firstMatch(of: /\/\/ BEGIN (.*)/)?.1 }.first
-      return heading.flatMap(StepID.init(prefixOf:)).map { .replaced(by: $0) }
-        ?? .provided(in: name)
+      let step = chapter.steps.first { step in
+        name == "State.swift" && step.functions.contains { function.function?.matches($0) == true }
+      }
+      return step.map { .replaced(by: $0.id) } ?? .provided(in: name)
     }
     return .absent
   }

@@ -57,6 +57,7 @@ struct FunctionCarrier: Sendable {
   private(set) var record: CarryRecord = CarryRecord()
 
   let sources: [Int: CarrySource]
+  let chapter: Chapter
   let solutionSources: [String: SourceFile]
   let adaptedStep: StepID?
   /// The keys of the declarations in the whole solution, and in its `State.swift` alone.
@@ -78,6 +79,7 @@ struct FunctionCarrier: Sendable {
     chapter: Chapter, learnerFiles: [String: String], solutionFiles: [String: String],
     sources: [Int: CarrySource], adaptedStep: StepID? = nil, heldBack: [StepID: Regression] = [:]
   ) {
+    self.chapter = chapter
     self.heldBack = heldBack
     (files, self.sources, self.adaptedStep) = (learnerFiles, sources, adaptedStep)
     self.solutionSources = solutionFiles.mapValues(SourceFile.init)

@@ -82,7 +82,7 @@ extension CommandContext {
     for earlier in chapter.inheritedFiles.flatMap(\.sourceChapters).compactMap(Curriculum.chapter) {
       let solution = try solution(of: earlier)
       sources[earlier.number] = CarrySource(
-        [(earlier.solutionPath, solution.withoutMarkers)], skeleton: solution.skeleton)
+        [(earlier.solutionPath, solution.text)], skeleton: solution.skeleton)
     }
     let carrier = FunctionCarrier(
       chapter: chapter, learnerFiles: files, solutionFiles: files, sources: sources)

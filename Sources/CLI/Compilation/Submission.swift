@@ -54,7 +54,7 @@ extension Data {
 extension Chapter {
   /// Returns the contents of a solved chapter's files, keyed by their paths in `Chapters`.
   package func solvedSources(in context: CommandContext) throws -> [String: String] {
-    var files = [statePath: try context.solution(of: self).withoutMarkers]
+    var files = [statePath: try context.solution(of: self).text]
     for inherited in inheritedFiles {
       files[path(of: inherited)] = try context.read(solutionPath(of: inherited))
     }

@@ -23,7 +23,7 @@ struct ChapterDiff {
   let added: [(name: String, source: SourceFile)]
 
   init(
-    chapter: Chapter, learner: String, solution: MarkedSource, inherited: [CarriedFile] = [],
+    chapter: Chapter, learner: String, solution: ReferenceSolution, inherited: [CarriedFile] = [],
     added: [(name: String, source: SourceFile)] = []
   ) {
     self.chapter = chapter
@@ -34,7 +34,7 @@ struct ChapterDiff {
     steps = chapter.steps.map { step in
       let regions = solution.regions.filter { $0.step == step.number }
       let functions = regions.map { region in
-        let name = region.function ?? region.heading
+        let name = region.function
         let match = solution.implementations(of: region, in: files).first
         let function = match?.declaration.function
         // With misplaced braces or a changed signature, only the name is left to go by.
@@ -42,10 +42,10 @@ struct ChapterDiff {
           function.flatMap { files[match?.path ?? ""]?.body(of: $0) }
           ?? learnerSource.body(of: name)
         let expected = Array(solution.lines[region.body])
-        let original = solution.source.declaration(containingLine: region.begin)?.function
+        let original = region.declaration.function
         let isSame = function != nil && function?.tokens.code == original?.tokens.code
         let diff = LineDiff(from: isSame ? expected : body ?? [], to: expected)
-        let isImplemented = body.map { !$0.contains(where: region.containsTodo) } ?? false
+        let isImplemented = function.map { !region.isUnwritten($0) } ?? (body != nil)
         return (name: name, diff: diff, isMissing: body == nil, isImplemented: isImplemented)
       }
       let isStarted = functions.contains(where: \.isImplemented)
@@ -67,7 +67,7 @@ struct ChapterDiff {
   }
 
   /// Returns the line that replaces a step's body when the rest of the file is compared.
-  private static func placeholder(_ region: MarkedSource.Region) -> String {
+  private static func placeholder(_ region: ReferenceSolution.Region) -> String {
     "\(region.indent)<\(region.heading)>"
   }
 

@@ -89,16 +89,16 @@ extension Submission {
     self == other || sourceFiles.mapValues(\.code) == other.sourceFiles.mapValues(\.code)
   }
 
-  /// Returns the code with the solution's body in each function that still calls `todo`.
+  /// Returns the code with the solution's body in each function that's still unwritten.
   ///
   /// Optional steps are filled in only along with required ones, whose solutions may call them.
-  func completed(with solution: MarkedSource) -> Submission {
+  func completed(with solution: ReferenceSolution) -> Submission {
     let parsed = sourceFiles
     var bodies: [String: [(function: SourceFile.Function, lines: [String])]] = [:]
     var isUnfinished = false
     for region in solution.regions {
       for (path, declaration) in solution.implementations(of: region, in: parsed) {
-        guard let function = declaration.function, function.tokens.callsTodo else { continue }
+        guard let function = declaration.function, region.isUnwritten(function) else { continue }
         bodies[path, default: []].append((function, Array(solution.lines[region.body])))
         if chapter.requiredSteps.contains(where: { $0.number == region.step }) {
           isUnfinished = true

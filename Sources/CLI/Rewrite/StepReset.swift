@@ -3,13 +3,13 @@ internal import Grading
 internal import Platform
 internal import SwiftSource
 
-/// Puts `todo` back in one step's functions, wherever they are, and changes no other byte.
+/// Puts the skeleton's code back in one step's functions, wherever they are, and changes no other byte.
 struct StepReset {
   private let submission: Submission
-  private let solution: MarkedSource
+  private let solution: ReferenceSolution
   private let files: [String: SourceFile]
 
-  init(_ submission: Submission, solution: MarkedSource) {
+  init(_ submission: Submission, solution: ReferenceSolution) {
     self.submission = submission
     self.solution = solution
     files = submission.sourceFiles
@@ -22,8 +22,7 @@ struct StepReset {
       for (path, declaration) in try implementations(of: region) {
         guard let file = files[path], let function = declaration.function else { continue }
         // Leave an existing `todo` alone, even if its title is from an earlier edition.
-        let body = file.body(of: function)
-        if body.count == 1, region.isTodo(body[0]) { continue }
+        if region.isUntouched(function) { continue }
         if let line = file.lineWithMisplacedBrace(in: declaration)
           ?? swallowedLine(in: function, file)
         {
@@ -31,8 +30,9 @@ struct StepReset {
             "Can't tell where \(declaration.title) ends, because its braces don't match its "
               + "layout at \(path):\(line). Fix the braces or the indentation, and try again.")
         }
-        let todo = file.indentation(of: declaration) + file.indentationUnit + region.todo.trimmed
-        bodies[path, default: []].append((function, [todo]))
+        let indent = file.indentation(of: declaration) + file.indentationUnit
+        let lines = region.skeleton.map { indent + $0.dropFirst(region.indent.count) }
+        bodies[path, default: []].append((function, lines))
       }
     }
     var result = submission
@@ -42,11 +42,11 @@ struct StepReset {
     return result
   }
 
-  private func implementations(of region: MarkedSource.Region) throws
+  private func implementations(of region: ReferenceSolution.Region) throws
     -> [(path: String, declaration: Declaration)]
   {
     let chapter = submission.chapter
-    let name = region.function ?? region.heading
+    let name = region.function
     let found = solution.implementations(of: region, in: files)
     for path in found.isEmpty ? files.keys.sorted() : found.map(\.path) {
       guard let problem = files[path]?.problem else { continue }

@@ -44,15 +44,19 @@ struct MergeBases {
     var base: [String: String] = [:]
     for (path, text) in learner {
       let name = path.trimmingPrefix("Chapters/")
-      var solutions: [String] = []
+      var solutions: [(text: String, steps: String?)] = []
       for tree in trees {
-        guard let lines = await git(["cat-file", "blob", "\(tree):\(name)"]) else { continue }
-        solutions.append(lines.map { $0 + "\n" }.joined())
+        guard let text = await read(String(name), in: tree) else { continue }
+        let hasSteps = path == chapter.statePath
+        solutions.append(
+          (text, hasSteps ? await read("\(chapter.folder)/Steps.md", in: tree) : nil))
       }
       if solutions.isEmpty, let solution = try? old.read("Solutions/\(name)") {
-        solutions = [solution]
+        solutions = [(solution, try? old.read(chapter.stepsPath))]
       }
-      var candidates = solutions.compactMap { try? MarkedSource($0).skeleton }
+      var candidates = solutions.compactMap { text, steps in
+        path == chapter.statePath ? Self.skeleton(of: text, steps: steps) : SourceFile(text).text
+      }
       if let saved = try? old.read("\(Self.folder)/\(name)") { candidates.append(saved) }
       let own = Self.distinctLines(of: text)
       base[path] =
@@ -63,6 +67,15 @@ struct MergeBases {
         }?.text
     }
     return base
+  }
+
+  private static func skeleton(of solution: String, steps: String?) -> String? {
+    if solution.contains("// BEGIN ") { return skeleton(ofMarked: solution) }
+    return try? ReferenceSolution(solution, steps: steps ?? "").skeleton
+  }
+
+  private func read(_ path: String, in tree: String) async -> String? {
+    await git(["cat-file", "blob", "\(tree):\(path)"])?.map { $0 + "\n" }.joined()
   }
 
   private static func distinctLines(of text: String) -> Set<String> {

@@ -20,6 +20,8 @@ public struct Chapter: Hashable, Sendable {
   /// The file that the learner edits.
   public var statePath: String { "Chapters/\(folder)/State.swift" }
   public var solutionPath: String { "Solutions/\(folder)/State.swift" }
+  /// The file that divides the solution into steps.
+  public var stepsPath: String { "Solutions/\(folder)/Steps.md" }
   public var hintsPath: String { "Chapters/\(folder)/Hints.md" }
   /// The executable that links the chapter's code and can also host it as a real server.
   public var serverRunnerName: String { "Runner\(folder.prefix(2))" }
@@ -167,7 +169,7 @@ public struct Step: Hashable, Sendable {
   /// The ID as it's printed and typed.
   public var number: String { id.description }
 
-  /// The number and title, as they appear in `todo` calls and solution markers.
+  /// The number and title, as they appear in `todo` calls and `Steps.md`.
   public var heading: String { "\(number) \(title)" }
 }
 

@@ -11,7 +11,7 @@ extension CertifyCommand {
     for chapters: [Chapter], _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     let allMutants = try chapters.flatMap { chapter in
-      try GeneratedMutant.all(for: chapter, solution: context.read(chapter.solutionPath))
+      try GeneratedMutant.all(for: chapter, solution: context.solution(of: chapter))
     }
     let equivalents = EquivalentMutants(try context.read(EquivalentMutants.path))
     let staleErrors = equivalents.staleIDs(mutants: allMutants, chapters: chapters).map {

@@ -35,26 +35,25 @@ struct GeneratedMutant: Sendable {
       }
   }
 
-  /// Returns every distinct mutant of a chapter's marked function bodies, in source order.
-  static func all(for chapter: Chapter, solution: String) throws -> [GeneratedMutant] {
-    let marked = try MarkedSource(solution)
-    let tokens = SourceFile(solution).tokens
-    var seenSources: Set<String> = [marked.withoutMarkers]
+  /// Returns every distinct mutant of the functions that learners write, in source order.
+  static func all(for chapter: Chapter, solution: ReferenceSolution) -> [GeneratedMutant] {
+    let tokens = solution.source.tokens
+    var seenSources: Set<String> = [solution.text]
     var idCounts: [String: Int] = [:]
     var mutants: [GeneratedMutant] = []
-    for region in marked.regions {
+    for region in solution.regions {
       guard let step = chapter.steps.first(where: { $0.number == region.step }) else { continue }
       let body = FunctionBody(
-        tokens.filter { region.body.contains($0.line - 1) }, lines: marked.lines)
+        tokens.filter { region.body.contains($0.line - 1) }, lines: solution.lines)
       for (name, change) in changes(in: body) {
         let (old, new) = body.lines(affectedBy: change)
-        let text = marked.replacingBodies { other in
-          guard other == region else { return Array(marked.lines[other.body]) }
-          return marked.lines[other.body.lowerBound..<change.start.line] + new
-            + marked.lines[change.end.line + 1..<other.end]
+        let text = solution.replacingBodies { other in
+          guard other.body == region.body else { return Array(solution.lines[other.body]) }
+          return solution.lines[other.body.lowerBound..<change.start.line] + new
+            + solution.lines[change.end.line + 1..<other.body.upperBound]
         }
         guard seenSources.insert(text).inserted else { continue }
-        let code = ([region.function ?? ""] + old + ["→"] + new).map(\.trimmed)
+        let code = ([region.function] + old + ["→"] + new).map(\.trimmed)
         let digits = idSuffix(for: code.joined(separator: "\n"))
         let id = "\(step.number)-\(change.kind ?? name)-\(digits)"
         idCounts[id, default: 0] += 1
