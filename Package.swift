@@ -1,6 +1,6 @@
 // swift-tools-version: 6.3
-// Older compilers can't parse `Task.Swift::yield()` in Sources/Contracts/TaskHost.swift. The tools
-// version makes them stop with a one-line error before they compile anything.
+// Older compilers can't parse `Task.Swift::yield()` in Sources/Contracts/Hosting/TaskHost.swift.
+// The tools version makes them stop with a one-line error before they compile anything.
 import PackageDescription
 
 // Sources/README.md describes the modules. Each chapter uses the same folder name in several places:

@@ -41,7 +41,7 @@ public struct ClientOperation: Hashable, Codable, Sendable {
 
   /// The store's response, or nil if the client didn't receive one.
   public var response: KeyValue.Response? {
-    if case .ok(let answer) = completion { answer } else { nil }
+    if case .ok(let response) = completion { response } else { nil }
   }
 }
 

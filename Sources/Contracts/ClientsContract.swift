@@ -6,7 +6,7 @@ public protocol ClientsContract: Actor {
   /// The state machine that each server applies its log to: your `AtMostOnce`.
   associatedtype Machine: SessionStateMachine
 
-  /// Creates a client that tries each request up to `attempts` times.
+  /// Creates a client that tries each request up to `maxAttempts` times.
   init(servers: [ServerID], network: any ClientTransport, maxAttempts: Int)
 
   /// Sends a request, retrying until a server responds with a result (step 7.4).
@@ -24,7 +24,7 @@ public protocol ClientsContract: Actor {
 ///
 /// Sessions change only in response to log entries, so they're identical on every server.
 public protocol SessionStateMachine: StateMachine {
-  /// Creates a state machine that keeps sessions for up to `most` clients.
+  /// Creates a state machine that keeps sessions for up to `maxSessions` clients.
   init(maxSessions: Int)
 
   /// Registers a new client and returns an ID that has never been used before (step 7.1).
@@ -75,7 +75,7 @@ public enum ClientRequest: Hashable, Codable, Sendable {
 public protocol ClientTransport: Sendable {
   /// Sends a request to a server and waits for the response.
   ///
-  /// - Throws: `Unreachable` on a timeout, in which case the server may or may not have received
+  /// - Throws: `RPCTimeout` on a timeout, in which case the server may or may not have received
   ///   the request, or `CancellationError` if the calling task is canceled.
   func send(_ request: ClientRequest, to server: ServerID) async throws -> Outcome
 
@@ -109,13 +109,14 @@ extension ClientRequest {
     let words = command.text.split(separator: " ", maxSplits: 4, omittingEmptySubsequences: false)
     if words == ["register"] {
       self = .register
-    } else if words.count == 5, words[0] == "once", let client = Int(words[1]),
-      let number = Int(words[2]), let lowestInFlight = Int(words[3]),
+    } else if words.count == 5, words[0] == "once", let clientID = Int(words[1]),
+      let sequenceNumber = Int(words[2]), let lowestInFlight = Int(words[3]),
       let operation = KeyValue.Operation(Command(String(words[4])))
     {
       self = .command(
         SessionCommand(
-          clientID: client, sequenceNumber: number, lowestInFlight: lowestInFlight, operation))
+          clientID: clientID, sequenceNumber: sequenceNumber, lowestInFlight: lowestInFlight,
+          operation))
     } else {
       return nil
     }

@@ -4,7 +4,7 @@
 /// Each client performs one operation at a time and stops if it doesn't get a response. No two
 /// calls or returns in a history have the same timestamp.
 public protocol ConsistencyContract: Sendable {
-  /// Creates a checker whose searches throw `Undecided` after trying `steps` operations.
+  /// Creates a checker whose searches throw `BudgetExceeded` after trying `searchBudget` operations.
   init(searchBudget: Int)
 
   /// Returns whether `first` completed before `second` was called (step 6.1).
@@ -35,7 +35,7 @@ public protocol ConsistencyContract: Sendable {
   func linearizationByKey(of history: [ClientOperation]) throws -> [ClientOperation]?
 }
 
-/// An error thrown when a search runs out of steps before it knows whether a valid order exists.
+/// An error thrown when a search exhausts its budget before it knows whether a valid order exists.
 public struct BudgetExceeded: Error, Hashable {
   public init() {}
 }

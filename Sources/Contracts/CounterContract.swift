@@ -24,6 +24,7 @@ public protocol CounterContract: Actor {
 
   /// Acquires the async lock. If another task holds it, this waits for `release` (step 2.4).
   func acquire() async throws
+  /// Releases the async lock (step 2.4).
   func release()
 
   /// Returns the next ticket number (step 2.5).
@@ -39,7 +40,9 @@ public protocol CounterContract: Actor {
   var counts: [ServerID: Int] { get }
   /// Sets this server's count to one more than the highest known count, and returns the new count.
   func tick() -> Int
+  /// Handles a peer's count, and replies with this server's own.
   func receive(_ request: Count) -> Count.Reply
+  /// Handles a peer's reply.
   func receive(_ reply: Count.Reply, from peer: ServerID)
   /// Calls `tick()`, sends the new count to every peer, and records their replies.
   func exchange() async

@@ -1,7 +1,7 @@
 /// The directory where a server stores its files.
 ///
 /// Writes go to the operating system's page cache first. A power failure can lose them entirely or
-/// keep just a prefix, cut off at any byte. Call `sync` to make a file's contents durable, and
+/// keep just a prefix, ending at any byte. Call `sync` to make a file's contents durable, and
 /// `syncDirectory` to make the name of a new or replaced file durable.
 ///
 /// Operations take effect in the order they're called, even if the calls overlap.
@@ -24,25 +24,11 @@ public protocol DataDirectory: Sendable {
   /// recover them, even if it succeeds.
   nonisolated(nonsending) func sync(_ file: String) async throws
 
-  /// Renames the temporary file `draft` to `file`, replacing `file` if it already exists.
+  /// Renames `source` to `destination`, replacing `destination` if it already exists.
   ///
-  /// The rename is atomic: after a power failure, `file` has either the old or the new contents.
-  nonisolated(nonsending) func rename(_ draft: String, to file: String) async throws
+  /// The rename is atomic: after a power failure, `destination` has its old or its new contents.
+  nonisolated(nonsending) func rename(_ source: String, to destination: String) async throws
 
   /// Makes the directory's file names durable, like calling `fsync` on the directory.
   nonisolated(nonsending) func syncDirectory() async throws
-}
-
-/// A placeholder for chapters 3 and 4, where the host persists the server's state.
-struct NoFolder: DataDirectory {
-  struct UnavailableError: Error, CustomStringConvertible {
-    var description: String { "This server has no data folder. Its host persists its state." }
-  }
-
-  func read(_ file: String) async throws -> [UInt8]? { throw UnavailableError() }
-  func append(_ bytes: [UInt8], to file: String) async throws { throw UnavailableError() }
-  func truncate(_ file: String, to length: Int) async throws { throw UnavailableError() }
-  func sync(_ file: String) async throws { throw UnavailableError() }
-  func rename(_ draft: String, to file: String) async throws { throw UnavailableError() }
-  func syncDirectory() async throws { throw UnavailableError() }
 }

@@ -3,18 +3,18 @@ public import Raft
 /// The requirements for your `State` in chapter 5: a server that persists its own state and
 /// recovers it after a crash.
 ///
-/// The host waits for `open` to return before it starts timers or delivers messages. It then passes
-/// each request to `answer` and sends the reply. If `open` or `answer` throws, or the disk fails,
-/// the host stops the server.
+/// The host waits for `recover` to return before it starts timers or delivers messages. It then
+/// passes each request to `handleRequest` and sends the reply. If either method throws, or the disk
+/// fails, the host stops the server.
 public protocol DisksContract: ReplicationContract {
   // MARK: Synchronous methods
 
-  /// Encodes a change as a write-ahead log record that `records(in:)` can decode.
+  /// Encodes a change as a write-ahead log record that `decodeRecords(_:)` can decode.
   func encodeRecord(_ change: WALChange) -> [UInt8]
 
   /// Returns the changes in a write-ahead log and their length in bytes, ignoring any torn write.
   ///
-  /// - Throws: `Damage` if the file has corruption that a power failure can't explain.
+  /// - Throws: `CorruptionError` if the file has corruption that a power failure can't explain.
   func decodeRecords(_ bytes: [UInt8]) throws -> (changes: [WALChange], validLength: Int)
 
   /// Returns the changes that turn `earlier` into `later`, or an empty array if they're equal.
@@ -22,7 +22,7 @@ public protocol DisksContract: ReplicationContract {
 
   /// Returns the state that results from applying `changes` to a new server.
   ///
-  /// - Throws: `Gap` if a change adds entries beyond the end of the log.
+  /// - Throws: `LogGapError` if a change adds entries beyond the end of the log.
   func replay(_ changes: [WALChange]) throws -> PersistentState
 
   // MARK: Async methods
@@ -40,7 +40,7 @@ public protocol DisksContract: ReplicationContract {
 
   /// Replaces the write-ahead log with a new file that contains only the current state.
   ///
-  /// The host may call this after `open` and before the first request.
+  /// The host may call this after `recover` and before the first request.
   func compactWAL() async throws
 }
 

@@ -11,16 +11,18 @@ public protocol MembershipContract: SnapshotsContract {
   /// Returns the configuration in effect at `index`.
   func configuration(at index: LogIndex) -> [ServerID]
 
-  /// Returns whether `voters` form a quorum of the current configuration.
-  func isQuorum(_ voters: Set<ServerID>) -> Bool
+  /// Returns whether `servers` form a quorum of the current configuration.
+  func isQuorum(_ servers: Set<ServerID>) -> Bool
 
-  /// Returns whether this leader can start changing to the configuration `new` right now.
-  func canChangeConfiguration(to new: [ServerID]) -> Bool
+  /// Returns whether this leader can start changing to the `proposed` configuration right now.
+  func canChangeConfiguration(to proposed: [ServerID]) -> Bool
 
   /// Starts or continues replicating to a non-voting member, and returns whether it has caught up.
-  func catchUp(_ newcomer: ServerID) -> Bool
+  func catchUp(_ server: ServerID) -> Bool
 
-  /// Returns whether this server is a member. Membership lasts until its removal is committed.
+  /// Returns whether this server may start an election.
+  ///
+  /// A member may do so until its removal is committed.
   func canCampaign() -> Bool
 
   /// Returns whether this server is the leader, or believes that there's a current leader.

@@ -37,7 +37,7 @@ public protocol ReplicationContract: ServerContract {
   /// default in its own protocol extension.
   func serve(_ command: Command) async -> Outcome
 
-  /// Whether `serve` handles reads without appending to the log.
+  /// Returns whether `serve` handles reads without appending to the log.
   static func usesReadIndex() -> Bool
 }
 

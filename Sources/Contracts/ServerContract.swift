@@ -2,7 +2,7 @@ public import Raft
 
 /// The interface between a Raft server and its host. Chapters 3 and later refine it.
 ///
-/// The host calls handlers inside `visit`, and persists `report.persistent` before it sends a
+/// The host runs each handler atomically, and persists `report.persistent` before it sends the
 /// handler's reply. It runs each `async` method in a separate task and keeps delivering events
 /// without waiting for that task to finish.
 public protocol ServerContract: Actor {
@@ -36,14 +36,55 @@ public protocol ServerContract: Actor {
 
   // MARK: Message dispatch
 
-  /// Passes a request to its handler. `Hosting.swift` provides defaults for all the dispatch
-  /// methods. A chapter that adds RPCs replaces the defaults in its own protocol extension.
+  /// Passes a request to its handler.
+  ///
+  /// All the dispatch methods have defaults, which a contract that adds RPCs replaces.
   func deliver(_ request: AnyMessage) -> AnyMessage?
   /// Handles a request whose reply may take time. By default, this calls `deliver`.
   func handleRequest(_ request: AnyMessage) async throws -> AnyMessage?
-  /// The host's entry point for a request. By default, this calls `answer`. Chapter 10 overrides
-  /// it, because the `answer` inherited from chapter 5 doesn't handle reads.
+  /// The host's entry point for a request.
+  ///
+  /// By default, this calls `handleRequest`. Chapter 10 replaces it, because the `handleRequest`
+  /// from chapter 5 doesn't handle reads.
   func route(_ request: AnyMessage) async throws -> AnyMessage?
   /// Passes a reply to its handler, along with the original request.
   func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage)
+}
+
+extension ServerContract {
+  /// Passes a request to its handler and returns the reply, or nil if there's no handler for it.
+  public func deliver(_ request: AnyMessage) -> AnyMessage? { dispatchCoreRPC(request) }
+
+  public func handleRequest(_ request: AnyMessage) async throws -> AnyMessage? { deliver(request) }
+
+  public func route(_ request: AnyMessage) async throws -> AnyMessage? {
+    try await handleRequest(request)
+  }
+
+  /// Passes a reply to its handler, along with the original request.
+  public func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
+    dispatchCoreRPC(reply, from: peer, to: request)
+  }
+
+  /// Dispatches the requests defined in Figure 2 of the paper.
+  @_documentation(visibility: internal)
+  public func dispatchCoreRPC(_ request: AnyMessage) -> AnyMessage? {
+    switch request.base {
+    case let request as RequestVote: AnyMessage(receive(request))
+    case let request as AppendEntries: AnyMessage(receive(request))
+    default: nil
+    }
+  }
+
+  /// Dispatches the replies defined in Figure 2 of the paper.
+  @_documentation(visibility: internal)
+  public func dispatchCoreRPC(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
+    switch (reply.base, request.base) {
+    case (let reply as RequestVote.Reply, let request as RequestVote):
+      receive(reply, from: peer, to: request)
+    case (let reply as AppendEntries.Reply, let request as AppendEntries):
+      receive(reply, from: peer, to: request)
+    default: break
+    }
+  }
 }

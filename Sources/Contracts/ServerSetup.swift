@@ -36,7 +36,7 @@ public struct ServerSetup: Sendable {
     self.electionTimer = electionTimer
     self.heartbeatTimer = heartbeatTimer
     self.persistedState = persistedState
-    self.directory = directory ?? NoFolder()
+    self.directory = directory ?? NoDirectory()
     self.lease = lease
     self.clock = clock
   }

@@ -7,7 +7,7 @@ public import Raft
 public protocol SnapshotsContract: DisksContract where Store: SnapshottableStateMachine {
   /// Takes a snapshot of everything applied so far, and removes those entries from the log.
   ///
-  /// The host can call this at any time, and calls `save` immediately afterward.
+  /// The host can call this at any time, and calls `persist` immediately afterward.
   func takeSnapshot()
 
   /// Returns whether the log has grown enough to make a snapshot worthwhile.
@@ -15,7 +15,7 @@ public protocol SnapshotsContract: DisksContract where Store: SnapshottableState
 
   /// Decodes the snapshot stored in a file.
   ///
-  /// - Throws: `Damage` if the file is corrupt.
+  /// - Throws: `CorruptionError` if the file is corrupt.
   func decodeSnapshot(_ bytes: [UInt8]) throws -> Snapshot
 
   /// Returns a copy of `request`, minus the entries that this server's snapshot already covers.
@@ -30,6 +30,8 @@ public protocol SnapshotsContract: DisksContract where Store: SnapshottableState
   ///
   /// - Throws: An error if the store can't decode the snapshot. In that case, nothing changes.
   func receive(_ request: InstallSnapshot) throws -> InstallSnapshot.Reply
+
+  /// Handles a peer's reply to a snapshot.
   func receive(_ reply: InstallSnapshot.Reply, from peer: ServerID, to request: InstallSnapshot)
 }
 
@@ -37,6 +39,7 @@ extension SnapshotsContract {
   public func deliver(_ request: AnyMessage) -> AnyMessage? { dispatchSnapshotRPC(request) }
 
   /// Passes a request to its handler. A snapshot that can't be decoded gets no reply.
+  @_documentation(visibility: internal)
   public func dispatchSnapshotRPC(_ request: AnyMessage) -> AnyMessage? {
     switch request.base {
     case let request as AppendEntries:
@@ -58,7 +61,7 @@ extension SnapshotsContract {
   }
 }
 
-/// An error indicating that a server has a snapshot but no log file.
+/// An error indicating that a server has a snapshot but no write-ahead log.
 public struct MissingWALError: Error, Hashable, Sendable, CustomStringConvertible {
   public let file: String
 
@@ -89,7 +92,8 @@ extension Snapshot {
   /// - Throws: An error if the input isn't a valid encoding produced by `bytes`.
   public init(_ bytes: ArraySlice<UInt8>) throws {
     var reader = ByteReader(bytes)
-    let (index, term) = (LogIndex(try reader.readInt()), Term(try reader.readInt()))
+    let index = LogIndex(try reader.readInt())
+    let term = Term(try reader.readInt())
     let count = try reader.readCount(minElementSize: 1)
     var servers: [ServerID] = []
     for _ in 0..<count { servers.append(ServerID(try reader.readInt())) }
@@ -101,21 +105,21 @@ extension Snapshot {
 }
 
 /// Encodes an array of strings as bytes, prefixing each string with its length.
-public func encodeStrings(_ texts: [String]) -> [UInt8] {
+public func encodeStrings(_ strings: [String]) -> [UInt8] {
   var writer = ByteWriter()
-  writer.reserve(texts.reduce(0) { $0 + $1.utf8.count + 3 })
-  for text in texts { writer.put(text) }
+  writer.reserve(strings.reduce(0) { $0 + $1.utf8.count + 3 })
+  for string in strings { writer.put(string) }
   return writer.bytes
 }
 
-/// Decodes the strings encoded by `bytes(of:)`.
+/// Decodes the strings encoded by `encodeStrings(_:)`.
 ///
-/// - Throws: An error if the bytes are truncated or weren't produced by `bytes(of:)`.
+/// - Throws: An error if the bytes are truncated or weren't produced by `encodeStrings(_:)`.
 public func decodeStrings(_ bytes: some Collection<UInt8>) throws -> [String] {
   var reader = ByteReader(Array(bytes)[...])
-  var texts: [String] = []
-  while reader.count > 0 { texts.append(try reader.readString()) }
-  return texts
+  var strings: [String] = []
+  while reader.count > 0 { strings.append(try reader.readString()) }
+  return strings
 }
 
 extension KeyValue.Response {
@@ -137,8 +141,8 @@ extension KeyValue.Response {
     // Split on bytes, because a space followed by a combining accent is a single `Character`.
     let parts = text.utf8.split(separator: 0x20, maxSplits: 1, omittingEmptySubsequences: false)
       .map { String(decoding: $0, as: UTF8.self) }
-    let (word, value) = (parts[0], parts.dropFirst().first)
-    switch (word, value) {
+    let value = parts.dropFirst().first
+    switch (parts[0], value) {
     case ("done", nil): self = .done
     case ("value", _): self = .value(value)
     case ("deleted", let value?): self = .deleted(value == "true")

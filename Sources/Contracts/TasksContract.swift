@@ -46,22 +46,22 @@ public protocol TasksContract: Actor {
   /// the stream is empty.
   func countdown(from start: Int, every interval: Duration) -> AsyncStream<Int>
 
-  // MARK: - Deadlines and timers
+  // MARK: - Timeouts and timers
 
-  /// Runs `operation`, throwing `TimeoutError` if it takes longer than `limit` (step 1.8).
+  /// Runs `operation`, throwing `TimeoutError` if it takes longer than `timeout` (step 1.8).
   ///
   /// Errors from the operation propagate. The operation has always finished by the time this method
   /// returns or throws. If it finishes exactly at the deadline, either result is acceptable.
   func withTimeout<Value: Sendable>(
-    _ limit: Duration, _ operation: @escaping @Sendable () async throws -> Value
+    _ timeout: Duration, _ operation: @escaping @Sendable () async throws -> Value
   ) async throws -> Value
 
-  /// Runs `action` once on this actor after `period`, replacing any current timer (step 1.9).
+  /// Runs `action` once on this actor after `timeout`, replacing any current timer (step 1.9).
   ///
   /// The action is allowed to start the timer again.
-  func startTimer(_ period: Duration, _ action: @escaping @Sendable () -> Void)
+  func startTimer(_ timeout: Duration, _ action: @escaping @Sendable () -> Void)
 
-  /// Restarts the countdown, so the action doesn't run until a full period has passed (step 1.9).
+  /// Restarts the countdown, so the action doesn't run until a full timeout has passed (step 1.9).
   ///
   /// It also starts a timer that has stopped or already fired, although the grader doesn't
   /// require that.
@@ -115,7 +115,7 @@ public protocol Job: Sendable {
   func piece(_ number: Int) async throws
 }
 
-/// An error indicating that an operation didn't finish before its deadline.
+/// An error indicating that an operation didn't finish within its timeout.
 public struct TimeoutError: Error, Hashable, Sendable {
   public init() {}
 }

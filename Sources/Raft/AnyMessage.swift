@@ -1,7 +1,7 @@
 /// A type-erased Raft message, for code that carries messages without inspecting them.
 ///
 /// To add a message type, declare its struct, list it in `requests`, and handle it in
-/// `ServerContract.deliver` or `ServerContract.answer`.
+/// `ServerContract.deliver` or `ServerContract.handleRequest`.
 public struct AnyMessage: Sendable {
   /// Every request type. Add new types at the end, because the position determines the wire tag.
   private static let requests: [any RaftRequest.Type] = [
@@ -18,11 +18,12 @@ public struct AnyMessage: Sendable {
   public var sender: ServerID? { (base as? any RaftRequest)?.sender }
 }
 
+@_documentation(visibility: internal)
 extension AnyMessage {
   /// A message type and its wire tag.
   public struct Kind: Sendable {
     /// The tag that identifies this type on the wire.
-    public let number: Int
+    public let tag: Int
     /// The name of the RPC. A reply has the same name as its request.
     public let request: String
     public let isReply: Bool
@@ -30,8 +31,8 @@ extension AnyMessage {
   }
 
   /// All message types, indexed by tag. Each request is followed by its reply.
-  public static let kinds: [Kind] = requests.flatMap { $0.types }.enumerated().map { number, type in
-    Kind(number: number, request: "\(requests[number / 2])", isReply: number % 2 == 1, type: type)
+  public static let kinds: [Kind] = requests.flatMap { $0.types }.enumerated().map { tag, type in
+    Kind(tag: tag, request: "\(requests[tag / 2])", isReply: tag % 2 == 1, type: type)
   }
 
   public var kind: Kind {
@@ -43,8 +44,9 @@ extension AnyMessage {
   }
 }
 
+@_documentation(visibility: internal)
 extension AnyMessage.Kind: Equatable, CustomStringConvertible {
-  public static func == (left: Self, right: Self) -> Bool { left.number == right.number }
+  public static func == (left: Self, right: Self) -> Bool { left.tag == right.tag }
 
   /// The type's name, such as "RequestVote" or "RequestVote.Reply".
   public var description: String { isReply ? "\(request).Reply" : request }

@@ -57,7 +57,7 @@ public struct Log: Sendable {
 
   /// Creates a log whose entries follow the given base index and term.
   public init(_ entries: [LogEntry], baseIndex: LogIndex = 0, baseTerm: Term = 0) {
-    storage = Storage(entries, after: baseIndex, of: baseTerm)
+    storage = Storage(entries, baseIndex: baseIndex, baseTerm: baseTerm)
     count = entries.count
   }
 
@@ -136,7 +136,7 @@ public struct Log: Sendable {
   /// Appends an entry in O(1) time, or O(n) if another copy of the log has a different entry there.
   public mutating func append(_ entry: LogEntry) {
     if !storage.append(entry, after: count) {
-      storage = Storage(storage.slice(0..<count), after: baseIndex, of: baseTerm)
+      storage = Storage(storage.slice(0..<count), baseIndex: baseIndex, baseTerm: baseTerm)
       _ = storage.append(entry, after: count)
     }
     count += 1
@@ -155,7 +155,7 @@ public struct Log: Sendable {
 extension Log {
   /// The difference between two versions of a log: the shared prefix and the new entries after it.
   ///
-  /// Entries that either version has compacted count as kept, because they're committed.
+  /// Entries that either version has compacted count as shared, because they're committed.
   public struct Difference: Hashable, Codable, Sendable {
     /// The index of the last entry that both versions share.
     public let lastCommonIndex: LogIndex
@@ -177,8 +177,8 @@ extension Log {
   /// While the two logs share storage, the cost depends on the size of the change rather than the
   /// size of the log. That lets a host persist the log and check invariants after every step.
   public func changes(since earlier: Log) -> Difference {
-    let kept = lastCommonIndex(with: earlier)
-    return Difference(lastCommonIndex: kept, appended: suffix(from: kept.next))
+    let common = lastCommonIndex(with: earlier)
+    return Difference(lastCommonIndex: common, appended: suffix(from: common.next))
   }
 
   /// Returns the highest index up to which the two logs match, in O(1) time if they share storage.
@@ -235,7 +235,7 @@ private final class Storage: Sendable {
   let baseTerm: Term
   private let entries: Mutex<[LogEntry]>
 
-  init(_ entries: [LogEntry], after baseIndex: LogIndex, of baseTerm: Term) {
+  init(_ entries: [LogEntry], baseIndex: LogIndex, baseTerm: Term) {
     self.entries = Mutex(entries)
     self.baseIndex = baseIndex
     self.baseTerm = baseTerm

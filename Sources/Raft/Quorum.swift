@@ -4,20 +4,24 @@
 /// A quorum is more than half of the whole cluster, so two servers out of four aren't enough.
 public struct Quorum: Hashable, Codable, Sendable {
   /// The number of servers in the cluster, including any that are down.
-  public let servers: Int
+  public let clusterSize: Int
 
-  public init(of servers: Int) { self.servers = servers }
+  private enum CodingKeys: String, CodingKey {
+    case clusterSize = "servers"
+  }
+
+  public init(of clusterSize: Int) { self.clusterSize = clusterSize }
 
   /// The smallest number of servers that make up a majority.
-  public var size: Int { servers / 2 + 1 }
+  public var size: Int { clusterSize / 2 + 1 }
 
   /// Returns whether `count` distinct servers form a quorum. Remember to count the caller itself.
   public func isReached(by count: Int) -> Bool { count >= size }
 
   /// Returns whether the given servers form a quorum.
-  public func isReached(by voters: Set<ServerID>) -> Bool { isReached(by: voters.count) }
+  public func isReached(by servers: Set<ServerID>) -> Bool { isReached(by: servers.count) }
 }
 
 extension Quorum: CustomStringConvertible {
-  public var description: String { "\(size) of \(servers)" }
+  public var description: String { "\(size) of \(clusterSize)" }
 }

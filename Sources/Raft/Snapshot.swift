@@ -29,7 +29,7 @@ public struct Snapshot: Hashable, Codable, Sendable {
 /// uses the latest configuration in its log, committed or not (Ongaro's dissertation, §4.1).
 extension Command {
   public init(configuration: [ServerID]) {
-    self.init((["configuration"] + configuration.map { "\($0.number)" }).joined(separator: " "))
+    self.init((["servers"] + configuration.map { "\($0.number)" }).joined(separator: " "))
   }
 
   /// The configuration in this command, or nil if it isn't a configuration command.

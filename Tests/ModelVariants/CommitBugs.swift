@@ -18,7 +18,7 @@ struct CommitsOldTerms: ModelVariant {
 /// Commits an entry that's stored on only half of the servers.
 struct CommitsOnHalfOfServers: ModelVariant {
   func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
-    let index = server.highestIndex(replicatedOn: (server.quorum.servers + 1) / 2)
+    let index = server.highestIndex(replicatedOn: (server.quorum.clusterSize + 1) / 2)
     if server.report.role == .leader, server.log.term(at: index) == server.term {
       server.commit(index)
     }

@@ -115,7 +115,7 @@ struct WinsWithHalfOfVotes: ModelVariant {
   ) {
     server.receive(reply, from: peer, to: request)
     let votes = server.report.votes.count
-    if server.report.role == .candidate, 2 * votes == server.quorum.servers {
+    if server.report.role == .candidate, 2 * votes == server.quorum.clusterSize {
       server.becomeLeader()
     }
   }

@@ -140,7 +140,7 @@ import Testing
 
   @Test func `pure modules use only injected time, randomness and threads`() {
     let exceptions: [String: Set<String>] = [
-      "Sources/Contracts/TaskHost.swift": ["handed-in.time"],
+      "Sources/Contracts/Hosting/TaskHost.swift": ["handed-in.time"],
       "Sources/Simulator/RuntimeHooks.swift": ["isolation.walls"],
       // These files use hashes only to deduplicate states within one process.
       "Sources/RaftTesting/ModelChecker/ModelChecker.swift": ["handed-in.chance"],
@@ -218,7 +218,7 @@ import Testing
     let contracts = Repository.swiftFiles(in: "Sources/Contracts").map(\.path)
     for chapter in chapters {
       #expect(manifest.contains("\"\(chapter.folder)\""))
-      let contract = "Sources/Contracts/\(chapter.folder.dropFirst(3))Chapter.swift"
+      let contract = "Sources/Contracts/\(chapter.folder.dropFirst(3))Contract.swift"
       #expect(contracts.contains(contract))
       let graders = Repository.swiftFiles(in: "Sources/Curriculum/\(chapter.folder)/Graders").map(
         \.text)

@@ -29,7 +29,8 @@ package struct RecoveredState {
   package mutating func apply(_ change: WALChange) throws(MalformedDataError) {
     switch change {
     case .promise(let term, let votedFor):
-      (metadata.currentTerm, metadata.votedFor) = (term, votedFor)
+      metadata.currentTerm = term
+      metadata.votedFor = votedFor
     case .entries(let newEntries, let index):
       let base = baseIndex ?? max(0, min(index, snapshotIndex).number)
       let end = base + entries.count

@@ -4,6 +4,7 @@ internal import Raft
 ///
 /// The first edition of step 9.1 stored one row per client: its last sequence number and response.
 /// A session holds more data, so it's packed into the response. Sequence number 0 marks such a row.
+@_documentation(visibility: internal)
 public struct SessionRow {
   public typealias Row = (number: Int, answer: KeyValue.Response)
 
@@ -49,7 +50,8 @@ public struct SessionRow {
     guard let first = words.popFirst().flatMap({ Int($0) }),
       let last = words.popFirst().flatMap({ Int($0) })
     else { return nil }
-    (firstAwaited, lastRequest) = (first, last)
+    firstAwaited = first
+    lastRequest = last
     while let number = words.popFirst().flatMap({ Int($0) }) {
       answers[number] = words.popFirst().flatMap(KeyValue.Response.init(text:))
     }

@@ -31,8 +31,8 @@ extension InvariantChecker {
     } else if !quorum.isReached(by: voteCount) {
       report(
         .electionSafety, "\(id) became leader in term \(term) without a quorum of votes.", [id],
-        expected: "votes from at least \(quorum.size) of \(quorum.servers) servers",
-        actual: "votes from \(voteCount) of \(quorum.servers) servers")
+        expected: "votes from at least \(quorum.size) of \(quorum.clusterSize) servers",
+        actual: "votes from \(voteCount) of \(quorum.clusterSize) servers")
     }
     checkLeaderCompleteness(id, state)
   }

@@ -45,7 +45,7 @@ extension PeerMessage {
       writer.put(byte: Kind.rejection.rawValue)
       writer.put(reason)
     case .raft(let requestID, let message):
-      writer.put(byte: UInt8(Self.firstRaftKind + message.kind.number))
+      writer.put(byte: UInt8(Self.firstRaftKind + message.kind.tag))
       writer.put(requestID)
       writer.put(encoding: message.base)
     }

@@ -1,6 +1,7 @@
 internal import Synchronization
 
 /// A scheduler that decides when a yielding or sleeping task resumes. It has its own clock.
+@_documentation(visibility: internal)
 public protocol TaskHost: Sendable {
   /// Suspends the calling task so that other tasks can run.
   nonisolated(nonsending) func yield() async
@@ -12,20 +13,21 @@ public protocol TaskHost: Sendable {
 }
 
 /// The registry that finds the host of the current task.
+@_documentation(visibility: internal)
 public enum TaskHosts {
   /// A function that returns the calling task's host, or nil if the task has no host.
   public typealias Resolver = @Sendable () -> (any TaskHost)?
 
-  private static let finder = Mutex<Resolver>({ nil })
+  private static let resolver = Mutex<Resolver>({ nil })
 
   /// Installs the function that finds a task's host. Tasks with no host use the standard library.
-  public static func setResolver(_ newFinder: @escaping Resolver) {
-    finder.withLock { $0 = newFinder }
+  public static func setResolver(_ newResolver: @escaping Resolver) {
+    resolver.withLock { $0 = newResolver }
   }
 
   fileprivate static var current: (any TaskHost)? {
-    let find = finder.withLock { $0 }
-    return find()
+    let resolve = resolver.withLock { $0 }
+    return resolve()
   }
 }
 
@@ -34,6 +36,7 @@ public enum TaskHosts {
 /// Swift prefers these overloads in any file that imports this module, which lets the simulator
 /// control ordinary Swift code. The runtime has no public hooks for these calls. Without a host,
 /// the overloads forward to the standard library.
+@_documentation(visibility: internal)
 extension Task where Success == Never, Failure == Never {
   nonisolated(nonsending) public static func yield() async {
     guard let host = TaskHosts.current else { return await Task.Swift::yield() }

@@ -3,45 +3,13 @@ public import Raft
 // Support code shared by simulated and real hosts. A host is the program that runs your `State`.
 
 /// Identifies one of a server's two timers.
+@_documentation(visibility: internal)
 public enum TimerKind: String, Hashable, Codable, Sendable, CaseIterable {
   case election, heartbeat
 }
 
+@_documentation(visibility: internal)
 extension ServerContract {
-  /// Passes a request to its handler and returns the reply, or nil if there's no handler for it.
-  public func deliver(_ request: AnyMessage) -> AnyMessage? { dispatchCoreRPC(request) }
-
-  public func handleRequest(_ request: AnyMessage) async throws -> AnyMessage? { deliver(request) }
-
-  public func route(_ request: AnyMessage) async throws -> AnyMessage? {
-    try await handleRequest(request)
-  }
-
-  /// Passes a reply to its handler, along with the original request.
-  public func deliver(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
-    dispatchCoreRPC(reply, from: peer, to: request)
-  }
-
-  /// Dispatches the requests defined in Figure 2 of the paper.
-  public func dispatchCoreRPC(_ request: AnyMessage) -> AnyMessage? {
-    switch request.base {
-    case let request as RequestVote: AnyMessage(receive(request))
-    case let request as AppendEntries: AnyMessage(receive(request))
-    default: nil
-    }
-  }
-
-  /// Dispatches the replies defined in Figure 2 of the paper.
-  public func dispatchCoreRPC(_ reply: AnyMessage, from peer: ServerID, to request: AnyMessage) {
-    switch (reply.base, request.base) {
-    case (let reply as RequestVote.Reply, let request as RequestVote):
-      receive(reply, from: peer, to: request)
-    case (let reply as AppendEntries.Reply, let request as AppendEntries):
-      receive(reply, from: peer, to: request)
-    default: break
-    }
-  }
-
   /// Calls the server's method for a timer that has fired, unless `isDue` returns false.
   ///
   /// There's no suspension point between the two calls, so the result of `isDue` can't go stale.
@@ -55,6 +23,7 @@ extension ServerContract {
 }
 
 /// The `ReplicationContract` operations, exposed to a host that is generic over `ServerContract`.
+@_documentation(visibility: internal)
 public struct CommandHooks<Server: ServerContract>: Sendable {
   public let propose: @Sendable (isolated Server, Command) -> ProposalResult
   public let submit: @Sendable (isolated Server, Command) async -> Outcome
@@ -64,6 +33,7 @@ public struct CommandHooks<Server: ServerContract>: Sendable {
   public let commits: @Sendable (Server) -> AsyncStream<CommittedEntry>
 }
 
+@_documentation(visibility: internal)
 extension CommandHooks where Server: ReplicationContract {
   public init() {
     propose = { $0.propose($1) }
@@ -75,6 +45,7 @@ extension CommandHooks where Server: ReplicationContract {
 }
 
 /// The `DisksContract` operations, exposed to a host that is generic over `ServerContract`.
+@_documentation(visibility: internal)
 public struct PersistenceHooks<Server: ServerContract>: Sendable {
   public let recover: @Sendable (isolated Server) async throws -> Void
   public let compactWAL: @Sendable (isolated Server) async throws -> Void
@@ -83,6 +54,7 @@ public struct PersistenceHooks<Server: ServerContract>: Sendable {
   public var takeSnapshot: (@Sendable (isolated Server) async throws -> Void)?
 }
 
+@_documentation(visibility: internal)
 extension PersistenceHooks where Server: DisksContract {
   public init() {
     recover = { try await $0.recover() }
@@ -91,6 +63,7 @@ extension PersistenceHooks where Server: DisksContract {
   }
 }
 
+@_documentation(visibility: internal)
 extension PersistenceHooks where Server: SnapshotsContract {
   public init() {
     recover = { try await $0.recover() }
@@ -107,6 +80,7 @@ extension PersistenceHooks where Server: SnapshotsContract {
 ///
 /// The runtime can look up only classes by name, and a `State` isn't always a class. The workbook
 /// generates the conforming class, so you never have to write it.
+@_documentation(visibility: internal)
 public protocol StateHolder: AnyObject {
   static var state: Any { get }
 }
