@@ -10,7 +10,7 @@ extension DisksContract {
     Self(
       ServerSetup(
         id: 1, peers: [], network: NoNetwork(), electionTimer: NoTimer(), heartbeatTimer: NoTimer(),
-        directory: ReadOnlyFolder(folder: folder)))
+        directory: ReadOnlyFolder(folder: folder, storeType: Store.self)))
   }
 
   /// Describes each record in a server's files, using the learner's code to parse them.
@@ -44,9 +44,13 @@ extension DisksContract {
 /// A folder that ignores all writes.
 private struct ReadOnlyFolder: DataDirectory {
   let folder: URL
+  /// The store to convert a first-format snapshot for, as the migration would.
+  var storeType: (any StateMachine.Type)?
 
   func read(_ file: String) async throws -> [UInt8]? {
-    try DurableFile(existing: folder.appendingPathComponent(file))?.contents()
+    let bytes = try DurableFile(existing: folder.appendingPathComponent(file))?.contents()
+    guard let bytes, let storeType, file == SnapshotConversion.fileName else { return bytes }
+    return SnapshotConversion(file: bytes, for: storeType)?.convertedFile ?? bytes
   }
 
   func append(_ bytes: [UInt8], to file: String) async throws {}

@@ -65,6 +65,9 @@ extension StateMachine {
 
   /// Each client's last response, or nil if this isn't the provided store.
   var lastResponses: [Int: SessionRow.Row]? {
-    Mirror(reflecting: self).descendant("last") as? [Int: SessionRow.Row]
+    if self is any SessionAwareStateMachine {
+      return (self as? any MigratableStore)?.pendingRows ?? [:]
+    }
+    return Mirror(reflecting: self).descendant("last") as? [Int: SessionRow.Row]
   }
 }

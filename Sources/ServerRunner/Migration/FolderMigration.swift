@@ -6,7 +6,7 @@ internal import Server
 
 /// Brings a server's folder into the format that its store expects, before the server opens it.
 ///
-/// Every write is atomic and the version is written last, so an interrupted migration can resume.
+/// Every write is atomic and the version follows the log, so an interrupted migration can resume.
 struct FolderMigration: Sendable {
   let settings: NodeSettings
   let chapter: Int
@@ -36,11 +36,17 @@ struct FolderMigration: Sendable {
         plan = needed
       }
     }
-    guard version != target else { return }
     lock = try lock ?? FileLock.lockServerFolder(folder)
-    try plan.origin?.write(to: FolderFormat.originFileName, in: folder)
-    for (name, bytes) in plan.files { try replace(name, with: bytes) }
-    try target.write(to: FolderFormat.fileName, in: folder)
+    if version != target {
+      try plan.origin?.write(to: FolderFormat.originFileName, in: folder)
+      for (name, bytes) in plan.files { try replace(name, with: bytes) }
+      try target.write(to: FolderFormat.fileName, in: folder)
+    }
+    // The steps above need the original snapshot. And whatever the version, a ccf5eae answer may
+    // have written a snapshot since this store last ran.
+    if let conversion = try SnapshotConversion(in: folder, for: State.Store.self) {
+      try replace(SnapshotConversion.fileName, with: conversion.convertedFile)
+    }
   }
 
   /// Returns a peer's folder, if it's beside this one and named alike, as in S1 and S2.
@@ -73,7 +79,9 @@ struct FolderMigration: Sendable {
     // A store of the learner's own design follows the same rules in every release.
     guard version != target || mayMisread, State.Store().lastResponses != nil else { return Plan() }
     guard let own = try? await StoredServer<State>(folder) else { return nil }
-    if mayMisread, own.log.entries.contains(where: \.command.isMarked) { throw outdatedStore }
+    if mayMisread, own.log.entries.contains(where: { MarkedCommand($0.command) != nil }) {
+      throw outdatedStore
+    }
     guard version != target else { return Plan() }
 
     let cluster = try await StoredCluster(around: own, self)
@@ -83,7 +91,7 @@ struct FolderMigration: Sendable {
     let needsSessions =
       cluster.conflictTerm != nil
       || cluster.servers.contains {
-        $0.snapshotFormat == .sessions || $0.store.lastResponses?.isEmpty == false
+        $0.snapshotFormat == .sessions || !$0.rows.isEmpty
       }
     if source == .sessions, needsSessions { throw outdatedStore }
     return Plan()
@@ -119,12 +127,14 @@ struct FolderMigration: Sendable {
     else { return plan }
     var newest: (index: LogIndex, bytes: [UInt8])?
     for peer in cluster.peerFolders {
-      guard let bytes = try? [UInt8](Data(contentsOf: peer.appending(path: "snapshot"))),
+      guard
+        let bytes = try? [UInt8](
+          Data(contentsOf: peer.appending(path: SnapshotConversion.fileName))),
         let index = try? await own.reader.decodeSnapshot(bytes).lastIncludedIndex
       else { continue }
       if index > newest?.index ?? own.log.baseIndex { newest = (index, bytes) }
     }
-    if let newest { plan.files.append(("snapshot", newest.bytes)) }
+    if let newest { plan.files.append((SnapshotConversion.fileName, newest.bytes)) }
     return plan
   }
 

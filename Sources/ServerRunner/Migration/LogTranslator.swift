@@ -7,11 +7,7 @@ internal import Raft
 /// coordinating, whether or not it's committed. Translating a log twice changes nothing more.
 ///
 /// Replaying the result must give the same sessions as converting a later snapshot with
-/// `SessionRow.sessions`. That takes two marked commands, which no client can submit, and which
-/// each chapter's Compatibility.swift applies:
-///
-/// - "once 3 8 +8 put x 1" doesn't make its session the most recently used.
-/// - "register 8 done" opens a session that already has a response to command 8.
+/// `SessionRow.sessions`. That takes `MarkedCommand`, which StoreCompatibility.swift applies.
 struct LogTranslator<Store: StateMachine> {
   static var maxSessions: Int { 1_000 }
 
@@ -21,9 +17,9 @@ struct LogTranslator<Store: StateMachine> {
   private let marksCommands: Bool = Store.appliesMarkedCommands
 
   /// Starts from an empty store, or from one that was just restored from a snapshot in format 1.
-  init(after store: Store) {
+  init(after store: Store, rows: [Int: SessionRow.Row]) {
     self.store = store
-    lastResponses = store.lastResponses ?? [:]
+    lastResponses = rows
     registeredCount = store.registeredCount
   }
 
@@ -36,7 +32,7 @@ struct LogTranslator<Store: StateMachine> {
       return Command("register \(last.number) \(last.answer.text)")
     case .command(let numbered): return translate(numbered)
     case nil:
-      if command.isMarked { registeredCount += 1 }
+      if MarkedCommand(command) != nil { registeredCount += 1 }
       if let operation = KeyValue.Operation(command) { _ = store.apply(operation) }
       return command
     }
@@ -53,13 +49,5 @@ struct LogTranslator<Store: StateMachine> {
     let lowestInFlight = (marksCommands ? "+" : "") + "\(command.sequenceNumber)"
     return Command(
       "once \(command.clientID) \(command.sequenceNumber) \(lowestInFlight) \(operation)")
-  }
-}
-
-extension Command {
-  /// Whether this is one of the two marked commands.
-  var isMarked: Bool {
-    guard text.hasPrefix("once ") else { return text.hasPrefix("register ") }
-    return text.split(separator: " ", maxSplits: 3).last?.first == "+"
   }
 }

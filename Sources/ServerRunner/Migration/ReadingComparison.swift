@@ -18,8 +18,8 @@ struct ReadingComparison {
   private var sessions: [Int: SessionRow]
 
   /// Compares the readings of entries that follow a snapshot in format 1, or an empty store.
-  init<Store: StateMachine>(_ entries: [LogEntry], after store: Store) {
-    let rows = store.lastResponses ?? [:]
+  init<Store: StateMachine>(_ entries: [LogEntry], after store: Store, rows: [Int: SessionRow.Row])
+  {
     maxSessions = LogTranslator<Store>.maxSessions
     registeredCount = store.registeredCount
     lastNumbers = rows.mapValues(\.number)

@@ -10,6 +10,8 @@ struct StoredServer<State: SnapshotsContract> {
   let members: Set<ServerID>
   /// The store as of the snapshot.
   let store: State.Store
+  /// The snapshot's rows, if it has one per client.
+  let rows: [Int: SessionRow.Row]
   /// The format of the snapshot, if there's a snapshot and it shows its format.
   let snapshotFormat: FolderFormat?
   let readings: ReadingComparison
@@ -18,6 +20,7 @@ struct StoredServer<State: SnapshotsContract> {
 
   /// Reads a folder without changing it.
   init(_ folder: URL) async throws {
+    let original = try SnapshotConversion(in: folder, for: State.Store.self)?.original
     reader = State.makeReader(of: folder)
     try await reader.recover()
     let state = await reader.report.persistent
@@ -28,8 +31,16 @@ struct StoredServer<State: SnapshotsContract> {
       log.entries.flatMap { $0.command.configuration ?? $0.command.jointConfiguration?.new ?? [] }
     )
     .union(state.snapshot?.configuration ?? [])
-    snapshotFormat = state.snapshot.flatMap { Self.format(of: $0, restoredAs: store) }
-    readings = ReadingComparison(snapshotFormat == .sessions ? [] : log.entries, after: store)
+    rows = original?.rows ?? store.lastResponses ?? [:]
+    if let row = rows.values.first {
+      snapshotFormat = row.number == 0 ? .sessions : .lastResponse
+    } else if original != nil {
+      snapshotFormat = .lastResponse
+    } else {
+      snapshotFormat = state.snapshot.flatMap { Self.format(of: $0, restoredAs: store) }
+    }
+    readings = ReadingComparison(
+      snapshotFormat == .sessions ? [] : log.entries, after: store, rows: rows)
     for name in try FileManager.default.contentsOfDirectory(atPath: folder.path)
     where !name.hasPrefix(".") && !name.hasSuffix(".new") {
       guard let data = try? Data(contentsOf: folder.appending(path: name)),
@@ -39,17 +50,15 @@ struct StoredServer<State: SnapshotsContract> {
     }
   }
 
+  /// Returns the format of a snapshot that has no rows.
   private static func format(of snapshot: Snapshot, restoredAs store: State.Store) -> FolderFormat?
   {
-    if let row = store.lastResponses?.values.first {
-      return row.number == 0 ? .sessions : .lastResponse
-    }
     if store.registeredCount > 0 {
       let sessions = Mirror(reflecting: store).descendant("machine", "sessions")
       return (sessions as? any Collection)?.isEmpty == false ? .sessions : .lastResponse
     }
     // Without any clients, only the reference solution's tag tells the formats apart.
-    let tag = encodeStrings(["v2"])
+    let tag = SnapshotConversion.formatTag
     guard State.Store().serialize().starts(with: tag) else { return nil }
     return snapshot.data.starts(with: tag) ? .sessions : .lastResponse
   }
@@ -72,7 +81,7 @@ struct StoredServer<State: SnapshotsContract> {
   /// Returns the new contents of each file that changes when the log is translated to format 2.
   func translatedFiles() async -> [String: [UInt8]] {
     guard snapshotFormat != .sessions else { return [:] }
-    var translator = LogTranslator(after: store)
+    var translator = LogTranslator(after: store, rows: rows)
     let commands = log.entries.map { translator.translate($0.command) }
     func translated(_ change: WALChange) -> WALChange {
       guard case .entries(let entries, let previous) = change else { return change }

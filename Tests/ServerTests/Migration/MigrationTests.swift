@@ -28,11 +28,7 @@ import Testing
   @Test(arguments: ["unregistered", "unregistered-split", "overtaken"])
   func `a stored cluster keeps its acknowledged write`(_ name: String) async throws {
     let cluster = try ReleasedCluster()
-    for id in 1...3 {
-      let stored = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-        .appending(path: "../../Stored/sessions/\(name)/S\(id)")
-      try FileManager.default.copyItem(at: stored, to: cluster.folder(id))
-    }
+    try cluster.copyStored("sessions/\(name)")
     for id in 1...3 {
       try await cluster.migrate(id)
       #expect(try await cluster.readX(id) == .value("new"))
@@ -79,18 +75,49 @@ import Testing
     #expect(try await cluster.readX(1) == .value("old"))
   }
 
-  @Test(arguments: [".migrated-from", ".original-log", "log", ".format"])
+  @Test(arguments: [
+    ".migrated-from", ".original-log", "log", ".format", ".original-snapshot", "snapshot",
+  ])
   func `a migration resumes after any write has failed`(_ file: String) async throws {
     let cluster = try ReleasedCluster()
     try await cluster.write(1, ambiguous, base: 1)
-    let original = cluster.files["S1/log"]
+    let original = cluster.files
     let obstacle = cluster.folder(1).appending(path: file + ".new")
     try FileManager.default.createDirectory(at: obstacle, withIntermediateDirectories: false)
     await #expect(throws: (any Error).self) { try await cluster.migrate(1) }
     try FileManager.default.removeItem(at: obstacle)
     try await cluster.migrate(1)
     #expect(try await cluster.readX(1) == .value("new"))
-    #expect(cluster.files["S1/.original-log"] == original)
+    #expect(cluster.files["S1/.original-log"] == original["S1/log"])
+    #expect(cluster.files["S1/.original-snapshot"] == original["S1/snapshot"])
+  }
+
+  // MARK: - Snapshots in the first format
+
+  /// In the stored snapshot, client 1 has swapped x from 1 to 2, and client 2 has only registered.
+  @Test(arguments: [9, 10])
+  func `a stored snapshot is converted with its sessions`(_ chapter: Int) async throws {
+    let cluster = try ReleasedCluster(chapter: chapter)
+    try cluster.copyStored("chapter-\(chapter)")
+    try await cluster.migrate(2)
+    var store = try await cluster.open(2).store
+    #expect(store.apply(.get(key: "colour")) == .value("dark blue"))
+    #expect(store.apply(Command("once 1 2 1 put x retried")) == .swapped(true))
+    #expect(store.apply(Command("once 1 1 1 put x late")) == .expired)
+    #expect(store.apply(.get(key: "x")) == .value("2"))
+    #expect(store.apply(Command("once 2 1 1 put x new")) == .done)
+    #expect(store.apply(ClientRequest.register.command) == .registered(3))
+  }
+
+  @Test func `a corrupt snapshot isn't given a new checksum`() async throws {
+    let cluster = try ReleasedCluster()
+    try await cluster.migrate(1)
+    try await cluster.write(1, ambiguous, base: 1)
+    var file = try #require(cluster.files["S1/snapshot"])
+    file[file.count - 1] ^= 1
+    try file.write(to: cluster.folder(1).appending(path: "snapshot"))
+    try await cluster.migrate(1)
+    #expect(cluster.files["S1/snapshot"] == file)
   }
 
   // MARK: - Generated histories

@@ -36,6 +36,15 @@ struct ReleasedCluster {
     }
   }
 
+  /// Copies the three folders of a cluster in Tests/Stored.
+  func copyStored(_ name: String) throws {
+    for id in 1...3 {
+      let stored = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
+        .appending(path: "../../Stored/\(name)/S\(id)")
+      try FileManager.default.copyItem(at: stored, to: folder(id))
+    }
+  }
+
   /// Writes a server's folder, with the first `base` entries in a snapshot.
   ///
   /// - Parameter batchSize: The number of entries per record, or nil if the server has restarted.
@@ -84,7 +93,14 @@ struct ReleasedCluster {
       return await (server.report.log, server.store)
     }
     let server = serverType.makeReader(of: folder(id))
-    return try await open(server)
+    let (log, store) = try await open(server)
+    // Unlike a real server, a reader would convert the snapshot in memory.
+    guard let file = try? Data(contentsOf: folder(id).appending(path: "snapshot")) else {
+      return (log, store)
+    }
+    return (
+      log, try await type(of: store).init(serialized: server.decodeSnapshot(Array(file)).data)
+    )
   }
 
   /// Returns the value of x once a server has applied its whole log.

@@ -21,6 +21,7 @@ extension Chapter {
     inheritedFiles: [
       InheritedFile(name: "Given.swift", chapter: nil),
       InheritedFile(name: "Compatibility.swift", chapter: nil, isAddedAfterRelease: true),
+      InheritedFile(name: "StoreCompatibility.swift", chapter: nil, isAddedAfterRelease: true),
       InheritedFile(
         name: "Changed.swift", chapter: nil,
         origins: [

@@ -1,0 +1,15 @@
+public import Raft
+
+/// A state machine whose log holds both bare operations and the requests of clients with sessions.
+public protocol SessionAwareStateMachine: StateMachine {
+  /// Applies a client's request. A registered client's command takes effect at most once.
+  mutating func apply(_ request: ClientRequest) -> KeyValue.Response
+}
+
+extension SessionAwareStateMachine {
+  /// Decodes a log command as a client request or an operation, and applies it.
+  public mutating func apply(_ command: Command) -> KeyValue.Response {
+    if let request = ClientRequest(command) { return apply(request) }
+    return KeyValue.Operation(command).map { apply($0) } ?? .notUnderstood
+  }
+}
