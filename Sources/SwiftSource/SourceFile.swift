@@ -37,7 +37,7 @@ public struct SourceFile: Sendable {
   /// Why the declarations are only a best guess, or nil if the file is well formed.
   package let problem: SourceProblem?
   let bytes: [UInt8]
-  private let commentRanges: [Range<Int>]
+  package let commentRanges: [Range<Int>]
 
   /// The text, with a line feed for every kind of line ending.
   public var text: String { lines.joined(separator: "\n") }

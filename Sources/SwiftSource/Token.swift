@@ -9,7 +9,7 @@ public struct Token: Hashable, Sendable {
   /// The number of characters before the token on its line.
   public let column: Int
   /// The token's position in the file's UTF-8 bytes.
-  var bytes: Range<Int>
+  package internal(set) var bytes: Range<Int>
   /// The line on which the token ends.
   var lastLine: Int
   /// The source of a string or regex literal, without its indentation.

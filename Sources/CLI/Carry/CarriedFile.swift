@@ -119,13 +119,17 @@ extension CommandContext {
   func carriedFiles(of chapter: Chapter, skipsUntouched: Bool = false) -> [CarriedFile] {
     let record = CarryRecord.read(for: chapter, context: self)
     lazy var sources = carrySources(for: chapter).sources
-    return chapter.inheritedFiles.compactMap { file in
+    lazy var renamed = Submission(chapter: chapter, context: self).renamed
+    return chapter.inheritedFiles.filter { !$0.name.isCompatibilityFile }.compactMap { file in
       guard let text = try? read(chapter.path(of: file)),
         let solution = try? read(chapter.solutionPath(of: file)),
         !skipsUntouched || text != solution || record.files[file.name] != nil
       else { return nil }
       return CarriedFile(
-        file, file: SourceFile(text), solution: SourceFile(solution), sources: sources,
+        file,
+        file: SourceFile(
+          text == solution ? text : renamed.text(at: chapter.path(of: file)) ?? text),
+        solution: SourceFile(solution), sources: sources,
         record: record.files[file.name])
     }
   }

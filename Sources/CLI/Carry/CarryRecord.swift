@@ -7,9 +7,9 @@ internal import SwiftSource
 struct CarryRecord: Codable, Hashable {
   struct File: Codable, Hashable {
     /// The digest of the whole file.
-    let digest: String
+    fileprivate(set) var digest: String
     /// The digests of the copied declarations, by key.
-    let declarations: [String: [String]]
+    fileprivate(set) var declarations: [String: [String]]
 
     init(text: String, copies: [(key: String, declaration: Declaration)]) {
       digest = ContentHash.digest(of: [text])
@@ -27,7 +27,30 @@ struct CarryRecord: Codable, Hashable {
   /// Returns the learner's record for a chapter, which is empty if it's missing or corrupt.
   static func read(for chapter: Chapter, context: CommandContext) -> CarryRecord {
     let file = (context.learnerRoot ?? context.root).appendingPathComponent(path(for: chapter))
-    return (try? JSONDecoder().decode(Self.self, from: Data(contentsOf: file))) ?? CarryRecord()
+    guard var record = try? JSONDecoder().decode(Self.self, from: Data(contentsOf: file)) else {
+      return CarryRecord()
+    }
+    let submission = Submission(chapter: chapter, context: context)
+    let renamed = submission.renamed
+    for path in submission.files.keys {
+      guard let old = submission.text(at: path), let new = renamed.text(at: path), old != new else {
+        continue
+      }
+      record.files[String(path.fileName)]?.rename(from: old, to: new)
+    }
+    return record
+  }
+}
+
+extension CarryRecord.File {
+  /// Translates a legacy file's record to the current names, forgetting the copies edited since.
+  fileprivate mutating func rename(from old: String, to new: String) {
+    if digest == ContentHash.digest(of: [old]) { digest = ContentHash.digest(of: [new]) }
+    let copies = zip(SourceFile(old).declarations, SourceFile(new).declarations).filter {
+      old, new in
+      [old, new].contains { declarations[$0.key]?.contains($0.digest) == true }
+    }
+    declarations = Self(text: new, copies: copies.map { ($1.key, $1) }).declarations
   }
 }
 

@@ -11,12 +11,15 @@ struct CarrySource: Sendable {
   let skeleton: [Declaration]
   /// The declarations that the learner added.
   let additions: [Declaration]
+  /// Whether the code was renamed from the legacy edition.
+  private let isLegacy: Bool
   private let skeletonLines: [String]
   /// The original position of each line in `file`.
   private let positions: [SourcePosition]
 
   /// - Parameter files: Files that have no `SourceProblem`.
-  init(_ files: [(path: String, text: String)], skeleton: String) {
+  init(_ files: [(path: String, text: String)], skeleton: String, isLegacy: Bool = false) {
+    self.isLegacy = isLegacy
     let parts = files.map { SourceFile($0.text).lines }
     file = SourceFile(parts.joined().joined(separator: "\n"))
     positions = zip(files, parts).flatMap { file, lines in
@@ -89,7 +92,10 @@ struct CarrySource: Sendable {
   /// The skeleton's properties, initializers, and provided functions that the learner has changed.
   var changedDeclarations: [Declaration] {
     skeleton.filter { !$0.isType && !$0.tokens.callsTodo }.flatMap { original in
-      declarations.matching(original).filter { $0.code != original.code }
+      declarations.matching(original).filter {
+        // The legacy skeletons had other function bodies, and several properties on a line.
+        $0.code != original.code && !(isLegacy && ($0.isFunction || $0.code.contains(",")))
+      }
     }
   }
 }

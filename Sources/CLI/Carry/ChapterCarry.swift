@@ -13,7 +13,7 @@ struct ChapterCarry {
   private let rewrite: ChapterRewrite
   private let solution: ReferenceSolution
   private let sources: [Int: CarrySource]
-  /// The learner's files and the solution's, by name.
+  /// The learner's files, with the current edition's names, and the solution's, by file name.
   private var learnerFiles: [String: String] = [:]
   private var solutionFiles: [String: String]
   /// The chapter as it is now, with any missing inherited files restored.
@@ -45,6 +45,7 @@ struct ChapterCarry {
         baseline.setText(solutionFiles[file.name] ?? "", at: path)
       }
     }
+    learnerFiles = ChapterRenamer(learnerFiles, chapter: chapter).files
     if sources.isEmpty, let problem = earlier.problems.last {
       throw WorkbookError(problem + " Nothing was changed.")
     }
@@ -94,7 +95,17 @@ struct ChapterCarry {
   private func submission(from carrier: FunctionCarrier) -> Submission {
     var result = baseline
     for file in chapter.inheritedFiles {
-      if let text = carrier.files[file.name] { result.setText(text, at: chapter.path(of: file)) }
+      guard let text = carrier.files[file.name], text != learnerFiles[file.name] else { continue }
+      result.setText(text, at: chapter.path(of: file))
+    }
+    guard result != baseline, baseline.isLegacyEdition else { return result }
+    // Carried code has the current names, which a legacy chapter gets from these files.
+    let hasSessions = result.files.keys.contains { $0.fileName == "Sessions.swift" }
+    for file in chapter.inheritedFiles where file.name.isCompatibilityFile {
+      guard hasSessions || !file.name.hasPrefix("Store"),
+        let text = try? context.read(chapter.solutionPath(of: file))
+      else { continue }
+      result.setText(text, at: chapter.path(of: file))
     }
     return result
   }
@@ -122,9 +133,11 @@ struct ChapterCarry {
     guard !baseline.hasSameCode(as: proposed) else { return nil }
     let current = try await verifier.regression(from: baseline, to: proposed, steps: steps)
     guard current == nil, looksAhead else { return current }
+    let unfinished = baseline.renamed
+    let completed = unfinished.completed(with: solution)
+    guard completed != unfinished else { return nil }
     return try await verifier.regression(
-      from: baseline.completed(with: solution), to: proposed.completed(with: solution), steps: steps
-    )
+      from: completed, to: proposed.renamed.completed(with: solution), steps: steps)
   }
 
   /// Finds the first carried step that causes a regression, by binary search.

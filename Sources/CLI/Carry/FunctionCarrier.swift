@@ -198,7 +198,9 @@ struct FunctionCarrier: Sendable {
       uncalledHooks.removeAll { called.contains($0.key) }
       for helper in visible.used(in: next.tokens)
       where visited.insert(helper.firstToken).inserted {
-        guard helper.owner == function.owner || helper.owner == nil || function.owner == "Door"
+        guard
+          helper.owner == function.owner || helper.owner == nil
+            || function.owner == "PersistingNetwork"
         else { continue }
         if try needsCopy(helper, in: source) { helpers.append(helper) }
         if helper.isMovable { pending.append(helper) }

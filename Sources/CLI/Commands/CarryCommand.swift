@@ -66,8 +66,11 @@ extension CommandContext {
     let numbers = Set(chapter.inheritedFiles.flatMap(\.sourceChapters))
     for earlier in Curriculum.chapters where numbers.contains(earlier.number) {
       do {
+        let files = try ownFiles(of: earlier)
+        let renamer = ChapterRenamer(Dictionary(uniqueKeysWithValues: files), chapter: earlier)
         sources[earlier.number] = CarrySource(
-          try ownFiles(of: earlier), skeleton: try solution(of: earlier).skeleton)
+          files.map { ($0.path, renamer.files[$0.path] ?? $0.text) },
+          skeleton: try solution(of: earlier).skeleton, isLegacy: renamer.isLegacy)
       } catch {
         problems.append("\(error)")
       }

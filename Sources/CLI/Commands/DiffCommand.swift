@@ -28,11 +28,19 @@ extension Subcommand {
     if let problem = try ChapterProblem.find(in: chapter, context: context) {
       throw WorkbookError(problem.message(for: chapter))
     }
+    let addedPaths = context.addedFiles(in: chapter)
+    let files = try ([chapter.statePath] + addedPaths).map { ($0, try context.read($0)) }
+    let renamer = ChapterRenamer(Dictionary(uniqueKeysWithValues: files), chapter: chapter)
     let diff = ChapterDiff(
-      chapter: chapter, learner: try context.read(chapter.statePath),
+      chapter: chapter, learner: renamer.files[chapter.statePath] ?? "",
       solution: try context.solution(of: chapter),
       inherited: context.carriedFiles(of: chapter),
-      added: try addedSources(in: chapter, context: context))
+      added: addedPaths.map {
+        (
+          String($0.trimmingPrefix("Chapters/\(chapter.folder)/")),
+          SourceFile(renamer.files[$0] ?? "")
+        )
+      })
     guard !arguments.has("--json") else {
       console.write(try diff.report(for: selection.step).json)
       return 0
@@ -40,6 +48,10 @@ extension Subcommand {
     console.write(
       diff.lines(for: selection.step, style: style) + [""]
         + diff.inherited.outdatedNotice(for: chapter, includesGuesses: true, style: style))
+    if renamer.isLegacy {
+      let note = "Your code is shown with the current edition's names. See Chapters/Updating.md."
+      console.write(style.wrapped(note, indent: 0) + [""])
+    }
     let pending = diff.steps.first { $0.state == .unimplemented }?.step
     if selection.step == nil, let pending {
       let advice = "To see the solution to a step that you haven't implemented, ask for that step."
@@ -49,14 +61,5 @@ extension Subcommand {
       console.write(style.advice(advice, commands: [("check \(selection.number)", "grade it")]))
     }
     return 0
-  }
-}
-
-private func addedSources(
-  in chapter: Chapter, context: CommandContext
-) throws -> [(name: String, source: SourceFile)] {
-  let folder = "Chapters/\(chapter.folder)"
-  return try context.addedFiles(in: chapter).map { path in
-    (String(path.trimmingPrefix("\(folder)/")), SourceFile(try context.read(path)))
   }
 }

@@ -1,5 +1,6 @@
 internal import Grading
 internal import Platform
+internal import SwiftSource
 
 /// Errors in `State`'s conformance to the chapter's contract.
 ///
@@ -69,8 +70,12 @@ extension CompileErrorAnalyzer {
   }
 
   private func missingRequirementMessage(_ name: String) -> String {
-    "\(name) is missing, but chapter \(chapter.number) requires it. Run "
+    let current = Rename.all(inChapter: chapter.number).first {
+      $0.owner == "State" && $0.old.title == name
+    }
+    return "\(name) is missing, but chapter \(chapter.number) requires it. Run "
       + "`\(Subcommand.invocation("diff \(chapter.number)"))` to see its signature."
+      + (current.map { " The solution calls it \($0.new.title)." } ?? "")
   }
 
   private static func message(for note: String, requirement: String) -> String {

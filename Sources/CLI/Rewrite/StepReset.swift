@@ -8,11 +8,16 @@ struct StepReset {
   private let submission: Submission
   private let solution: ReferenceSolution
   private let files: [String: SourceFile]
+  /// The same declarations, in the same order, with the current edition's names.
+  private let renamedFiles: [String: SourceFile]
+
+  private var isLegacy: Bool { files.values.contains(where: \.isLegacyEdition) }
 
   init(_ submission: Submission, solution: ReferenceSolution) {
     self.submission = submission
     self.solution = solution
     files = submission.sourceFiles
+    renamedFiles = submission.renamed.sourceFiles
   }
 
   /// - Throws: `WorkbookError` if it isn't certain where one of the functions starts and ends.
@@ -22,7 +27,8 @@ struct StepReset {
       for (path, declaration) in try implementations(of: region) {
         guard let file = files[path], let function = declaration.function else { continue }
         // Leave an existing `todo` alone, even if its title is from an earlier edition.
-        if region.isUntouched(function) { continue }
+        let isTodo = function.tokens.callsTodo && function.tokens.count == 6
+        if region.isUntouched(function) || isLegacy && isTodo { continue }
         if let line = file.lineWithMisplacedBrace(in: declaration)
           ?? swallowedLine(in: function, file)
         {
@@ -31,7 +37,7 @@ struct StepReset {
               + "layout at \(path):\(line). Fix the braces or the indentation, and try again.")
         }
         let indent = file.indentation(of: declaration) + file.indentationUnit
-        let lines = region.skeleton.map { indent + $0.dropFirst(region.indent.count) }
+        let lines = skeleton(of: region).map { indent + $0.dropFirst(region.indent.count) }
         bodies[path, default: []].append((function, lines))
       }
     }
@@ -42,12 +48,23 @@ struct StepReset {
     return result
   }
 
+  private func skeleton(of region: ReferenceSolution.Region) -> [String] {
+    // The legacy `conflict(at:)` doesn't return an optional.
+    isLegacy && region.skeleton.last?.trimmed == "nil"
+      ? region.comments + [region.todo] : region.skeleton
+  }
+
   private func implementations(of region: ReferenceSolution.Region) throws
     -> [(path: String, declaration: Declaration)]
   {
     let chapter = submission.chapter
-    let name = region.function
-    let found = solution.implementations(of: region, in: files)
+    let name =
+      isLegacy
+      ? Rename.legacyName(ofFunction: region.function, inChapter: chapter.number) : region.function
+    let found = solution.implementations(of: region, in: renamedFiles).flatMap { path, match in
+      zip(renamedFiles[path]?.declarations ?? [], files[path]?.declarations ?? [])
+        .filter { $0.0.firstToken == match.firstToken }.map { (path: path, declaration: $0.1) }
+    }
     for path in found.isEmpty ? files.keys.sorted() : found.map(\.path) {
       guard let problem = files[path]?.problem else { continue }
       throw refusal(ChapterProblem.malformed(path, problem).message(for: chapter))

@@ -33,17 +33,19 @@ struct ChapterMerge {
     _ chapter: Chapter, base: [String: String], learner: [String: String],
     upstream: [String: String]
   ) throws(MergeConflict) {
-    let oldHeadings = Self.headings(in: base[chapter.statePath] ?? "")
-    let newHeadings = Self.headings(in: upstream[chapter.statePath] ?? "")
-    newSteps = chapter.steps.map(\.number).filter {
-      oldHeadings[$0] == nil && newHeadings[$0] != nil
+    let skeletons = [base, upstream].map { $0[chapter.statePath] ?? "" }
+    newSteps = chapter.steps.map(\.number).filter { number in
+      skeletons.map { $0.contains("todo(\"\(number) ") || $0.contains("// TODO: \(number) ") } == [
+        false, true,
+      ]
     }
+    let oldHeadings = Self.headings(in: skeletons[0])
+    let newHeadings = Self.headings(in: skeletons[1])
     // Retitle every `todo` first, so that a new title never conflicts with a half-finished answer.
     func retitled(_ text: String) -> String {
       oldHeadings.reduce(text) { text, old in
         let new = newHeadings[old.key] ?? old.value
         return text.replacing("todo(\"\(old.value)\")", with: "todo(\"\(new)\")")
-          .replacing("// TODO: \(old.value)\n", with: "// TODO: \(new)\n")
       }
     }
     files = upstream
@@ -53,7 +55,9 @@ struct ChapterMerge {
         files[path] = retitled(own)
         continue
       }
-      if own == new || own.trimmed.isEmpty { continue }
+      if own == new || own.trimmed.isEmpty || path.isCompatibilityFile && base[path] != nil {
+        continue
+      }
       guard let old = base[path] else {
         throw MergeConflict(reason: "the new version has its own \(name)")
       }
@@ -74,13 +78,16 @@ struct ChapterMerge {
     // A learner's own design needn't have the skeleton's functions.
     guard !EmptySkeleton.chapters.contains(chapter.number) else { return }
     missingSteps = chapter.steps.filter { step in
-      step.functions.first.map { !declared.contains(String($0.prefix { $0 != "(" })) } ?? false
+      guard let name = step.functions.first.map(Rename.Name.init)?.base else { return false }
+      return declared.isDisjoint(with: [
+        name, Rename.legacyName(ofFunction: name, inChapter: chapter.number),
+      ])
     }.map(\.number)
   }
 
-  /// Returns the headings in a skeleton's `todo` calls and placeholders, keyed by step number.
+  /// Returns the headings in a skeleton's `todo` calls, keyed by step number.
   private static func headings(in skeleton: String) -> [String: String] {
-    let matches = skeleton.matches(of: /(?:todo\("|\/\/ TODO: )((\d+\.\d+) [^"\n]*)/)
+    let matches = skeleton.matches(of: /todo\("((\d+\.\d+) [^"\n]*)/)
     return Dictionary(matches.map { (String($0.2), String($0.1)) }) { first, _ in first }
   }
 }

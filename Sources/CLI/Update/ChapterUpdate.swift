@@ -11,6 +11,8 @@ struct ChapterUpdate {
   let base: [String: String]
   /// The merged chapter, or the reason to use `original` as it is.
   let merge: Result<ChapterMerge, MergeConflict>
+  /// Why a merged chapter's `State.swift` was left in the legacy edition, or nil if it wasn't.
+  private(set) var legacyReason: String?
 
   /// Whether the merged code couldn't be graded, because it has the learner's own compile errors.
   private(set) var isUnverified: Bool = false
@@ -53,9 +55,12 @@ struct ChapterUpdate {
         throw MergeConflict(reason: "the old \(chapter.solutionPath) is missing or damaged")
       }
       let upstream = Dictionary(uniqueKeysWithValues: try new.starterFiles(of: chapter))
-      let merged = try ChapterMerge(chapter, base: base, learner: learner, upstream: upstream)
       let verifier = RewriteVerifier(new)
-      try await verifier.verify(merged, from: original, solution: chapter.solvedSources(in: new))
+      let merger = EditionMerger(
+        original: original, base: base, learner: learner, upstream: upstream,
+        solution: try chapter.solvedSources(in: new), verifier: verifier)
+      let (merged, reason) = try await merger.run()
+      legacyReason = reason
       isUnverified = verifier.foundErrors(in: original.applying(merged))
       merge = .success(merged)
     } catch let conflict as MergeConflict {
@@ -87,30 +92,5 @@ extension Submission {
     result.files = files.filter { merge.files[$0.key] != nil }
     for (path, text) in merge.files { result.setText(text, at: path) }
     return result
-  }
-}
-
-extension RewriteVerifier {
-  /// Throws a `MergeConflict` if a merge breaks a passing step, or one that's still unwritten.
-  fileprivate func verify(
-    _ merge: ChapterMerge, from original: Submission, solution: [String: String]
-  )
-    async throws
-  {
-    let chapter = original.chapter
-    var found = try await regression(from: original, to: original.applying(merge))
-    if found == nil {
-      // Provided code that missed an upstream change must still work with the new solution.
-      let solved = Submission(solution, chapter: chapter)
-      var mixed = solved
-      for path in merge.outdated.keys where path != chapter.statePath {
-        mixed.setText(merge.files[path] ?? "", at: path)
-      }
-      found = try await regression(from: solved, to: mixed)
-    }
-    guard let found else { return }
-    let changes = merge.outdatedList ?? merge.edited.codeList
-    let cause = changes.isEmpty ? "" : " with your changes to \(changes)"
-    throw MergeConflict(reason: "the merged code \(found.phrase)\(cause)")
   }
 }

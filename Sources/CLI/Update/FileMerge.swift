@@ -61,6 +61,7 @@ struct FileMerge {
     (base, learner, upstream) = (byKey(old), byKey(own), byKey(new))
     edited = old.filter { !$0.isStep && !$0.name.isEmpty && isEdited($0) }.map(\.name)
     try update(own)
+    adoptOrder(of: new, base: old)
     try insertAdditions(from: new)
     let lines = chunks.flatMap { $0.comments + $0.code }
     // Whatever the file's layout, never drop a line that the learner wrote.
@@ -111,6 +112,25 @@ struct FileMerge {
     }
   }
 
+  /// Puts each type's members in upstream's order, unless the learner has rearranged them.
+  private mutating func adoptOrder(of new: [SourceChunk], base old: [SourceChunk]) {
+    let ranks = Dictionary(zip(new.map(\.key), 0...)) { first, _ in first }
+    for members in chunks.split(whereSeparator: { $0.kind != .member }) {
+      let keys = members.map(\.key).filter { base[$0] != nil }
+      guard keys == old.map(\.key).filter(keys.contains),
+        !members.contains(where: { $0.tokens.first == "#if" })
+      else { continue }
+      // The learner's own members stay with the one above them.
+      var rank = 0
+      let ranked = members.map { member in
+        rank = ranks[member.key] ?? rank
+        return (rank: rank, member: member)
+      }
+      chunks.replaceSubrange(
+        members.indices, with: ranked.sorted { $0.rank < $1.rank }.map(\.member))
+    }
+  }
+
   /// Inserts each new declaration after the one that precedes it upstream.
   private mutating func insertAdditions(from newChunks: [SourceChunk]) throws(MergeConflict) {
     var position = 0
@@ -135,7 +155,11 @@ struct FileMerge {
   private mutating func code(
     base old: SourceChunk, own: SourceChunk, upstream new: SourceChunk
   ) -> [String] {
-    if new.hasSameCode(as: old) || new.hasSameCode(as: own) { return own.code }
+    if old.isStep, !own.hasSameCode(as: old) { return answer(base: old, own: own, upstream: new) }
+    if new.hasSameCode(as: old) || new.hasSameCode(as: own) {
+      let isUnwritten = old.isStep && new.code != old.code
+      guard isUnwritten || own.code == old.code else { return own.code }
+    }
     if own.hasSameCode(as: old) {
       supersededLines += own.code
       let notes = own.notes(addedTo: old)
@@ -148,6 +172,23 @@ struct FileMerge {
       return notes + new.code
     }
     if granularity == .line, let lines = Self.merge(old.code, own.code, new.code) { return lines }
+    outdated.append(own.name)
+    return own.code
+  }
+
+  /// Returns a step that the learner has started, with upstream's signature.
+  ///
+  /// It gets upstream's TODO comments only while it still calls `todo`.
+  private mutating func answer(base old: SourceChunk, own: SourceChunk, upstream new: SourceChunk)
+    -> [String]
+  {
+    if own.callsTodo, new.callsTodo, let lines = Self.merge(old.code, own.code, new.code) {
+      return lines
+    }
+    guard new.signature != old.signature, new.signature != own.signature else { return own.code }
+    if let lines = Self.merge(old.signatureLines, own.signatureLines, new.signatureLines) {
+      return lines + own.code.dropFirst(own.signatureLines.count)
+    }
     outdated.append(own.name)
     return own.code
   }

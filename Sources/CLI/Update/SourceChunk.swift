@@ -23,6 +23,12 @@ struct SourceChunk {
   /// Whether this is a function of a skeleton that the learner is meant to implement.
   var isStep: Bool { code.contains { $0.contains("todo(\"") || $0.contains("// TODO: ") } }
 
+  var callsTodo: Bool { tokens.contains("todo") }
+  /// A function's tokens before its body.
+  var signature: [String] { Array(tokens.prefix { $0 != "{" }) }
+  /// A function's lines, up to and including the one that opens its body.
+  var signatureLines: [String] { Array(code.prefix(code.prefix { !$0.contains("{") }.count + 1)) }
+
   func hasSameCode(as other: SourceChunk) -> Bool { tokens == other.tokens }
 
   /// Returns the comments within the code that `base` doesn't have, each on lines of its own.

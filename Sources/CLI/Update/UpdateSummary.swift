@@ -106,7 +106,12 @@ struct UpdateSummary {
         + "Chapters/Updating.md to get the new version."
     case (.alreadyUpdated, .success): return "already up to date."
     case (.updated, .success(let merge)):
-      var text = "merged."
+      var text = update.original.isLegacyEdition ? "merged, with the new names." : "merged."
+      if let reason = update.legacyReason {
+        text =
+          "kept your State.swift with its old names, because \(reason). You can keep using it, "
+          + "or see Chapters/Updating.md."
+      }
       if !merge.newSteps.isEmpty {
         text += " New in this version: \(merge.newSteps.joined(conjunction: "and"))."
       }

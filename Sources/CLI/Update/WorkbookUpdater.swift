@@ -94,13 +94,17 @@ struct WorkbookUpdater {
       summary.replacedFiles.append(path)
     }
     let recordPath = CarryRecord.path(for: chapter)
-    rewrite.records = [(recordPath, try? Data(contentsOf: old.url(recordPath)))]
-    if case .failure = update.merge {
-      for (path, text) in update.base {
-        rewrite.records.append(
-          ("\(MergeBases.folder)/\(chapter.folder)/\(path.fileName)", Data(text.utf8)))
-      }
+    var record = try? Data(contentsOf: old.url(recordPath))
+    var bases = update.base
+    if case .success = update.merge {
+      if record != nil { record = Data(try CarryRecord.read(for: chapter, context: old).json.utf8) }
+      bases = bases.filter { $0.key == chapter.statePath && update.legacyReason != nil }
     }
+    rewrite.records =
+      [(recordPath, record)]
+      + bases.map { path, text in
+        ("\(MergeBases.folder)/\(chapter.folder)/\(path.fileName)", Data(text.utf8))
+      }
     try rewrite.commit(makesBackups: false)
     return .updated
   }

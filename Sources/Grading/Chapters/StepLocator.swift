@@ -11,6 +11,14 @@ struct StepLocator {
   /// The solution's `State.swift`, which tells a step's function from a helper of the same name.
   var solution: SourceFile = SourceFile("")
 
+  /// The chapter's number if the answer has the legacy edition's names, and otherwise nil.
+  var legacyChapter: Int?
+
+  /// Returns a function's name as the learner's edition spells it.
+  func spelling(of name: String) -> String {
+    legacyChapter.map { Rename.legacyName(ofFunction: name, inChapter: $0) } ?? name
+  }
+
   private var ownFiles: [(path: String, source: SourceFile)] {
     files.filter { !inheritedPaths.contains($0.path) }
   }
@@ -27,6 +35,9 @@ struct StepLocator {
     let candidates = step.functions.flatMap(functions).sorted {
       $0.function.line < $1.function.line
     }
+    let calls =
+      calls + calls.map(spelling)
+      + calls.map { spelling(of: String($0.prefix { $0 != "(" })) }
     let called =
       candidates.first { calls.contains(where: $0.function.matches) }
       ?? candidates.first { _, function in
@@ -38,7 +49,11 @@ struct StepLocator {
   /// Returns the position of a function in any file, including the inherited ones.
   func position(ofFunction name: String) -> SourcePosition? {
     files.lazy.compactMap { path, source in
-      source.line(of: name).map { SourcePosition(file: path, line: $0) }
+      // An inherited file can be from either edition.
+      let line =
+        source.line(of: spelling(of: name))
+        ?? (inheritedPaths.contains(path) ? source.line(of: name) : nil)
+      return line.map { SourcePosition(file: path, line: $0) }
     }.first
   }
 
@@ -61,12 +76,22 @@ struct StepLocator {
   private func functions(named name: String) -> [Match] {
     let originals = solution.declarations.filter { $0.function?.matches(name) == true }
     let exact: [Match] = files.flatMap { path, source in
-      originals.flatMap(source.declarations.matching).compactMap(\.function).map { (path, $0) }
+      originals.flatMap { versions(of: $0, in: source) }.compactMap(\.function).map { (path, $0) }
     }
     guard exact.isEmpty else { return exact }
+    let name = spelling(of: name)
     return ownFiles.flatMap { path, source in
       source.functions.filter { $0.matches(name) }.map { (path, $0) }
     }
+  }
+
+  private func versions(of original: Declaration, in source: SourceFile) -> [Declaration] {
+    let signature = original.function.map { spelling(of: $0.signature) }
+    return signature == original.function?.signature
+      ? source.declarations.matching(original)
+      : source.declarations.filter {
+        $0.owner == original.owner && $0.function?.signature == signature
+      }
   }
 
   /// Returns the first position that reads the step's RPC field or passes it as an argument.

@@ -34,12 +34,16 @@ struct FinishedProcess {
     otherFiles: [(path: String, source: SourceFile)] = [], inheritedPaths: [String] = [],
     prerequisites: [Step] = [], solution: SourceFile = SourceFile("")
   ) -> StepResult {
-    let locator = StepLocator(
+    var locator = StepLocator(
       files: [(file, source)] + otherFiles, inheritedPaths: inheritedPaths, solution: solution)
+    if locator.files.contains(where: \.source.isLegacyEdition) {
+      locator.legacyChapter = step.id.chapter
+    }
     let reported = reportedResult(for: step, locator: locator)
     guard reported.status != .todo else { return reported }
     let forbidden = source.forbiddenCalls(
-      in: step, path: file, otherFiles: otherFiles, inheritedPaths: inheritedPaths)
+      in: Step(step.id, step.title, step.functions.map(locator.spelling)), path: file,
+      otherFiles: otherFiles, inheritedPaths: inheritedPaths)
     if let (path, call) = forbidden.first {
       let violation = ForbiddenAPI.rule(call.rule, step: step.id).violation(
         "Line \(call.line) uses \(call.spelling), which isn't allowed in this workbook.",
@@ -63,7 +67,7 @@ struct FinishedProcess {
     let stepPosition = locator.position(of: step)
     let (file, source) = locator.files.first { $0.path == stepPosition?.file } ?? locator.files[0]
     // If the code has only one suspension point, a task that hangs must be waiting there.
-    let awaitLines = source.awaitLines(reachableFrom: step.functions)
+    let awaitLines = source.awaitLines(reachableFrom: step.functions.map(locator.spelling))
     let awaitPosition =
       awaitLines.count == 1 ? SourcePosition(file: file, line: awaitLines[0]) : stepPosition
     var currentCheck: (rule: Rule, call: String)?
