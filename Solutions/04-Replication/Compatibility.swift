@@ -4,11 +4,20 @@
 import Contracts
 import Raft
 
+/// Shadows the protocol in Contracts, so that a legacy `State` adopts it without being edited.
+protocol ReplicationChapter: Contracts.ReplicationChapter {
+  func onState<T>(_ body: (isolated State) throws -> T) rethrows -> T
+}
+
+extension State {
+  func onState<T>(_ body: (isolated State) throws -> T) rethrows -> T { try body(self) }
+}
+
 /// The current names, for members that a legacy file declares.
 extension ReplicationChapter {
-  func makeRequestVote() -> RequestVote { withState { $0.requestForVotes() } }
+  func makeRequestVote() -> RequestVote { onState { $0.requestForVotes() } }
   func appendEntries(from request: AppendEntries) -> AppendEntries.Reply {
-    withState { $0.takeEntries(of: request) }
+    onState { $0.takeEntries(of: request) }
   }
 }
 
@@ -16,10 +25,6 @@ extension ReplicationChapter {
 extension ServerContract {
   fileprivate func requestForVotes() -> RequestVote { missing() }
   fileprivate func takeEntries(of request: AppendEntries) -> AppendEntries.Reply { missing() }
-
-  fileprivate func withState<T: Sendable>(_ body: (isolated State) throws -> T) rethrows -> T {
-    try (self as! State).assumeIsolated(body)
-  }
 
   fileprivate func missing(_ member: String = #function) -> Never {
     fatalError("State doesn't declare \(member), under either its current or its earlier name.")

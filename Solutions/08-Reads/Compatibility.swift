@@ -4,41 +4,50 @@
 import Contracts
 import Raft
 
+/// Shadows the protocol in Contracts, so that a legacy `State` adopts it without being edited.
+protocol ReadsChapter: Contracts.ReadsChapter {
+  func onState<T>(_ body: (isolated State) throws -> T) rethrows -> T
+}
+
+extension State {
+  func onState<T>(_ body: (isolated State) throws -> T) rethrows -> T { try body(self) }
+}
+
 /// The current names, for members that a legacy file declares.
 extension ReadsChapter {
   var pendingClients: [LogIndex: CheckedContinuation<Outcome, Never>] {
-    get { withState { $0.waiting } }
+    get { onState { $0.waiting } }
     _modify {
-      var value = withState { exchange(&$0.waiting, with: [:]) }
-      defer { withState { $0.waiting = value } }
+      var value = onState { exchange(&$0.waiting, with: [:]) }
+      defer { onState { $0.waiting = value } }
       yield &value
     }
   }
-  var commitContinuation: AsyncStream<Commit>.Continuation { withState { $0.committed } }
+  var commitContinuation: AsyncStream<Commit>.Continuation { onState { $0.committed } }
   @_disfavoredOverload
-  func makeRequestVote() -> RequestVote { withState { $0.requestForVotes() } }
+  func makeRequestVote() -> RequestVote { onState { $0.requestForVotes() } }
   @_disfavoredOverload
   func appendEntries(from request: AppendEntries) -> AppendEntries.Reply {
-    withState { $0.takeEntries(of: request) }
+    onState { $0.takeEntries(of: request) }
   }
 }
 
 /// The released names, for members that a current file declares.
 extension ReadsChapter {
-  func requestForVotes() -> RequestVote { withState { $0.makeRequestVote() } }
+  func requestForVotes() -> RequestVote { onState { $0.makeRequestVote() } }
   func takeEntries(of request: AppendEntries) -> AppendEntries.Reply {
-    withState { $0.appendEntries(from: request) }
+    onState { $0.appendEntries(from: request) }
   }
-  func leadershipWon() { withState { $0.didBecomeLeader() } }
-  func leadershipLost() { withState { $0.didStepDown() } }
+  func leadershipWon() { onState { $0.didBecomeLeader() } }
+  func leadershipLost() { onState { $0.didStepDown() } }
   func conflict(at index: LogIndex) -> AppendEntries.Conflict {
-    withState { $0.conflictHint(at: index) } ?? .init(term: nil, firstIndex: index)
+    onState { $0.conflictHint(at: index) } ?? .init(term: nil, firstIndex: index)
   }
   func backingUp(from index: LogIndex, to hint: AppendEntries.Conflict?) -> LogIndex {
-    withState { $0.nextIndex(afterRejectionAt: index, hint: hint) }
+    onState { $0.nextIndex(afterRejectionAt: index, hint: hint) }
   }
   public func entries(for peer: ServerID) -> AppendEntries {
-    withState { $0.makeAppendEntries(for: peer) }
+    onState { $0.makeAppendEntries(for: peer) }
   }
 }
 
@@ -60,19 +69,12 @@ extension ServerContract {
     -> LogIndex
   { missing() }
 
-  fileprivate func withState<T: Sendable>(_ body: (isolated State) throws -> T) rethrows -> T {
-    try (self as! State).assumeIsolated(body)
-  }
-
   fileprivate func missing(_ member: String = #function) -> Never {
     fatalError("State doesn't declare \(member), under either its current or its earlier name.")
   }
 }
 
 /// Fallbacks that outrank the adapters in Contracts, which would call back into this file.
-extension ReadsChapter where Self: CompatibilityFallbacks {
+extension ReadsChapter {
   fileprivate func makeAppendEntries(for peer: ServerID) -> AppendEntries { missing() }
 }
-
-private protocol CompatibilityFallbacks {}
-extension State: CompatibilityFallbacks {}

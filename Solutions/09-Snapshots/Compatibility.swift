@@ -4,61 +4,70 @@
 import Contracts
 import Raft
 
+/// Shadows the protocol in Contracts, so that a legacy `State` adopts it without being edited.
+protocol SnapshotsChapter: Contracts.SnapshotsChapter {
+  func onState<T>(_ body: (isolated State) throws -> T) rethrows -> T
+}
+
+extension State {
+  func onState<T>(_ body: (isolated State) throws -> T) rethrows -> T { try body(self) }
+}
+
 /// The current names, for members that a legacy file declares.
 extension SnapshotsChapter {
   var pendingClients: [LogIndex: CheckedContinuation<Outcome, Never>] {
-    get { withState { $0.waiting } }
+    get { onState { $0.waiting } }
     _modify {
-      var value = withState { exchange(&$0.waiting, with: [:]) }
-      defer { withState { $0.waiting = value } }
+      var value = onState { exchange(&$0.waiting, with: [:]) }
+      defer { onState { $0.waiting = value } }
       yield &value
     }
   }
-  var commitContinuation: AsyncStream<Commit>.Continuation { withState { $0.committed } }
-  var transport: any Network { withState { $0.wire } }
-  var directory: any DataFolder { withState { $0.folder } }
-  var walFile: String { withState { $0.file } }
+  var commitContinuation: AsyncStream<Commit>.Continuation { onState { $0.committed } }
+  var transport: any Network { onState { $0.wire } }
+  var directory: any DataFolder { onState { $0.folder } }
+  var walFile: String { onState { $0.file } }
   var durableState: PersistentState {
-    get { withState { $0.saved } }
-    set { withState { $0.saved = newValue } }
+    get { onState { $0.saved } }
+    set { onState { $0.saved = newValue } }
   }
   @_disfavoredOverload
-  func makeRequestVote() -> RequestVote { withState { $0.requestForVotes() } }
+  func makeRequestVote() -> RequestVote { onState { $0.requestForVotes() } }
   @_disfavoredOverload
   func appendEntries(from request: AppendEntries) -> AppendEntries.Reply {
-    withState { $0.takeEntries(of: request) }
+    onState { $0.takeEntries(of: request) }
   }
 }
 
 /// The released names, for members that a current file declares.
 extension SnapshotsChapter {
-  func requestForVotes() -> RequestVote { withState { $0.makeRequestVote() } }
+  func requestForVotes() -> RequestVote { onState { $0.makeRequestVote() } }
   func takeEntries(of request: AppendEntries) -> AppendEntries.Reply {
-    withState { $0.appendEntries(from: request) }
+    onState { $0.appendEntries(from: request) }
   }
-  func leadershipWon() { withState { $0.didBecomeLeader() } }
-  func leadershipLost() { withState { $0.didStepDown() } }
+  func leadershipWon() { onState { $0.didBecomeLeader() } }
+  func leadershipLost() { onState { $0.didStepDown() } }
   func conflict(at index: LogIndex) -> AppendEntries.Conflict {
-    withState { $0.conflictHint(at: index) } ?? .init(term: nil, firstIndex: index)
+    onState { $0.conflictHint(at: index) } ?? .init(term: nil, firstIndex: index)
   }
   func backingUp(from index: LogIndex, to hint: AppendEntries.Conflict?) -> LogIndex {
-    withState { $0.nextIndex(afterRejectionAt: index, hint: hint) }
+    onState { $0.nextIndex(afterRejectionAt: index, hint: hint) }
   }
   public func entries(for peer: ServerID) -> AppendEntries {
-    withState { $0.makeAppendEntries(for: peer) }
+    onState { $0.makeAppendEntries(for: peer) }
   }
-  public func record(of change: Change) -> [UInt8] { withState { $0.encodeRecord(change) } }
+  public func record(of change: Change) -> [UInt8] { onState { $0.encodeRecord(change) } }
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
-    try withState { try $0.decodeRecords(bytes) } as ([Change], Int)
+    try onState { try $0.decodeRecords(bytes) } as ([Change], Int)
   }
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
     try await asState.handleRequest(request)
   }
   public func rewrite() async throws { try await asState.compactWAL() }
   public func snapshot(in bytes: [UInt8]) throws -> Snapshot {
-    try withState { try $0.decodeSnapshot(bytes) }
+    try onState { try $0.decodeSnapshot(bytes) }
   }
-  func file(of snapshot: Snapshot) -> [UInt8] { withState { $0.encodeSnapshot(snapshot) } }
+  func file(of snapshot: Snapshot) -> [UInt8] { onState { $0.encodeSnapshot(snapshot) } }
   func write(_ bytes: [UInt8], toNew file: String) async throws {
     try await asState.writeAtomically(bytes, to: file)
   }
@@ -110,17 +119,13 @@ extension ServerContract {
 
   fileprivate var asState: State { self as! State }
 
-  fileprivate func withState<T: Sendable>(_ body: (isolated State) throws -> T) rethrows -> T {
-    try asState.assumeIsolated(body)
-  }
-
   fileprivate func missing(_ member: String = #function) -> Never {
     fatalError("State doesn't declare \(member), under either its current or its earlier name.")
   }
 }
 
 /// Fallbacks that outrank the adapters in Contracts, which would call back into this file.
-extension SnapshotsChapter where Self: CompatibilityFallbacks {
+extension SnapshotsChapter {
   fileprivate func makeAppendEntries(for peer: ServerID) -> AppendEntries { missing() }
   fileprivate func encodeRecord(_ change: Change) -> [UInt8] { missing() }
   fileprivate func decodeRecords(_ bytes: [UInt8]) throws -> (changes: [Change], validLength: Int) {
@@ -132,6 +137,3 @@ extension SnapshotsChapter where Self: CompatibilityFallbacks {
   fileprivate func compactWAL() async throws { missing() }
   fileprivate func decodeSnapshot(_ bytes: [UInt8]) throws -> Snapshot { missing() }
 }
-
-private protocol CompatibilityFallbacks {}
-extension State: CompatibilityFallbacks {}

@@ -4,66 +4,75 @@
 import Contracts
 import Raft
 
+/// Shadows the protocol in Contracts, so that a legacy `State` adopts it without being edited.
+protocol MembershipChapter: Contracts.MembershipChapter {
+  func onState<T>(_ body: (isolated State) throws -> T) rethrows -> T
+}
+
+extension State {
+  func onState<T>(_ body: (isolated State) throws -> T) rethrows -> T { try body(self) }
+}
+
 /// The current names, for members that a legacy file declares.
 extension MembershipChapter {
   var pendingClients: [LogIndex: CheckedContinuation<Outcome, Never>] {
-    get { withState { $0.waiting } }
+    get { onState { $0.waiting } }
     _modify {
-      var value = withState { exchange(&$0.waiting, with: [:]) }
-      defer { withState { $0.waiting = value } }
+      var value = onState { exchange(&$0.waiting, with: [:]) }
+      defer { onState { $0.waiting = value } }
       yield &value
     }
   }
-  var commitContinuation: AsyncStream<Commit>.Continuation { withState { $0.committed } }
-  var transport: any Network { withState { $0.wire } }
-  var directory: any DataFolder { withState { $0.folder } }
-  var walFile: String { withState { $0.file } }
+  var commitContinuation: AsyncStream<Commit>.Continuation { onState { $0.committed } }
+  var transport: any Network { onState { $0.wire } }
+  var directory: any DataFolder { onState { $0.folder } }
+  var walFile: String { onState { $0.file } }
   var durableState: PersistentState {
-    get { withState { $0.saved } }
-    set { withState { $0.saved = newValue } }
+    get { onState { $0.saved } }
+    set { onState { $0.saved = newValue } }
   }
   var lastPersist: Task<Void, any Error>? {
-    get { withState { $0.saving } }
-    set { withState { $0.saving = newValue } }
+    get { onState { $0.saving } }
+    set { onState { $0.saving = newValue } }
   }
-  var persistentState: PersistentState { withState { $0.persistent } }
+  var persistentState: PersistentState { onState { $0.persistent } }
   var configuration: [ServerID] {
-    get { withState { $0.servers } }
-    set { withState { $0.servers = newValue } }
+    get { onState { $0.servers } }
+    set { onState { $0.servers = newValue } }
   }
   var incomingConfiguration: [ServerID] {
-    get { withState { $0.next } }
-    set { withState { $0.next = newValue } }
+    get { onState { $0.next } }
+    set { onState { $0.next = newValue } }
   }
   var nonVoter: ServerID? {
-    get { withState { $0.newcomer } }
-    set { withState { $0.newcomer = newValue } }
+    get { onState { $0.newcomer } }
+    set { onState { $0.newcomer = newValue } }
   }
   var recentlyActive: Set<ServerID> {
-    get { withState { $0.answered } }
-    set { withState { $0.answered = newValue } }
+    get { onState { $0.answered } }
+    set { onState { $0.answered = newValue } }
   }
   var noOpIndex: LogIndex {
-    get { withState { $0.termStart } }
-    set { withState { $0.termStart = newValue } }
+    get { onState { $0.termStart } }
+    set { onState { $0.termStart = newValue } }
   }
-  var confirmedRound: Int { withState { $0.lastAnsweredRound } }
+  var confirmedRound: Int { onState { $0.lastAnsweredRound } }
   var waiters: [CheckedContinuation<Void, Never>] {
-    get { withState { $0.readers } }
+    get { onState { $0.readers } }
     _modify {
-      var value = withState { exchange(&$0.readers, with: []) }
-      defer { withState { $0.readers = value } }
+      var value = onState { exchange(&$0.readers, with: []) }
+      defer { onState { $0.readers = value } }
       yield &value
     }
   }
   @_disfavoredOverload
-  func makeRequestVote() -> RequestVote { withState { $0.requestForVotes() } }
+  func makeRequestVote() -> RequestVote { onState { $0.requestForVotes() } }
   @_disfavoredOverload
   func appendEntries(from request: AppendEntries) -> AppendEntries.Reply {
-    withState { $0.takeEntries(of: request) }
+    onState { $0.takeEntries(of: request) }
   }
   @_disfavoredOverload
-  func encodeSnapshot(_ snapshot: Snapshot) -> [UInt8] { withState { $0.file(of: snapshot) } }
+  func encodeSnapshot(_ snapshot: Snapshot) -> [UInt8] { onState { $0.file(of: snapshot) } }
   @_disfavoredOverload
   func writeAtomically(_ bytes: [UInt8], to file: String) async throws {
     try await asState.write(bytes, toNew: file)
@@ -73,36 +82,36 @@ extension MembershipChapter {
     try await asState.writeLog(of: state)
   }
   @_disfavoredOverload
-  func appendNoOp() { withState { $0.beginTerm() } }
+  func appendNoOp() { onState { $0.beginTerm() } }
   @_disfavoredOverload
   func waitForChange() async { await asState.news() }
   func recordAck(from server: ServerID, round: Int) {
-    withState { $0.noteAnswer(of: server, in: round) }
+    onState { $0.noteAnswer(of: server, in: round) }
   }
-  func nonVoterReplied() { withState { $0.newcomerReplied() } }
-  func leaveJointConfiguration() { withState { $0.goOnWithNewServers() } }
+  func nonVoterReplied() { onState { $0.newcomerReplied() } }
+  func leaveJointConfiguration() { onState { $0.goOnWithNewServers() } }
 }
 
 /// The released names, for members that a current file declares.
 extension MembershipChapter {
-  func requestForVotes() -> RequestVote { withState { $0.makeRequestVote() } }
+  func requestForVotes() -> RequestVote { onState { $0.makeRequestVote() } }
   func takeEntries(of request: AppendEntries) -> AppendEntries.Reply {
-    withState { $0.appendEntries(from: request) }
+    onState { $0.appendEntries(from: request) }
   }
-  func leadershipWon() { withState { $0.didBecomeLeader() } }
-  func leadershipLost() { withState { $0.didStepDown() } }
+  func leadershipWon() { onState { $0.didBecomeLeader() } }
+  func leadershipLost() { onState { $0.didStepDown() } }
   func conflict(at index: LogIndex) -> AppendEntries.Conflict {
-    withState { $0.conflictHint(at: index) } ?? .init(term: nil, firstIndex: index)
+    onState { $0.conflictHint(at: index) } ?? .init(term: nil, firstIndex: index)
   }
   func backingUp(from index: LogIndex, to hint: AppendEntries.Conflict?) -> LogIndex {
-    withState { $0.nextIndex(afterRejectionAt: index, hint: hint) }
+    onState { $0.nextIndex(afterRejectionAt: index, hint: hint) }
   }
   public func entries(for peer: ServerID) -> AppendEntries {
-    withState { $0.makeAppendEntries(for: peer) }
+    onState { $0.makeAppendEntries(for: peer) }
   }
-  public func record(of change: Change) -> [UInt8] { withState { $0.encodeRecord(change) } }
+  public func record(of change: Change) -> [UInt8] { onState { $0.encodeRecord(change) } }
   public func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int) {
-    try withState { try $0.decodeRecords(bytes) } as ([Change], Int)
+    try onState { try $0.decodeRecords(bytes) } as ([Change], Int)
   }
   public func answer(_ request: AnyMessage) async throws -> AnyMessage? {
     try await asState.handleRequest(request)
@@ -111,30 +120,30 @@ extension MembershipChapter {
   public func save() async throws { try await asState.persist() }
   public func open() async throws { try await asState.recover() }
   public func snapshot(in bytes: [UInt8]) throws -> Snapshot {
-    try withState { try $0.decodeSnapshot(bytes) }
+    try onState { try $0.decodeSnapshot(bytes) }
   }
   public func snapshot(for peer: ServerID) -> InstallSnapshot? {
-    withState { $0.makeInstallSnapshot(for: peer) }
+    onState { $0.makeInstallSnapshot(for: peer) }
   }
   public func withoutCompacted(_ request: AppendEntries) -> AppendEntries {
-    withState { $0.droppingCompactedEntries(request) }
+    onState { $0.droppingCompactedEntries(request) }
   }
-  func file(of snapshot: Snapshot) -> [UInt8] { withState { $0.encodeSnapshot(snapshot) } }
+  func file(of snapshot: Snapshot) -> [UInt8] { onState { $0.encodeSnapshot(snapshot) } }
   func write(_ bytes: [UInt8], toNew file: String) async throws {
     try await asState.writeAtomically(bytes, to: file)
   }
   func writeLog(of state: PersistentState) async throws {
     try await asState.rewriteWAL(with: state)
   }
-  func noteServers(since earlier: Log) { withState { $0.updateConfiguration(since: earlier) } }
+  func noteServers(since earlier: Log) { onState { $0.updateConfiguration(since: earlier) } }
   func stand() async { await asState.startElection() }
   func noteReply(from peer: ServerID, in round: Int) {
-    withState { $0.recordReply(from: peer, round: round) }
+    onState { $0.recordReply(from: peer, round: round) }
   }
-  func beginTerm() { withState { $0.appendNoOp() } }
+  func beginTerm() { onState { $0.appendNoOp() } }
   func isStillLeader() async -> Bool { await asState.confirmLeadership() }
   func news() async { await asState.waitForChange() }
-  func wake() { withState { $0.resumeWaiters() } }
+  func wake() { onState { $0.resumeWaiters() } }
   var began: [Int: Duration] {
     get { [:] }
     set {}
@@ -240,17 +249,13 @@ extension ServerContract {
 
   fileprivate var asState: State { self as! State }
 
-  fileprivate func withState<T: Sendable>(_ body: (isolated State) throws -> T) rethrows -> T {
-    try asState.assumeIsolated(body)
-  }
-
   fileprivate func missing(_ member: String = #function) -> Never {
     fatalError("State doesn't declare \(member), under either its current or its earlier name.")
   }
 }
 
 /// Fallbacks that outrank the adapters in Contracts, which would call back into this file.
-extension MembershipChapter where Self: CompatibilityFallbacks {
+extension MembershipChapter {
   fileprivate func makeAppendEntries(for peer: ServerID) -> AppendEntries { missing() }
   fileprivate func encodeRecord(_ change: Change) -> [UInt8] { missing() }
   fileprivate func decodeRecords(_ bytes: [UInt8]) throws -> (changes: [Change], validLength: Int) {
@@ -266,6 +271,3 @@ extension MembershipChapter where Self: CompatibilityFallbacks {
   fileprivate func makeInstallSnapshot(for peer: ServerID) -> InstallSnapshot? { missing() }
   fileprivate func droppingCompactedEntries(_ request: AppendEntries) -> AppendEntries { missing() }
 }
-
-private protocol CompatibilityFallbacks {}
-extension State: CompatibilityFallbacks {}

@@ -21,7 +21,7 @@ struct EmptySkeleton {
     preface = [
       "/// Chapter \(chapter.number), with your own design. Only the public interface is declared "
         + "here.",
-      "/// See `Sources/Contracts/\(title)Chapter.swift` for its requirements.",
+      "/// See `Sources/Contracts/\(title)Contract.swift` for its requirements.",
     ]
     let regions = solutions.first?.regions ?? []
     firstTodo = regions.first?.todo ?? ""

@@ -64,7 +64,9 @@ struct ChapterResetter {
       chapter: chapter, try ([chapter] + predecessors).map(context.solution))
     return try install(
       zip(chapter.paths, chapter.solutionPaths).map { path, solution in
-        let reference = try context.read(solution).components(separatedBy: "\n")
+        let text = try context.read(solution)
+        guard path != chapter.compatibilityPath else { return (path, text, "the solution") }
+        let reference = text.components(separatedBy: "\n")
         return (path, skeleton.make(from: reference), "an empty skeleton")
       })
   }

@@ -35,7 +35,8 @@ enum ChapterProblem: Error, Hashable, Sendable {
     if let file = StrayFile.find(in: chapter, context: context) { return .stray(file) }
     // Read the added files too, because the compiler's error for a bad encoding is unhelpful.
     let expected = chapter.paths.filter {
-      !isAbsentFromEdition($0, chapter: chapter, context: context)
+      $0 == chapter.compatibilityPath
+        ? context.fileExists($0) : !isAbsentFromEdition($0, chapter: chapter, context: context)
     }
     for path in otherPaths + expected {
       guard context.fileExists(path) else { return .missing(path) }

@@ -123,7 +123,7 @@ package struct SubmissionCompiler: Sendable {
       "-module-alias",
       "Chapter\(submission.chapter.folder.prefix(2))=\(ChapterProgram.pluginModule)",
     ]
-    return flags + options + submission.files.keys.sorted() + [Self.holderFile]
+    return flags + options + submission.pathsToCompile(in: context) + [Self.holderFile]
   }
 
   /// The folder that the debug information's paths are relative to.

@@ -17,6 +17,7 @@ extension Chapter {
         "8.9", "Leader leases", ["confirmLeadership", "heartbeatIntervalElapsed"], isOptional: true),
     ],
     inheritedFiles: [
+      InheritedFile(name: "Compatibility.swift", chapter: nil, isAddedAfterRelease: true),
       InheritedFile(name: "Elections.swift", chapter: 3),
       InheritedFile(name: "Replication.swift", chapter: 4),
     ], features: [.cluster, .learnerImplementsServer, .keyValueStore, .readIndex],
