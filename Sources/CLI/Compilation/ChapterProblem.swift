@@ -35,8 +35,7 @@ enum ChapterProblem: Error, Hashable, Sendable {
     if let file = StrayFile.find(in: chapter, context: context) { return .stray(file) }
     // Read the added files too, because the compiler's error for a bad encoding is unhelpful.
     let expected = chapter.paths.filter {
-      $0 == chapter.compatibilityPath
-        ? context.fileExists($0) : !isAbsentFromEdition($0, chapter: chapter, context: context)
+      !isAbsentFromEdition($0, chapter: chapter, context: context)
     }
     for path in otherPaths + expected {
       guard context.fileExists(path) else { return .missing(path) }
@@ -67,8 +66,9 @@ enum ChapterProblem: Error, Hashable, Sendable {
     guard !context.fileExists(path), let given = chapter.inheritedFiles.first,
       addedFiles.contains(where: { chapter.path(of: $0) == path })
     else { return false }
-    let type = path.fileName == "Compatibility.swift" ? "CompatibleStore" : "AtMostOnce"
-    return (try? context.read(chapter.path(of: given)))?.contains(type) == false
+    // No solution depends on these files, and neither does a complete folder from a release.
+    if path.isCompatibilityFile { return true }
+    return (try? context.read(chapter.path(of: given)))?.contains("AtMostOnce") == false
   }
 
   func message(for chapter: Chapter) -> String {
