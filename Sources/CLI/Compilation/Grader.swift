@@ -50,9 +50,10 @@ package struct Grader: Sendable {
     switch try await build(submission, target: target) {
     case .success(let program):
       let files = target == .solution ? try solutionSources(of: chapter) : submission.sources
-      let runner = StepRunner(
+      var runner = StepRunner(
         program: program, root: context.outputRoot ?? context.root, writesPages: drawsDiagrams,
         extraRuns: extraRuns, files: files)
+      runner.solutionRoot = context.root
       return .graded(try await results(from: runner, for: chapter, step: step, target: target))
     case .failure(let problem): return .problem(problem)
     }

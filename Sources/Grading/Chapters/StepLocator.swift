@@ -10,6 +10,8 @@ struct StepLocator {
   var inheritedPaths: [String] = []
   /// The solution's `State.swift`, which tells a step's function from a helper of the same name.
   var solution: SourceFile = SourceFile("")
+  /// The functions that start out with a placeholder instead of a `todo`.
+  var placeholders: [ReferenceSolution.Region] = []
 
   /// The chapter's number if the answer has the legacy edition's names, and otherwise nil.
   var legacyChapter: Int?
@@ -66,6 +68,24 @@ struct StepLocator {
     let matches = step.functions.flatMap(functions)
     guard !matches.isEmpty else { return step.isOptional && fallbackPosition(of: step) == nil }
     return matches.allSatisfy(\.function.tokens.callsTodo)
+  }
+
+  /// Returns the position of one of the step's functions that's still the skeleton's placeholder.
+  func placeholderPosition(in step: Step) -> SourcePosition? {
+    placeholders.filter { $0.step == step.number }.flatMap { region in
+      functions(named: region.function).filter { region.isPlaceholder($0.function) }
+    }.first.map(position)
+  }
+
+  /// Returns the unwritten step that explains why `step` doesn't pass, which may be `step` itself.
+  ///
+  /// Unlike `todo`, a placeholder doesn't report that it ran, so it blocks any later step.
+  func unwrittenStep(blocking step: Step, prerequisites: [Step]) -> Step? {
+    if isUnimplemented(step) || placeholderPosition(in: step) != nil { return step }
+    return prerequisites.first {
+      step.functions.isEmpty && isUnimplemented($0)
+        || $0.id < step.id && placeholderPosition(in: $0) != nil
+    }
   }
 
   private func position(_ match: Match) -> SourcePosition {

@@ -27,15 +27,16 @@ struct FinishedProcess {
   /// - Parameters:
   ///   - otherFiles: The chapter's other files, which are also scanned for forbidden calls.
   ///   - inheritedPaths: Those of the other files that came with the chapter.
-  ///   - prerequisites: The steps that a cluster step depends on.
-  ///   - solution: The solution's `State.swift`.
+  ///   - prerequisites: The steps that later steps depend on.
   func result(
     for step: Step, file: String, source: SourceFile,
     otherFiles: [(path: String, source: SourceFile)] = [], inheritedPaths: [String] = [],
-    prerequisites: [Step] = [], solution: SourceFile = SourceFile("")
+    prerequisites: [Step] = [], solution: ReferenceSolution? = nil
   ) -> StepResult {
     var locator = StepLocator(
-      files: [(file, source)] + otherFiles, inheritedPaths: inheritedPaths, solution: solution)
+      files: [(file, source)] + otherFiles, inheritedPaths: inheritedPaths,
+      solution: solution?.source ?? SourceFile(""),
+      placeholders: solution?.regions.filter(\.hasPlaceholder) ?? [])
     if locator.files.contains(where: \.source.isLegacyEdition) {
       locator.legacyChapter = step.id.chapter
     }
@@ -54,10 +55,10 @@ struct FinishedProcess {
     }
     // A step that hasn't been started is reported as unimplemented, not as wrong.
     guard reported.status != .passed,
-      let unimplemented = locator.isUnimplemented(step)
-        ? step : step.functions.isEmpty ? prerequisites.first(where: locator.isUnimplemented) : nil
+      let unimplemented = locator.unwrittenStep(blocking: step, prerequisites: prerequisites)
     else { return reported }
-    let position = locator.position(of: unimplemented)
+    let position =
+      locator.placeholderPosition(in: unimplemented) ?? locator.position(of: unimplemented)
     return StepResult(
       step: step, status: .todo, position: position, unimplementedStep: unimplemented.heading,
       printedLines: reported.printedLines)

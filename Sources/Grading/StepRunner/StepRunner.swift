@@ -10,6 +10,8 @@ internal import SwiftSource
 public struct StepRunner: Sendable {
   public let program: ChapterProgram
   private let root: URL
+  /// The folder that contains `Solutions`. The default is `root`.
+  package var solutionRoot: URL
   /// Whether to write an HTML page when the learner's code fails.
   package var writesPages: Bool
   let extraRuns: Int
@@ -51,6 +53,7 @@ public struct StepRunner: Sendable {
   ) {
     self.program = program
     self.root = root
+    solutionRoot = root
     self.writesPages = writesPages
     self.extraRuns = extraRuns
     self.files = files.mapValues(SourceFile.init)
@@ -73,7 +76,7 @@ public struct StepRunner: Sendable {
       for: step, file: paths[0], source: sourceFile(paths[0]),
       otherFiles: paths.dropFirst().map { ($0, sourceFile($0)) },
       inheritedPaths: Array(knownPaths.dropFirst()), prerequisites: chapter.requiredSteps,
-      solution: sourceFile(chapter.solutionPath))
+      solution: try? chapter.solution(in: solutionRoot))
     result.extraRuns = extraRuns
     return result
   }
