@@ -170,7 +170,9 @@ let ownTests: [Target] = [
   tests(
     of: "Dashboard",
     using: ["ClusterTools", "GradingSupport"] + serverRunners + gradingRunners(of: raftChapters)),
-  tests(of: "CLI", using: ["CommandSupport", "Runner01", "Runner02", "GradingRunner03"]),
+  tests(
+    of: "CLI",
+    using: ["CommandSupport", "Runner01", "Runner02", "GradingRunner03", "GradingRunner08"]),
   tests(of: "ClusterTools", using: ["CommandSupport"] + serverRunners),
   tests(of: "MutationTesting", using: ["CommandSupport", "Runner01"]),
   tests(of: "Benchmarks", using: ["CommandSupport"] + gradingRunners(of: allChapters)),

@@ -95,18 +95,17 @@ import Testing
 
   @Test(arguments: [(1, "1.1"), (4, "4.4")])
   func `every edit adds one new line to the solution`(_ number: Int, _ step: String) throws {
-    let path = try #require(Curriculum.chapter(number)).solutionPath
-    let solution = try String(
-      contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
+    let solution = try #require(Curriculum.chapter(number)).solution(in: StepRunner.root())
     let edited = try FeedbackLoop.editing(step: step, in: solution)
-    let original = try ReferenceSolution(solution).text
+    let original = solution.text
     let changes = edited.split(separator: "\n").difference(from: original.split(separator: "\n"))
     #expect(changes.insertions.count == 1 && changes.removals.isEmpty)
     #expect(try FeedbackLoop.editing(step: step, in: solution) != edited)
   }
 
-  @Test func `an edit fails if its step is missing`() {
-    #expect(throws: WorkbookError.self) { try FeedbackLoop.editing(step: "1.1", in: "let a = 1\n") }
+  @Test func `an edit fails if its step is missing`() throws {
+    let solution = try Curriculum.chapters[1].solution(in: StepRunner.root())
+    #expect(throws: WorkbookError.self) { try FeedbackLoop.editing(step: "1.1", in: solution) }
   }
 
   @Test func `the grader that the benchmark edits exists`() {

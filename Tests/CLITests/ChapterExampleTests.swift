@@ -1,6 +1,7 @@
 import Curriculum
 import Foundation
 import Grading
+import SwiftSource
 import Testing
 
 @testable import CommandSupport
@@ -33,14 +34,14 @@ import Testing
     let code = try files.map(read).joined().filter { !$0.isWhitespace }
     let sections = try read("Chapters/\(chapter.folder)/README.md").components(
       separatedBy: "\n### ")
-    let solution = try read(chapter.solutionPath)
+    let solution = try TestWorkbook.reference(for: chapter)
     for step in chapter.steps {
       let section = try #require(sections.first { $0.hasPrefix(step.heading) })
       let signatures = swiftBlocks(in: section).filter(isSignatures).joined()
         .replacing(/\/\/.*/, with: "")
-      // Each of the step's markers is in the function that was declared last.
-      for prefix in solution.components(separatedBy: "// BEGIN \(step.number) ").dropLast() {
-        guard let declaration = prefix.matches(of: /func \w+/).last?.0 else { continue }
+      for region in solution.regions where region.step == step.number {
+        let name = region.function.prefix { $0 != "(" }
+        let declaration = name == "init" ? "init(" : "func \(name)"
         #expect(signatures.contains(declaration), "\(step.heading) lacks \(declaration)")
       }
       for signature in signatures.split(separator: /\n(?![ )])/) {

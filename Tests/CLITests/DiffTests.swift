@@ -76,6 +76,32 @@ import Testing
         """)
   }
 
+  @Test(arguments: [4, 5, 7, 8, 10])
+  func `finished steps match, despite later extensions and TODO comments`(_ number: Int) throws {
+    let chapter = try #require(Curriculum.chapter(number))
+    let solution = try TestWorkbook.reference(for: chapter)
+    for step in chapter.steps {
+      let text = solution.replacingBodies { $0.comments + $0.lines(asOf: step.number) }
+      let diff = ChapterDiff(chapter: chapter, learner: text, solution: solution)
+      for other in diff.steps where !other.step.functions.isEmpty {
+        #expect(
+          other.state == (other.step.id <= step.id ? .same : .unimplemented),
+          "\(other.step.number) as of \(step.number)")
+      }
+    }
+  }
+
+  @Test func `a step shows the functions that it revisits, but no later code`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(await workbook.run("diff 4.6") == 0)
+    #expect(workbook.output.text.contains("  propose(_:)\n"))
+    #expect(workbook.output.text.contains("+ advanceCommitIndex()\n"))
+    for unwanted in ["applyCommitted", "hint", "TODO"] {
+      #expect(!workbook.output.text.contains(unwanted))
+    }
+  }
+
   @Test func `a change outside the steps is listed under Elsewhere`() throws {
     let text = try editedSolution([
       ("  let clock: any Clock<Duration>\n", "  let clock: any Clock<Duration>\n  var mine = 0\n")
@@ -88,7 +114,8 @@ import Testing
       diff.lines(for: nil, style: .plain).suffix(9) == [
         "1.10 Amdahl's law: same", "Elsewhere: differs", "      …",
         "      public actor State: TasksContract {", "        let clock: any Clock<Duration>",
-        "    -   var mine = 0", "        let files: any Files", "        let disk: any Disk",
+        "    -   var mine = 0", "        let files: any AsyncFileSystem",
+        "        let disk: any BlockingDisk",
         "      …",
       ])
   }

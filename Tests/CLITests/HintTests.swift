@@ -66,7 +66,7 @@ import Testing
   private static let lastHintFooter = """
     That was the last hint.
       swift run workbook hint 1.1   show all three again
-      swift run workbook diff 1.1   see the solution
+      swift run workbook diff 1.1   see all the code for this step
 
     """
 

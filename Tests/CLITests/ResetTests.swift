@@ -116,13 +116,13 @@ import Testing
     #expect(try workbook.read(tasks.statePath) == "public actor State {}")
   }
 
-  @Test func `mismatched markers in a solution are reported by line number`() async throws {
+  @Test func `a malformed list of steps is reported by line number`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    try workbook.write("a\n// BEGIN 1.1 Sequential awaits\n// END 1.2\n", to: tasks.solutionPath)
+    try workbook.write("## 1.1 A\n### `f`\nDo it.\n", to: tasks.stepsPath)
     #expect(await workbook.run("reset 1") == 1)
     #expect(
       workbook.errors.text
-        == "Solutions/01-Tasks/State.swift, line 3: END 1.2 doesn't match BEGIN 1.1 on line 2\n")
+        == "Solutions/01-Tasks/Steps.md, line 2: `f` isn't a function in State.swift\n")
   }
 }

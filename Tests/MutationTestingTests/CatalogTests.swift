@@ -28,7 +28,7 @@ import Testing
     ```
     Then:
     ```diff value()
-    - if let fulfilled { return fulfilled }
+    - if let fulfilledValue { return fulfilledValue }
     ```
 
     ### swapped: 1.3.order
@@ -73,15 +73,15 @@ import Testing
     #expect(mutants[1].patches[0].hunks.map(\.position.line) == [13, 15])
   }
 
-  @Test func `applying an entry also strips the solution's markers`() throws {
+  @Test func `applying an entry replaces a body or some of its lines`() throws {
     let solution = SourceFile(
       try TestWorkbook.solution(of: tasksChapter))
     let mutants = Catalog(Self.text, file: "M.md").mutants
     let texts = try mutants.map { try $0.applied(to: solution) }
-    #expect(!texts.contains { $0.contains("// BEGIN") || $0.contains("todo(") })
     #expect(texts[0].contains("async throws -> [String] {\n    return []\n  }\n"))
     #expect(
-      texts[1].contains("    fulfilled = value\n    waiters = []\n    return waiters.isEmpty\n  }"))
+      texts[1].contains(
+        "    fulfilledValue = value\n    waiters = []\n    return waiters.isEmpty\n  }"))
     #expect(texts[1].contains("func value() async -> Int {\n    return await"))
     #expect(
       texts[2]

@@ -77,7 +77,7 @@ import Testing
     #expect(changedSteps(grader, "", "func helper() {}") == [[], allSteps])
     #expect(changedSteps("Sources/Raft/A.swift", "a", "b") == [[], allSteps])
     #expect(changedSteps("Sources/RaftTesting/A.swift", "a", "b") == [[], []])
-    let edited = solution.replacing("// END 1.3", with: "_ = 1\n// END 1.3")
+    let edited = solution.replacing(/func readAll.*\n/) { $0.output + "_ = 1\n" }
     #expect(
       changedSteps(tasks.solutionPath, solution, edited) == [
         ["1.3"], allSteps.filter { $0 != "1.3" },

@@ -13,8 +13,8 @@ import Testing
 
   /// Returns the operator name and replacement lines for each mutant generated from `code`.
   private func mutations(of code: String) throws -> [(name: String, code: String)] {
-    let solution = "func f() {\n// BEGIN 1.1 Sequential awaits\n\(code)\n// END 1.1\n}\n"
-    return try GeneratedMutant.all(for: tasksChapter, solution: solution).map { mutant in
+    let solution = try ReferenceSolution("func f() {\n\(code)\n}\n", steps: "## 1.1 A\n### `f`\nB")
+    return GeneratedMutant.all(for: tasksChapter, solution: solution).map { mutant in
       (
         name: String(mutant.id.dropFirst("1.1-".count).dropLast("-0000".count)),
         code: mutant.diff.lines(context: 0).filter { $0.sign == "+" }.map(\.text)
@@ -101,18 +101,18 @@ import Testing
       ])
   }
 
-  @Test func `only marked bodies are changed, and all mutants are distinct`() throws {
+  @Test func `only the steps' bodies are changed, and all mutants are distinct`() throws {
     for chapter in Curriculum.chapters {
-      let solution = try TestWorkbook.solution(of: chapter)
-      let mutants = try GeneratedMutant.all(for: chapter, solution: solution)
+      let solution = try TestWorkbook.reference(for: chapter)
+      let mutants = GeneratedMutant.all(for: chapter, solution: solution)
       #expect(mutants.count > 5 * chapter.steps.count)
       #expect(Set(mutants.map(\.id)).count == mutants.count)
       #expect(Set(mutants.map(\.source)).count == mutants.count)
-      let skeleton = try ReferenceSolution(solution).skeleton.split(separator: "\n")
+      let skeleton = solution.replacingBodies { _ in [] }.split(separator: "\n")
       for mutant in mutants {
         // Every line of the skeleton must still be there, in order.
         var remainingLines = mutant.source.split(separator: "\n")[...]
-        for line in skeleton where !line.lowercased().contains("todo") {
+        for line in skeleton {
           guard let index = remainingLines.firstIndex(of: line) else {
             Issue.record("\(mutant.id) is missing: \(line)")
             break
@@ -123,23 +123,29 @@ import Testing
     }
   }
 
+  private func mutantIDs(in text: String) throws -> [String] {
+    let file = TestWorkbook.repositoryRoot.appendingPathComponent(tasksChapter.stepsPath)
+    let solution = try ReferenceSolution(text, steps: String(contentsOf: file, encoding: .utf8))
+    return GeneratedMutant.all(for: tasksChapter, solution: solution).map(\.id)
+  }
+
   @Test func `an ID depends on the code, not on its position`() throws {
     let solution = try TestWorkbook.solution(of: tasksChapter)
-    let ids = try GeneratedMutant.all(for: tasksChapter, solution: solution).map(\.id)
-    #expect(ids == (try GeneratedMutant.all(for: tasksChapter, solution: solution).map(\.id)))
+    let ids = try mutantIDs(in: solution)
+    #expect(ids == (try mutantIDs(in: solution)))
     let moved =
       "// An extra line.\n" + solution.replacing("    total += chunk", with: "      total += chunk")
-    #expect(ids == (try GeneratedMutant.all(for: tasksChapter, solution: moved).map(\.id)))
-    #expect(ids.contains("1.6-boolean-f832"))
-    let changed = solution.replacing("fulfilled == nil", with: "nil == fulfilled")
-    let changedIDs = try GeneratedMutant.all(for: tasksChapter, solution: changed).map(\.id)
+    #expect(ids == (try mutantIDs(in: moved)))
+    #expect(ids.contains("1.6-boolean-30c5"))
+    let changed = solution.replacing("fulfilledValue == nil", with: "nil == fulfilledValue")
+    let changedIDs = try mutantIDs(in: changed)
     #expect(Set(ids).subtracting(changedIDs).allSatisfy { $0.hasPrefix("1.6-") })
     #expect(Set(ids) != Set(changedIDs))
   }
 
   @Test func `a sample depends on its seed and preserves the original order`() throws {
     let mutants = try GeneratedMutant.all(
-      for: tasksChapter, solution: TestWorkbook.solution(of: tasksChapter))
+      for: tasksChapter, solution: TestWorkbook.reference(for: tasksChapter))
     let sampledIDs = EntrySample(count: 10, seed: 7).draw(from: mutants).map(\.id)
     #expect(sampledIDs.count == 10)
     #expect(sampledIDs == EntrySample(count: 10, seed: 7).draw(from: mutants).map(\.id))
@@ -155,7 +161,7 @@ import Testing
     let equivalents = EquivalentMutants(text)
     #expect(equivalents.errors == [])
     let mutants = try Curriculum.chapters.flatMap { chapter in
-      try GeneratedMutant.all(for: chapter, solution: TestWorkbook.solution(of: chapter))
+      try GeneratedMutant.all(for: chapter, solution: TestWorkbook.reference(for: chapter))
     }
     #expect(equivalents.staleIDs(mutants: mutants, chapters: Curriculum.chapters) == [])
   }
@@ -187,7 +193,7 @@ import Testing
     ("certify 1 --generate --only x --sample 1", "--only can't be used with --sample."),
     (
       "certify 1 --generate --only 1.6-boolean-f833",
-      "Unknown generated mutant '1.6-boolean-f833'. Did you mean '1.6-boolean-f832'?"
+      "Unknown generated mutant '1.6-boolean-f833'. Did you mean '1.6-boolean-30c5'?"
     ),
   ])
   func `invalid options are rejected`(_ line: String, _ message: String) async throws {

@@ -39,7 +39,7 @@ import Testing
 
   @Test func `the table counts each step's outcomes`() throws {
     let mutants = try GeneratedMutant.all(
-      for: tasksChapter, solution: TestWorkbook.solution(of: tasksChapter))
+      for: tasksChapter, solution: TestWorkbook.reference(for: tasksChapter))
     let stepMutants = mutants.filter { $0.step.number == "1.5" }
     let outcomes: [GeneratedOutcome] = [
       .killed(tasksChapter.steps[4]), .killed(tasksChapter.steps[3]), .stillborn,
@@ -59,15 +59,15 @@ import Testing
 
   @Test func `a survivor is shown with its diff and a suggested fix`() throws {
     let mutants = try GeneratedMutant.all(
-      for: tasksChapter, solution: TestWorkbook.solution(of: tasksChapter))
-    let mutant = try #require(mutants.first { $0.id == "1.6-boolean-f832" })
+      for: tasksChapter, solution: TestWorkbook.reference(for: tasksChapter))
+    let mutant = try #require(mutants.first { $0.id == "1.6-boolean-30c5" })
     let problem = try #require(GeneratedOutcome.survived.problem)
     #expect(
       mutant.lines(problem, style: .plain) == [
-        "Solutions/01-Tasks/State.swift:97: 1.6-boolean-f832 survived. Add a check, or explain in",
+        "Solutions/01-Tasks/State.swift:97: 1.6-boolean-30c5 survived. Add a check, or explain in",
         "  Tests/Mutants/equivalent.md why it's equivalent.",
-        "    - guard fulfilled == nil else { return false }",
-        "    + guard fulfilled == nil else { return true }",
+        "    - guard fulfilledValue == nil else { return false }",
+        "    + guard fulfilledValue == nil else { return true }",
       ])
     #expect(
       GeneratedOutcome.notEquivalent(tasksChapter.steps[2]).problem
@@ -80,13 +80,13 @@ import Testing
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     try workbook.write(
-      "# Equivalent\n\n- `1.6-boolean-f832`: Because.\n", to: EquivalentMutants.path)
-    #expect(await workbook.run("certify 1 --generate --list --only 1.6-boolean-f832") == 0)
+      "# Equivalent\n\n- `1.6-boolean-30c5`: Because.\n", to: EquivalentMutants.path)
+    #expect(await workbook.run("certify 1 --generate --list --only 1.6-boolean-30c5") == 0)
     #expect(
       workbook.output.text == """
-        Solutions/01-Tasks/State.swift:97: 1.6-boolean-f832 is equivalent: Because.
-            - guard fulfilled == nil else { return false }
-            + guard fulfilled == nil else { return true }
+        Solutions/01-Tasks/State.swift:97: 1.6-boolean-30c5 is equivalent: Because.
+            - guard fulfilledValue == nil else { return false }
+            + guard fulfilledValue == nil else { return true }
         1 mutant
 
         """)

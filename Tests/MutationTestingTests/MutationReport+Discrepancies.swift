@@ -14,7 +14,7 @@ extension MutationReport {
     for chapter in Curriculum.chapters {
       let mutants = try Catalog(chapter: chapter, context: context).mutants
       let generatedMutants = try GeneratedMutant.all(
-        for: chapter, solution: context.read(chapter.solutionPath))
+        for: chapter, solution: context.solution(of: chapter))
       func compare(_ recorded: String, with current: String, option: String = "") {
         guard recorded != current else { return }
         discrepancies.append(

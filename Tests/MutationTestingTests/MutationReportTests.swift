@@ -42,7 +42,7 @@ import Testing
     var report = sampleReport
     report.catalogCounts[1] = .init(killed: 1, mutants: 1, accepted: 1, variants: 1)
     let mutants = try GeneratedMutant.all(
-      for: counterChapter, solution: TestWorkbook.solution(of: counterChapter))
+      for: counterChapter, solution: TestWorkbook.reference(for: counterChapter))
     let stepMutants = mutants.filter { $0.step.number == "2.1" }
     let outcomes: [GeneratedOutcome] = [
       .killed(counterChapter.steps[0]), .killed(counterChapter.steps[1]), .stillborn,
@@ -93,7 +93,7 @@ import Testing
       "## Mutants\n### a: 2.1.range\n```diff lostUpdateInterleaving\n+ []\n```\n",
       to: "Tests/Mutants/02-Counter.md")
     let total = try GeneratedMutant.all(
-      for: counterChapter, solution: TestWorkbook.solution(of: counterChapter)
+      for: counterChapter, solution: TestWorkbook.reference(for: counterChapter)
     ).count
     var report = MutationReport()
     report.catalogCounts[2] = .init(killed: 2, mutants: 2, accepted: 0, variants: 0)

@@ -1,5 +1,6 @@
 import Curriculum
 import Foundation
+import SwiftSource
 import Testing
 
 @testable import Grading
@@ -91,7 +92,7 @@ import Testing
     let sources = try Curriculum.chapters.flatMap { chapter in
       [
         try Page("Chapters/\(chapter.folder)/README.md").text,
-        try Page(chapter.solutionPath).text.replacing(/(?s)BEGIN \d.*?END \d/, with: ""),
+        try chapter.solution { try Page($0).text }.skeleton,
       ]
     }
     let known = Set(sources.flatMap { $0.components(separatedBy: "\n") }.map(normalized))

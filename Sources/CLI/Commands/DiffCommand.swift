@@ -16,6 +16,7 @@ extension Subcommand {
     notes: [
       "Nothing is built, so this works even if your code doesn't compile. A difference isn't "
         + "necessarily a bug: many correct solutions differ from the reference.",
+      "Each function is shown as of the step, unless you've already extended it for a later one.",
       "For code copied by `carry`, the output lists your steps, any edits you've made since, "
         + "and any copies that are out of date. "
         + "Files that you added to the chapter are shown in full.",

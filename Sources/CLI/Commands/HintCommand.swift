@@ -109,12 +109,13 @@ struct HintProvider {
     }
     guard isSaved else { return style.wrapped(warning, indent: 0) }
     let commands = [
-      ("hint \(step.number)", "show all three again"), ("diff \(step.number)", "see the solution"),
+      ("hint \(step.number)", "show all three again"),
+      ("diff \(step.number)", "see all the code for this step"),
     ]
     return style.advice("That was the last hint.", commands: commands)
   }
 
-  /// Returns the first step that still has a `todo`, checking required steps first.
+  /// Returns the first step that still has a `todo` or a placeholder, required steps first.
   private func firstUnimplementedStep() throws -> Step? {
     let text: String
     do {
@@ -123,7 +124,15 @@ struct HintProvider {
       let problem = try ChapterProblem.find(in: chapter, context: context)
       throw problem.map { WorkbookError($0.message(for: chapter)) } ?? error
     }
-    return (chapter.requiredSteps + chapter.steps).first { text.contains("todo(\"\($0.number) ") }
+    let solution = try context.solution(of: chapter)
+    let files = Submission(chapter: chapter, context: context).sourceFiles
+    let placeholders = solution.regions.filter { region in
+      solution.implementations(of: region, in: files).compactMap(\.declaration.function)
+        .contains(where: region.isPlaceholder)
+    }.map(\.step)
+    return (chapter.requiredSteps + chapter.steps).first {
+      text.contains("todo(\"\($0.number) ") || placeholders.contains($0.number)
+    }
   }
 
   private var savedProgress: [String: Int] {

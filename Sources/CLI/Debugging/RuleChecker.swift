@@ -48,6 +48,7 @@ struct RuleChecker {
       program: program, root: context.outputRoot ?? context.root, extraRuns: extraRuns,
       files: target == .solution ? [:] : Submission(chapter: chapter, context: context).sources
     )
+    runner.solutionRoot = context.root
     // Start with the whole step, because a check can report a rule other than its own.
     let stepResult = try await grade(using: runner)
     if let failed = stepResult.violation?.rule.id, failed == rule?.id ?? failed {

@@ -11,7 +11,7 @@ struct ChapterDiff {
 
     let step: Step
     let state: State
-    let functions: [(name: String, diff: LineDiff, isMissing: Bool)]
+    let functions: [FunctionDiff]
   }
 
   let chapter: Chapter
@@ -32,27 +32,18 @@ struct ChapterDiff {
     let learnerSource = SourceFile(learner)
     let files = Dictionary(added + [(chapter.statePath, learnerSource)]) { first, _ in first }
     steps = chapter.steps.map { step in
-      let regions = solution.regions.filter { $0.step == step.number }
-      let functions = regions.map { region in
-        let name = region.function
+      let functions = solution.regions.filter { $0.steps.contains(step.number) }.map { region in
         let match = solution.implementations(of: region, in: files).first
-        let function = match?.declaration.function
-        // With misplaced braces or a changed signature, only the name is left to go by.
-        let body =
-          function.flatMap { files[match?.path ?? ""]?.body(of: $0) }
-          ?? learnerSource.body(of: name)
-        let expected = Array(solution.lines[region.body])
-        let original = region.declaration.function
-        let isSame = function != nil && function?.tokens.code == original?.tokens.code
-        let diff = LineDiff(from: isSame ? expected : body ?? [], to: expected)
-        let isImplemented = function.map { !region.isUnwritten($0) } ?? (body != nil)
-        return (name: name, diff: diff, isMissing: body == nil, isImplemented: isImplemented)
+        return FunctionDiff(
+          region, asOf: step.number, function: match?.declaration.function,
+          in: files[match?.path ?? ""] ?? learnerSource)
       }
-      let isStarted = functions.contains(where: \.isImplemented)
-      let different = functions.filter { !$0.diff.isEmpty || $0.isMissing }
+      let own = functions.filter { !$0.isRevisited }
+      let isStarted = (own.isEmpty ? functions : own).contains(where: \.isStarted)
+      let different = (own + functions.filter(\.isRevisited)).filter { !$0.diff.isEmpty }
       return StepDiff(
         step: step, state: different.isEmpty ? .same : isStarted ? .differs : .unimplemented,
-        functions: different.map { ($0.name, $0.diff, $0.isMissing) })
+        functions: different)
     }
     let placeholders = solution.regions.flatMap { region in
       solution.implementations(of: region, in: [chapter.statePath: learnerSource])
@@ -121,10 +112,11 @@ struct ChapterDiff {
     case .unimplemented, .differs:
       let state = diff.state == .differs ? "differs" : "not implemented yet"
       return [style.bold("\(heading): \(state)")]
-        + diff.functions.flatMap { name, diff, isMissing -> [String] in
-          let note = isMissing ? " (missing from your file, or its braces are unbalanced)" : ""
-          return style.wrapped(name + note, indent: 2)
-            + Self.render(diff, context: 100, style: style)
+        + diff.functions.flatMap { function -> [String] in
+          let note =
+            function.isMissing ? " (missing from your file, or its braces are unbalanced)" : ""
+          return style.wrapped(function.name + note, indent: 2)
+            + Self.render(function.diff, context: 100, style: style)
         } + [""]
     }
   }

@@ -97,7 +97,8 @@ struct SelfTest {
 
   /// Checks how crashes, infinite loops, and compile errors are reported, which varies by platform.
   private func checkErrorReporting(in chapter: Chapter, report: (Diagnosis) -> Void) async throws {
-    let skeleton = try context.solution(of: chapter).skeleton
+    // Leave out the TODO comments, so that each bug is on the first line of its function.
+    let skeleton = try context.solution(of: chapter).replacingBodies { [$0.todo] }
     // The loop must go in the first step: `diagnose` assumes a one-line function signature.
     let steps = chapter.steps.prefix(2).reversed()
     // Both snippets compile in any function, whatever it returns. The loop needs a body, because an
