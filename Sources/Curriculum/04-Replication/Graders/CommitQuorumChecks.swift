@@ -103,7 +103,7 @@ extension ServerHarness where State: ReplicationContract {
   fileprivate func acknowledge(
     through index: LogIndex, from peer: ServerID, advancingCommitIndex: Bool = true
   ) async {
-    await invoke(handler: "entries(for:) and an acknowledgment from \(peer)") { server in
+    await invoke(handler: "makeAppendEntries(for:) and an acknowledgment from \(peer)") { server in
       // A server that doesn't batch entries needs one request per entry.
       var requestCount = 0
       while server.report.matchIndex[peer] ?? 0 < index, requestCount < index.number {

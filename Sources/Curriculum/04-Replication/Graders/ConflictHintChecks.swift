@@ -73,7 +73,7 @@ extension ReplicationChecks {
     return logs
   }
 
-  /// Returns the correct hint for a log with the given terms. See `AppendEntries.Conflict`.
+  /// Returns the correct hint for a log with the given terms. See `AppendEntries.ConflictHint`.
   private static func expectedHint(logTerms terms: [Int], prevLogIndex index: Int)
     -> AppendEntries.ConflictHint
   {

@@ -88,7 +88,7 @@ extension ReplicationChecks {
             try check.expect(
               wasSent,
               "S1's peers are missing different entries, but S1 didn't send \(peer) the result "
-                + "of entries(for: \(peer)).",
+                + "of makeAppendEntries(for: \(peer)).",
               expected: message.fullDescription,
               actual: sent.isEmpty ? "no request" : sent.abbreviated(as: \.fullDescription))
           }

@@ -34,7 +34,8 @@ enum ReplicationChecks<State: ReplicationContract>: ClusterGrader {
     switch step {
     case "4.1": handlerChecks(forStep: 1, calling: "receive(request)") + [longLogCheck]
     case "4.2": handlerChecks(forStep: 2, calling: "propose(command)")
-    case "4.3": handlerChecks(forStep: 3, calling: "entries(for: peer)") + entrySendingChecks
+    case "4.3":
+      handlerChecks(forStep: 3, calling: "makeAppendEntries(for: peer)") + entrySendingChecks
     case "4.4": handlerChecks(forStep: 4, calling: "receive(request)") + [largeRequestCheck]
     case "4.5":
       handlerChecks(forStep: 5, calling: "receive(reply, from: peer, to: request)")

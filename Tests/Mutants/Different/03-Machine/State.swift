@@ -6,7 +6,7 @@ import Raft
 /// Each handler passes an event to the machine and performs the resulting effects in order, without
 /// suspending. Every RPC runs in its own task. The task is canceled when its election or leadership
 /// ends, because the reply no longer matters.
-public actor State: ElectionsChapter {
+public actor State: ElectionsContract {
   private var machine: Machine
   private let network: any Network
   private let electionTimer: any RestartableTimer
@@ -16,7 +16,7 @@ public actor State: ElectionsChapter {
   private var lastTaskID = 0
 
   public init(_ setup: ServerSetup) {
-    let saved = setup.saved
+    let saved = setup.persistedState
     machine = Machine(
       id: setup.id, peers: setup.peers, term: saved.currentTerm, vote: saved.votedFor)
     network = setup.network

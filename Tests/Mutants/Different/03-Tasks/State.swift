@@ -2,7 +2,7 @@ import Contracts
 import Raft
 
 /// A server for chapter 3 that sends each RPC from an unstructured task (Raft, §5.1 and §5.2).
-public actor State: ElectionsChapter {
+public actor State: ElectionsContract {
   let id: ServerID
   let peers: [ServerID]
   let network: any Network
@@ -24,7 +24,7 @@ public actor State: ElectionsChapter {
   var phase = Phase.following
 
   public init(_ setup: ServerSetup) {
-    let saved = setup.saved
+    let saved = setup.persistedState
     id = setup.id
     peers = setup.peers
     network = setup.network

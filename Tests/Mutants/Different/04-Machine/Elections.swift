@@ -133,18 +133,18 @@ extension Machine {
   }
 }
 extension Machine {
-  mutating func propose(_ command: Command) -> (Proposal, [Effect]) {
+  mutating func propose(_ command: Command) -> (ProposalResult, [Effect]) {
     guard isLeader else { return (.refused(leader: leader), []) }
     // Only one round is in flight at a time. New commands wait for the next round.
     let isIdle = committed == log.lastIndex
     log.append(LogEntry(term: term, command: command))
-    let accepted = Proposal.accepted(index: log.lastIndex, term: term)
+    let accepted = ProposalResult.accepted(index: log.lastIndex, term: term)
     var effects = advanceCommitIndex()
     if isIdle, committed < log.lastIndex { effects += sendAll() }
     return (accepted, effects)
   }
 
-  func entries(for peer: ServerID) -> AppendEntries {
+  func makeAppendEntries(for peer: ServerID) -> AppendEntries {
     var next = log.lastIndex.next
     if case .leader(_, let followers) = phase, let known = followers[peer] { next = known.next }
     return AppendEntries(
@@ -153,11 +153,11 @@ extension Machine {
       leaderCommit: committed)
   }
 
-  private func sendAll() -> [Effect] { peers.map { .send(entries(for: $0), to: $0) } }
+  private func sendAll() -> [Effect] { peers.map { .send(makeAppendEntries(for: $0), to: $0) } }
 
   mutating func heartbeatIntervalElapsed() -> [Effect] {
     guard isLeader else { return [] }
-    return [.restartHeartbeatTimer] + peers.map { .send(entries(for: $0), to: $0) }
+    return [.restartHeartbeatTimer] + peers.map { .send(makeAppendEntries(for: $0), to: $0) }
   }
 
   mutating func receive(
@@ -182,7 +182,7 @@ extension Machine {
     let commitEffects = advanceCommitIndex()
     let shouldResend = known.next < before || known.match > matched && known.next <= log.lastIndex
     let resend: [Effect] =
-      shouldResend && commitEffects.isEmpty ? [.send(entries(for: peer), to: peer)] : []
+      shouldResend && commitEffects.isEmpty ? [.send(makeAppendEntries(for: peer), to: peer)] : []
     return effects + commitEffects + resend
   }
 
@@ -234,7 +234,7 @@ extension Machine {
     defer { applied = committed }
     return new.enumerated().map { offset, entry in
       .apply(
-        Commit(
+        CommittedEntry(
           index: LogIndex(applied.number + 1 + offset), term: entry.term, command: entry.command))
     }
   }
@@ -244,7 +244,7 @@ public struct KeyValueStore: StateMachine {
 
   public init() {}
 
-  public mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer {
+  public mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Response {
     switch operation {
     case .put(let key, let value):
       values[key] = value

@@ -7,15 +7,15 @@ import Raft
 /// Each handler passes an event to the machine and performs the resulting effects in order, without
 /// suspending. A leader runs one send loop (a `Pump`) per peer until it steps down.
 /// Each vote request gets its own task.
-public actor State: ReplicationChapter {
+public actor State: ReplicationContract {
   private var machine: Machine
   private let network: any Network
   private let electionTimer: any RestartableTimer
   private let heartbeatTimer: any RestartableTimer
 
   public private(set) var store = KeyValueStore()
-  public nonisolated let commits: AsyncStream<Commit>
-  private let commitSink: AsyncStream<Commit>.Continuation
+  public nonisolated let commits: AsyncStream<CommittedEntry>
+  private let commitSink: AsyncStream<CommittedEntry>.Continuation
 
   private var clients: [Receipt: CheckedContinuation<Outcome, Never>] = [:]
   private var voteTasks: [Task<Void, Never>] = []
@@ -32,7 +32,7 @@ public actor State: ReplicationChapter {
   }
 
   public init(_ setup: ServerSetup) {
-    let saved = setup.saved
+    let saved = setup.persistedState
     machine = Machine(id: setup.id, peers: setup.peers, restoring: saved)
     network = setup.network
     electionTimer = setup.electionTimer
@@ -73,13 +73,15 @@ public actor State: ReplicationChapter {
     perform(machine.receive(reply, from: peer, to: request))
   }
 
-  public func propose(_ command: Command) -> Proposal {
+  public func propose(_ command: Command) -> ProposalResult {
     let (proposal, effects) = machine.propose(command)
     perform(effects)
     return proposal
   }
 
-  public func entries(for peer: ServerID) -> AppendEntries { machine.entries(for: peer) }
+  public func makeAppendEntries(for peer: ServerID) -> AppendEntries {
+    machine.makeAppendEntries(for: peer)
+  }
 
   public func advanceCommitIndex() { perform(machine.advanceCommitIndex()) }
   public func electionTimeoutElapsed() async {
@@ -164,7 +166,7 @@ enum Effect: Equatable {
   case endElection
   case beginLeading, endLeading
   case send(AppendEntries, to: ServerID)
-  case apply(Commit)
+  case apply(CommittedEntry)
 }
 
 /// A log stored as runs of entries. Terms never decrease, so each term has at most one run.
@@ -244,14 +246,14 @@ struct RunLengthLog {
     entries(from: start, through: min(LogIndex(start.number + 63), lastIndex))
   }
 
-  func hint(at index: LogIndex) -> AppendEntries.Conflict {
+  func hint(at index: LogIndex) -> AppendEntries.ConflictHint {
     guard let position = position(of: index) else {
-      return AppendEntries.Conflict(term: nil, firstIndex: lastIndex.next)
+      return AppendEntries.ConflictHint(term: nil, firstIndex: lastIndex.next)
     }
-    return AppendEntries.Conflict(term: runs[position].term, firstIndex: runs[position].first)
+    return AppendEntries.ConflictHint(term: runs[position].term, firstIndex: runs[position].first)
   }
 
-  func nextIndex(from hint: AppendEntries.Conflict?, before index: LogIndex) -> LogIndex {
+  func nextIndex(from hint: AppendEntries.ConflictHint?, before index: LogIndex) -> LogIndex {
     guard let hint else { return max(1, index) }
     let shared = runs.last { $0.term == hint.term && $0.first < index }
     let position = shared.map { $0.last.next } ?? hint.firstIndex

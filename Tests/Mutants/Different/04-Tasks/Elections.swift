@@ -108,13 +108,13 @@ struct ArrayLog {
 
   func batch(from index: LogIndex) -> [LogEntry] { Array(entries[index.number...].prefix(100)) }
 
-  func conflict(with request: AppendEntries) -> AppendEntries.Conflict? {
+  func conflict(with request: AppendEntries) -> AppendEntries.ConflictHint? {
     guard let term = term(at: request.prevLogIndex) else {
-      return AppendEntries.Conflict(term: nil, firstIndex: last.next)
+      return AppendEntries.ConflictHint(term: nil, firstIndex: last.next)
     }
     guard term != request.prevLogTerm else { return nil }
     let first = entries.firstIndex { $0.term == term }
-    return AppendEntries.Conflict(term: term, firstIndex: LogIndex(first ?? 1))
+    return AppendEntries.ConflictHint(term: term, firstIndex: LogIndex(first ?? 1))
   }
 
   mutating func merge(_ request: AppendEntries) {
@@ -127,7 +127,8 @@ struct ArrayLog {
     for entry in fresh { append(entry) }
   }
 
-  func lastCommon(before rejected: LogIndex, with conflict: AppendEntries.Conflict?) -> LogIndex {
+  func lastCommon(before rejected: LogIndex, with conflict: AppendEntries.ConflictHint?) -> LogIndex
+  {
     var index = rejected.number - 1
     if let conflict {
       let floor = conflict.firstIndex.number - 1

@@ -5,7 +5,7 @@ import Raft
 ///
 /// `ArrayLog`, `Leadership`, and `Ballots` make the decisions. The actor's handlers supply their
 /// inputs and act on the results.
-public actor State: ReplicationChapter {
+public actor State: ReplicationContract {
   let id: ServerID
   let peers: [ServerID]
   let network: any Network
@@ -33,11 +33,11 @@ public actor State: ReplicationChapter {
   public var store = KeyValueStore()
   var clients: [LogIndex: CheckedContinuation<Outcome, Never>] = [:]
 
-  public nonisolated let commits: AsyncStream<Commit>
-  let committed: AsyncStream<Commit>.Continuation
+  public nonisolated let commits: AsyncStream<CommittedEntry>
+  let commitContinuation: AsyncStream<CommittedEntry>.Continuation
 
   public init(_ setup: ServerSetup) {
-    let saved = setup.saved
+    let saved = setup.persistedState
     id = setup.id
     peers = setup.peers
     network = setup.network
@@ -45,7 +45,7 @@ public actor State: ReplicationChapter {
     heartbeatTimer = setup.heartbeatTimer
     hardState = HardState(term: saved.currentTerm, votedFor: saved.votedFor)
     log = ArrayLog(saved.log)
-    (commits, committed) = AsyncStream.makeStream()
+    (commits, commitContinuation) = AsyncStream.makeStream()
   }
 
   public var report: ServerReport {
@@ -67,21 +67,21 @@ public actor State: ReplicationChapter {
   }
 
   var servers: Int { peers.count + 1 }
-  public func propose(_ command: Command) -> Proposal {
+  public func propose(_ command: Command) -> ProposalResult {
     switch phase {
     case .following(let leader): return .refused(leader: leader)
     case .campaigning: return .refused(leader: nil)
     case .leading:
       let entry = LogEntry(term: hardState.term, command: command)
       log.append(entry)
-      let receipt = Proposal.accepted(index: log.last, term: entry.term)
+      let receipt = ProposalResult.accepted(index: log.last, term: entry.term)
       for peer in peers { push(to: peer) }
       advanceCommitIndex()
       return receipt
     }
   }
 
-  public func entries(for peer: ServerID) -> AppendEntries {
+  public func makeAppendEntries(for peer: ServerID) -> AppendEntries {
     var next = log.last.next
     if case .leading(let leadership) = phase { next = leadership.progress[peer]?.next ?? next }
     return AppendEntries(
@@ -97,7 +97,7 @@ public actor State: ReplicationChapter {
   }
 
   func push(to peer: ServerID) {
-    let request = entries(for: peer)
+    let request = makeAppendEntries(for: peer)
     Task {
       guard let reply = try? await network.send(request, to: peer) else { return }
       receive(reply, from: peer, to: request)
@@ -150,7 +150,8 @@ public actor State: ReplicationChapter {
       let index = LogIndex(number + 1)
       let entry = log[index]
       lastApplied = index
-      committed.yield(Commit(index: index, term: entry.term, command: entry.command))
+      commitContinuation.yield(
+        CommittedEntry(index: index, term: entry.term, command: entry.command))
       let answer = store.apply(entry.command)
       clients.removeValue(forKey: index)?.resume(returning: .applied(answer))
     }
@@ -212,7 +213,7 @@ public struct KeyValueStore: StateMachine {
   var values: [String: String] = [:]
   public init() {}
 
-  public mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Answer {
+  public mutating func apply(_ operation: KeyValue.Operation) -> KeyValue.Response {
     switch operation {
     case .put(let key, let value):
       values.updateValue(value, forKey: key)

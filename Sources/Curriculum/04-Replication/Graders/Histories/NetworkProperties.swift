@@ -129,7 +129,7 @@ extension RandomHistory.Property {
     "A client gets the store's answer once its command is applied.", section: "§8",
     ids: ["4.9.answer"], in: "submit", "applyCommitted")
   static let singleServer: Self = Self(
-    "A single server commits inside propose, so add the client to `waiting` before that call.",
+    "A single server commits inside propose, so add the client to `pendingClients` first.",
     section: "§8", ids: ["4.9.alone"], in: "submit")
   static let anyCommand: Self = Self(
     "Every command is applied and answered, even an invalid one.", section: "§8",
