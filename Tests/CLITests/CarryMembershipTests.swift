@@ -38,7 +38,7 @@ import Testing
   @Test func `the summary accounts for every function, with one notice of each kind`() async throws
   {
     let workbook = try solvedWorkbook([
-      (7, "    registered += 1", "    registered += 2 - 1"),
+      (7, "    lastClientID += 1", "    lastClientID += 2 - 1"),
       (9, "store.size + 100", "store.size + 200"),
     ])
     defer { workbook.remove() }
@@ -73,7 +73,7 @@ import Testing
       "Solutions/07-Clients/State.swift", "Solutions/10-Membership/Sessions.swift"
     )
     let before = try workbook.read(copy)
-    let (old, new) = ("    registered += 1\n", "    registered = registered + 1\n")
+    let (old, new) = ("    lastClientID += 1\n", "    lastClientID = lastClientID + 1\n")
     try workbook.write(try workbook.read(original).replacing(old, with: new), to: original)
     #expect(await workbook.run("carry 10 --solution") == 0)
     #expect(workbook.output.text.contains("Updated \(copy)."))
@@ -82,8 +82,8 @@ import Testing
 
   @Test(arguments: [
     (4, "      values[key] = value\n      return .done", "Store"),
-    (7, "    registered += 1", "Sessions"), (8, "    max(commitIndex, noOpIndex)", "Reads"),
-    (9, "    machine.requests = try", "Snapshots"),
+    (7, "    lastClientID += 1", "Sessions"), (8, "    max(commitIndex, noOpIndex)", "Reads"),
+    (9, "    machine.requestCount = try", "Snapshots"),
     (3, "    let request = becomeCandidate()", "Changed"),
   ])
   func `state machines, sessions, reads, and renamed functions are carried`(
@@ -101,13 +101,17 @@ import Testing
 
   @Test(arguments: [
     (
-      7, "  var registered = 0", "  var registered = 0\n  var order: [Int] = []", "different stored"
+      7, "  var lastClientID = 0", "  var lastClientID = 0\n  var order: [Int] = []",
+      "different stored"
     ),
     (
-      7, "    registered += 1", "    todo(\"7.1 Deduplicating commands\")",
+      7, "    lastClientID += 1", "    todo(\"7.1 Deduplicating commands\")",
       "only be carried together"
     ),
-    (8, "    max(commitIndex, noOpIndex)", "    answered.isEmpty ? 0 : 1", "uses `answered`"),
+    (
+      8, "    max(commitIndex, noOpIndex)", "    LogIndex(confirmedRoundAtLastCheck)",
+      "uses `confirmedRoundAtLastCheck`"
+    ),
   ])
   func `code that wouldn't work in chapter 10 is skipped`(
     _ chapter: Int, _ old: String, _ new: String, _ reason: String
@@ -133,8 +137,8 @@ import Testing
     #expect(try workbook.read(path).contains("formUnion") == false)
     #expect(await workbook.run("carry 10 --adapt 3.5") == 0)
     let copied = try workbook.read(path)
-    #expect(copied.contains(quorumCheck) && copied.contains("/// Change: ask `isMajority(votes)`"))
-    let adapted = copied.replacing(quorumCheck, with: "if isMajority(votes) {")
+    #expect(copied.contains(quorumCheck) && copied.contains("/// Change: ask `isQuorum(votes)`"))
+    let adapted = copied.replacing(quorumCheck, with: "if isQuorum(votes) {")
     try workbook.write(adapted, to: path)
     #expect(await workbook.run("carry 10") == 0)
     #expect(try workbook.read(path) == adapted)

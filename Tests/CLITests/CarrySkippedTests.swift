@@ -46,10 +46,10 @@ import Testing
   {
     let workbook = try CarryFixture.makeWorkbook([
       ("canVote && isUpToDate(request)", "canVote"),
-      ("let request = entries(for: peer)", "let request = heartbeat"),
+      ("let request = makeAppendEntries(for: peer)", "let request = heartbeat"),
       (
         "  // MARK: - Outgoing RPCs",
-        "  var heartbeat: AppendEntries { entries(for: id) }\n\n  // MARK: - Outgoing RPCs"
+        "  var heartbeat: AppendEntries { makeAppendEntries(for: id) }\n\n  // MARK: - Outgoing RPCs"
       ),
     ])
     defer { workbook.remove() }

@@ -83,7 +83,7 @@ import Testing
     #expect(body.last == "    role = .follower")
   }
 
-  @Test func `markers, tabs, and CRLF line endings are handled`() async throws {
+  @Test func `tabs and CRLF line endings are handled`() async throws {
     let source = try TestWorkbook.solution(of: elections)
     let tabbed = source.replacingOccurrences(of: "    ", with: "\t\t")
     let workbook = try TestWorkbook()
@@ -195,7 +195,7 @@ import Testing
 
   @Test(arguments: [
     ("applyCommitted", "it needs your `applyCommitted()`"),
-    ("conflict", "it needs your `conflict()`"),
+    ("conflictHint", "it needs your `conflictHint()`"),
   ])
   func `a helper is rejected only if chapter 4 uses the same signature`(
     _ name: String, _ message: String

@@ -19,7 +19,7 @@ private struct Copies {
   init() throws {
     (old, new) = (try TestWorkbook(), try TestWorkbook())
     skeleton = try new.read(Self.tasks.statePath)
-    for path in [Self.tasks.solutionPath, Self.tasks.statePath] {
+    for path in [Self.tasks.solutionPath, Self.tasks.stepsPath, Self.tasks.statePath] {
       try old.write(Self.aged(old.read(path)), to: path)
     }
   }

@@ -84,11 +84,7 @@ import Testing
   }
 
   @Test(arguments: [
-    (
-      "### a: 1.1\n- whole: W\n```diff x\n+ y\n```",
-      "M.md:2: a: can't have both 'whole: W' and a ```diff"
-    ),
-    ("### a: 1.1\n- whole: W\n- runs: many", "M.md:4: 'many' isn't a valid number of runs"),
+    ("### a: 1.1\n- whole: W\n- runs: many", "M.md:4: 'many' isn't a valid number of runs")
   ])
   func `an error in a whole-file entry is reported with its line`(_ text: String, _ problem: String)
   {

@@ -36,7 +36,8 @@ struct CarrySource: Sendable {
   func step(forKey key: String) -> StepID? {
     let function = skeleton.first { $0.key == key }
     guard let function, function.isFunction else { return nil }
-    let todo = skeletonLines[function.lines].joined().split(separator: "todo(\"").dropFirst().first
+    let todo = skeletonLines[function.lines].joined().split(separator: "// TODO: ").dropFirst()
+      .first
     return todo.flatMap(StepID.init(prefixOf:))
   }
 
@@ -70,7 +71,9 @@ struct CarrySource: Sendable {
     else {
       throw .unclear(found.title, at: position(of: found))
     }
-    guard !found.isUnimplemented else { throw .unimplemented }
+    let isPlaceholder =
+      skeleton.matching(found).first?.function?.tokens.code == found.function?.tokens.code
+    guard !found.isUnimplemented, !isPlaceholder else { throw .unimplemented }
     return found
   }
 
@@ -91,7 +94,7 @@ struct CarrySource: Sendable {
 
   /// The skeleton's properties, initializers, and provided functions that the learner has changed.
   var changedDeclarations: [Declaration] {
-    skeleton.filter { !$0.isType && !$0.tokens.callsTodo }.flatMap { original in
+    skeleton.filter { !$0.isType && step(forKey: $0.key) == nil }.flatMap { original in
       declarations.matching(original).filter {
         // The legacy skeletons had other function bodies, and several properties on a line.
         $0.code != original.code && !(isLegacy && ($0.isFunction || $0.code.contains(",")))

@@ -177,7 +177,7 @@ struct FunctionCarrier: Sendable {
     }
     let visible = source.additions.filter { [nil, function.owner, "State"].contains($0.owner) }
     let hooks = source.skeleton.filter {
-      $0.isMovable && !$0.isUnimplemented && solutionStateKeys.contains($0.key)
+      $0.isMovable && solutionStateKeys.contains($0.key) && source.step(forKey: $0.key) == nil
     }
     var uncalledHooks = adaptedStep == nil ? hooks.used(in: original.tokens) : []
     var (helpers, pending) = ([Declaration](), [function])

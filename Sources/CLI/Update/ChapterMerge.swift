@@ -34,11 +34,10 @@ struct ChapterMerge {
     upstream: [String: String]
   ) throws(MergeConflict) {
     let skeletons = [base, upstream].map { $0[chapter.statePath] ?? "" }
-    newSteps = chapter.steps.map(\.number).filter { number in
-      skeletons.map { $0.contains("todo(\"\(number) ") || $0.contains("// TODO: \(number) ") } == [
-        false, true,
-      ]
-    }
+    let parsed = skeletons.map(SourceFile.init)
+    newSteps = chapter.steps.filter { step in
+      parsed.map { step.functions.first.flatMap($0.line) != nil } == [false, true]
+    }.map(\.number)
     let oldHeadings = Self.headings(in: skeletons[0])
     let newHeadings = Self.headings(in: skeletons[1])
     // Retitle every `todo` first, so that a new title never conflicts with a half-finished answer.

@@ -65,9 +65,11 @@ extension Catalog {
       var namesByCode = [solutionCode: "the solution"]
       for mutant in selected {
         do {
-          let files: [String: String]
+          var files: [String: String]
           if let folder = mutant.replacementFolder {
             files = try replacementFiles(folder, chapter, mutant, solutionFiles, in: context)
+            files[chapter.statePath] = try mutant.applied(
+              to: SourceFile(files[chapter.statePath] ?? ""))
           } else {
             let texts = try mutant.applied(to: solution).components(separatedBy: fileSeparator)
             files = Dictionary(uniqueKeysWithValues: zip(paths, texts))

@@ -63,11 +63,8 @@ struct Catalog: Sendable {
     }
     for mutant in mutants {
       let (name, position) = (mutant.name, mutant.position)
-      switch (mutant.patches.isEmpty, mutant.replacementFolder) {
-      case (true, nil): addError("\(name): missing ```diff", at: position)
-      case (false, let folder?):
-        addError("\(name): can't have both 'whole: \(folder)' and a ```diff", at: position)
-      default: break
+      if mutant.patches.isEmpty, mutant.replacementFolder == nil {
+        addError("\(name): missing ```diff", at: position)
       }
       if mutant.kind == .experiment, mutant.experiments.isEmpty {
         addError("\(name): an experiment needs a 'run' line", at: position)

@@ -21,7 +21,7 @@ struct Mutant: Hashable, Sendable {
   let kind: Kind
   var patches: [Patch] = []
   /// A folder in `Tests/Mutants` with an independently written solution. Its files replace the
-  /// chapter's files.
+  /// chapter's files, and the patches apply to its `State.swift`.
   var replacementFolder: String?
   /// The number of additional simulation runs in the chapter's cluster step.
   var extraRuns = 0
