@@ -146,8 +146,8 @@ public actor State: SnapshotsContract {
       if isSnapshotDue() { takeSnapshot() }
       let state = persistentState
       if let snapshot = state.snapshot, snapshot != durableState.snapshot {
-        // A leader compares `log` with `saved.log` on every command, which is fast only if one is a
-        // prefix of the other. So use the prefix of the compacted log that's already on disk.
+        // A leader compares `log` with `durableState.log` on every command, which is fast only if
+        // one is a prefix of the other. So use the prefix of the compacted log that's on disk.
         let commonIndex = state.log.lastCommonIndex(with: durableState.log)
         durableState.log = state.log
         durableState.log.truncate(after: commonIndex)

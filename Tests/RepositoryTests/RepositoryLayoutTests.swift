@@ -156,7 +156,7 @@ import Testing
       ],
       "Sources/Curriculum/05-Disks/Graders/MessageHistories.swift": ["isolation.walls"],
       "Sources/Curriculum/05-Disks/Graders/RecoveryHistory.swift": ["isolation.walls"],
-      "Sources/Curriculum/05-Disks/Graders/SaveHistories.swift": ["isolation.walls"],
+      "Sources/Curriculum/05-Disks/Graders/PersistHistories.swift": ["isolation.walls"],
       "Sources/Curriculum/07-Clients/Graders/ClientModel.swift": ["isolation.walls"],
       "Sources/Curriculum/08-Reads/Graders/HeldNetwork.swift": ["isolation.walls"],
       "Sources/Curriculum/08-Reads/Graders/ReadHistory.swift": ["isolation.walls"],

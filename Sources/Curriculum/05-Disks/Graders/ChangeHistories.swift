@@ -8,13 +8,13 @@ internal import Simulator
 extension DisksChecks {
   static var changeHistories: Check {
     .randomHistories(
-      step: "5.3", "The changes between any two saves are complete, and safe to interrupt.",
+      step: "5.3", "The changes between any two states are complete, and safe to interrupt.",
       call: "changes(from: earlier, to: later)", count: 200, length: 20,
       properties: [.writesNothing, .reproducesState, .safePrefixes]
     ) { history in
       let server = State.offline()
       try await forEachSave(in: history, maxBatch: 1_500) { earlier, later, _ in
-        history.record("S1 saves")
+        history.record("S1 persists its state")
         let changes = await server.changes(from: earlier, to: later)
         var facts: [Fact] {
           [Fact("from", earlier.shortDescription), Fact("changes", describeSequence(changes))]
@@ -49,7 +49,7 @@ extension DisksChecks {
 
   static var replayHistories: Check {
     .randomHistories(
-      step: "5.4", "Replaying any file reproduces the saved state, or reports its first gap.",
+      step: "5.4", "Replaying any file reproduces the persisted state, or reports its first gap.",
       call: "replay(changes)", count: 150, length: 16, properties: [.replaysInOrder, .reportsGap]
     ) { history in
       let server = State.offline()
@@ -61,7 +61,7 @@ extension DisksChecks {
         // The server's own state must not affect the result.
         _ = await server.deliver(AnyMessage(later.request(since: earlier)))
         let result = await Result.awaiting { try await server.replay(changes) }
-        let summary = "replay(_:) didn't reproduce the saved state."
+        let summary = "replay(_:) didn't reproduce the persisted state."
         try history.expect(
           !result.isFailure, .replaysInOrder, summary, expected: later.shortDescription,
           actual: describeReplay(result))
@@ -84,7 +84,7 @@ extension DisksChecks {
     }
   }
 
-  /// Changes a state once per event, and calls `body` whenever the server would save it.
+  /// Changes a state once per event, and calls `body` whenever the server would persist it.
   static func forEachSave(
     in history: RandomHistory, maxBatch: Int,
     _ body: (_ earlier: PersistentState, _ later: PersistentState, inout SeededGenerator)
@@ -142,7 +142,7 @@ extension RandomHistory.Property {
     "The power can fail between records, so it must be safe to restart after any change.",
     section: "chapter 5", ids: ["5.3.every-beginning"], in: "changes")
   fileprivate static let replaysInOrder: Self = Self(
-    "Replaying all changes in order reproduces the saved state.", section: "Figure 2",
+    "Replaying all changes in order reproduces the persisted state.", section: "Figure 2",
     ids: ["5.4.all-changes"], in: "replay")
   fileprivate static let reportsGap: Self = Self(
     "A log can't have gaps, so replay throws if earlier entries are missing.", section: "chapter 5",

@@ -39,14 +39,14 @@ final class DiskHarness<State: DisksContract>: Sendable {
     folder.onSync = { [weak self] in self?.traceDurableState() }
   }
 
-  /// Calls `save()` and records its start and end in the trace.
+  /// Calls `persist()` and records its start and end in the trace.
   func save(number: Int = 1) async throws {
-    simulation.record("S1", "starts save \(number)")
+    simulation.record("S1", "starts persist() call \(number)")
     do { try await server.persist() } catch {
-      simulation.record("S1", "save \(number) throws")
+      simulation.record("S1", "persist() call \(number) throws")
       throw error
     }
-    simulation.record("S1", "save \(number) returns")
+    simulation.record("S1", "persist() call \(number) returns")
   }
 
   /// Records the disk's current contents for the sequence diagram.
@@ -62,7 +62,7 @@ final class DiskHarness<State: DisksContract>: Sendable {
     }
   }
 
-  /// Passes a request directly to its handler. Nothing is saved, and no reply is sent.
+  /// Passes a request directly to its handler. Nothing is persisted, and no reply is sent.
   ///
   /// - Returns: The index of the resulting state in `states`.
   @discardableResult
@@ -80,10 +80,10 @@ final class DiskHarness<State: DisksContract>: Sendable {
     }
   }
 
-  /// Returns the state that would survive a power failure, or nil if the learner's `records` and
-  /// `replay` can't read it.
+  /// Returns the state that would survive a power failure, or nil if the learner's `decodeRecords`
+  /// and `replay` can't read it.
   ///
-  /// Directory entries count as durable here, because `open` is responsible for syncing them.
+  /// Directory entries count as durable here, because `recover` is responsible for syncing them.
   func durableState(
     survivingWrites: DiskContents.SurvivingWrites = .nothing
   ) async -> PersistentState? {

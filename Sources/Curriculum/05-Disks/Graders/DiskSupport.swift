@@ -80,7 +80,7 @@ extension DisksContract {
         directory: folder))
   }
 
-  /// Calls the handlers that bring the server to `state`. Nothing is saved.
+  /// Calls the handlers that bring the server to `state`. Nothing is persisted.
   func advance(to state: PersistentState) {
     let earlier = report.persistent
     if state.votedFor == 1, state.currentTerm > earlier.currentTerm {

@@ -31,7 +31,7 @@ enum DisksChecks<State: DisksContract>: ClusterGrader {
     case "5.2": decodingHistories
     case "5.3": [changeHistories]
     case "5.4": [replayHistories]
-    case "5.5": saveHistories
+    case "5.5": persistHistories
     case "5.6": recoveryHistories
     case "5.7": messageHistories
     case "5.8": leaderDiskChecks

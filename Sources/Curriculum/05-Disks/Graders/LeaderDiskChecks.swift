@@ -50,7 +50,7 @@ extension DisksChecks {
     }
 
     Check(
-      "5.8.commits", "If its own save completes a quorum, a leader commits and responds.",
+      "5.8.commits", "If its own write completes a quorum, a leader commits and responds.",
       section: "§5.3"
     ) { check in
       for servers in 1...3 {
@@ -155,12 +155,13 @@ extension DisksChecks {
         let later = await harness.server.report
         try check.expect(
           later.commitIndex >= index || !Quorum(of: servers).isReached(by: copies),
-          "S1 finished saving entry \(index), which is now durable on a quorum, but didn't commit "
-            + "it right away.",
+          "S1 finished persisting entry \(index), which is now durable on a quorum, but didn't "
+            + "commit it right away.",
           [Fact("cluster size", "\(servers)"), Fact("S1", later.shortDescription)],
           expected: "commitIndex \(index) or higher", actual: "commitIndex \(later.commitIndex)")
         guard hasCommand else { continue }
-        // A save may do more work after its fsync, so an entry counts only once `save` returns.
+        // A `persist` call may do more work after its fsync, so an entry counts only once `persist`
+        // returns.
         simulation.spawn {
           guard (try? await harness.server.persist()) != nil else { return }
           savedIndex.value = max(savedIndex.value, later.log.lastIndex)
@@ -185,8 +186,9 @@ extension DisksChecks {
 
   @Checks static var groupCommitChecks: [Check] {
     Check(
-      "5.11.one-sync", "Saves that queue up while the disk is busy share the next fsync.",
-      section: "chapter 5, step 5.11", call: "save()"
+      "5.11.one-sync",
+      "Calls to persist() that queue up while the disk is busy share the next fsync.",
+      section: "chapter 5, step 5.11", call: "persist()"
     ) { check in
       try check.runOnce { simulation in
         let harness = DiskHarness<State>(simulation)
@@ -196,13 +198,13 @@ extension DisksChecks {
           let save = Task {
             try await harness.save(number: index + 1)
             try await harness.expectDurable(
-              index, check, "Save \(index + 1) returned before its state was durable.",
-              history: "50 saves were in flight")
+              index, check, "persist() call \(index + 1) returned before its state was durable.",
+              history: "50 persist() calls were in flight")
           }
           saves.append(save)
         }
         for save in saves { try await save.value }
-        // One fsync per save is slow but correct, so report the step as unimplemented.
+        // One fsync per `persist` call is slow but correct, so report the step as unimplemented.
         if harness.folder.syncCount > 10 {
           todo("5.11 Group commit", path: "Chapters/05-Disks/State.swift", line: 0)
         }
@@ -215,7 +217,7 @@ extension DisksChecks {
 }
 
 extension DiskHarness {
-  /// Has S1 save several entries, lets S2 overwrite them with one entry, and reelects S1.
+  /// Has S1 persist several entries, lets S2 overwrite them with one entry, and reelects S1.
   fileprivate func reelectWithShorterLog() async throws {
     for number in 1...5 { _ = await server.propose(Command("old \(number)")) }
     try await server.persist()

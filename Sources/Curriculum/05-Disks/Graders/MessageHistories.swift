@@ -16,7 +16,8 @@ extension DisksChecks {
         try await MessageHistory<State>($0, checksRequests: checksRequests).run(canFail: canFail)
       }
     }
-    // Asking early is safe, as long as the candidate doesn't count any votes until it has saved.
+    // Asking early is safe, as long as the candidate doesn't count any votes until it has
+    // persisted.
     return [
       histories(count: 120), histories(count: 30, canFail: true),
       histories(count: 10, checksRequests: true).asAdvisory(
@@ -35,7 +36,7 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
   /// A message from S1, and the disk at the moment when it left.
   private struct Departure {
     let request: AnyMessage
-    /// The outcome of `answer`, or nil if the request is S1's own.
+    /// The outcome of `handleRequest`, or nil if the request is S1's own.
     let reply: Result<AnyMessage?, any Error>?
     var expectedVote: RequestVote.Reply?
     let disk: DiskContents
@@ -162,7 +163,7 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
     guard let reply = try? outcome.get() else {
       return try history.expect(
         departure.hasDiskFailed, .handlersReply, "S1 didn't reply, although its disk works.", facts,
-        expected: "a reply", actual: outcome.isFailure ? "answer(_:) throws" : "no reply")
+        expected: "a reply", actual: outcome.isFailure ? "handleRequest(_:) throws" : "no reply")
     }
     let vote = reply.base as? RequestVote.Reply
     let isAccepted = vote?.voteGranted ?? ((reply.base as? AppendEntries.Reply)?.success == true)
@@ -208,15 +209,15 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
 extension RandomHistory.Property {
   fileprivate static let durableReply: Self = Self(
     "A server doesn't reply until the state that its reply depends on is durable, even if the "
-      + "request is a duplicate.", section: "Figure 2", ids: ["5.7.reply"], in: "answer")
+      + "request is a duplicate.", section: "Figure 2", ids: ["5.7.reply"], in: "handleRequest")
   fileprivate static let handlersReply: Self = Self(
     "A server must send the reply that its handler returned for the request.",
     section: "§5.1, §5.2",
-    ids: ["5.7.the-answer"], in: "answer")
+    ids: ["5.7.the-answer"], in: "handleRequest")
   fileprivate static let durableCandidacy: Self = Self(
     "A server becomes leader only after its term and its own vote are durable.",
     section: "§5.2, Figure 2", ids: ["5.7.request"], in: "send")
   fileprivate static let silentAfterFailure: Self = Self(
     "After a disk failure, a server sends nothing that depends on unsaved state.", section: "§5.2",
-    ids: ["5.7.silent"], in: "answer", "send")
+    ids: ["5.7.silent"], in: "handleRequest", "send")
 }

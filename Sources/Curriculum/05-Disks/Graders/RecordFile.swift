@@ -44,7 +44,7 @@ struct Corruption {
   let index: Int
   private(set) var record: [UInt8]
   private(set) var description: String = ""
-  /// Whether the error may come from `Change(bytes)`, and so need not be `Damage`.
+  /// Whether the error may come from `WALChange(bytes)`, and so need not be `CorruptionError`.
   private(set) var allowsAnyError: Bool = false
   /// Whether a correct format could be unable to tell this corruption from a torn write.
   private(set) var mayLookTorn: Bool = false
@@ -65,7 +65,9 @@ struct Corruption {
       // This destroys the change's type. If the format uses another checksum, the record is simply
       // corrupt, which is an error too.
       for (offset, mask) in zip(payloadRange, Self.polynomial) { record[offset] ^= mask }
-      (description, allowsAnyError) = ("has the same CRC-32C, but Change(bytes) rejects it", true)
+      (description, allowsAnyError) = (
+        "has the same CRC-32C, but WALChange(bytes) rejects it", true
+      )
     } else if rng.oneIn(8), !isLast {
       record = Array(repeating: fill, count: record.count)
       (description, allowsAnyError) = (fill == 0 ? "is all zeros" : "is all ones", true)

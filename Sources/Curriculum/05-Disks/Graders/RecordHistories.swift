@@ -9,7 +9,7 @@ extension DisksChecks {
   static var encodingHistories: Check {
     .randomHistories(
       step: "5.1", "Every part of every change is encoded and protected by a checksum.",
-      call: "record(of: change)", count: 100, length: 12, properties: [.encodesAll, .hasChecksum]
+      call: "encodeRecord(change)", count: 100, length: 12, properties: [.encodesAll, .hasChecksum]
     ) { history in
       let server = State.offline()
       try await forEachSave(in: history, maxBatch: 300) { earlier, later, rng in
@@ -38,7 +38,8 @@ extension DisksChecks {
       .asAdvisory(
         "a record that's overwritten with 0xFF bytes, which is how erased flash memory reads, "
           + "looks like a torn write to your reader. The CRC-32C of 0xFFFFFFFF is 0xFFFFFFFF, so "
-          + "that length matches its checksum. Fixing this is optional: throw `Damage` for it.")
+          + "that length matches its checksum. Fixing this is optional: throw `CorruptionError` "
+          + "for it.")
   }
 
   private static func decodingHistories(
@@ -46,11 +47,11 @@ extension DisksChecks {
   ) -> Check {
     .randomHistories(
       step: "5.2", "Any file is read correctly, wherever it's torn or corrupt.",
-      call: "records(in: bytes)", count: count, length: length,
+      call: "decodeRecords(bytes)", count: count, length: length,
       properties: [.readsBack, .ignoresTornWrite, .reportsCorruption], body)
   }
 
-  /// Reads a growing file after each save: intact, torn, and corrupt.
+  /// Reads a growing file after each `persist` call: intact, torn, and corrupt.
   ///
   /// - Parameter fill: The byte that a failed disk returns in place of a record.
   private static func readFiles(in history: RandomHistory, fill: UInt8) async throws {
@@ -60,7 +61,7 @@ extension DisksChecks {
       for change in later.changes(since: earlier, using: &rng) {
         file.append(await server.encodeRecord(change), for: change)
       }
-      history.record("S1 saves, and its file has \(file.summary)")
+      history.record("S1 calls `persist`, and its file has \(file.summary)")
       try await expectRecords(in: file, tornAt: file.bytes.count, server, history)
       try await expectRecords(in: file, tornAt: file.randomOffset(using: &rng), server, history)
       for _ in 1...2 {
@@ -80,7 +81,7 @@ extension DisksChecks {
     @discardableResult func append(size: Int) async throws -> WALChange {
       let change = WALChange.entries(
         [LogEntry(1, String(repeating: "x", count: size))], after: LogIndex(file.changes.count))
-      history.record("S1 saves a command of \(size) bytes")
+      history.record("S1 persists a command of \(size) bytes")
       file.append(await server.encodeRecord(change), for: change)
       try await expectRecords(in: file, tornAt: file.bytes.count, server, history)
       return change
@@ -105,7 +106,7 @@ extension DisksChecks {
       let read = await Result.awaiting { try await server.decodeRecords(start) }
       try history.expect(
         matches(read, [], validLength: 0), .ignoresTornWrite,
-        "records(in:) didn't ignore a torn write.",
+        "decodeRecords(_:) didn't ignore a torn write.",
         [
           Fact(
             "torn write", "another file has only \(start.count) of a record's \(size + 12) bytes")
@@ -126,7 +127,7 @@ extension DisksChecks {
     try history.expect(
       matches(read, Array(file.changes[..<count]), validLength: file.offsets[count]),
       length == file.offsets[count] ? .readsBack : .ignoresTornWrite,
-      "records(in:) didn't return exactly the complete records.", file.facts(tornAt: length),
+      "decodeRecords(_:) didn't return exactly the complete records.", file.facts(tornAt: length),
       expected: describeRead(count: count, validLength: file.offsets[count]),
       actual: describeRead(read, written: file.changes))
   }
@@ -151,10 +152,11 @@ extension DisksChecks {
     try history.expect(
       matches(read, Array(file.changes[..<count]), validLength: file.offsets[count]),
       .reportsCorruption,
-      "records(in:) \(read.isFailure ? "threw the wrong error for" : "missed") a corrupt record.",
+      "decodeRecords(_:) \(read.isFailure ? "threw the wrong error for" : "missed") a corrupt "
+        + "record.",
       file.facts(tornAt: length) + [
         Fact("corruption", "record \(index + 1), at offset \(start), \(corruption.description)")
-      ], expected: corruption.allowsAnyError ? "throws" : "throws Damage(at: \(start), …)",
+      ], expected: corruption.allowsAnyError ? "throws" : "throws CorruptionError(at: \(start), …)",
       actual: describeRead(read, written: file.changes))
   }
 
@@ -170,14 +172,16 @@ extension DisksChecks {
     "\(count) \(count == 1 ? "change" : "changes"), validLength \(validLength)"
   }
 
-  /// Describes a result of `records(in:)`, including the first change that differs from `written`.
+  /// Describes a result of `decodeRecords(_:)`, including the first change that differs from
+  /// `written`.
   private static func describeRead(_ read: ReadResult, written: [WALChange]) -> String {
     switch read {
     case .success(let read):
       let mismatch = zip(read.changes, written).first { $0 != $1 }
       return describeRead(count: read.changes.count, validLength: read.validLength)
         + (mismatch.map { ", with “\($0.shortDescription)”, not “\($1.shortDescription)”" } ?? "")
-    case .failure(let error as CorruptionError): return "throws Damage(at: \(error.offset), …)"
+    case .failure(let error as CorruptionError):
+      return "throws CorruptionError(at: \(error.offset), …)"
     case .failure(let error): return "throws \(error)"
     }
   }
@@ -193,19 +197,20 @@ extension RandomHistory {
 extension RandomHistory.Property {
   fileprivate static let encodesAll: Self = Self(
     "A record encodes its entire change, so different changes have different records.",
-    section: "chapter 5", ids: ["5.1.all-of-it"], in: "record")
+    section: "chapter 5", ids: ["5.1.all-of-it"], in: "encodeRecord")
   fileprivate static let hasChecksum: Self = Self(
     "A record includes a checksum of its contents, so that a reader can detect a flipped bit.",
-    section: "chapter 5", ids: ["5.1.checksum"], in: "record")
+    section: "chapter 5", ids: ["5.1.checksum"], in: "encodeRecord")
   fileprivate static let readsBack: Self = Self(
     "Reading a file returns every change that was written, in order.", section: "chapter 5",
-    ids: ["5.2.reads-back"], in: "records", "record")
+    ids: ["5.2.reads-back"], in: "decodeRecords", "encodeRecord")
   fileprivate static let ignoresTornWrite: Self = Self(
     "A power failure can truncate the last record at any byte. A reader ignores that torn write.",
-    section: "chapter 5", ids: ["5.2.torn-end"], in: "records")
+    section: "chapter 5", ids: ["5.2.torn-end"], in: "decodeRecords")
   fileprivate static let reportsCorruption: Self = Self(
-    "A complete but corrupt record throws Damage with the record's offset.", section: "chapter 5",
-    ids: ["5.2.damage"], in: "records", "record")
+    "A complete but corrupt record throws CorruptionError with the record's offset.",
+    section: "chapter 5",
+    ids: ["5.2.damage"], in: "decodeRecords", "encodeRecord")
 }
 
 extension WALChange {

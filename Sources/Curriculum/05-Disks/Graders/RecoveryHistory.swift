@@ -4,7 +4,8 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// One random history of saves, crashes, and restarts. It's confined to the simulation's thread.
+/// One random history of `persist` calls, crashes, and restarts. It's confined to the simulation's
+/// thread.
 ///
 /// Any call can be interrupted at any disk operation. Whenever one returns, a second server
 /// verifies what a power failure would leave.
@@ -17,7 +18,7 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
   private var model: EvolvingState
   private var folder: SimulatedFolder
   private var server: State
-  /// The last state that's known to be durable, followed by the one being saved, if any.
+  /// The last state that's known to be durable, followed by the one being persisted, if any.
   private var states: [PersistentState] = [PersistentState()]
   /// The rule that applies to the most recent fault, and that any lost state is blamed on.
   private var property: RandomHistory.Property
@@ -34,7 +35,7 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
 
   private var hasFaults: Bool { kind == .interruptedSaves || kind == .withFaults }
 
-  /// The disk's contents. The simpler histories of `open` treat every file's name as durable.
+  /// The disk's contents. The simpler histories of `recover` treat every file's name as durable.
   private var disk: DiskContents {
     rewrites || kind == .withFaults ? folder.contents : folder.contents.withSyncedDirectory
   }
@@ -57,7 +58,7 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
       guard await server.report.persistent == model.state else { return }
       states.append(model.state)
       let isSaved = try await call(
-        "save()", faultOdds: hasFaults && !rewrites ? 2 : 0, using: &rng
+        "persist()", faultOdds: hasFaults && !rewrites ? 2 : 0, using: &rng
       ) {
         try await $0.persist()
       }
@@ -74,7 +75,7 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
       LogEntry(
         1, String(repeating: "x", count: $0 < 600 ? rng.int(in: maxSize * 2 / 3...maxSize) : 1))
     }
-    history.record("S1 saves 1,200 entries of up to \(maxSize) bytes")
+    history.record("S1 persists 1,200 entries of up to \(maxSize) bytes")
     states = [PersistentState(currentTerm: 1, log: Log(entries))]
     if !rewrites { property = .remembers }
     await server.advance(to: states[0])
@@ -103,7 +104,7 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
       if kind == .ioError, operation.isFsync { self?.hasLostWrites = true }
     }
     let number =
-      name == "save()"
+      name == "persist()"
       ? rng.pick(1, 2, 2, rng.int(in: 1...5)) : rng.pick(rng.int(in: 1...3), rng.int(in: 1...6))
     if rng.oneIn(faultOdds) {
       folder.faults[folder.operationCount + number] = rng.pick(.powerFailure, .ioError)
@@ -118,7 +119,7 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
     history.record(
       "S1 calls \(name)"
         + (fault.value.map { ", and \($0)" + (didReturn ? "; the call returns" : "") } ?? ""))
-    if fault.value != nil, name == "rewrite()" { property = .atomicRewrite }
+    if fault.value != nil, name == "compactWAL()" { property = .atomicRewrite }
     try history.expect(
       didReturn || fault.value != nil, property, "\(name) failed, although the disk works.",
       expected: "\(name) returns", actual: Self.describe(result.value, of: name))
@@ -158,7 +159,7 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
   private func start(faultOdds: Int, using rng: inout SeededGenerator) async throws -> Bool {
     guard
       try await call(
-        "open()", faultOdds: rewrites ? 0 : faultOdds, using: &rng, { try await $0.recover() })
+        "recover()", faultOdds: rewrites ? 0 : faultOdds, using: &rng, { try await $0.recover() })
     else { return false }
     let report = await server.report
     let state = report.persistent
@@ -176,12 +177,13 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
       states = [state]
       guard
         try await call(
-          "rewrite()", faultOdds: faultOdds, using: &rng, { try await $0.compactWAL() })
+          "compactWAL()", faultOdds: faultOdds, using: &rng, { try await $0.compactWAL() })
       else { return false }
       if kind == .withoutFaults { try await expectShortFile() }
     } else {
-      // Every reply waits for a save, so it's enough if the state is durable after one.
-      guard try await call("save()", faultOdds: 0, using: &rng, { try await $0.persist() }) else {
+      // Every reply waits for a `persist` call, so it's enough if the state is durable after one.
+      guard try await call("persist()", faultOdds: 0, using: &rng, { try await $0.persist() })
+      else {
         return false
       }
     }
@@ -216,8 +218,8 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
       didThrow && files.allSatisfy { copy.contents[$0.key] == $0.value }, .corruption,
       "S1 \(didThrow ? "modified" : "started from") a corrupt or unreadable log file.",
       [Fact("then", "S1 restarts, but \(problem)")],
-      expected: "open() throws and leaves the file unchanged",
-      actual: didThrow ? "open() throws and modifies the file" : "open() returns")
+      expected: "recover() throws and leaves the file unchanged",
+      actual: didThrow ? "recover() throws and modifies the file" : "recover() returns")
   }
 
   // MARK: - Expectations
@@ -232,11 +234,11 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
     try history.expect(
       false, isOnlyNameLost && !rewrites ? .fileName : property,
       result.isFailure
-        ? "S1 couldn't start because open() threw an error."
+        ? "S1 couldn't start because recover() threw an error."
         : "S1 recovered the wrong state from its disk.",
       [Fact("then", "the power fails, and S1 restarts")], expected: states[0].shortDescription,
       actual: (try? result.get().shortDescription)
-        ?? Self.describe(result.map { _ in }, of: "open()"))
+        ?? Self.describe(result.map { _ in }, of: "recover()"))
   }
 
   private func recover(from contents: DiskContents) async -> Result<PersistentState, any Error> {
@@ -261,7 +263,7 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
     let size = folder.contents.files.reduce(0) { $0 + $1.bytes.count }
     try history.expect(
       size <= limit, .shorterFile,
-      "After rewrite(), S1's files still hold more than its current state.",
+      "After compactWAL(), S1's files still hold more than its current state.",
       [Fact("state", state.shortDescription)], expected: "at most \(limit) bytes",
       actual: "\(size) bytes")
   }

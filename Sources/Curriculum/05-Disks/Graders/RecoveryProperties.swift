@@ -1,17 +1,18 @@
 internal import Grading
 internal import RaftTesting
 
-/// Steps 5.6 and 5.9: a server that saves, crashes, recovers, and rewrites its file at random.
+/// Steps 5.6 and 5.9: a server that persists, crashes, recovers, and rewrites its file at random.
 extension DisksChecks {
   static var recoveryHistories: [Check] {
     recoveryHistories(
-      step: "5.6", "However a server is interrupted, it recovers everything that it has saved.",
+      step: "5.6", "However a server is interrupted, it recovers everything that it has persisted.",
       [.startsEmpty, .remembers, .tornWrite, .corruption, .fileName, .secondFailure, .pageCache])
   }
 
   static var rewriteHistories: [Check] {
     recoveryHistories(
-      step: "5.9", "However a rewrite is interrupted, the file keeps everything that was saved.",
+      step: "5.9",
+      "However a rewrite is interrupted, the file keeps everything that was persisted.",
       [.rewritesEverything, .shorterFile, .atomicRewrite])
   }
 
@@ -33,32 +34,33 @@ extension DisksChecks {
 extension RandomHistory.Property {
   static let startsEmpty: Self = Self(
     "A server with no files starts with an empty state.", section: "§5.2", ids: ["5.6.new"],
-    in: "open")
+    in: "recover")
   static let remembers: Self = Self(
     "A server restarts as a follower, with everything that it had persisted.", section: "Figure 2",
-    ids: ["5.6.remembers"], in: "open")
+    ids: ["5.6.remembers"], in: "recover")
   static let tornWrite: Self = Self(
-    "A server recovers from a torn write, and its later saves are readable.", section: "§5.2",
-    ids: ["5.6.torn-end"], in: "open")
+    "A server recovers from a torn write, and its later records are readable.", section: "§5.2",
+    ids: ["5.6.torn-end"], in: "recover")
   static let corruption: Self = Self(
     "A server won't start from a corrupt file, and leaves the file for an operator to repair.",
-    section: "§5.2", ids: ["5.6.damage"], in: "open")
+    section: "§5.2", ids: ["5.6.damage"], in: "recover")
   static let fileName: Self = Self(
     "The directory entry of a new log file must be durable.", section: "§5.2", ids: ["5.6.name"],
-    in: "open")
+    in: "recover")
   static let secondFailure: Self = Self(
     "A server loses nothing if the power fails again during recovery.", section: "§5.2",
-    ids: ["5.6.again"], in: "open")
+    ids: ["5.6.again"], in: "recover")
   static let pageCache: Self = Self(
     "After a process crash, a server may read data that's only in the page cache. That data must "
-      + "be durable when open() returns.", section: "§5.2", ids: ["5.6.synced"], in: "open")
+      + "be durable when recover() returns.", section: "§5.2", ids: ["5.6.synced"], in: "recover")
   static let rewritesEverything: Self = Self(
-    "A rewritten file holds the entire state, and later saves append to it.", section: "§5.2",
-    ids: ["5.9.same-state"], in: "rewrite")
+    "A rewritten file holds the entire state, and later records are appended to it.",
+    section: "§5.2",
+    ids: ["5.9.same-state"], in: "compactWAL")
   static let shorterFile: Self = Self(
     "The new file contains only the current state.", section: "§5.2", ids: ["5.9.shorter"],
-    in: "rewrite")
+    in: "compactWAL")
   static let atomicRewrite: Self = Self(
     "A power failure at any moment leaves either the old or the new file.", section: "§5.2",
-    ids: ["5.9.power"], in: "rewrite", "open")
+    ids: ["5.9.power"], in: "compactWAL", "recover")
 }

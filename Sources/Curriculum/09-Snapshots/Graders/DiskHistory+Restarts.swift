@@ -6,7 +6,7 @@ internal import Simulator
 
 /// Step 9.6: starting another server on a copy of the disk, which may be damaged.
 extension DiskHistory {
-  /// Crashes S1 at a moment of its last save, and continues with the restarted server.
+  /// Crashes S1 at a moment of its last `persist` call, and continues with the restarted server.
   mutating func crash(
     during moments: [SimulatedFolder.CrashPoint], needing needed: PersistentState,
     using rng: inout SeededGenerator
@@ -16,7 +16,7 @@ extension DiskHistory {
     let writes: DiskContents.SurvivingWrites = rng.pick(.nothing, .everything, .partial(rng.next()))
     let (losesPower, term) = (rng.oneIn(2), saved.currentTerm)
     history.record(
-      "S1 \(losesPower ? "loses power" : "crashes") during that save, after \(operation)")
+      "S1 \(losesPower ? "loses power" : "crashes") during that persist() call, after \(operation)")
     let remains = rng.pick(disk, disk.withSyncedDirectory).afterPowerFailure(
       survivingWrites: writes)
     let startup = try await start(on: losesPower ? remains : disk, needing: needed, .everyMoment)
@@ -74,7 +74,7 @@ extension DiskHistory {
     try history.expect(
       recovered?.includes(needed) == true, property, "S1 lost state when it restarted.", facts,
       expected: needed.durableSummary,
-      actual: recovered?.summary(comparedWith: needed) ?? "`open` threw")
+      actual: recovered?.summary(comparedWith: needed) ?? "`recover` threw")
   }
 
   mutating func restart(using rng: inout SeededGenerator) async throws {
@@ -96,11 +96,11 @@ extension DiskHistory {
       let didStart = (try? await harness.restarted(folder: copy)) != nil
       try expectError(if: didStart && copy.hasFailed, .openFails, "operation \(operation) failed")
     case 4: try await replayGap(using: &rng)
-    default: try await damageFile(using: &rng)
+    default: try await corruptFile(using: &rng)
     }
   }
 
-  private func damageFile(using rng: inout SeededGenerator) async throws {
+  private func corruptFile(using rng: inout SeededGenerator) async throws {
     var files = harness.disk().files
     guard let index = files.indices.randomElement(using: &rng) else { return }
     let (name, intact) = files[index]
@@ -138,8 +138,8 @@ extension DiskHistory {
     throws
   {
     try history.expect(
-      !isDue, property, "S1 restarted although \(fault).", expected: "`open` throws",
-      actual: "`open` returns")
+      !isDue, property, "S1 restarted although \(fault).", expected: "`recover` throws",
+      actual: "`recover` returns")
   }
 
   /// Replays a log file with one record per entry, which skips some indexes after the snapshot.
@@ -163,6 +163,6 @@ extension DiskHistory {
         Fact("snapshot", end == 0 ? "none" : "through index \(end)"),
         Fact("log file", "\(indexes)"),
       ],
-      expected: "throws a `Gap`: \(gap)", actual: actual)
+      expected: "throws a `LogGapError`: \(gap)", actual: actual)
   }
 }

@@ -4,7 +4,7 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// Histories in which a follower saves and compacts while its disk fails or corrupts its files.
+/// Histories in which a follower persists and compacts while its disk fails or corrupts its files.
 struct DiskHistory<State: SnapshotsContract> {
 
   private enum Event: CaseIterable { case vote, put, get, overwrite, apply, applyOne, compact }
@@ -15,10 +15,10 @@ struct DiskHistory<State: SnapshotsContract> {
   /// The commands in S1's log, including the compacted ones.
   var commands: [Command] = []
   var hasRestarted: Bool = false
-  /// S1's state at its last successful save.
+  /// S1's state at its last successful `persist` call.
   var saved: PersistentState = PersistentState()
 
-  /// Returns the histories for step 9.5, which only saves, or 9.6, which also restarts.
+  /// Returns the histories for step 9.5, which only persists, or 9.6, which also restarts.
   static func check(step: StepID, count: Int) -> Check {
     .randomHistories(
       step: step, "The rules so far hold whenever the disk or the power fails.",
@@ -29,7 +29,7 @@ struct DiskHistory<State: SnapshotsContract> {
       if step == "9.6" { try await run.harness.server.recover() }
       for var rng in history.events {
         await run.change(using: &rng)
-        if step == "9.5", rng.oneIn(5) { return try await run.failSave(using: &rng) }
+        if step == "9.5", rng.oneIn(5) { return try await run.failPersist(using: &rng) }
         let needed = await run.neededState
         let moments = try await run.save(using: &rng)
         guard step == "9.6" else { continue }
@@ -90,11 +90,11 @@ struct DiskHistory<State: SnapshotsContract> {
     }
   }
 
-  /// Saves, and inspects the disk both during the save and after it.
+  /// Persists, and inspects the disk both during the `persist` call and after it.
   private mutating func save(using rng: inout SeededGenerator) async throws -> [SimulatedFolder
     .CrashPoint]
   {
-    history.record("S1 saves")
+    history.record("S1 persists its state")
     let state = await harness.persistentState
     let moments = try await folder.crashPoints { try await harness.server.persist() }
     let disk = folder.contents.withSyncedDirectory.afterPowerFailure()
@@ -103,7 +103,7 @@ struct DiskHistory<State: SnapshotsContract> {
     let files = isDurable ? [] : await harness.server.fileFacts(of: disk)
     try history.expect(
       isDurable, hasRestarted ? .everyMoment : .durable,
-      "`save` returned before all of S1's state was durable.", files,
+      "`persist` returned before all of S1's state was durable.", files,
       expected: state.durableSummary,
       actual: states.last?.summary(comparedWith: state) ?? "no usable log file")
     for (operation, disk) in moments.shuffled(using: &rng).prefix(2) where !hasRestarted {
@@ -120,7 +120,8 @@ struct DiskHistory<State: SnapshotsContract> {
     return moments
   }
 
-  /// The saved state without the entries that S1 has overwritten since, or nil if none are left.
+  /// The persisted state without the entries that S1 has overwritten since, or nil if none are
+  /// left.
   private var neededState: PersistentState? {
     get async {
       var needed = saved
@@ -130,21 +131,22 @@ struct DiskHistory<State: SnapshotsContract> {
     }
   }
 
-  private func failSave(using rng: inout SeededGenerator) async throws {
+  private func failPersist(using rng: inout SeededGenerator) async throws {
     let operation = rng.pick(rng.int(in: 1...2), rng.int(in: 1...10), rng.int(in: 1...10))
-    history.record("S1 saves twice, and disk operation \(operation) fails")
+    history.record("S1 calls `persist` twice, and disk operation \(operation) fails")
     folder.faults[folder.operationCount + operation] = .ioError
-    // An I/O error can drop unsynced data for good, so later saves must fail too.
+    // An I/O error can drop unsynced data for good, so later `persist` calls must fail too.
     for call in ["first", "second"] {
       let didSucceed = (try? await harness.server.persist()) != nil
       try history.expect(
-        !didSucceed || !folder.hasFailed, .failed, "The \(call) `save` reported success.",
-        expected: "`save` throws", actual: "`save` returns")
+        !didSucceed || !folder.hasFailed, .failed, "The \(call) `persist` reported success.",
+        expected: "`persist` throws", actual: "`persist` returns")
     }
     try await expectNothingLost(on: folder.contents, .failed, "the power fails", &rng)
   }
 
-  /// Verifies that a power failure would keep the saved entries that S1 hasn't overwritten since.
+  /// Verifies that a power failure would keep the persisted entries that S1 hasn't overwritten
+  /// since.
   private func expectNothingLost(
     on disk: DiskContents, _ property: RandomHistory.Property, _ failure: String,
     _ rng: inout SeededGenerator
@@ -153,14 +155,14 @@ struct DiskHistory<State: SnapshotsContract> {
     // A failed fsync leaves garbage at the end of a file, which no server could recover from.
     let writes: DiskContents.SurvivingWrites =
       folder.hasFailed ? .nothing : rng.pick(.nothing, .everything, .partial(rng.next()))
-    // Until the first snapshot, the directory's only fsync is the one in `open` (step 9.6).
+    // Until the first snapshot, the directory's only fsync is the one in `recover` (step 9.6).
     let renames = saved.snapshot == nil ? [] : disk.variantsWithOneRename
     for disk in [disk.withSyncedDirectory.afterPowerFailure(survivingWrites: writes)] + renames {
       let states = await harness.server.recoverableStates(from: disk)
       if states.contains(where: { $0.includes(needed) }) { continue }
       let files = await harness.server.fileFacts(of: disk)
       try history.expect(
-        false, property, "If \(failure), S1 loses state that it had already saved.", files,
+        false, property, "If \(failure), S1 loses state that it had already persisted.", files,
         expected: needed.durableSummary,
         actual: states.last?.summary(comparedWith: needed) ?? "no usable log file")
     }
@@ -169,37 +171,37 @@ struct DiskHistory<State: SnapshotsContract> {
 
 extension RandomHistory.Property {
   static let durable: Self = Self(
-    "When `save` returns, the snapshot and the entries after it are durable.",
-    section: "dissertation, §5.1", ids: ["9.5.saved"], in: "save")
+    "When `persist` returns, the snapshot and the entries after it are durable.",
+    section: "dissertation, §5.1", ids: ["9.5.saved"], in: "persist")
   static let order: Self = Self(
     "The old log file stays intact until the snapshot is durable.", section: "dissertation, §5.1",
-    ids: ["9.5.order"], in: "save")
+    ids: ["9.5.order"], in: "persist")
   static let failed: Self = Self(
-    "If a write fails, nothing that was durable is lost, and no later `save` succeeds.",
-    section: "dissertation, §5.1", ids: ["9.5.failed"], in: "save")
+    "If a write fails, nothing that was durable is lost, and no later `persist` succeeds.",
+    section: "dissertation, §5.1", ids: ["9.5.failed"], in: "persist")
   static let writesOnce: Self = Self(
     "A snapshot that's already on disk isn't written again.", section: "dissertation, §5.1",
-    ids: ["9.5.once"], in: "save")
+    ids: ["9.5.once"], in: "persist")
   static let recovers: Self = Self(
     "A restarted server recovers its term, vote, snapshot, and remaining log.",
-    section: "dissertation, §5.1", ids: ["9.6.goes-on"], in: "open", "replay")
+    section: "dissertation, §5.1", ids: ["9.6.goes-on"], in: "recover", "replay")
   static let everyMoment: Self = Self(
-    "A server recovers everything it saved, no matter when the power fails.",
-    section: "dissertation, §5.1", ids: ["9.6.every-moment"], in: "open", "replay")
+    "A server recovers everything it persisted, no matter when the power fails.",
+    section: "dissertation, §5.1", ids: ["9.6.every-moment"], in: "recover", "replay")
   static let synced: Self = Self(
     "A server makes its recovered state durable before using that state.",
-    section: "dissertation, §5.1", ids: ["9.6.synced"], in: "open")
+    section: "dissertation, §5.1", ids: ["9.6.synced"], in: "recover")
   static let snapshotFirst: Self = Self(
     "A snapshot's rename must be durable before the log file is compacted, even during startup.",
-    section: "dissertation, §5.1", ids: ["9.6.snapshot-first"], in: "open")
+    section: "dissertation, §5.1", ids: ["9.6.snapshot-first"], in: "recover")
   static let damage: Self = Self(
     "A server doesn't start if its snapshot is missing or a file is corrupt.",
-    section: "dissertation, §5.1", ids: ["9.6.damage"], in: "open")
+    section: "dissertation, §5.1", ids: ["9.6.damage"], in: "recover")
   static let openFails: Self = Self(
-    "If the disk fails during startup, `open` throws.", section: "dissertation, §5.1",
-    ids: ["9.6.failed"], in: "open")
+    "If the disk fails during startup, `recover` throws.", section: "dissertation, §5.1",
+    ids: ["9.6.failed"], in: "recover")
   static let gap: Self = Self(
-    "If the log skips an index, `replay` throws `Gap`.", section: "dissertation, §5.1",
+    "If the log skips an index, `replay` throws `LogGapError`.", section: "dissertation, §5.1",
     ids: ["9.6.gap"], in: "replay")
 
   fileprivate static let diskRules: [Self] = [

@@ -109,7 +109,8 @@ extension ServerHarness where State: SnapshotsContract {
 
   /// Returns whether `state` would survive a power failure right now.
   ///
-  /// This assumes that the directory has been fsynced, because that's the job of `open` (step 9.6).
+  /// This assumes that the directory has been fsynced, because that's the job of `recover` (step
+  /// 9.6).
   func isDurable(
     _ state: PersistentState, survivingWrites writes: DiskContents.SurvivingWrites = .nothing
   ) async -> Bool {

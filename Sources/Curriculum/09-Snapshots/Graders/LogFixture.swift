@@ -125,7 +125,7 @@ extension ServerHarness where State: SnapshotsContract {
     await takeSnapshot()
   }
 
-  /// Has S1 save a snapshot at index 3, and then the entries through `last`.
+  /// Has S1 persist a snapshot at index 3, and then the entries through `last`.
   func saveSnapshotAndLog(through last: Int, commitIndex commit: Int) async throws {
     await takeSnapshot(at: 3, lastIndex: 4)
     try await server.persist()

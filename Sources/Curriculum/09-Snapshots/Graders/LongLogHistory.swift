@@ -99,9 +99,9 @@ struct LongLogHistory<State: SnapshotsContract> {
     try await save()
   }
 
-  /// Saves, and expects the compacted entries to be gone from the disk.
+  /// Persists, and expects the compacted entries to be gone from the disk.
   private func save() async throws {
-    history.record("S1 saves")
+    history.record("S1 persists its state")
     try await harness.server.persist()
     let base = await harness.log.baseIndex.number
     var count = 0
@@ -124,7 +124,8 @@ struct LongLogHistory<State: SnapshotsContract> {
     let server = harness.server
     let points = try await harness.folder?.crashPoints { try await server.persist() }
     let disk = points?.first { $0.operation == .fsyncFolder }?.disk
-    history.record("S1 saves, takes a snapshot, loses power while saving it, and restarts")
+    history.record(
+      "S1 calls `persist`, takes a snapshot, loses power while persisting it, and restarts")
     harness = try await harness.restarted(disk: disk?.afterPowerFailure() ?? harness.disk())
     try await expectEntries(after: applied, "S1 lost entries that continue the snapshot.")
   }
@@ -137,7 +138,7 @@ struct LongLogHistory<State: SnapshotsContract> {
     let count = Self.maxApplied + rng.int(in: 600...1_000)
     if restarting {
       await receive(count, uncommitted: .max / 2)
-      history.record("S1 saves and restarts")
+      history.record("S1 calls `persist` and restarts")
       try await harness.server.persist()
       harness = try await harness.restarted(disk: harness.disk())
     }
@@ -162,7 +163,7 @@ struct LongLogHistory<State: SnapshotsContract> {
 
   private mutating func outgrowLimitWhileSaving(using rng: inout SeededGenerator) async throws {
     await receive(rng.int(in: 20...50), uncommitted: 0)
-    history.record("S1 takes a snapshot, and starts to save it")
+    history.record("S1 takes a snapshot, and starts to persist it")
     await harness.takeSnapshot()
     history.simulation.spawn { [harness] in try? await harness.server.persist() }
     await harness.wait(for: .microseconds(rng.int(in: 1...3_000)))
@@ -172,7 +173,7 @@ struct LongLogHistory<State: SnapshotsContract> {
     try await save()
     guard await harness.server.isSnapshotDue() else { return }
     try await history.expect(
-      .takesDueSnapshot, "A snapshot was due, but the second `save` didn't take it.",
+      .takesDueSnapshot, "A snapshot was due, but the second `persist` didn't take it.",
       equal: harness.server.report.comparedSnapshotIndex(expected: LogIndex(applied)))
   }
 
@@ -183,7 +184,8 @@ struct LongLogHistory<State: SnapshotsContract> {
     await harness.takeSnapshot()
     await harness.makeLeader()
     await harness.rejectEntries()
-    history.record("every 10 ms, S1 appends 100 entries, S3 acknowledges them, and S1 saves")
+    history.record(
+      "every 10 ms, S1 appends 100 entries, S3 acknowledges them, and S1 calls `persist`")
     var bases: Set<LogIndex> = []
     for _ in 0..<3 * Self.maxApplied / 100 where bases.count < 3 {
       await harness.run(for: .milliseconds(10))
@@ -236,11 +238,11 @@ extension RandomHistory.Property {
     "The entries that follow a snapshot stay, however many there are.", section: "§7",
     in: "takeSnapshot", "replay", "receive(_: InstallSnapshot)")
   fileprivate static let shrinksFile: Self = Self(
-    "When `save` returns, the entries that the snapshot covers are gone from the log file.",
-    section: "dissertation, §5.1", in: "save")
+    "When `persist` returns, the entries that the snapshot covers are gone from the log file.",
+    section: "dissertation, §5.1", in: "persist")
   fileprivate static let takesDueSnapshot: Self = Self(
-    "`save` takes a snapshot whenever one is due, even while another save is in progress.",
-    section: "dissertation, §5.1", in: "save")
+    "`persist` takes a snapshot whenever one is due, even while another call is in progress.",
+    section: "dissertation, §5.1", in: "persist")
   fileprivate static let bounded: Self = Self(
     "The log stays bounded, no matter how many entries arrive.", section: "dissertation, §5.1.2",
     ids: ["9.3.bounded"], in: "isSnapshotDue")

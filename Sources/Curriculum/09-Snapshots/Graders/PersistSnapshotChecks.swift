@@ -16,16 +16,16 @@ extension SnapshotsChecks {
       State.keepsUpWithSlowDisk(rule: "9.5.at-once"),
       State.drainsSavesAfterTermChange(rule: "9.5.at-once"),
       State.drainsSaves(rule: "9.5.at-once", laterTerm: 1, batchSize: 400).asAdvisory(
-        "if the next snapshot is due before the last one is on disk, your saves queue up without "
-          + "bound. A save whose state is already durable can skip a snapshot that's due if the "
-          + "log has been compacted since the call."),
+        "if the next snapshot is due before the last one is on disk, your persist() calls queue "
+          + "up without bound. A call whose state is already durable can skip a snapshot that's "
+          + "due if the log has been compacted since the call."),
     ]
   }
 
   @Checks static var persistingSnapshots: [Check] {
-    Checks.defaults(call: "save()", section: "§7; dissertation, §5.1")
+    Checks.defaults(call: "persist()", section: "§7; dissertation, §5.1")
 
-    Check("9.5.at-once", "`save` is safe to call while another save is in progress.") {
+    Check("9.5.at-once", "`persist` is safe to call while another call is in progress.") {
       check in
       try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
         let simulation = harness.simulation
@@ -49,14 +49,17 @@ extension SnapshotsChecks {
             ($0.fileFacts(of: disk), $0.recoverableStates(from: disk).last)
           }
           try check.expect(
-            false, "A concurrent call to `save` returned before S1's state was durable.", files,
+            false, "A concurrent call to `persist` returned before S1's state was durable.", files,
             expected: saved.durableSummary,
             actual: recovered?.summary(comparedWith: saved) ?? "no usable log file")
         }
       }
     }
 
-    Check("9.5.commits", "After every save, a leader advances its commit index, as in chapter 5.") {
+    Check(
+      "9.5.commits",
+      "After every persist() call, a leader advances its commit index, as in chapter 5."
+    ) {
       check in
       try check.withServer(State.self, servers: 1, disk: DiskContents()) { harness in
         await harness.makeLeader()
@@ -67,7 +70,7 @@ extension SnapshotsChecks {
         }
         let commitIndex = await harness.server.report.commitIndex
         try check.expect(
-          "S1, the only server, saved entry 2 along with a snapshot but didn't commit it.",
+          "S1, the only server, persisted entry 2 along with a snapshot but didn't commit it.",
           equal: ComparedValue("commitIndex", expected: 2, actual: commitIndex))
       }
     }
@@ -92,7 +95,7 @@ extension SnapshotsChecks {
           let isSaved = await harness.isDurable(state)
           try check.expect(
             isSaved,
-            "S1 committed an entry before it had finished saving that entry"
+            "S1 committed an entry before it had finished persisting that entry"
               + "\(takesSnapshot ? " along with a snapshot" : "").",
             [Fact("cluster", "3 servers"), Fact("acknowledged by", "S2")],
             expected: "durable on S1 and S2", actual: "durable on S2 only")
@@ -100,7 +103,8 @@ extension SnapshotsChecks {
       }
     }
 
-    Check("9.5.takes-it", "`save` takes a snapshot whenever `isSnapshotDue()` is true.") { check in
+    Check("9.5.takes-it", "`persist` takes a snapshot whenever `isSnapshotDue()` is true.") {
+      check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
         for last in stride(from: 1_000, through: 26_000, by: 1_000) {
           await harness.replicate(through: last + 2, commitIndex: last)
@@ -109,7 +113,7 @@ extension SnapshotsChecks {
           try await harness.server.persist()
           let report = await harness.server.report
           try check.expect(
-            "A snapshot was due, but `save` didn't take it.", [report.stateFact],
+            "A snapshot was due, but `persist` didn't take it.", [report.stateFact],
             equal: report.comparedSnapshotIndex(
               expected: isDue ? LogIndex(last) : report.persistent.snapshot?.lastIncludedIndex ?? 0)
           )

@@ -9,7 +9,7 @@ extension SnapshotsChecks {
   static var serialization: Check {
     .randomHistories(
       step: "9.1", "A store can be serialized and restored at any point, any number of times.",
-      call: "Store(contents: store.contents)", count: 80, length: 30,
+      call: "Store(serialized: store.serialize())", count: 80, length: 30,
       properties: [.values, .answers, .clients, .eviction, .sessions, .notAStore]
     ) { history in
       var stores = StorePair<State.Store>(history)
@@ -74,7 +74,7 @@ private struct StorePair<Store: SnapshottableStateMachine> {
         history.record("the store applies `\(operation.shortDescription)`")
         try apply(operation.command, .values, "`\(operation.shortDescription)`")
       case .restore: try restore()
-      case .damage: try decodeDamaged(using: &rng)
+      case .damage: try decodeCorrupt(using: &rng)
       default:
         guard case .registered(let id) = try register() else { continue }
         history.record("client \(id) registers")
@@ -140,7 +140,7 @@ private struct StorePair<Store: SnapshottableStateMachine> {
   }
 
   /// Verifies that the store rejects bytes that no store could have written.
-  private func decodeDamaged(using rng: inout SeededGenerator) throws {
+  private func decodeCorrupt(using rng: inout SeededGenerator) throws {
     var inputs = [
       ([UInt8](repeating: 0xFF, count: 50), "fifty 0xFF bytes"),
       (encodeStrings(["these", "are", "words"]), "three arbitrary strings"),
@@ -161,7 +161,8 @@ private struct StorePair<Store: SnapshottableStateMachine> {
     }
     let (contents, name) = rng.pick(from: inputs)
     try history.expect(
-      (try? Store(serialized: contents)) == nil, .notAStore, "`init(contents:)` accepted \(name).",
+      (try? Store(serialized: contents)) == nil, .notAStore,
+      "`init(serialized:)` accepted \(name).",
       expected: "throws", actual: "returned a store")
   }
 
@@ -169,8 +170,9 @@ private struct StorePair<Store: SnapshottableStateMachine> {
     history.record("the store is serialized and restored")
     do { restored = try Store(serialized: restored.serialize()) } catch {
       try history.expect(
-        false, .decodes, "The store couldn't decode its own contents.",
-        expected: "`init(contents:)` returns a store", actual: "`init(contents:)` throws \(error)")
+        false, .decodes, "The store couldn't decode its own serialized bytes.",
+        expected: "`init(serialized:)` returns a store",
+        actual: "`init(serialized:)` throws \(error)")
     }
   }
 
@@ -235,8 +237,8 @@ private struct StorePair<Store: SnapshottableStateMachine> {
 
 extension SessionCommand {
   fileprivate var narration: String {
-    "client \(clientID)'s command \(sequenceNumber), `\(operation.shortDescription)`, with lowestInFlight "
-      + "\(lowestInFlight)"
+    "client \(clientID)'s command \(sequenceNumber), `\(operation.shortDescription)`, with "
+      + "lowestInFlight \(lowestInFlight)"
   }
 }
 
@@ -257,8 +259,8 @@ extension RandomHistory.Property {
     "A restored store behaves like the original after any history.", section: "§7",
     ids: ["9.1.all"], in: "serialize", "init")
   fileprivate static let notAStore: Self = Self(
-    "`init(contents:)` throws if the bytes aren't a valid store.", section: "§7",
+    "`init(serialized:)` throws if the bytes aren't a valid store.", section: "§7",
     ids: ["9.1.no-store"], in: "serialize", "init")
   fileprivate static let decodes: Self = Self(
-    "A store can decode its own contents.", section: "§7", in: "serialize", "init")
+    "A store can decode its own serialized bytes.", section: "§7", in: "serialize", "init")
 }

@@ -6,7 +6,7 @@ internal import RaftTesting
 /// Step 9.6: recovering from a snapshot and a log file that were written at different times.
 extension SnapshotsChecks {
   @Checks static var recovery: [Check] {
-    Checks.defaults(call: "open()", section: "§7; dissertation, §5.1")
+    Checks.defaults(call: "recover()", section: "§7; dissertation, §5.1")
 
     Check("9.6.new", "A server with no files starts with empty state.") { check in
       try withOpenServer(check) { harness in
@@ -25,7 +25,7 @@ extension SnapshotsChecks {
         try await harness.server.persist()
         let recovered = try await harness.restarted(disk: harness.disk()).server.report
         try check.expect(
-          "S1 started with no files and saved three entries, but lost them in a power failure.",
+          "S1 started with no files and persisted three entries, but lost them in a power failure.",
           [recovered.stateFact], equal: recovered.comparedEntries(after: 0, upTo: 3))
       }
     }
@@ -34,14 +34,15 @@ extension SnapshotsChecks {
     // snapshot, but before it rewrote the log file.
     Check(
       "9.6.other-entries",
-      "If the log file conflicts with the snapshot's last entry, `open` discards the later entries."
+      "If the log file conflicts with the snapshot's last entry, `recover` discards the later "
+        + "entries."
     ) { check in
       for (count, term) in [(9, 1), (3, 1), (6, 1), (9, 3)] as [(Int, Term)] {
         try withOpenServer(check) { harness in
           let conflicting = (1...count).map {
             LogEntry(term: term, command: Command("put k1 old\($0)"))
           }
-          // Save each entry as its own record.
+          // Persist each entry as its own record.
           for offset in conflicting.indices {
             await harness.deliver(
               AppendEntries(term: term, leaderID: 3, entries: Array(conflicting[...offset])))
@@ -96,7 +97,7 @@ extension SnapshotsChecks {
         guard let state = try? await harness.restarted(disk: disk).persistentState else { return }
         try check.expect(
           await state.includes(harness.persistentState), "S1 started without its log file.",
-          expected: "`open` throws", actual: "`open` returns")
+          expected: "`recover` throws", actual: "`recover` returns")
       }
     }.asAdvisory(
       "your server starts if it has a snapshot and no log, although it has lost its term and its "

@@ -8,7 +8,7 @@ internal import Simulator
 /// Step 10.4: a new server has to catch up before it can vote.
 extension MembershipChecks {
   @Checks static var catchUp: [Check] {
-    Checks.defaults(call: "teach(newcomer)", section: "dissertation, §4.2.1")
+    Checks.defaults(call: "catchUp(server)", section: "dissertation, §4.2.1")
 
     Check("10.4.catches-up", "A new server catches up on the log first, and then it can join.") {
       check in
@@ -33,7 +33,7 @@ extension MembershipChecks {
         let history = "a client asked to add S4, which never replied"
         try check.expect(
           await harness.server.canChangeConfiguration(to: [1, 2]),
-          "`mayChange(to: [S1, S2])` returned false.",
+          "`canChangeConfiguration(to: [S1, S2])` returned false.",
           [Fact("history", "S1 leads S1, S2 and S3; \(history)")], expected: "true", actual: "false"
         )
         try await expectJoin(check, harness, [1, 2, 3, 5], followers, history)

@@ -18,7 +18,7 @@ extension MembershipChecks {
     check(.leaderStability, [.followerReturns], servers: 3...4, seeds: 1)
     check(.safety, [.soleLeader], servers: 3...3, seeds: 2).asAdvisory(
       "a server that wins alone sends entries before its term is on disk, which can lose a write. "
-        + "Compare your `Door` with the one in Solutions/10-Membership/Changed.swift.")
+        + "Compare your `PersistingNetwork` with the one in Solutions/10-Membership/Changed.swift.")
     swarm(seeds: 1...40, usesReadIndex: false)
   }
 }

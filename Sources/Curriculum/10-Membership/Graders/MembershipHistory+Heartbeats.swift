@@ -36,7 +36,8 @@ extension MembershipHistory {
     try await observe(mayStepDown: true)
   }
 
-  /// Saves S1's whole log. A save can commit a joint entry, after which S1 may append another.
+  /// Persists S1's whole log. A `persist` call can commit a joint entry, after which S1 may append
+  /// another.
   func saveOwnEntries() async throws {
     repeat {
       durableCount = await server.report.log.lastIndex.number
@@ -49,7 +50,8 @@ extension MembershipHistory {
   }
 
   private func sendHeartbeats(_ delays: [ServerID: Int], mayReject: Bool) async throws {
-    history.record("S1 saves and sends heartbeats; replies come from \(Set(delays.keys).listed)")
+    history.record(
+      "S1 calls `persist` and sends heartbeats; replies come from \(Set(delays.keys).listed)")
     try await save()
     let (old, wasMember, count) = (latest, isMember, harness.network.sentRPCs.count)
     let mustLeaveJoint = old.isJoint && old.index <= commitIndex && hasCommittedOwnEntry

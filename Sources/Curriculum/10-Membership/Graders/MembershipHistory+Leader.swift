@@ -11,20 +11,20 @@ struct MembershipLeaderModel {
   var stored: [ServerID: Int] = [:]
   /// The part of `stored` that S1 must remember. It may start over when a server joins.
   var acknowledged: [ServerID: Int] = [:]
-  var newcomer: ServerID?
-  /// S1's commit index when the newcomer arrived, and each time that it was checked since.
+  var nonVoter: ServerID?
+  /// S1's commit index when the non-voter arrived, and each time that it was checked since.
   var commits: [(time: Duration, index: Int)] = []
 }
 
 /// The events in which S1 is a candidate or the leader, except those that involve its timers.
 extension MembershipHistory {
   var peers: [ServerID] {
-    latest.voters.union(isLeader ? [leadership.newcomer ?? 1] : []).subtracting([1]).sorted()
+    latest.voters.union(isLeader ? [leadership.nonVoter ?? 1] : []).subtracting([1]).sorted()
   }
 
   func runElection(using rng: inout SeededGenerator) async throws {
     // An earlier term's catch-up round could still count.
-    if leadership.newcomer != nil { try await pause(400) }
+    if leadership.nonVoter != nil { try await pause(400) }
     let request = await server.becomeCandidate()
     candidacy = request
     report = await server.report
@@ -74,11 +74,11 @@ extension MembershipHistory {
     case .change:
       if longBursts > 0, canStartChange { _ = try await lead(.command, using: &rng) }
       try await proposeChange(nextConfiguration(using: &rng))
-    case .teach:
+    case .catchUp:
       let strangers = Self.allServers.filter { $0 != 1 && !latest.voters.contains($0) }
       guard !strangers.isEmpty else { return false }
-      let id = rng.oneIn(3) ? nil : leadership.newcomer
-      try await teach(id ?? rng.pick(from: strangers))
+      let id = rng.oneIn(3) ? nil : leadership.nonVoter
+      try await catchUp(id ?? rng.pick(from: strangers))
     case .timeout: try await checkQuorum(using: &rng)
     case .read:
       if !hasCommittedOwnEntry { _ = try await lead(.commit, using: &rng) }
@@ -99,8 +99,8 @@ extension MembershipHistory {
       noteAcknowledgment(of: index, from: peer)
       await server.receive(.init(term: request.term, success: true), from: peer, to: request)
       try await observe()
-      // The provided code calls `teach` whenever the newcomer replies.
-      if peer == leadership.newcomer { try await teach(peer) }
+      // The provided code calls `catchUp` whenever the non-voter replies.
+      if peer == leadership.nonVoter { try await catchUp(peer) }
     }
   }
 
@@ -121,7 +121,7 @@ extension MembershipHistory {
     let (before, old, oldPeers) = (report, latest, peers)
     report = await server.report
     for entry in report.log.suffix(from: LogIndex(terms.count + 1)) { append(entry) }
-    if latest != old, !latest.isJoint { leadership.newcomer = nil }
+    if latest != old, !latest.isJoint { leadership.nonVoter = nil }
     for peer in peers where !oldPeers.contains(peer) { leadership.acknowledged[peer] = 0 }
     var allowed = before.commitIndex.number...before.commitIndex.number
     if before.role == .leader {
@@ -140,7 +140,8 @@ extension MembershipHistory {
       commitProperty(expected: expected),
       "S1's commitIndex or lastApplied isn't the last index that it can commit.",
       [
-        facts[0], Fact("S1", "\(report.role), has saved \(durableCount) of \(terms.count) entries"),
+        facts[0],
+        Fact("S1", "\(report.role), has persisted \(durableCount) of \(terms.count) entries"),
       ],
       equal: ComparedValue("commitIndex", expected: expected, actual: commitIndex),
       ComparedValue("lastApplied", expected: expected, actual: report.lastApplied.number))
@@ -183,14 +184,14 @@ extension MembershipHistory {
   func proposeChange(_ new: Configuration?) async throws {
     guard let new, !latest.isJoint else { return }
     let (isAllowed, count) = (canStartChange, terms.count)
-    let newcomer = new.old.subtracting(latest.old).first
-    guard newcomer == nil || step >= 4 && newcomer != 1 else { return }
+    let nonVoter = new.old.subtracting(latest.old).first
+    guard nonVoter == nil || step >= 4 && nonVoter != 1 else { return }
     history.record("a client asks S1 for “\(new.command)”")
     let outcome = SharedVariable<Contracts.Outcome?>(nil)
     harness.simulation.spawn { [server] in outcome.value = await server.submit(new.command) }
     await harness.wait(for: .nanoseconds(1))
-    if isAllowed, let newcomer { noteNewcomer(newcomer) }
-    let mustWait = !isAllowed || newcomer.map(isBehind) == true
+    if isAllowed, let nonVoter { recordNonVoter(nonVoter) }
+    let mustWait = !isAllowed || nonVoter.map(isBehind) == true
     try await observe()
     let isAccepted = terms.count > count
     try history.expect(
@@ -199,35 +200,35 @@ extension MembershipHistory {
       expected: Contracts.Outcome.refused(leader: 1).shortDescription,
       actual: isAccepted ? "accepted" : outcome.value?.shortDescription ?? "still waiting")
     try history.expect(
-      isAccepted || mustWait || newcomer != nil, .single, "S1 rejected a change that was safe.",
+      isAccepted || mustWait || nonVoter != nil, .single, "S1 rejected a change that was safe.",
       facts, expected: "accepted", actual: "refused")
   }
 
-  private func noteNewcomer(_ id: ServerID) {
-    guard leadership.newcomer != id else { return }
-    (leadership.newcomer, leadership.acknowledged[id]) = (id, 0)
+  private func recordNonVoter(_ id: ServerID) {
+    guard leadership.nonVoter != id else { return }
+    (leadership.nonVoter, leadership.acknowledged[id]) = (id, 0)
     leadership.commits = [(.seconds(-1), commitIndex)]
   }
 
-  /// Returns whether the newcomer can't have caught up, however S1 times its rounds.
+  /// Returns whether the non-voter can't have caught up, however S1 times its rounds.
   private func isBehind(_ id: ServerID) -> Bool {
     // A fast round that still counts began less than two election timeouts ago.
     let committed = leadership.commits.last { $0.time < now - .milliseconds(300) }
     return leadership.stored[id] ?? 0 < committed?.index ?? 0
   }
 
-  private func teach(_ id: ServerID) async throws {
-    noteNewcomer(id)
+  private func catchUp(_ id: ServerID) async throws {
+    recordNonVoter(id)
     let stored = leadership.stored[id] ?? 0
-    history.record("S1 calls `teach(\(id))`; \(id) has acknowledged up to index \(stored)")
+    history.record("S1 calls `catchUp(\(id))`; \(id) has acknowledged up to index \(stored)")
     // After a slow round, it takes another call to finish a fast one.
     var hasCaughtUp = false
     let before = await server.report
     for _ in 1...3 where !hasCaughtUp { hasCaughtUp = await server.catchUp(id) }
     report = await server.report
-    if isBehind(id) { try expect(.waits, "teach(\(id))", returned: hasCaughtUp, expected: false) }
+    if isBehind(id) { try expect(.waits, "catchUp(\(id))", returned: hasCaughtUp, expected: false) }
     if leadership.acknowledged[id] == terms.count {
-      try expect(.caughtUp, "teach(\(id))", returned: hasCaughtUp, expected: true)
+      try expect(.caughtUp, "catchUp(\(id))", returned: hasCaughtUp, expected: true)
     }
     let match = report.matchIndex[id]?.number ?? 0
     try history.expect(
@@ -238,7 +239,7 @@ extension MembershipHistory {
     let minMatch = min(acknowledged, before.matchIndex[id]?.number ?? 0)
     let minNext = min(acknowledged + 1, before.nextIndex[id]?.number ?? 0)
     try history.expect(
-      match >= minMatch && next >= minNext, .keepsProgress, "`teach` erased \(id)'s progress.",
+      match >= minMatch && next >= minNext, .keepsProgress, "`catchUp` erased \(id)'s progress.",
       expected: "at least matchIndex \(minMatch), nextIndex \(minNext)",
       actual: "matchIndex \(match), nextIndex \(next)")
   }

@@ -82,7 +82,7 @@ extension MembershipHistory {
     if !isTimeout { try checkRequests(after: count) }
     var (expected, interruption) = (before, nil as RandomHistory.Property?)
     if poll.winTime != 0, await server.report.currentTerm == before.currentTerm {
-      // Let the model know whatever S1 has saved.
+      // Let the model know whatever S1 has persisted.
       try await save()
       _ = try await checkHearsLeader()
       interruption = try await interrupt(isTimeout: isTimeout, using: &rng)

@@ -17,7 +17,8 @@ extension MembershipHistory {
       let property: RandomHistory.Property =
         latest.isJoint
         ? .jointElection : !isMember ? .notMember : latest.old.contains(1) ? .member : .leaving
-      try expect(property, "isMember()", returned: await server.canCampaign(), expected: isMember)
+      try expect(
+        property, "canCampaign()", returned: await server.canCampaign(), expected: isMember)
     }
     if [6, 8, 10].contains(step) {
       for _ in 1...2 { try await checkPreVote(using: &rng) }
@@ -37,7 +38,7 @@ extension MembershipHistory {
       if first > 0 { property = first == installedCount ? .installed : .compacted }
       try history.expect(
         false, expected.isJoint ? .jointQuorum : property,
-        "`servers(upTo: \(index))` didn't return the configuration in effect at that index.",
+        "`configuration(at: \(index))` didn't return the configuration in effect at that index.",
         expected: expected.old.listed, actual: actual.listed)
     }
   }
@@ -51,7 +52,7 @@ extension MembershipHistory {
         let voters = extra.union(order.prefix(count))
         try expect(
           latest.isJoint ? .jointQuorum : extra.isEmpty ? .majority : .strangers,
-          "isMajority(\(voters.sorted()))", returned: await server.isQuorum(voters),
+          "isQuorum(\(voters.sorted()))", returned: await server.isQuorum(voters),
           expected: latest.isQuorum(voters))
       }
     }
@@ -73,7 +74,8 @@ extension MembershipHistory {
     // A removed leader may reject every change.
     if expected, !latest.old.contains(1) { return }
     try expect(
-      property, "mayChange(to: \(new))", returned: await server.canChangeConfiguration(to: new),
+      property, "canChangeConfiguration(to: \(new))",
+      returned: await server.canChangeConfiguration(to: new),
       expected: expected)
   }
 

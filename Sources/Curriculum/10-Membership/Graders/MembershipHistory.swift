@@ -32,7 +32,7 @@ struct Configuration: Equatable {
 /// history is confined to the simulation's thread.
 final class MembershipHistory<State: MembershipContract>: @unchecked Sendable {
   enum Event: CaseIterable {
-    case entries, snapshot, election, command, save, acknowledgment, commit, change, teach, pause
+    case entries, snapshot, election, command, save, acknowledgment, commit, change, catchUp, pause
     case heartbeats, voteRequest, preVote, timeout, read
 
     /// The first step in which the event can happen, and the later steps that favor it.
@@ -43,7 +43,7 @@ final class MembershipHistory<State: MembershipContract>: @unchecked Sendable {
       case .election, .command, .save, .acknowledgment: [2, 4, 10]
       case .commit: [2, 3, 4, 10, 11]
       case .change: [3, 5, 10, 11]
-      case .teach, .pause: [4]
+      case .catchUp, .pause: [4]
       case .heartbeats: [5, 10]
       case .voteRequest: [6]
       case .preVote: [7, 10]
@@ -102,7 +102,7 @@ final class MembershipHistory<State: MembershipContract>: @unchecked Sendable {
     harness = ServerHarness(
       history.simulation, servers: 6, folder: folder, founders: founders.sorted()
     ) { await script.value($0, $1) }
-    history.recordSetup("initial servers", founders.listed)
+    history.recordSetup("initial configuration", founders.listed)
   }
 
   static func randomServers(using rng: inout SeededGenerator) -> Set<ServerID> {
@@ -142,7 +142,7 @@ final class MembershipHistory<State: MembershipContract>: @unchecked Sendable {
         "S1 compacted a joint entry, which a snapshot can't record.",
         expected: "no snapshot yet", actual: "a snapshot that covers “\(covered.command)”")
     case .save:
-      history.record("S1 saves")
+      history.record("S1 persists its state")
       try await save()
     case .pause: try await pause(rng.pick(50, 140, 400))
     case .voteRequest where !isLeader || rng.oneIn(2): try await requestVote(using: &rng)
@@ -158,7 +158,7 @@ final class MembershipHistory<State: MembershipContract>: @unchecked Sendable {
 
   func pause(_ milliseconds: Int) async throws {
     history.record("\(milliseconds) ms pass")
-    // Otherwise, the model couldn't tell whether a save in the background had finished.
+    // Otherwise, the model couldn't tell whether a `persist` call in the background had finished.
     try await save()
     await harness.wait(for: .milliseconds(milliseconds))
   }

@@ -4,31 +4,31 @@ internal import Grading
 extension RandomHistory.Property {
   static let founders: Self = Self(
     "If the log has no configuration entry, the initial configuration applies.",
-    section: "dissertation, §4.1", ids: ["10.1.founders"], in: "servers")
+    section: "dissertation, §4.1", ids: ["10.1.founders"], in: "configuration")
   static let latest: Self = Self(
     "A server uses the latest configuration in its log, whether or not it's committed.",
-    section: "dissertation, §4.1", ids: ["10.1.last"], in: "servers")
+    section: "dissertation, §4.1", ids: ["10.1.last"], in: "configuration")
   static let ownIndex: Self = Self(
     "A configuration takes effect at its own index, and no earlier.", section: "dissertation, §4.1",
-    ids: ["10.1.up-to"], in: "servers")
+    ids: ["10.1.up-to"], in: "configuration")
   static let overwritten: Self = Self(
     "A configuration that has been overwritten no longer applies.", section: "dissertation, §4.1",
-    ids: ["10.1.overwritten"], in: "servers")
+    ids: ["10.1.overwritten"], in: "configuration")
   static let compacted: Self = Self(
     "After compaction, a server gets its configuration from the snapshot.",
-    section: "dissertation, §4.1", ids: ["10.1.snapshot"], in: "servers")
+    section: "dissertation, §4.1", ids: ["10.1.snapshot"], in: "configuration")
   static let installed: Self = Self(
     "An installed snapshot replaces every earlier configuration.", section: "dissertation, §4.1",
-    ids: ["10.1.leaders"], in: "servers")
+    ids: ["10.1.leaders"], in: "configuration")
   static let majority: Self = Self(
     "A quorum is more than half of the configuration.", section: "dissertation, §4.1",
-    ids: ["10.2.more-than-half"], in: "isMajority")
+    ids: ["10.2.more-than-half"], in: "isQuorum")
   static let strangers: Self = Self(
     "Only servers in the configuration count toward a quorum.", section: "dissertation, §4.1",
-    ids: ["10.2.strangers"], in: "isMajority")
+    ids: ["10.2.strangers"], in: "isQuorum")
   static let votes: Self = Self(
     "A candidate needs a quorum, and its own vote counts only if it's a voter.",
-    section: "dissertation, §4.1", ids: ["10.2.votes"], in: "isMajority")
+    section: "dissertation, §4.1", ids: ["10.2.votes"], in: "isQuorum")
   static let commits: Self = Self(
     "An entry is committed once a quorum has persisted it.", section: "dissertation, §4.1",
     ids: ["10.2.commits"], in: "advanceCommitIndex")
@@ -43,38 +43,39 @@ extension RandomHistory.Property {
     ids: ["10.2.own-term"], in: "advanceCommitIndex")
   static let single: Self = Self(
     "A change can add or remove a single server.", section: "dissertation, §4.1", ids: ["10.3.one"],
-    in: "mayChange")
+    in: "canChangeConfiguration")
   static let tooMany: Self = Self(
     "A change must involve only one server, or the old and new quorums might not overlap.",
-    section: "dissertation, §4.1", ids: ["10.3.no-more"], in: "mayChange")
+    section: "dissertation, §4.1", ids: ["10.3.no-more"], in: "canChangeConfiguration")
   static let emptyChange: Self = Self(
     "A change must alter the configuration, and must not leave it empty.",
-    section: "dissertation, §4.1", ids: ["10.3.some"], in: "mayChange")
+    section: "dissertation, §4.1", ids: ["10.3.some"], in: "canChangeConfiguration")
   static let oneByOne: Self = Self(
     "A change can start once the previous change is committed, and no sooner.",
-    section: "dissertation, §4.1", ids: ["10.3.one-by-one"], in: "mayChange")
+    section: "dissertation, §4.1", ids: ["10.3.one-by-one"], in: "canChangeConfiguration")
   static let refused: Self = Self(
     "If a change can't start yet, the leader rejects it.", section: "dissertation, §4.1",
-    ids: ["10.3.refused"], in: "mayChange")
+    ids: ["10.3.refused"], in: "canChangeConfiguration")
   static let ownEntryFirst: Self = Self(
     "A leader commits an entry from its own term before it starts a change.",
-    section: "chapter 10, Single-server changes", ids: ["10.3.own-term"], in: "mayChange")
+    section: "chapter 10, Single-server changes", ids: ["10.3.own-term"],
+    in: "canChangeConfiguration")
   static let waits: Self = Self(
     "A new server can't join while its log is behind.", section: "dissertation, §4.2.1",
-    ids: ["10.4.waits"], in: "teach")
+    ids: ["10.4.waits"], in: "catchUp")
   static let member: Self = Self(
     "A server is a member as soon as its latest configuration includes it.",
-    section: "dissertation, §4.2.2", ids: ["10.5.in"], in: "isMember")
+    section: "dissertation, §4.2.2", ids: ["10.5.in"], in: "canCampaign")
   static let notMember: Self = Self(
     "A server isn't a member unless it's in the committed configuration or a later configuration.",
-    section: "dissertation, §4.2.2", ids: ["10.5.not-yet"], in: "isMember")
+    section: "dissertation, §4.2.2", ids: ["10.5.not-yet"], in: "canCampaign")
   static let leaving: Self = Self(
     "A removed server remains a member until its removal is committed.",
-    section: "dissertation, §4.2.2", ids: ["10.5.until-committed"], in: "isMember")
+    section: "dissertation, §4.2.2", ids: ["10.5.until-committed"], in: "canCampaign")
   static let handsOver: Self = Self(
     "A leader that removes itself keeps leading until the change is committed. Then it announces "
       + "the commit and steps down.", section: "dissertation, §4.2.2", ids: ["10.5.leads-on"],
-    in: "isMember")
+    in: "canCampaign")
   static let readOnly: Self = Self(
     "Handling a pre-vote never changes the receiver's state or timers.",
     section: "dissertation, §9.6", ids: ["10.6.changes-nothing"], in: "receive(_: PreVote)")
@@ -155,13 +156,13 @@ extension RandomHistory.Property {
     ids: ["10.10.another-leader"], in: "leaveJointConfiguration")
   static let jointQuorum: Self = Self(
     "During joint consensus, a quorum is a majority of each configuration.", section: "§6",
-    ids: ["10.10.both"], in: "isMajority")
+    ids: ["10.10.both"], in: "isQuorum")
   static let jointCommit: Self = Self(
     "During joint consensus, a commit needs a majority of each configuration.", section: "§6",
-    ids: ["10.10.commits"], in: "isMajority")
+    ids: ["10.10.commits"], in: "isQuorum")
   static let jointElection: Self = Self(
     "A server in either configuration can be elected, with votes from both.", section: "§6",
-    ids: ["10.10.elects"], in: "isMajority")
+    ids: ["10.10.elects"], in: "isQuorum")
   static let readAnswered: Self = Self(
     "A read is answered once a quorum confirms the leader.", section: "dissertation, §6.4",
     ids: ["10.11.answered"], in: "recordAck")
@@ -182,10 +183,10 @@ extension RandomHistory.Property {
     in: "usesReadIndex")
   static let caughtUp: Self = Self(
     "A new server that has the leader's whole log has caught up.", section: "dissertation, §4.2.1",
-    in: "teach")
+    in: "catchUp")
   static let keepsProgress: Self = Self(
-    "Repeated calls to `teach` don't erase a new server's progress, however slow it is.",
-    section: "dissertation, §4.2.1", in: "teach")
+    "Repeated calls to `catchUp` don't erase a new server's progress, however slow it is.",
+    section: "dissertation, §4.2.1", in: "catchUp")
   static let follower: Self = Self(
     "A follower stores and commits what its leader sends.", section: "§5.3", in: "appendEntries")
 

@@ -10,10 +10,11 @@ internal import Tracing
 /// that only print a note, and those whose situation is too rare.
 extension MembershipChecks {
   @Checks static var currentConfiguration: [Check] {
-    Checks.defaults(call: "servers(upTo: index)", section: "dissertation, §4.1")
+    Checks.defaults(call: "configuration(at: index)", section: "dissertation, §4.1")
 
     Check(
-      "10.1.newest", "A new snapshot's configuration applies immediately, even before it's saved.",
+      "10.1.newest",
+      "A new snapshot's configuration applies immediately, even before it's persisted.",
       preparation: { try $0.withServer(State.self) { await $0.server.advanceCommitIndex() } },
       { check in
         try check.withServer(State.self, disk: DiskContents()) { harness in
@@ -24,8 +25,9 @@ extension MembershipChecks {
           await harness.takeSnapshot()
           let servers = await harness.server.configuration(at: 2).sorted()
           try check.expect(
-            servers == [1, 2], "`servers(upTo: 2)` didn't return the new snapshot's configuration.",
-            [Fact("history", "S1 saved a snapshot, received “servers 1 2”, and took another")],
+            servers == [1, 2],
+            "`configuration(at: 2)` didn't return the new snapshot's configuration.",
+            [Fact("history", "S1 persisted a snapshot, received “servers 1 2”, and took another")],
             expected: "S1 and S2", actual: servers.listed)
         }
       })
@@ -63,9 +65,9 @@ extension MembershipChecks {
           await harness.becomeLeader([1, 2, 3])
           await harness.propose(1)
           try await harness.server.persist()
-          for newcomer in [4, 5, 6] as [ServerID] {
-            _ = await harness.server.catchUp(newcomer)
-            await harness.acknowledge(from: [newcomer])
+          for nonVoter in [4, 5, 6] as [ServerID] {
+            _ = await harness.server.catchUp(nonVoter)
+            await harness.acknowledge(from: [nonVoter])
           }
           let commitIndex = await harness.server.report.commitIndex
           try check.expect(
@@ -122,7 +124,8 @@ extension MembershipChecks {
   }
 
   @Checks static var reads: [Check] {
-    Checks.defaults(call: "recordAck(of: server, in: number)", section: "dissertation, §6.4")
+    Checks.defaults(
+      call: "recordAck(from: server, round: ackedRound)", section: "dissertation, §6.4")
 
     Check(
       "10.11.ends", "A follower that loses its leader rejects its pending reads.",

@@ -4,29 +4,30 @@ internal import Raft
 internal import RaftTesting
 internal import Simulator
 
-/// Step 5.5: saves that overlap, fail, and are canceled at random, while the state keeps changing.
+/// Step 5.5: `persist` calls that overlap, fail, and are canceled at random, while the state keeps
+/// changing.
 extension DisksChecks {
-  static var saveHistories: [Check] {
+  static var persistHistories: [Check] {
     let kinds: [(overlaps: Bool, hasFaults: Bool, count: Int, length: Int)] = [
       (false, false, 20, 12), (true, false, 70, 24), (true, true, 150, 24), (false, false, 1, 240),
     ]
     return kinds.map { overlaps, hasFaults, count, length in
       .randomHistories(
         step: "5.5",
-        "However saves overlap or fail, a save that returns has made its state durable.",
-        call: "save()", count: count, length: length,
-        properties: [.durableOnReturn, .overlappingSaves, .keepsEarlierSaves, .failsForGood]
+        "However persist() calls overlap or fail, one that returns has made its state durable.",
+        call: "persist()", count: count, length: length,
+        properties: [.durableOnReturn, .overlappingSaves, .keepsDurableState, .failsForGood]
       ) { history in
-        let saves = SaveHistory<State>(history)
+        let saves = PersistHistory<State>(history)
         try await overlaps ? saves.run(hasFaults: hasFaults) : saves.runOneAtATime()
       }
     }
   }
 }
 
-/// One random history of saves. It's confined to the simulation's thread.
-private final class SaveHistory<State: DisksContract>: @unchecked Sendable {
-  private enum Event: CaseIterable { case change, save, wait, awaitSave, cancel, diskError }
+/// One random history of `persist` calls. It's confined to the simulation's thread.
+private final class PersistHistory<State: DisksContract>: @unchecked Sendable {
+  private enum Event: CaseIterable { case change, save, wait, awaitPersist, cancel, diskError }
 
   /// The disk at a moment when the power might have failed.
   private struct Moment {
@@ -48,7 +49,7 @@ private final class SaveHistory<State: DisksContract>: @unchecked Sendable {
   private var violation: (any Error)?
   /// The number of state changes that have begun.
   private var changeCount: Int = 0
-  /// The number of state changes that preceded a save that has returned.
+  /// The number of state changes that preceded a `persist` call that has returned.
   private var durableCount: Int = 0
   /// Whether the server has had time to learn of a disk error.
   private var isErrorKnown: Bool = false
@@ -64,11 +65,11 @@ private final class SaveHistory<State: DisksContract>: @unchecked Sendable {
     harness.folder.onOperation = { [weak self] operation, isDone in
       if isDone { return history.record("the disk finishes \(operation)") }
       self?.noteMoment(
-        .keepsEarlierSaves, "Losing power while \(operation) would destroy an earlier save.")
+        .keepsDurableState, "Losing power while \(operation) would destroy durable state.")
     }
   }
 
-  /// Saves after every change, and waits for each save.
+  /// Persists after every change, and waits for each `persist` call.
   func runOneAtATime() async throws {
     _ = await harness.recordState()
     for var rng in history.events {
@@ -97,15 +98,17 @@ private final class SaveHistory<State: DisksContract>: @unchecked Sendable {
         if !rng.oneIn(4) { startSave() }
       case .save: startSave()
       case .wait: await harness.base.wait(for: .microseconds(rng.pick(10, 50, 1_000, 4_000)))
-      case .awaitSave:
-        // Act at the very moment when a save ends, while the next one may be taking its turn.
+      case .awaitPersist:
+        // Act at the very moment when a `persist` call ends, while the next one may be taking its
+        // turn.
         if let index = unfinishedSaves.min() { await saves[index].value }
         if rng.oneIn(2) { startSave() }
-      case .cancel: cancelSave(using: &rng)
+      case .cancel: cancelPersist(using: &rng)
       case .diskError:
         harness.folder.faults[harness.folder.operationCount + rng.int(in: 1...4)] = .ioError
       }
-      // Checking takes turns with the saves, so doing it every time would hide their races.
+      // Checking takes turns with the `persist` calls, so doing it every time would hide their
+      // races.
       if rng.oneIn(3) { try await checkMoments() }
     }
     for save in saves { await save.value }
@@ -132,22 +135,23 @@ private final class SaveHistory<State: DisksContract>: @unchecked Sendable {
     let save = Task { [self] in
       defer { unfinishedSaves.remove(number - 1) }
       let (stateIndex, mustThrow) = (harness.states.count - 1, isErrorKnown)
-      history.record("save \(number) starts")
+      history.record("persist() call \(number) starts")
       let result = await Result.awaiting { try await harness.server.persist() }
-      history.record("save \(number) \(result.isFailure ? "throws" : "returns")")
+      history.record("persist() call \(number) \(result.isFailure ? "throws" : "returns")")
       do {
         if case .failure(let error) = result {
           isErrorKnown = isErrorKnown || error is SimulatedFolder.Failure
           try history.expect(
             harness.folder.hasFailed || hasCanceled, .durableOnReturn,
-            "Save \(number) threw, although the disk works.", expected: "save() returns",
-            actual: "save() throws \(error)")
+            "persist() call \(number) threw, although the disk works.",
+            expected: "persist() returns",
+            actual: "persist() throws \(error)")
         } else {
           durableCount = max(durableCount, stateIndex)
           noteReturn(ofSave: number)
           try history.expect(
-            !mustThrow, .failsForGood, "Save \(number) succeeded after a disk error.",
-            expected: "save() throws", actual: "save() returns")
+            !mustThrow, .failsForGood, "persist() call \(number) succeeded after a disk error.",
+            expected: "persist() throws", actual: "persist() returns")
         }
       } catch { violation = violation ?? error }
     }
@@ -155,23 +159,25 @@ private final class SaveHistory<State: DisksContract>: @unchecked Sendable {
     return save
   }
 
-  private func cancelSave(using rng: inout SeededGenerator) {
+  private func cancelPersist(using rng: inout SeededGenerator) {
     if saves.isEmpty || rng.oneIn(2) { startSave() }
     let index = rng.pick(from: Array(saves.indices.suffix(3)))
-    history.record("the task that calls save \(index + 1) is canceled")
+    history.record("the task that makes persist() call \(index + 1) is canceled")
     hasCanceled = true
     saves[index].cancel()
   }
 
   private func noteReturn(ofSave number: Int) {
     if harness.folder.hasFailed {
-      noteMoment(.failsForGood, "Save \(number) returned instead of throwing after a disk error.")
+      noteMoment(
+        .failsForGood, "persist() call \(number) returned instead of throwing after a disk error.")
     } else if hasOverlapped {
       noteMoment(
         .overlappingSaves,
-        "After several saves were in flight, save \(number) returned before its state was durable.")
+        "After several persist() calls were in flight, call \(number) returned before its state "
+          + "was durable.")
     } else {
-      noteMoment(.durableOnReturn, "save() returned, but a power failure would lose state.")
+      noteMoment(.durableOnReturn, "persist() returned, but a power failure would lose state.")
     }
   }
 
@@ -207,15 +213,17 @@ private final class SaveHistory<State: DisksContract>: @unchecked Sendable {
 
 extension RandomHistory.Property {
   fileprivate static let durableOnReturn: Self = Self(
-    "When save() returns, the state at the time of the call is durable.", section: "Figure 2",
-    ids: ["5.5.on-disk"], in: "save")
+    "When persist() returns, the state at the time of the call is durable.", section: "Figure 2",
+    ids: ["5.5.on-disk"], in: "persist")
   fileprivate static let overlappingSaves: Self = Self(
-    "Saves can overlap. A save returns only when its state is durable, even if it has nothing "
-      + "new to write.", section: "chapter 2, reentrancy", ids: ["5.5.at-once"], in: "save")
-  fileprivate static let keepsEarlierSaves: Self = Self(
-    "A power failure during a save never destroys earlier saves.", section: "§5.2",
-    ids: ["5.5.under-way"], in: "save")
+    "Calls to persist() can overlap. Each returns only when its state is durable, even if it has "
+      + "nothing new to write.", section: "chapter 2, reentrancy", ids: ["5.5.at-once"],
+    in: "persist")
+  fileprivate static let keepsDurableState: Self = Self(
+    "A power failure during a persist() call never destroys durable state.", section: "§5.2",
+    ids: ["5.5.under-way"], in: "persist")
   fileprivate static let failsForGood: Self = Self(
-    "After a disk error, save() throws, and so does every later call. A later fsync may succeed, "
-      + "but it doesn't bring back the lost data.", section: "§5.2", ids: ["5.5.fails"], in: "save")
+    "After a disk error, persist() throws, and so does every later call. A later fsync may "
+      + "succeed, but it doesn't bring back the lost data.", section: "§5.2", ids: ["5.5.fails"],
+    in: "persist")
 }
