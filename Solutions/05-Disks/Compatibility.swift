@@ -6,7 +6,7 @@ import Raft
 
 /// Shadows the protocol in Contracts, so that a legacy `State` adopts it without being edited.
 protocol DisksChapter: Contracts.DisksChapter {
-  func onState<T>(_ body: (isolated State) throws -> T) rethrows -> T
+  @discardableResult func onState<T>(_ body: (isolated State) throws -> T) rethrows -> T
 }
 
 extension State {
