@@ -8,14 +8,15 @@ extension DisksContract {
   /// Returns an advisory check that saves from an earlier term don't each cost an fsync.
   package static func drainsSavesAfterTermChange(rule id: String) -> Check {
     drainsSaves(rule: id, laterTerm: 2, batchSize: 1).asAdvisory(
-      "when the term changes, each save that's still queued costs an fsync, which stalls a busy "
-        + "server. A save can also skip the disk if `saved` has a higher term than the server had "
+      "when the term changes, each persist() call that's still queued costs an fsync, which "
+        + "stalls a busy server. A call can also skip the disk if `durableState` has a "
+        + "higher term than the server had "
         + "at the time of the call.")
   }
 
   /// Returns a check that queues saves in term 1, and then keeps committing batches of entries.
   package static func drainsSaves(rule id: String, laterTerm: Term, batchSize: Int) -> Check {
-    Check(id, "Queued saves finish even if entries keep arriving.", call: "save()") { check in
+    Check(id, "Queued calls finish even if entries keep arriving.", call: "persist()") { check in
       try check.withServer(Self.self, disk: DiskContents()) { harness in
         harness.folder?.syncLatency = 20_000...20_000
         let isSaved = TaskResults<Bool>()
@@ -36,8 +37,9 @@ extension DisksContract {
           await harness.wait(until: harness.simulation.now + .milliseconds(round <= 2 ? 1 : 15))
         }
         try check.expect(
-          isSaved.inOrder.count == 100, "After 500 ms, saves were still waiting for the disk.",
-          expected: "100 saves have returned", actual: "\(isSaved.inOrder.count) have returned")
+          isSaved.inOrder.count == 100,
+          "After 500 ms, calls to persist() were still waiting for the disk.",
+          expected: "100 calls have returned", actual: "\(isSaved.inOrder.count) have returned")
       }
     }
   }

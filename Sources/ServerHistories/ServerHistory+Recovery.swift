@@ -57,12 +57,13 @@ extension ServerHistory {
     try await observe()
     try expectLog(oldLog, .recovery, "Saving changed S1's log.")
     for (operation, disk) in fsyncs.dropLast() {
-      try await probeRecovery(from: disk.afterPowerFailure(), "during a save, after \(operation)")
+      try await probeRecovery(
+        from: disk.afterPowerFailure(), "during persist(), after \(operation)")
     }
     unsavedStates.removeFirst(firstNeeded)
     if unsavedStates[0] != lastProbed {
       lastProbed = unsavedStates[0]
-      try await probeRecovery(from: folder.contents.afterPowerFailure(), "just after a save")
+      try await probeRecovery(from: folder.contents.afterPowerFailure(), "just after persist()")
     }
     // Time passed during the probes.
     try await observe()
@@ -137,7 +138,7 @@ extension ServerHistory {
       if isSaved.value { unsavedStates.removeFirst(firstNeeded) }
       moment =
         isSaved.value
-        ? " just after a save" : " during a save, before \(lastOperation.value ?? "it ends")"
+        ? " just after persist()" : " during persist(), before \(lastOperation.value ?? "it ends")"
     }
     folder.halt()
     let writes: DiskContents.SurvivingWrites? = rng.pick(nil, .nothing, .partial(rng.next()))
@@ -172,7 +173,7 @@ extension ServerHistory {
     )
     let snapshotIndex = report.persistent.snapshot?.lastIncludedIndex ?? 0
     try history.expect(
-      snapshotIndex >= saved.snapshotIndex, recovery, "S1 lost a snapshot that it had saved.",
+      snapshotIndex >= saved.snapshotIndex, recovery, "S1 lost a snapshot that it had persisted.",
       facts,
       expected: "lastIncludedIndex \(saved.snapshotIndex)",
       actual: "lastIncludedIndex \(snapshotIndex)")

@@ -114,7 +114,7 @@ final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
     let events = Self.weightedEvents(using: &setup) + favoredEvents
     // A real host saves after every request, but a slow disk lets several changes pile up.
     let savesAlways = folder != nil && setup.oneIn(2)
-    if savesAlways { history.recordSetup("disk", "S1 saves after every event") }
+    if savesAlways { history.recordSetup("disk", "S1 persists its state after every event") }
     let compactsAlways = savesAlways && features.contains(.eagerCompaction) && setup.oneIn(2)
     for var rng in history.events {
       // Each step gets different histories, because it has a different number of features.
@@ -194,7 +194,7 @@ final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
       try await deliverDelayedReply(using: &rng)
     case .takeSnapshot where features.contains(.compaction): try await takeSnapshot()
     case .save where folder != nil:
-      history.record("S1 saves")
+      history.record("S1 persists its state")
       try await save()
     case .crash where mayInterrupt && folder != nil,
       .crash where mayInterrupt && !(server is any DisksContract):

@@ -44,8 +44,8 @@ extension RandomHistory.Property {
     "A client gets the result of its own entry, or `.unknown` if the leader steps down first.",
     section: "§8", in: "submit")
   static let recovery: Self = Self(
-    "A restarted server has everything that it saved, and nothing that it had discarded by then.",
-    section: "Figure 2", in: "replay", "open", "rewrite")
+    "A restarted server has everything it persisted, and nothing it had discarded by then.",
+    section: "Figure 2", in: "replay", "recover", "compactWAL")
   static let compaction: Self = Self(
     "A snapshot replaces exactly the applied entries, and records the state at the last of them.",
     section: "§7", in: "takeSnapshot")

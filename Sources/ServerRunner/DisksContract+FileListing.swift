@@ -24,7 +24,7 @@ extension DisksContract {
     var isIntact = true
     let names = try FileManager.default.contentsOfDirectory(atPath: folder.path)
     let snapshotServer = server as? any SnapshotsContract
-    // A compacted log needs its snapshot, which `open` loads. Any error resurfaces in the listing.
+    // A compacted log needs its snapshot, which `recover` loads. Errors resurface in the listing.
     if snapshotServer != nil { try? await server.recover() }
     for name in names.sorted() where !name.hasPrefix(".") {
       let bytes = try await readOnlyFolder.read(name) ?? []
@@ -83,7 +83,7 @@ extension DisksContract {
       let (changes, length) = try decodeRecords(bytes)
       showAll(changes)
       if length < bytes.count {
-        show(at: length, "a torn write of \(bytes.count - length) bytes, which `open` truncates")
+        show(at: length, "a torn write of \(bytes.count - length) bytes, which `recover` truncates")
       }
       let state = try replay(changes)
       output("  Recovered state: \(state.summary).")

@@ -52,7 +52,7 @@ extension Finale {
       throw cluster.violation(
         "S\(server) took no snapshot during \(writes) writes to \(Self.keyCount) keys, "
           + "so its log grows forever.",
-        "Steps 9.3 and 9.5: `save` takes a snapshot whenever `isSnapshotDue` returns true.",
+        "Steps 9.3 and 9.5: `persist` takes a snapshot whenever `isSnapshotDue` returns true.",
         "§7", expected: "at least one snapshot", actual: "no snapshot")
     }
     let minCompactions = snapshotIndexes.values.map(\.count).min() ?? 0

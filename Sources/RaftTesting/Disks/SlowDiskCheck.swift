@@ -6,7 +6,8 @@ internal import Simulator
 extension DisksContract {
   /// Returns an advisory check that detects saves queuing up behind a slow disk.
   package static func keepsUpWithSlowDisk(rule id: String) -> Check {
-    Check(id, "A save doesn't wait for changes made after the call.", call: "save()") { check in
+    Check(id, "persist() doesn't wait for changes made after the call.", call: "persist()") {
+      check in
       try check.withServer(Self.self, disk: DiskContents()) { harness in
         harness.folder?.syncLatency = 20_000...20_000
         let isSaved = TaskResults<Bool>()
@@ -19,13 +20,14 @@ extension DisksContract {
           await harness.wait(until: harness.simulation.now + .milliseconds(5))
         }
         try check.expect(
-          isSaved[70] == true, "After 150 ms, a save was still waiting for the disk.",
-          expected: "save() has returned", actual: "save() is still waiting")
+          isSaved[70] == true, "After 150 ms, persist() was still waiting for the disk.",
+          expected: "persist() has returned", actual: "persist() is still waiting")
       }
     }.asAdvisory(
-      "if entries arrive faster than the disk can fsync, your saves queue up and replies fall "
-        + "further and further behind. That doesn't fail this step. To fix it, have a save skip "
-        + "the disk when its turn comes if `saved` already covers the state at the time of its call"
+      "if entries arrive faster than the disk can fsync, calls to persist() queue up and "
+        + "replies fall ever further behind. That doesn't fail this step. To fix it, have "
+        + "persist() skip the disk when its turn comes if `durableState` already covers the "
+        + "state at the time of its call"
         + (self is any SnapshotsContract.Type ? " and no snapshot is due, as in step 5.11." : ".")
     )
   }

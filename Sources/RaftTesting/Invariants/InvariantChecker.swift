@@ -162,6 +162,6 @@ extension InvariantChecker {
   mutating func reportOpenFailure(_ id: ServerID, error: any Error) {
     report(
       .recoverableDisk, "\(id) can't restart from the data it synced to disk.", [id],
-      expected: "open() succeeds", actual: "open() throws: \(error)")
+      expected: "recover() succeeds", actual: "recover() throws: \(error)")
   }
 }

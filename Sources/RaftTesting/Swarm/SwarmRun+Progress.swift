@@ -122,7 +122,7 @@ extension SwarmRun {
           if await !server.saveIfSnapshotIsDue() { serversDueForSnapshot.remove(id) }
         }
         return Shortfall(
-          summary: "\(id) still hadn't saved a snapshot that was due",
+          summary: "\(id) still hadn't persisted a snapshot that was due",
           expected: "a snapshot past index \(base)", actual: "no new snapshot")
       }
       return nil

@@ -175,7 +175,7 @@ import Testing
     #expect(tornListing.output.contains { $0.hasSuffix("  after 4: put k5 value (term 1)") })
     #expect(
       tornListing.output.contains {
-        $0.hasSuffix("\(bytes.count)  a torn write of 7 bytes, which `open` truncates")
+        $0.hasSuffix("\(bytes.count)  a torn write of 7 bytes, which `recover` truncates")
       })
     let chapter4Node = NodeProcess(cluster.arguments(for: 1))
     #expect(try await chapter4Node.exitStatus == .exited(74))
