@@ -23,7 +23,7 @@ public struct State: ConsistencyContract {
   }
 
   /// Returns an order that explains the history, with each operation taking effect between its call
-  /// and its return, or nil if there is none. Throws `Undecided` if the search exceeds its budget.
+  /// and its return, or nil if there is none. Throws `BudgetExceeded` if the search gives up.
   public func linearization(of history: [ClientOperation]) throws -> [ClientOperation]? {
     // TODO: 6.3 Find a valid order that respects real time.
     todo("6.3 Linearizability")
@@ -55,7 +55,7 @@ public struct State: ConsistencyContract {
   }
 
   /// Returns an order that explains the history and preserves each client's own order, or nil if
-  /// there is none. Throws `Undecided` if the search exceeds its budget.
+  /// there is none. Throws `BudgetExceeded` if the search gives up.
   public func sequentialOrder(of history: [ClientOperation]) throws -> [ClientOperation]? {
     // TODO: 6.5 Find a valid order that only has to respect each client's own order.
     todo("6.5 Sequential consistency")

@@ -25,7 +25,7 @@ public struct State: ConsistencyContract {
   }
 
   /// Returns an order that explains the history, with each operation taking effect between its call
-  /// and its return, or nil if there is none. Throws `Undecided` if the search exceeds its budget.
+  /// and its return, or nil if there is none. Throws `BudgetExceeded` if the search gives up.
   public func linearization(of history: [ClientOperation]) throws -> [ClientOperation]? {
     try order(of: history) { precedes($0, $1) }
   }
@@ -90,7 +90,7 @@ public struct State: ConsistencyContract {
   }
 
   /// Returns an order that explains the history and preserves each client's own order, or nil if
-  /// there is none. Throws `Undecided` if the search exceeds its budget.
+  /// there is none. Throws `BudgetExceeded` if the search gives up.
   public func sequentialOrder(of history: [ClientOperation]) throws -> [ClientOperation]? {
     try order(of: history) { _, _ in false }
   }

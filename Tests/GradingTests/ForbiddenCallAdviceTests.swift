@@ -17,7 +17,7 @@ import Testing
     ("6.3", "_ = Date()", "Each operation records when"),
     ("7.3", "_ = Date()", "gives each server a different value"),
     ("7.1", "_ = UUID()", "gives each server a different value"),
-    ("7.4", "usleep(1)", "network.pause()"), ("8.4", "_ = ContinuousClock.now", "its lease"),
+    ("7.4", "usleep(1)", "network.backOff()"), ("8.4", "_ = ContinuousClock.now", "its lease"),
   ])
   func `the advice for a forbidden call fits the chapter`(
     _ number: String, _ call: String, _ advice: String

@@ -77,7 +77,7 @@ extension DiagnosticExplainer {
       case 1: "Run blocking code with `threads.run { … }`."
       case 2:
         "The actor already runs one task at a time. To synchronize threads, use "
-          + "`tickets.withLock { … }`."
+          + "`lastTicket.withLock { … }`."
       default:
         "The actor already runs one task at a time, so you don't need a thread or a lock here."
       }

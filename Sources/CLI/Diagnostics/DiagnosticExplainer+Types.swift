@@ -127,8 +127,8 @@ extension DiagnosticExplainer {
     if from == "Duration", to == "UInt64", chapter == 1 {
       return "Sleep on the injected clock: `clock.sleep(for: …)`."
     }
-    if to == "Outcome", from.hasSuffix("Answer") {
-      return "Wrap the answer in `.applied(…)` to make it an `Outcome`."
+    if to == "Outcome", from.hasSuffix("Response") || from.hasSuffix("Answer") {
+      return "Wrap the response in `.applied(…)` to make it an `Outcome`."
     }
     if from.hasPrefix("CheckedContinuation<") || from.contains("CheckedContinuation<Void, Never>"),
       to.contains("CheckedContinuation<")
@@ -190,7 +190,7 @@ extension DiagnosticExplainer {
     if lineContains("sort") { return "`sort` works in place. Use `sorted` to get a sorted copy." }
     if chapter == 7, isDeclared(name, with: "let"), !mentions("mutating member") {
       return "Reading a value from a dictionary gives you a copy. Modify it in place: "
-        + "`sessions[client]?.answers[number] = …`."
+        + "`sessions[clientID]?.responses[number] = …`."
     }
     if isDeclared(name, with: "let") {
       return "A `let` constant can't change. Declare it as `var \(name)`."

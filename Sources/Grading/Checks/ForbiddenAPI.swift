@@ -78,7 +78,7 @@ package struct ForbiddenAPI: Sendable {
       case (timeRule, 6):
         "This chapter doesn't need a clock. Each operation records when it happened."
       case (timeRule, 7) where ["7.4", "7.5", "7.6"].contains(step):
-        "A client waits only by calling network.pause()."
+        "A client waits only by calling network.backOff()."
       case (timeRule, 7), (randomnessRule, 7):
         "The state machine must be deterministic, but this call gives each server a different "
           + "value."

@@ -24,7 +24,7 @@ struct SimulatedOperation: Sendable {
       ?? "operation never canceled"
   }
 
-  func runWithDeadline(_ limit: Duration, state: some TasksContract) async -> CallOutcome<Int> {
+  func runWithTimeout(_ limit: Duration, state: some TasksContract) async -> CallOutcome<Int> {
     await env.outcome { try await state.withTimeout(limit) { try await run() } }
   }
 

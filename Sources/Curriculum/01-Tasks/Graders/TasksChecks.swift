@@ -21,7 +21,7 @@ enum TasksChecks<State: TasksContract>: SimulationProvider {
     case "1.5": yieldingChecks
     case "1.6": continuationChecks
     case "1.7": countdownChecks
-    case "1.8": deadlineChecks
+    case "1.8": timeoutChecks
     case "1.9": timerChecks
     case "1.10": speedupChecks
     default: []

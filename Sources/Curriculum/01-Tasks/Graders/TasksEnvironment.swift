@@ -11,7 +11,7 @@ final class TasksEnvironment: Sendable {
   private let cleanupTime: Duration
   private let throwsCustomError: Bool
   private let log = SharedVariable<[FileRead]>([])
-  /// How long the current `Threads.run` body has blocked so far, or nil if no body is running.
+  /// How long the current `BlockingExecutor.run` body has blocked, or nil if none is running.
   private let blockedTime = SharedVariable<Duration?>(nil)
 
   /// - Parameters:
@@ -89,7 +89,7 @@ extension TasksEnvironment: BlockingDisk {
 
   func createFile(_ name: String) { missingFiles.value.remove(name) }
 
-  /// Differs from `fileContents`, to catch code that reads from `Files` instead of `Disk`.
+  /// Differs from `fileContents`, to catch code that reads from `files` instead of `disk`.
   static func diskContents(_ name: String) -> String { "\(name) from the disk" }
 }
 

@@ -8,7 +8,7 @@ extension TasksChecks {
     Checks.defaults(
       call: "startTimer(.seconds(3)) { … }", section: "chapter 1, A restartable timer")
 
-    Check("1.9.fires-once", "The action runs once, one period after the timer starts.") { check in
+    Check("1.9.fires-once", "The action runs once, one timeout after the timer starts.") { check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
         env.record("you", "startTimer(3 s)")
@@ -17,20 +17,20 @@ extension TasksChecks {
         try recorder.expectFirings(
           at: [.seconds(3)], check, "A 3 s timer was started at 0 s and left running.")
       }
-      // Use an irregular period, so that code that polls the clock can't pass by luck.
+      // Use an irregular timeout, so that code that polls the clock can't pass by luck.
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
-        let period = Duration.microseconds(1_234_567)
-        await state.startTimer(period, recorder.action)
+        let timeout = Duration.microseconds(1_234_567)
+        await state.startTimer(timeout, recorder.action)
         try await env.clock.sleep(for: .seconds(10))
         try recorder.expectFirings(
-          at: [period], check, "A \(format(period)) timer was started at 0 s and left running.")
+          at: [timeout], check, "A \(format(timeout)) timer was started at 0 s and left running.")
       }
     }
 
     Check(
       "1.9.reset",
-      "A reset restarts the timer, so the action runs one period after the last reset.",
+      "The action runs one timeout after the last restart.",
       call: "restartTimer()"
     ) { check in
       try runScenario(seeds: 3) { state, env in
@@ -44,7 +44,8 @@ extension TasksChecks {
         }
         try await env.clock.sleep(for: .seconds(20))
         try recorder.expectFirings(
-          at: [.seconds(9)], check, "A 3 s timer was started at 0 s and reset at 2, 4, and 6 s.")
+          at: [.seconds(9)], check, "A 3 s timer was started at 0 s and restarted at 2, 4, and 6 s."
+        )
       }
     }
 
@@ -85,7 +86,7 @@ extension TasksChecks {
         try old.expectFirings(at: [], check, "A 5 s timer was replaced after 1 s.")
         try new.expectFirings(
           at: [.seconds(5)], check,
-          "A running timer was replaced at 1 s by a 3 s timer, which was reset at 2 s.")
+          "A running timer was replaced at 1 s by a 3 s timer, which was restarted at 2 s.")
         env.record("you", "startTimer(3 s)")
         await state.startTimer(.seconds(3), new.action)
         try await env.clock.sleep(for: .seconds(10))
@@ -118,7 +119,7 @@ extension TasksChecks {
 
     Check(
       "1.9.stop-wins",
-      "The action never runs after stopTimer() returns, even if the period has just ended.",
+      "The action never runs after stopTimer() returns, even if the timeout has just ended.",
       call: "stopTimer(), called just as the timer fires,"
     ) { check in
       try check.runEverySchedule { simulation in
@@ -137,7 +138,7 @@ extension TasksChecks {
 
     Check(
       "1.9.reset-wins",
-      "After restartTimer() returns, the action doesn't run until a full period has passed.",
+      "After restartTimer() returns, the action doesn't run until a full timeout has passed.",
       call: "restartTimer(), called just as the timer fires,"
     ) { check in
       @Sendable func verify(_ env: TasksEnvironment, resets: Int) async throws {
@@ -151,7 +152,7 @@ extension TasksChecks {
         try check.expect(
           laterTimes.allSatisfy({ $0 == .seconds(6) }) && laterTimes.count <= 1
             && earlyFirings + laterTimes.count > 0,
-          "A 3 s timer was reset just as it was about to fire. It should fire once, 3 s later.",
+          "A 3 s timer was restarted just as it was about to fire. It should fire once, 3 s later.",
           expected: "fires at 6 s",
           actual: laterTimes.isEmpty ? "never fires" : "fires at " + list(laterTimes.map(format)))
       }
@@ -161,7 +162,7 @@ extension TasksChecks {
 
     Check(
       "1.9.start-wins",
-      "After startTimer() returns, only the new action runs, and only after the new period.",
+      "After startTimer() returns, only the new action runs, and only after the new timeout.",
       call: "startTimer(.seconds(2)) { … }, called just as another timer fires,"
     ) { check in
       try check.runEverySchedule { simulation in

@@ -56,7 +56,7 @@ extension CounterChecks {
           let expected = allCounts.filter { $0.value > 0 }
           let afterRequest = await state.counts.filter { $0.value > 0 }
           try check.expect(
-            afterRequest == expected, "S1's counters are wrong after a request from S2.",
+            afterRequest == expected, "S1's counts are wrong after a request from S2.",
             [Fact("received", "\(request)")], expected: list(expected), actual: list(afterRequest))
         }
         for value in [4, 30] {
@@ -64,7 +64,7 @@ extension CounterChecks {
           let counters = await state.counts.filter { $0.value > 0 }
           if counters == [1: ownCount, 2: 20, 3: value] { continue }
           throw check.violation(
-            "S1's counters are wrong after a reply from S3.",
+            "S1's counts are wrong after a reply from S3.",
             [Fact("received", "Count.Reply(\(value)) from S3")],
             expected: "S1: \(ownCount), S2: 20, S3: \(value)", actual: list(counters),
             function: replyHandler)

@@ -111,7 +111,7 @@ extension CounterChecks {
       let replay = try RunLog.withSideRun { try ReadWaitWriteCounter.replay(order) }
       if replay.value == order.count / 2 {
         var violation = check.violation(
-          "This schedule doesn't lose an update.", [Fact("returned", describe(order))],
+          "This interleaving doesn't lose an update.", [Fact("returned", describe(order))],
           expected: "final value below \(replay.value)", actual: "final value \(replay.value)")
         violation.trace = replay.trace
         throw violation

@@ -64,7 +64,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.5.shared", "Every ticket comes from the injected `tickets` counter.") { check in
+    Check("2.5.shared", "Every ticket comes from the injected `lastTicket` counter.") { check in
       try check.runOnce { _ in
         let mutex = SimulatedMutex()
         let states = [(1, 2), (2, 1)].map { makeState(id: $0, peers: [$1], tickets: mutex) }

@@ -52,7 +52,8 @@ enum ConsistencyChecks<State: ConsistencyContract> {
           } catch is BudgetExceeded where !mayGiveUp {
             throw check.violation(
               "Your checker gave up too soon on this history.", history(testCase),
-              actual: "Undecided after \(steps) steps", expected: "a result within the step limit")
+              actual: "BudgetExceeded after \(steps) steps",
+              expected: "a result within the search budget")
           } catch is BudgetExceeded {
           } catch var violation as RuleViolation {
             var (smallestCase, index) = (testCase, 0)

@@ -6,9 +6,9 @@ extension ConsistencyChecks {
   static var realTimeOrderChecks: [Check] {
     func check(_ id: String, _ statement: String, isComplete: Bool) -> Check {
       oracleCheck(
-        id, statement, calling: "isBefore(first, second)",
+        id, statement, calling: "precedes(first, second)",
         summary: {
-          "isBefore says \($0[0].summary) \($1 ? "precedes" : "doesn't precede") \($0[1].summary)."
+          "precedes says \($0[0].summary) \($1 ? "precedes" : "doesn't precede") \($0[1].summary)."
         }, actual: { $0.precedes($1[0], $1[1]) },
         expected: { ConsistencyOracle.isBefore($0[0], $0[1]) },
         histories: {

@@ -119,7 +119,7 @@ extension ConsistencyChecks {
 
     searchCheck(
       "6.3.gives-up",
-      "A search that runs out of steps has no result, so it throws Undecided. "
+      "A search that exceeds its budget has no result, so it throws BudgetExceeded. "
         + "It must not return nil or an incomplete order.",
       steps: 2_000, mayGiveUp: true
     ) { [StressHistories.rounds(1, isConsistent: true)] + StressHistories.highlyConcurrent }
@@ -178,7 +178,7 @@ extension ConsistencyChecks {
       ) { histories(2) },
       searchCheck(
         "6.5.no-answer",
-        "An order must explain every response, but unanswered calls can take effect late or never.",
+        "An order must explain every response, but pending calls can take effect late or never.",
         search: .sequentialOrder
       ) {
         HistoryEnumerator.serial(upTo: 3, isSingleWriter: false).map { history in
@@ -190,7 +190,8 @@ extension ConsistencyChecks {
         steps: 100_000
       ) { [true, false].map { StressHistories.rounds(10, isConsistent: $0) } },
       searchCheck(
-        "6.5.gives-up", "A search that runs out of steps must throw Undecided instead of guessing.",
+        "6.5.gives-up",
+        "A search that exceeds its budget must throw BudgetExceeded instead of guessing.",
         search: .sequentialOrder, steps: 200, mayGiveUp: true
       ) { [Array(1...8), (1...8).reversed()].map(StressHistories.concurrentPuts) },
     ]
@@ -207,7 +208,7 @@ extension ConsistencyChecks {
     ) { [true, false].map { StressHistories.manyKeys(10, isLinearizable: $0) } }
 
     searchCheck(
-      "6.9.gives-up", "If the search for any key throws Undecided, the error must propagate.",
+      "6.9.gives-up", "If the search for any key throws BudgetExceeded, the error must propagate.",
       search: .linearizationByKey, steps: 2_000, mayGiveUp: true
     ) { StressHistories.highlyConcurrent }
   }

@@ -6,7 +6,7 @@ extension ConsistencyChecks {
   static var sessionGuaranteeChecks: [Check] {
     func check(_ id: String, _ statement: String, _ guarantee: SessionGuarantee) -> Check {
       oracleCheck(
-        id, statement, calling: "keeps(.\(guarantee), history)",
+        id, statement, calling: "satisfies(.\(guarantee), history)",
         summary: { "Your checker wrongly says .\(guarantee) \($1 ? "holds" : "is violated")." },
         actual: { $0.satisfies(guarantee, $1) },
         expected: { ConsistencyOracle.satisfies(guarantee, $0) },
@@ -95,7 +95,7 @@ extension ConsistencyChecks {
         + HistoryEnumerator.tenVersionHistories.map { $0.withFinalReads[0] }).map { storeCase($0) }
     }
     classificationCheck(
-      "6.8.gives-up", "If a search throws Undecided, strongestModel must propagate the error.",
+      "6.8.gives-up", "If a search throws BudgetExceeded, strongestModel must propagate the error.",
       steps: 3, mayGiveUp: true
     ) { [storeCase(distinguishingHistories[0])] }
     classificationCheck("6.8.weakest", "A store's model is only as strong as its weakest history.")

@@ -55,7 +55,7 @@ struct ClientDriver<State: ClientsContract> {
     if !numbersCommands {
       history.recordSetup("servers", servers.map(\.description).joined(separator: ", "))
     }
-    history.recordSetup("attempts", "\(attempts)")
+    history.recordSetup("maxAttempts", "\(attempts)")
   }
 
   mutating func run() async throws {
@@ -140,7 +140,7 @@ struct ClientDriver<State: ClientsContract> {
   private func cancel(_ call: ClientModel.Call, _ moment: String = "") async throws {
     history.record("\(call.name) is canceled\(moment)")
     model.cancel(call)
-    // `call` may be waiting for a registration that it shares with other calls.
+    // `execute` may be waiting for a registration that it shares with other calls.
     guard !model.numbersCommands else { return }
     for _ in 1...25 where !call.hasReturned { try await wait() }
     try history.expect(

@@ -3,7 +3,7 @@ internal import Grading
 internal import Raft
 
 extension ClientsChecks {
-  /// Random histories of `ask`, for step 7.4.
+  /// Random histories of `sendWithRetries`, for step 7.4.
   static var retryHistories: [Check] {
     [
       check(.search(past: nil), count: 12, length: 2), check(.redirects, count: 8, length: 2),
@@ -17,7 +17,7 @@ extension ClientsChecks {
     ]
   }
 
-  /// Random histories of `call`, for step 7.5.
+  /// Random histories of `execute`, for step 7.5.
   static var callHistories: [Check] {
     [check(.oneCallAtATime, count: 40, length: 24), check(.anyCalls, count: 660, length: 40)]
   }
@@ -26,7 +26,7 @@ extension ClientsChecks {
     .randomHistories(
       step: stage.numbersCommands ? "7.5" : "7.4",
       "The client follows these rules through any mix of calls, faults and responses.",
-      call: stage.numbersCommands ? "call(operation)" : "ask(request)", count: count,
+      call: stage.numbersCommands ? "execute(operation)" : "sendWithRetries(request)", count: count,
       length: length,
       properties: [.search(past: nil), .oneCallAtATime].contains(stage)
         ? RandomHistory.Property.all : []
@@ -48,7 +48,7 @@ enum ClientStage: Equatable {
   /// Like `anyRequests`, but the client has to remember a leader even if it isn't in its list.
   case newLeaders
 
-  /// Whether the history tests `call`, as opposed to `ask`.
+  /// Whether the history tests `execute`, as opposed to `sendWithRetries`.
   var numbersCommands: Bool { self == .oneCallAtATime || self == .anyCalls }
 
   /// The rule that a client violates by missing the leader, or nil if there may be no leader.

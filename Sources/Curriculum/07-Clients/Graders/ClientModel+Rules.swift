@@ -9,7 +9,7 @@ internal import Tracing
 extension ClientModel {
   private typealias Property = RandomHistory.Property
 
-  /// Checks where `ask` sends a request, and returns the call that it belongs to.
+  /// Checks where `sendWithRetries` sends a request, and returns the call that it belongs to.
   func verifyRoute(_ request: ClientRequest, _ server: ServerID) throws -> Call? {
     let call = try owner(of: request, sentAs: request)
     func expect(
@@ -56,8 +56,8 @@ extension ClientModel {
       call.rejectionsSincePause <= 2 * servers.count,
       .backsOff,
       "The client kept retrying \(call.name) while no server knew the leader, without backing off.",
-      expected: "network.pause() between attempts",
-      actual: "\(call.rejectionsSincePause) retries without a pause")
+      expected: "network.backOff() between attempts",
+      actual: "\(call.rejectionsSincePause) retries without backing off")
     // Any order is fine, so allow three rounds' worth of attempts that didn't follow a hint.
     var (skipped, choiceCount) = (servers.filter { $0 != server }, 0)
     for index in call.outcomes.indices.reversed()
@@ -74,7 +74,7 @@ extension ClientModel {
     return call
   }
 
-  /// Checks what `ask` or `call` returned.
+  /// Checks what `sendWithRetries` or `execute` returned.
   func verifyResult(_ result: KeyValue.Response?, of call: Call) throws {
     if call.isCanceled, result == nil { return }
     let expected = numbersCommands && call.response == .expired ? nil : call.response
@@ -124,7 +124,7 @@ extension ClientModel {
 
 /// The rules of step 7.5.
 extension ClientModel {
-  /// Checks a request that `call` sends. Returns the call, or nil for a registration.
+  /// Checks a request that `execute` sends. Returns the call, or nil for a registration.
   func verifyNumbering(_ request: ClientRequest) throws -> Call? {
     guard case .command(let command) = request else {
       // A client may open extra sessions for overlapping calls.

@@ -7,10 +7,10 @@ internal import Simulator
 /// A network that holds each request until the history decides its outcome, and checks what the
 /// client sends and returns. Its state is confined to the simulation's thread.
 final class ClientModel: ClientTransport, @unchecked Sendable {
-  /// One call to `ask` in step 7.4, or to `call` in step 7.5.
+  /// One call to `sendWithRetries` in step 7.4, or to `execute` in step 7.5.
   final class Call: @unchecked Sendable {
     let name: String
-    /// The argument of `ask`. In step 7.5, only its operation is meaningful.
+    /// The argument of `sendWithRetries`. In step 7.5, only its operation is meaningful.
     let request: ClientRequest
     /// The calls that were in flight at some point during this one.
     var overlapping: [Int] = []

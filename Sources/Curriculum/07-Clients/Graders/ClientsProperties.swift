@@ -56,18 +56,19 @@ extension RandomHistory.Property {
     "The client follows a hint to a server that timed out earlier, which may now be the leader.",
     "7.4.back-again")
   static let usesAttempts: Self = Self(
-    "The client tries up to `attempts` times, even if there's only one server.", "7.4.attempts")
+    "The client tries up to `maxAttempts` times, even if there's only one server.", "7.4.attempts")
   static let givesUp: Self = Self(
     "After its last attempt, the client returns nil: the outcome is unknown.", "7.4.gives-up")
   static let backsOff: Self = Self(
-    "After a rejection, the client pauses before it retries.", "7.4.pauses")
+    "After a rejection, the client backs off before it retries.", "7.4.pauses")
   static let remembersLeader: Self = Self(
     "A request goes first to the server that handled the last request.", "7.4.remembers")
   static let concurrentRequests: Self = Self(
     "Requests can be concurrent, and each request reaches the leader.", "7.4.together")
   static let cancellation: Self = Self(
     "If its task is canceled, the client stops retrying and returns.", "7.4.cancelled")
-  static let finalResponse: Self = Self("`ask` returns the first response it gets, unchanged.")
+  static let finalResponse: Self = Self(
+    "`sendWithRetries` returns the first response it gets, unchanged.")
 }
 
 /// The rules of step 7.5.
@@ -83,7 +84,7 @@ extension RandomHistory.Property {
   static let stillAwaited: Self = Self(
     "`lowestInFlight` never exceeds the sequence number of a call that's in flight.", "7.5.awaited")
   static let movesOn: Self = Self(
-    "A finished call is no longer awaited, whether it got a response or gave up.", "7.5.moves-on")
+    "A finished call is no longer in flight, whether it got a response or gave up.", "7.5.moves-on")
   static let expiredSession: Self = Self(
     "If the session has expired, an earlier attempt may have been applied, so the outcome is "
       + "unknown. The client registers again for its next command.", "7.5.expired")

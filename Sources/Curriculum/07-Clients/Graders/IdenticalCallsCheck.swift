@@ -9,7 +9,7 @@ extension ClientsChecks {
   static var identicalCallsCheck: Check {
     Check(
       "7.5.its-own", "Calls can be concurrent, and each call gets its own response.", section: "§8",
-      call: "call(operation)"
+      call: "execute(operation)"
     ) { check in
       let create = KeyValue.Operation.compareAndSet(key: "x", expected: nil, value: "1")
       for operation in [.get(key: "x"), .put(key: "x", value: "1"), .delete(key: "x"), create] {

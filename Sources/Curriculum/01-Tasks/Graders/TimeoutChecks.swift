@@ -3,19 +3,19 @@ internal import Grading
 internal import Platform
 internal import Simulator
 
-/// Step 1.8: running an operation with a deadline.
+/// Step 1.8: running an operation with a timeout.
 extension TasksChecks {
-  @Checks static var deadlineChecks: [Check] {
-    Checks.defaults(section: "chapter 1, Deadlines")
+  @Checks static var timeoutChecks: [Check] {
+    Checks.defaults(section: "chapter 1, Timeouts")
 
     Check(
-      "1.8.in-time", "A value produced before the deadline is returned immediately.",
+      "1.8.in-time", "A value produced before the timeout is returned immediately.",
       call: "withTimeout(.milliseconds(1_500)) { /* returns 7 after 1.2 s */ }"
     ) { check in
-      // A one-year limit catches code that caps the deadline.
+      // A one-year limit catches code that caps the timeout.
       try runScenario(seeds: 1) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(300 * 86_400))
-        let outcome = await operation.runWithDeadline(.seconds(365 * 86_400), state: state)
+        let outcome = await operation.runWithTimeout(.seconds(365 * 86_400), state: state)
         try check.expect(
           outcome, returns: 7,
           "The operation took 300 days and the limit was a year, but its value wasn't returned.")
@@ -23,17 +23,18 @@ extension TasksChecks {
       try runScenario(seeds: 5) { state, env in
         // Fractional times catch code that truncates to whole seconds.
         let operation = SimulatedOperation(env: env, duration: .milliseconds(1_200))
-        let outcome = await operation.runWithDeadline(.milliseconds(1_500), state: state)
+        let outcome = await operation.runWithTimeout(.milliseconds(1_500), state: state)
         guard case .success(7) = outcome.result, outcome.time == .milliseconds(1_200) else {
           throw check.violation(
             "The operation returned 7 at 1.2 s, but the caller didn't get that value then.",
-            [Fact("limit", "1.5 s")], expected: "returns 7 at 1.2 s", actual: outcome.timedSummary)
+            [Fact("timeout", "1.5 s")], expected: "returns 7 at 1.2 s", actual: outcome.timedSummary
+          )
         }
       }
     }
 
     Check(
-      "1.8.own-error", "If the operation fails before the deadline, its own error propagates.",
+      "1.8.own-error", "If the operation fails before the timeout, its own error propagates.",
       call: "withTimeout(.seconds(3)) { /* throws NoSuchFile after 1 s */ }"
     ) { check in
       // An operation can throw CancellationError on its own, with no cancellation or timeout.
@@ -54,13 +55,13 @@ extension TasksChecks {
     }
 
     Check(
-      "1.8.exceeded", "If the deadline passes first, the call throws TimeoutError.",
+      "1.8.exceeded", "If the timeout expires first, the call throws TimeoutError.",
       call: "withTimeout(.seconds(1)) { /* returns 7 after 3 s */ }"
     ) { check in
       for behavior in SimulatedOperation.CancellationBehavior.allCases {
         try runScenario(seeds: 5) { state, env in
           let operation = SimulatedOperation(env: env, duration: .seconds(3), onCancel: behavior)
-          let outcome = await operation.runWithDeadline(.seconds(1), state: state)
+          let outcome = await operation.runWithTimeout(.seconds(1), state: state)
           let detail =
             switch behavior {
             case .throwsCancellationError: ""
@@ -69,13 +70,13 @@ extension TasksChecks {
             }
           try check.expect(
             outcome.error is TimeoutError,
-            "The 1 s deadline passed, but the caller didn't get TimeoutError.\(detail)",
+            "The 1 s timeout expired, but the caller didn't get TimeoutError.\(detail)",
             expected: "throws TimeoutError()", actual: outcome.summary)
         }
       }
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(3))
-        let outcome = await operation.runWithDeadline(.zero, state: state)
+        let outcome = await operation.runWithTimeout(.zero, state: state)
         try check.expect(
           outcome.error is TimeoutError, "The limit was 0 s, but the call didn't time out.",
           expected: "throws TimeoutError() at 0 s", actual: outcome.timedSummary)
@@ -83,22 +84,22 @@ extension TasksChecks {
     }
 
     Check(
-      "1.8.cancels-loser", "At the deadline, the operation is canceled and the caller resumes.",
+      "1.8.cancels-loser", "At the timeout, the operation is canceled and the caller resumes.",
       call: "withTimeout(.seconds(1)) { /* returns 7 after 9 s */ }"
     ) { check in
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(env: env, duration: .seconds(9))
-        let outcome = await operation.runWithDeadline(.seconds(1), state: state)
+        let outcome = await operation.runWithTimeout(.seconds(1), state: state)
         env.record("caller", "resumes")
         await env.waitUntilIdle()
         try check.expect(
           operation.cancellationTime.value == .seconds(1),
-          "The deadline passed at 1 s, but the operation wasn't canceled then.",
+          "The timeout expired at 1 s, but the operation wasn't canceled then.",
           [outcome.fact], expected: "operation canceled at 1 s",
           actual: operation.cancellationSummary)
         try check.expect(
           outcome.time == .seconds(1),
-          "The deadline passed at 1 s, but the caller had to wait until \(format(outcome.time)).",
+          "The timeout expired at 1 s, but the caller had to wait until \(format(outcome.time)).",
           expected: "throws TimeoutError() at 1 s", actual: outcome.timedSummary)
       }
     }
@@ -110,7 +111,7 @@ extension TasksChecks {
       try runScenario(seeds: 5) { state, env in
         let operation = SimulatedOperation(
           env: env, duration: .seconds(9), cleanup: .milliseconds(500))
-        let outcome = await operation.runWithDeadline(.seconds(1), state: state)
+        let outcome = await operation.runWithTimeout(.seconds(1), state: state)
         let hadFinished = operation.hasFinished.value
         env.record("caller", "resumes")
         await env.sleepIgnoringCancellation(.seconds(1))
@@ -123,13 +124,13 @@ extension TasksChecks {
     }
 
     Check(
-      "1.8.leaves-nothing", "Once the call returns or throws, no task is waiting for the deadline.",
+      "1.8.leaves-nothing", "Once the call returns or throws, no task is waiting for the timeout.",
       call: "withTimeout(.seconds(60)) { /* returns 7 after 1 s */ }"
     ) { check in
       try runWithSeeds(5) { simulation in
         let env = TasksEnvironment(simulation)
         let operation = SimulatedOperation(env: env, duration: .seconds(1))
-        _ = await operation.runWithDeadline(.seconds(60), state: env.makeState(State.self))
+        _ = await operation.runWithTimeout(.seconds(60), state: env.makeState(State.self))
         env.record("caller", "receives 7")
         try await checkNoTaskSleeps(after: "The operation returned at 1 s", env, check)
       }
@@ -146,7 +147,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.8.independent", "Each call has its own deadline.",
+      "1.8.independent", "Each call has its own timeout.",
       call: "withTimeout(_:_:), called three times concurrently,"
     ) { check in
       try runScenario(seeds: 5) { state, env in
@@ -192,7 +193,7 @@ extension TasksChecks {
       onCancel: env.simulation.rng.pick(from: SimulatedOperation.CancellationBehavior.allCases))
     let state = env.makeState(State.self)
     let (outcome, hadFinished) = await canceler.run(as: "caller") {
-      let outcome = await operation.runWithDeadline(limit, state: state)
+      let outcome = await operation.runWithTimeout(limit, state: state)
       env.record("caller", "resumes")
       return (outcome, operation.hasFinished.value)
     }
@@ -224,7 +225,7 @@ extension TasksChecks {
   ) async throws {
     await env.waitUntilIdle()
     try check.expect(
-      "\(event), but a task was still waiting for the deadline.",
+      "\(event), but a task was still waiting for the timeout.",
       equal: ComparedValue("tasks asleep:", expected: 0, actual: env.simulation.sleepingTaskCount))
   }
 }
