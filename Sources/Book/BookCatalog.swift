@@ -9,11 +9,11 @@ struct BookCatalog {
   static let runs: [Int: (summary: String, options: String)] = [
     3: ("an election after the leader crashes", "--faults leader-killed"),
     4: ("an isolated leader that rejoins", "--faults isolated-leader"),
-    5: ("a power failure", "--faults power-cut --seed 31"),
+    5: ("a power failure", "--faults power-failure --seed 31"),
     6: ("a history that isn't linearizable", "--seed 2"),
-    7: ("a retry after a lost response", "--faults lost-answer"),
+    7: ("a retry after a lost response", "--faults lost-response"),
     8: ("a read at a deposed leader", "--faults old-leader"),
-    9: ("a follower that catches up from a snapshot", "--faults follower-away"),
+    9: ("a follower that catches up from a snapshot", "--faults follower-offline"),
     10: ("the replacement of every server", "--faults replaced --servers 6"),
   ]
   private static let guides: [String] = ["Setup", "Debugging", "Clusters", "Updating", "Glossary"]

@@ -4,13 +4,13 @@ internal import Platform
 
 /// The steps that a learner has chosen to do: the full track or the short track.
 enum Track: String {
-  case whole, short
+  case full, short
 
   static let path = ".workbook/way"
 }
 
 extension CommandContext {
-  var track: Track { (try? read(Track.path)).flatMap { Track(rawValue: $0.trimmed) } ?? .whole }
+  var track: Track { (try? read(Track.path)).flatMap { Track(rawValue: $0.trimmed) } ?? .full }
 
   /// The chapters on the current track. Steps that the track skips are marked as optional.
   var chapters: [Chapter] { track == .short ? Curriculum.shortTrack : Curriculum.chapters }

@@ -66,7 +66,9 @@ struct ComposeProject {
     let peers = allServers.map {
       "\($0)=node\($0):\(Self.peerPort)/127.0.0.1:\(Self.firstClientPort + $0 - 1)"
     }.joined(separator: ",")
-    let foundersOption = ["--founders", (1...serverCount).map(String.init).joined(separator: ",")]
+    let foundersOption = [
+      "--initial-configuration", (1...serverCount).map(String.init).joined(separator: ","),
+    ]
     let command =
       [
         "node", "\(chapter.number)", "--subject", target.rawValue, "--id", "\(server)",
@@ -74,7 +76,7 @@ struct ComposeProject {
         // Listen on the container's network. This is safe because ports are published on loopback.
         "--open",
         // Lets `docker logs` show the elections.
-        "--tell",
+        "--log-roles",
       ] + (allServers.count > serverCount ? foundersOption : [])
     // The workbook's root, relative to the output folder if possible.
     let parents = path.split(separator: "/").map { _ in ".." }

@@ -10,12 +10,12 @@ extension ClusterRunner {
   private static var nodeUsage: String {
     """
     USAGE: runner node CHAPTER --subject learner|solution --id N --data FOLDER
-             --peers 1=HOST:PORT/HOST:PORT,2=… --client HOST:PORT [--founders 1,2,3]
-             [--election-timeout 300-600] [--heartbeat 75] [--open] [--tell] [--faults]
-             [--power-cuts] [--trace FILE [--trace-start NANOSECONDS]]
+             --peers 1=HOST:PORT/HOST:PORT,2=… --client HOST:PORT [--initial-configuration 1,2,3]
+             [--election-timeout 300-600] [--heartbeat 75] [--open] [--log-roles] [--faults]
+             [--power-failures] [--trace FILE [--trace-start NANOSECONDS]]
              [--written-by ccf5eae|8ef8ee86]
     Each --peers entry gives a server's peer address and, after the slash, its client address.
-    Servers that aren't listed in --founders can join later (chapter 10).
+    Servers that aren't listed in --initial-configuration can join later (chapter 10).
     """
   }
 

@@ -9,14 +9,14 @@ import Testing
 @Suite(.concurrent) struct RuleSelectionTests {
   @Test(arguments: [
     (["4.4.stale-term"], "4.4"), (["4.11", "4.10.safe"], "4.11"),
-    (["1.3", "isolation.walls"], "1.3"), (["4.4"], nil), (["4"], nil),
+    (["1.3", "isolation.unchecked"], "1.3"), (["4.4"], nil), (["4"], nil),
   ])
   func `a rule is checked in the step that's named`(_ arguments: [String], _ step: String?) throws {
     #expect(try RuleSelection(arguments, chapters: Curriculum.chapters)?.step.number == step)
   }
 
   @Test(arguments: [
-    ("check isolation.walls", "Name the step in which to check isolation.walls"),
+    ("check isolation.unchecked", "Name the step in which to check isolation.unchecked"),
     ("check 4.99.safe", "There is no step 4.99."),
     ("check 4 --debug", "Debugging needs a rule"),
     ("check 4.4.stale-term --json --debug", "--json and --debug can't be used together."),

@@ -23,7 +23,7 @@ import Testing
     #expect(workbook.context.chapters == Curriculum.chapters)
     try workbook.context.setTrack(.short)
     #expect(workbook.context.chapters == Curriculum.shortTrack)
-    try workbook.context.setTrack(.whole)
+    try workbook.context.setTrack(.full)
     #expect(workbook.context.chapters == Curriculum.chapters)
   }
 

@@ -26,7 +26,10 @@ import Testing
       #expect(lines.contains("  data\(server):"))
       let arguments =
         ["node", "4", "--subject", "solution", "--id", "\(server)", "--data", "/data"]
-        + ["--peers", peers.joined(separator: ","), "--client", "0.0.0.0:8100", "--open", "--tell"]
+        + [
+          "--peers", peers.joined(separator: ","), "--client", "0.0.0.0:8100", "--open",
+          "--log-roles",
+        ]
       let list = arguments.map { "\"\($0)\"" }.joined(separator: ", ")
       #expect(lines.contains("    command: [\(list)]"))
     }

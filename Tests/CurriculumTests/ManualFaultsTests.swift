@@ -9,7 +9,7 @@ import Testing
 @testable import RaftTesting
 @testable import Tracing
 
-/// Tests the faults that a user injects with `--by-hand`.
+/// Tests the faults that a user injects with `--inject`.
 @Suite(.concurrent) struct ManualFaultsTests {
   @Test(arguments: [
     "179.5 kill 3", "0 restart 1,2", "400 pause 3; 500.000001 resume 3", "1 cut 1; 2 heal",
@@ -115,6 +115,6 @@ import Testing
     )
     #expect(
       run.trace(of: try run.execute(tracing: true)).header.command
-        == "swift run workbook simulate 3 --servers 3 --seed 7 --by-hand '300 kill 1'")
+        == "swift run workbook simulate 3 --servers 3 --seed 7 --inject '300 kill 1'")
   }
 }

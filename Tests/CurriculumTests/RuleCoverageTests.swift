@@ -32,7 +32,7 @@ import Testing
   private static let exemptRules = [
     "grader.crashed": "It reports a crash in the grader itself.",
     "7.6.safe": "The workbook provides chapter 7's servers, so a submission can't touch a log.",
-    "7.6.manners": "Only a server can violate it, and the workbook provides chapter 7's servers.",
+    "7.6.traffic": "Only a server can violate it, and the workbook provides chapter 7's servers.",
   ]
 
   /// The rule IDs that the graders can report.
@@ -104,7 +104,7 @@ import Testing
           .filter { !$0.drop(while: \.isWhitespace).hasPrefix("//") }.joined(separator: "\n")
         rules.formUnion(try code.captures(of: pattern))
         let clusterSteps = try code.captures(of: #"ClusterProperties\(\s*step: "([\d.]+)""#)
-        rules.formUnion(clusterSteps.map { "\($0).manners" })
+        rules.formUnion(clusterSteps.map { "\($0).traffic" })
       }
     }
     return rules

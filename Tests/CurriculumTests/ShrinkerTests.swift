@@ -63,7 +63,7 @@ import Testing
     #expect(
       smallest.setupDescription.hasSuffix(
         dropCount == 1 ? ", 1 message dropped" : ", \(dropCount) messages dropped"))
-    #expect(smallest.replayCommand.hasSuffix(" --faults many-elections --lose \(smallest.dropped)"))
+    #expect(smallest.replayCommand.hasSuffix(" --faults many-elections --drop \(smallest.dropped)"))
   }
 
   @Test func `the same messages are dropped every time`() {

@@ -92,7 +92,7 @@ import Tracing
 
   @Test func `a joint configuration is shown in full`() async throws {
     let notes = try await Browser.run(
-      in: recordedTrace(chapter: 10, faults: "at-once", servers: 6),
+      in: recordedTrace(chapter: 10, faults: "joint-consensus", servers: 6),
       """
       const row = document.querySelector(".server.changed");
       const cell = row.querySelector(".cell.configuration");

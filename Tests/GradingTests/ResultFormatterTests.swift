@@ -9,7 +9,7 @@ import Testing
   private let step = Curriculum.chapters[0].steps[1]
   private let position = SourcePosition(file: "Chapters/01-Tasks/State.swift", line: 38)
   private let rule = Rule(
-    "1.2.at-once", "Independent files are read concurrently.", section: "SE-0317")
+    "1.2.concurrent", "Independent files are read concurrently.", section: "SE-0317")
 
   private func formatted(_ result: StepResult, _ style: TextStyle = .plain) -> String {
     ResultFormatter.lines(for: result, style: style).joined(separator: "\n")
@@ -75,7 +75,7 @@ import Testing
                    reading a
                  Chapters/01-Tasks/State.swift:38    swift run workbook hint 1.2
                  Replay: swift run workbook explore 1.2 --seed 4
-                 Debug: swift run workbook check 1.2.at-once
+                 Debug: swift run workbook check 1.2.concurrent
         """)
     #expect(
       ResultFormatter.testOutput(for: result).hasPrefix(
@@ -96,7 +96,7 @@ import Testing
                  readConcurrently() crashed: Index out of range.
                  The grader was checking this rule: Independent files are read concurrently. (SE-0317)
                  Chapters/01-Tasks/State.swift:38    swift run workbook hint 1.2
-                 Debug: swift run workbook check 1.2.at-once
+                 Debug: swift run workbook check 1.2.concurrent
         """)
   }
 

@@ -14,7 +14,7 @@ import Testing
     #expect((StepID(text) != nil) == (text == "4.10"))
   }
 
-  @Test(arguments: ["", "4", "4.", "4.x", "stub", "handed-in.time"])
+  @Test(arguments: ["", "4", "4.", "4.x", "stub", "injected.clock"])
   func `text without a step ID is rejected`(_ text: String) {
     #expect(StepID(prefixOf: text) == nil)
   }
@@ -22,9 +22,9 @@ import Testing
   @Test func `a request round-trips through command-line arguments`() throws {
     let (chapter, step) = try #require(Curriculum.step("4.10"))
     let sent = RunnerRequest(
-      .check, chapter, step: step, [.subject: "solution", .byHand: "200 kill 3", .depth: nil])
+      .check, chapter, step: step, [.subject: "solution", .inject: "200 kill 3", .depth: nil])
     #expect(
-      sent.arguments == ["check", "4.10", "--subject", "solution", "--by-hand", "200 kill 3"])
+      sent.arguments == ["check", "4.10", "--subject", "solution", "--inject", "200 kill 3"])
     let received = try #require(RunnerRequest(sent.arguments))
     #expect(received.chapter == 4 && received.step == step.id && received.target == .solution)
     #expect(received.arguments == sent.arguments)

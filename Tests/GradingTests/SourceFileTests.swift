@@ -73,7 +73,7 @@ extension SourceFile {
     let calls = SourceFile(source).forbiddenCalls(in: step("first"))
     #expect(calls.map(\.line) == [10])
     #expect(calls.map(\.spelling) == ["Date"])
-    #expect(calls.map(\.rule.id) == ["handed-in.time"])
+    #expect(calls.map(\.rule.id) == ["injected.clock"])
   }
 
   @Test func `a step is responsible only for the functions it calls`() {
@@ -81,7 +81,7 @@ extension SourceFile {
     #expect(file.forbiddenCalls(in: step("increment(pausing:)")).isEmpty)
     #expect(
       file.forbiddenCalls(in: step("increment(upTo:asking:)")).map(\.rule.id) == [
-        "isolation.ending"
+        "isolation.no-exit"
       ])
   }
 
@@ -91,20 +91,20 @@ extension SourceFile {
   }
 
   @Test(arguments: [
-    ("try await Task.sleep(for: .seconds(1))", "handed-in.time"),
-    ("try await Task<Never, Never>.sleep(nanoseconds: 1)", "handed-in.time"),
-    ("try await Task.sleep(for: clock.minimumResolution)", "handed-in.time"),
-    ("try await Task.sleep(for: .seconds(1), clock: .continuous)", "handed-in.time"),
-    ("usleep(10)", "handed-in.time"), ("sleep(1)", "handed-in.time"),
-    ("Thread.sleep(forTimeInterval: 1)", "handed-in.time"), ("_ = Date()", "handed-in.time"),
-    ("_ = ContinuousClock.now", "handed-in.time"),
-    ("let clock: any Clock<Duration> = .continuous", "handed-in.time"),
-    ("_ = Int.random(in: 1...4)", "handed-in.chance"), ("_ = UUID()", "handed-in.chance"),
-    ("names.shuffled()", "handed-in.chance"),
-    ("DispatchQueue.global().async {}", "handed-in.threads"),
-    ("Thread { }.start()", "handed-in.threads"),
-    ("final class Box: @unchecked Sendable {}", "isolation.walls"),
-    ("nonisolated(unsafe) var x = 1", "isolation.walls"), ("exit(1)", "isolation.ending"),
+    ("try await Task.sleep(for: .seconds(1))", "injected.clock"),
+    ("try await Task<Never, Never>.sleep(nanoseconds: 1)", "injected.clock"),
+    ("try await Task.sleep(for: clock.minimumResolution)", "injected.clock"),
+    ("try await Task.sleep(for: .seconds(1), clock: .continuous)", "injected.clock"),
+    ("usleep(10)", "injected.clock"), ("sleep(1)", "injected.clock"),
+    ("Thread.sleep(forTimeInterval: 1)", "injected.clock"), ("_ = Date()", "injected.clock"),
+    ("_ = ContinuousClock.now", "injected.clock"),
+    ("let clock: any Clock<Duration> = .continuous", "injected.clock"),
+    ("_ = Int.random(in: 1...4)", "injected.randomness"), ("_ = UUID()", "injected.randomness"),
+    ("names.shuffled()", "injected.randomness"),
+    ("DispatchQueue.global().async {}", "injected.threads"),
+    ("Thread { }.start()", "injected.threads"),
+    ("final class Box: @unchecked Sendable {}", "isolation.unchecked"),
+    ("nonisolated(unsafe) var x = 1", "isolation.unchecked"), ("exit(1)", "isolation.no-exit"),
   ])
   func `each forbidden call maps to its rule`(_ call: String, _ rule: String) {
     let file = SourceFile("actor State {\n func first() {\n \(call)\n }\n}")

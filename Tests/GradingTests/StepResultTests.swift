@@ -134,7 +134,7 @@ import Testing
     let result = makeResult([checkingLine], exitStatus: .exited(0), source: sourceWithExit)
     #expect(result.status == .failed)
     #expect(result.position == SourcePosition(file: file, line: 3))
-    #expect(result.violation?.rule.id == "isolation.ending")
+    #expect(result.violation?.rule.id == "isolation.no-exit")
     #expect(result.violation?.summary == "Line 3 uses exit, which isn't allowed in this workbook.")
     // The call is reported even if every check passed, but not if the step is unimplemented.
     #expect(

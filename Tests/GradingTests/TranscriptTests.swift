@@ -59,7 +59,7 @@ import Testing
     }
     #expect(command("1.1.order") == "check 1.1.order")
     #expect(command("1.10.order") == "check 1.1 1.10.order")
-    #expect(command("isolation.walls") == "check 1.1 isolation.walls")
+    #expect(command("isolation.unchecked") == "check 1.1 isolation.unchecked")
     #expect(command("1.1.order", extraRuns: 50) == "check 1.1.order --runs 50")
   }
 

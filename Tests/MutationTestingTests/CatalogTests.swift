@@ -39,7 +39,7 @@ import Testing
       }
     ```
 
-    ### real-time: 1.7 handed-in.time
+    ### real-time: 1.7 injected.clock
     ```diff
     - self.clock = clock
     + self.clock = ContinuousClock()
@@ -66,7 +66,7 @@ import Testing
     #expect(mutants.map(\.step.number) == ["1.1", "1.6", "1.3", "1.7", "1.10"])
     #expect(
       mutants.map(\.brokenRule) == [
-        "1.1.contents", "1.6.wakes", "1.3.order", "handed-in.time", nil,
+        "1.1.contents", "1.6.wakes", "1.3.order", "injected.clock", nil,
       ])
     #expect(mutants.map(\.position.line) == [5, 11, 23, 31, 39])
     #expect(mutants[1].patches.map(\.function) == ["fulfill", "value()"])

@@ -140,33 +140,33 @@ import Testing
 
   @Test func `pure modules use only injected time, randomness and threads`() {
     let exceptions: [String: Set<String>] = [
-      "Sources/Contracts/Hosting/TaskHost.swift": ["handed-in.time"],
-      "Sources/Simulator/RuntimeHooks.swift": ["isolation.walls"],
+      "Sources/Contracts/Hosting/TaskHost.swift": ["injected.clock"],
+      "Sources/Simulator/RuntimeHooks.swift": ["isolation.unchecked"],
       // These files use hashes only to deduplicate states within one process.
-      "Sources/RaftTesting/ModelChecker/ModelChecker.swift": ["handed-in.chance"],
-      "Sources/RaftTesting/ModelChecker/ExecutionTree.swift": ["handed-in.chance"],
-      "Sources/Grading/Checks/StepExecution.swift": ["isolation.ending"],
-      "Sources/Grading/StepRunner/StepRunner.swift": ["handed-in.chance"],
-      "Sources/Grading/StepRunner/StepRunner+Replay.swift": ["handed-in.chance"],
-      "Sources/Curriculum/02-Counter/Outline/RealThreads.swift": ["handed-in.threads"],
-      "Sources/Contracts/Todo.swift": ["isolation.ending"],
+      "Sources/RaftTesting/ModelChecker/ModelChecker.swift": ["injected.randomness"],
+      "Sources/RaftTesting/ModelChecker/ExecutionTree.swift": ["injected.randomness"],
+      "Sources/Grading/Checks/StepExecution.swift": ["isolation.no-exit"],
+      "Sources/Grading/StepRunner/StepRunner.swift": ["injected.randomness"],
+      "Sources/Grading/StepRunner/StepRunner+Replay.swift": ["injected.randomness"],
+      "Sources/Curriculum/02-Counter/Outline/RealThreads.swift": ["injected.threads"],
+      "Sources/Contracts/Todo.swift": ["isolation.no-exit"],
       // These models of random histories are confined to the simulation's thread.
       "Sources/Curriculum/04-Replication/Graders/Histories/NetworkHistory.swift": [
-        "isolation.walls"
+        "isolation.unchecked"
       ],
-      "Sources/Curriculum/05-Disks/Graders/MessageHistories.swift": ["isolation.walls"],
-      "Sources/Curriculum/05-Disks/Graders/RecoveryHistory.swift": ["isolation.walls"],
-      "Sources/Curriculum/05-Disks/Graders/PersistHistories.swift": ["isolation.walls"],
-      "Sources/Curriculum/07-Clients/Graders/ClientModel.swift": ["isolation.walls"],
-      "Sources/Curriculum/08-Reads/Graders/HeldNetwork.swift": ["isolation.walls"],
-      "Sources/Curriculum/08-Reads/Graders/ReadHistory.swift": ["isolation.walls"],
-      "Sources/Curriculum/08-Reads/Graders/ReadCall.swift": ["isolation.walls"],
-      "Sources/Curriculum/10-Membership/Graders/MembershipHistory.swift": ["isolation.walls"],
+      "Sources/Curriculum/05-Disks/Graders/MessageHistories.swift": ["isolation.unchecked"],
+      "Sources/Curriculum/05-Disks/Graders/RecoveryHistory.swift": ["isolation.unchecked"],
+      "Sources/Curriculum/05-Disks/Graders/PersistHistories.swift": ["isolation.unchecked"],
+      "Sources/Curriculum/07-Clients/Graders/ClientModel.swift": ["isolation.unchecked"],
+      "Sources/Curriculum/08-Reads/Graders/HeldNetwork.swift": ["isolation.unchecked"],
+      "Sources/Curriculum/08-Reads/Graders/ReadHistory.swift": ["isolation.unchecked"],
+      "Sources/Curriculum/08-Reads/Graders/ReadCall.swift": ["isolation.unchecked"],
+      "Sources/Curriculum/10-Membership/Graders/MembershipHistory.swift": ["isolation.unchecked"],
       // A process that replays one run exits when that run ends.
-      "Sources/Simulator/RunLog.swift": ["isolation.ending"],
+      "Sources/Simulator/RunLog.swift": ["isolation.no-exit"],
       // This file refers to the scenario named `random`, but generates no random numbers.
       "Sources/Curriculum/03-Elections/Graders/ElectionScenario+Faults.swift": [
-        "handed-in.chance"
+        "injected.randomness"
       ],
     ]
     let files = Repository.swiftFiles(in: "Sources", "Solutions")
@@ -180,7 +180,7 @@ import Testing
         // In these modules, unchecked state is confined to the simulation's thread or to an event
         // loop.
         let isConfined =
-          call.rule.id == "isolation.walls"
+          call.rule.id == "isolation.unchecked"
           && ["Simulator", "RaftTesting", "ServerHistories", "Server"].contains(file.module)
         #expect(
           isConfined || exceptions[file.path]?.contains(call.rule.id) == true,

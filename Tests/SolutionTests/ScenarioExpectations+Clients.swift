@@ -9,7 +9,7 @@ extension ScenarioExpectation {
       run.isFaultFreeWithOneLeader && !run.events.acknowledgments.isEmpty
     },
     ScenarioExpectation(
-      "lost-answer", "A retried write doesn't overwrite another client's later write."
+      "lost-response", "A retried write doesn't overwrite another client's later write."
     ) { run in
       let writes: [RecordedEvent] = run.events.acknowledgments
       guard writes.count == 3, writes[0].command == writes[2].command else { return false }
@@ -18,7 +18,7 @@ extension ScenarioExpectation {
       }
       return run.after(writes[2]).contains { $0.hasResponse(.value("2")) }
     },
-    ScenarioExpectation("lost-answers", "A client retries a write that was already applied.") {
+    ScenarioExpectation("lost-responses", "A client retries a write that was already applied.") {
       run in
       !run.lostResponses.isEmpty
     },
@@ -73,7 +73,7 @@ extension ScenarioExpectation {
       }
     },
     ScenarioExpectation(
-      "no-majority", "A leader without a quorum steps down and responds to its waiting client."
+      "no-quorum", "A leader without a quorum steps down and responds to its waiting client."
     ) { run in
       run.periods(where: { event, id in !event.reachesQuorum(id) }).contains { period in
         let serverEvents: [RecordedEvent] = period.events.at(period.server)
@@ -84,7 +84,9 @@ extension ScenarioExpectation {
         return isSameTerm && serverEvents.contains { $0.hasOutcome(.unknown) }
       }
     },
-    ScenarioExpectation("minority-cut", "The leader stays leader while a minority is isolated.") {
+    ScenarioExpectation(
+      "minority-isolated", "The leader stays leader while a minority is isolated."
+    ) {
       run in
       let isolated: [Period] = run.isolations.filter { $0.wasFollower && $0.milliseconds > 1_000 }
       guard isolated.count == (run.servers.count - 1) / 2, run.events.elections.count == 1 else {

@@ -26,7 +26,8 @@ extension ScenarioExpectation {
     ) { run in
       run.hasMinorityDown && run.events.elections.count == 1
     },
-    ScenarioExpectation("leader-lost", "An isolated leader is replaced, and later steps down.") {
+    ScenarioExpectation("leader-isolated", "An isolated leader is replaced, and later steps down.")
+    {
       run in
       run.isolations.contains { period in
         period.isLeaderReplaced
@@ -51,13 +52,13 @@ extension ScenarioExpectation {
         return period.wasFollower && attempts >= 3 && !period.laterEvents.elections.isEmpty
       }
     },
-    ScenarioExpectation("no-majority", "Elections fail until a quorum is connected again.") { run in
+    ScenarioExpectation("no-quorum", "Elections fail until a quorum is connected again.") { run in
       let periods = run.periods(where: { event, _ in
         !event.servers.contains { event.reachesQuorum($0) }
       })
       return periods.contains { $0.stallsElections }
     },
-    ScenarioExpectation("all-apart", "Elections fail while every server is isolated.") { run in
+    ScenarioExpectation("all-isolated", "Elections fail while every server is isolated.") { run in
       let periods = run.periods(where: { event, _ in
         event.servers.allSatisfy { event.isIsolated($0) }
       })
@@ -68,7 +69,7 @@ extension ScenarioExpectation {
       run.isolations.filter { $0.isLeaderReplaced }.count >= 4
     },
     ScenarioExpectation(
-      "partly-cut", "A follower still connected to the old leader casts the deciding vote."
+      "partial-partition", "A follower still connected to the old leader casts the deciding vote."
     ) { run in
       let periods = run.periods(where: { event, id in
         event.reachablePeers(of: id).count == 1 && !event.reachesQuorum(id)

@@ -16,7 +16,8 @@ extension ScenarioExpectation {
       run.configurations.map(\.count) == [4, 5, 6, 5, 4, 3] && run.configurations.last == [4, 5, 6]
     },
     ScenarioExpectation(
-      "at-once", "Three servers are replaced in one step, and each vote is shown with its term.",
+      "joint-consensus",
+      "Three servers are replaced in one step, and each vote is shown with its term.",
       runs: [Options(servers: 6)]
     ) { run in
       run.configurations == [[4, 5, 6]] && run.narration.contains("votes for")
@@ -41,14 +42,15 @@ extension ScenarioExpectation {
         }
     },
     ScenarioExpectation(
-      "partly-cut", "A leader without a quorum steps down, and a new leader is elected."
+      "partial-partition", "A leader without a quorum steps down, and a new leader is elected."
     ) {
       run in
       run.events.elections.contains { !$0.blockedLinks.isEmpty }
         && run.events.transitions(to: .follower).contains { !$0.reachesQuorum($0.server) }
     },
     ScenarioExpectation(
-      "run-of-2015", "A partitioned leader adds S5, and the next leader rejects a second change.",
+      "competing-changes",
+      "A partitioned leader adds S5, and the next leader rejects a second change.",
       runs: (1...4).map { Options(seed: $0) }
     ) { run in
       let leaders = run.events.elections.map(\.server)

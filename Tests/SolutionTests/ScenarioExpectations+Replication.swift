@@ -15,7 +15,8 @@ extension ScenarioExpectation {
     ) { run in
       run.hasMinorityDown && !run.events.commits.isEmpty
     },
-    ScenarioExpectation("concurrent-starts", "Six clients write at once, and all succeed.") { run in
+    ScenarioExpectation("concurrent-proposals", "Six clients write at once, and all succeed.") {
+      run in
       run.events.all(.submitted).largestBurst >= 6 && run.events.acknowledgments.count >= 6
     },
     ScenarioExpectation(
@@ -28,7 +29,8 @@ extension ScenarioExpectation {
       return Set(times).count >= 10
     },
     ScenarioExpectation(
-      "every-server", "All servers get commands at once, before and after the first election."
+      "proposals-everywhere",
+      "All servers get commands at once, before and after the first election."
     ) { run in
       guard let election = run.events.elections.first else { return false }
       let burstBefore: Int = run.before(election).proposals.largestBurst
@@ -36,7 +38,8 @@ extension ScenarioExpectation {
       return burstBefore == run.servers.count && burstAfter == run.servers.count
     },
     // A trace abbreviates long commands, so it can't show that this command is a full megabyte.
-    ScenarioExpectation("odd-commands", "Empty, very long, and non-ASCII commands are applied.") {
+    ScenarioExpectation("unusual-commands", "Empty, very long, and non-ASCII commands are applied.")
+    {
       run in
       run.servers.allSatisfy { id in
         let commands: [String] = run.events.at(id).all(.applied).map(\.command)
@@ -108,11 +111,12 @@ extension ScenarioExpectation {
       }
       return isTolerated && isStuck
     },
-    ScenarioExpectation("fail-agree", "An isolated follower misses entries and catches up.") {
+    ScenarioExpectation("follower-rejoins", "An isolated follower misses entries and catches up.") {
       run in
       run.isolations.contains { $0.wasFollower && $0.catchesUp }
     },
-    ScenarioExpectation("fail-no-agree", "Nothing commits until most followers reconnect.") { run in
+    ScenarioExpectation("followers-isolated", "Nothing commits until most followers reconnect.") {
+      run in
       run.stalledLeaderPeriods.contains {
         $0.events.commits.isEmpty && !$0.laterEvents.commits.isEmpty
       }
@@ -156,7 +160,7 @@ extension ScenarioExpectation {
       }
     },
     ScenarioExpectation(
-      "call-drops", "A client's command succeeds although the messages that carry it are lost."
+      "dropped-rpcs", "A client's command succeeds although the messages that carry it are lost."
     ) { run in
       run.periods(where: { event, id in event.reachablePeers(of: id).isEmpty }).contains { period in
         guard let request = period.events.at(period.server).all(.submitted).first,
@@ -168,7 +172,7 @@ extension ScenarioExpectation {
       }
     },
     ScenarioExpectation(
-      "leader-briefly", "A briefly isolated leader stays leader and commits its entries."
+      "brief-isolation", "A briefly isolated leader stays leader and commits its entries."
     ) { run in
       guard run.events.candidacies.allSatisfy({ $0.term == 1 }) else { return false }
       return run.stalledLeaderPeriods.contains { period in

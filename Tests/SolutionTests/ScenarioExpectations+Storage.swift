@@ -26,7 +26,7 @@ extension ScenarioExpectation {
       return outage.laterEvents.contains { $0.hasResponse(.value("1")) }
     },
     ScenarioExpectation(
-      "power-cut", "One server loses power while it saves an entry, and restarts without it.",
+      "power-failure", "One server loses power while it saves an entry, and restarts without it.",
       runs: [Options(seed: 31)]
     ) { run in
       guard run.powerFailures.count == 1, let outage = run.powerFailures.first, outage.catchesUp,
@@ -67,7 +67,7 @@ extension ScenarioExpectation {
       }
     },
     ScenarioExpectation(
-      "follower-away", "A returning follower installs a snapshot first, and then gets entries."
+      "follower-offline", "A returning follower installs a snapshot first, and then gets entries."
     ) { run in
       let absences: [Period] = run.isolations + run.crashes
       return absences.contains { period in
@@ -80,7 +80,7 @@ extension ScenarioExpectation {
       }
     },
     ScenarioExpectation(
-      "power-cut", "One server loses power while it opens or saves its files, and catches up.",
+      "power-failure", "One server loses power while it opens or saves its files, and catches up.",
       runs: [Options(), Options(seed: 60)]
     ) { run in
       guard run.powerFailures.count == 1, let outage = run.powerFailures.first, outage.catchesUp

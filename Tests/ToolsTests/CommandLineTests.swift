@@ -19,7 +19,7 @@ import Testing
     ("check", "'check' needs a chapter, such as 1, or a step, such as 1.3.", "help check"),
     ("check 1 --jsno", "Unknown option '--jsno'. Did you mean '--json'?", "help check"),
     ("--verbose", "Unknown option '--verbose'.", "help"),
-    ("--short --whole", "--short and --whole can't be used together.", "help"),
+    ("--short --full", "--short and --full can't be used together.", "help"),
     (
       "reset 2 --empty",
       "--empty works only with chapters 3, 4 and 7. Chapter 2 has no shared state to design.",
@@ -48,17 +48,20 @@ import Testing
       "simulate 3 --live --diagram", "--live and --diagram can't be used together.", "help simulate"
     ),
     (
-      "simulate 1 --by-hand heal",
-      "--by-hand works only with \(Curriculum.chapters(with: .cluster).listDescription).",
+      "simulate 1 --inject heal",
+      "--inject works only with \(Curriculum.chapters(with: .cluster).listDescription).",
       "help simulate"
     ),
     (
-      "simulate 3 --lose 9-7", "--lose must be message numbers, such as 9,12-14, not '9-7'.",
+      "simulate 3 --drop 9-7", "--drop must be message numbers, such as 9,12-14, not '9-7'.",
       "help simulate"
     ),
     ("simulate 6 --servers 3", "Chapter 6 has no servers.", "help simulate"),
-    ("simulate 3 --judge mine", "--judge works only with chapter 4.", "help simulate"),
-    ("simulate 4 --judge me", "--judge must be 'mine' or 'solution', not 'me'.", "help simulate"),
+    ("simulate 3 --checker mine", "--checker works only with chapter 4.", "help simulate"),
+    (
+      "simulate 4 --checker me", "--checker must be 'mine' or 'solution', not 'me'.",
+      "help simulate"
+    ),
     (
       "explore 6 --model strong",
       "Unknown model 'strong'. Choose from: linearizable, sequential, causal, eventual, broken.",

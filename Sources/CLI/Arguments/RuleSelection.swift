@@ -5,7 +5,7 @@ struct RuleSelection {
   let id: String
   let step: Step
 
-  /// Parses `4.4.stale-term`, or a step followed by a rule, such as `1.3 isolation.walls`.
+  /// Parses `4.4.stale-term`, or a step followed by a rule, such as `1.3 isolation.unchecked`.
   ///
   /// Returns nil if the arguments name only a chapter or a step.
   init?(_ positionals: [String], chapters: [Chapter]) throws {

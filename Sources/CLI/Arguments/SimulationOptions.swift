@@ -10,13 +10,13 @@ package struct SimulationOptions {
   /// The subset of the random faults to inject.
   let keptFaults: FaultSelection?
   let droppedMessages: DroppedMessages?
-  /// The faults added with `--by-hand`.
+  /// The faults added with `--inject`.
   package var manualFaults: ManualFaults?
 
   package var request: RunnerRequest {
     let options: RunOptions = [
       .seed: seed, .servers: serverCount, .faults: faults, .keep: keptFaults,
-      .lose: droppedMessages, .byHand: manualFaults,
+      .drop: droppedMessages, .inject: manualFaults,
     ]
     return RunnerRequest(.simulate, chapter, options)
   }

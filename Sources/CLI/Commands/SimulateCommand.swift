@@ -26,9 +26,9 @@ extension Subcommand {
       .init("--faults <name>", "The fault scenario. \(scenarioList)"),
       .init(
         "--keep <faults>", "Inject only some of a seed's random faults, such as 7:2,5 or 7:none."),
-      .init("--lose <messages>", "Drop messages by their numbers in the diagram, such as 9,12-14."),
+      .init("--drop <messages>", "Drop messages by their numbers in the diagram, such as 9,12-14."),
       .init(
-        "--by-hand <faults>", "Add your own faults: \"179.5 kill 3; 400 slow 2 90; 500 elect 1\"."),
+        "--inject <faults>", "Add your own faults: \"179.5 kill 3; 400 slow 2 90; 500 elect 1\"."),
       .init("--diagram", "Print a sequence diagram of the messages."),
       .init("--html <file>", "Write a web page for stepping through the run."),
       .init("--open", "Write the web page and open it in your browser."),
@@ -38,7 +38,7 @@ extension Subcommand {
       .init("--from <ms>", "The virtual time at which the SVG image starts."),
       .init("--to <ms>", "The virtual time at which the SVG image ends."),
       .init(
-        "--judge <checker>",
+        "--checker <checker>",
         "In chapter 4, also run chapter 6's linearizability checker. (values: mine, solution)"),
       .init("--trace <file>", "Write every event as JSON Lines."),
       .solution, .learnerFolder,
@@ -49,7 +49,7 @@ extension Subcommand {
       .init("simulate 3 --servers 5 --faults leader-killed", "Crash and restart the leader."),
       .init("simulate 3 --faults leader-killed --diagram", "Show every message during a crash."),
       .init("simulate 3 --faults random --keep 1:2,5", "Inject only two of the random faults."),
-      .init("simulate 3 --lose 3,5-6", "Drop three messages."),
+      .init("simulate 3 --drop 3,5-6", "Drop three messages."),
       .init("simulate 4 --open", "Step through the run in your browser with the arrow keys."),
       .init("simulate 3 --live", "Watch your cluster in slow motion, forward and backward."),
       .init("simulate 4 --faults isolated-leader", "Follow an isolated leader's log entries."),
@@ -74,7 +74,7 @@ extension Subcommand {
     guard chapter.simulation != nil else {
       throw UsageError("Chapter \(chapter.number) has nothing to simulate.")
     }
-    let clusterOptions = ["--live", "--page", "--by-hand", "--lose"]
+    let clusterOptions = ["--live", "--page", "--inject", "--drop"]
     if chapter.scenarios.isEmpty, let option = clusterOptions.first(where: arguments.has) {
       throw UsageError("\(option) works only with \(clusterChapters).")
     }
@@ -106,7 +106,7 @@ extension Subcommand {
     let options = SimulationOptions(
       chapter: chapter, target: target, seed: seed ?? 1, serverCount: clusterSize, faults: faults,
       keptFaults: try arguments.value("--keep", keepSyntax, parse: FaultSelection.init),
-      droppedMessages: try arguments.value("--lose", loseSyntax, parse: DroppedMessages.init),
+      droppedMessages: try arguments.value("--drop", loseSyntax, parse: DroppedMessages.init),
       manualFaults: try manualFaults(arguments, servers: clusterSize))
     if let port = try livePort(from: arguments) {
       try await live(options, port, arguments.has("--open"))
@@ -139,23 +139,23 @@ extension Subcommand {
         + names.joined(separator: ", ") + ".")
   }
 
-  /// Returns the linearizability checker selected by `--judge`, if any.
+  /// Returns the linearizability checker selected by `--checker`, if any.
   private static func linearizabilityChecker(
     from arguments: Arguments, chapter: Chapter
   ) throws -> (chapter: Chapter, target: GradingTarget)? {
-    guard let name = arguments.values["--judge"] else { return nil }
+    guard let name = arguments.values["--checker"] else { return nil }
     let targets: [String: GradingTarget] = ["mine": .learner, "solution": .solution]
     guard let target = targets[name] else {
-      throw UsageError("--judge must be 'mine' or 'solution', not '\(name)'.")
+      throw UsageError("--checker must be 'mine' or 'solution', not '\(name)'.")
     }
     guard chapter.number == 4,
       let checkerChapter = Curriculum.chapters.first(where: { $0.simulation?.kind == .clients })
-    else { throw UsageError("--judge works only with chapter 4.") }
+    else { throw UsageError("--checker works only with chapter 4.") }
     return (checkerChapter, target)
   }
 
   private static func manualFaults(_ arguments: Arguments, servers: Int) throws -> ManualFaults? {
-    guard let text = arguments.values["--by-hand"] else { return nil }
+    guard let text = arguments.values["--inject"] else { return nil }
     if let faults = ManualFaults(text, serverCount: servers) { return faults }
     throw UsageError("Can't parse '\(text)'. \(ManualFaults.usage)")
   }

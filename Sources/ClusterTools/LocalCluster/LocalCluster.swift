@@ -209,8 +209,8 @@ package final class LocalCluster: Sendable {
         "127.0.0.1:\(ports[server - 1].client)",
         "--election-timeout", timeouts.map(milliseconds).joined(separator: "-"),
         "--heartbeat", milliseconds(Self.heartbeatInterval), "--faults",
-      ] + (plan.spareCount > 0 ? ["--founders", initialMembers] : [])
-      + (plan.simulatesPowerFailure ? ["--power-cuts"] : []) + (traceArguments ?? [])
+      ] + (plan.spareCount > 0 ? ["--initial-configuration", initialMembers] : [])
+      + (plan.simulatesPowerFailure ? ["--power-failures"] : []) + (traceArguments ?? [])
     return arguments + releaseArguments
   }
 

@@ -52,10 +52,10 @@ package struct ForbiddenAPI: Sendable {
   }
 
   static let timeRule = Rule(
-    "handed-in.time", "Sleep and measure time only with the injected clock.",
+    "injected.clock", "Sleep and measure time only with the injected clock.",
     section: "chapter 1, injected dependencies")
   static let randomnessRule = Rule(
-    "handed-in.chance",
+    "injected.randomness",
     "Don't use the system's randomness, because it makes runs impossible to reproduce.",
     section: "chapter 1, injected dependencies")
   static let hashRule = Rule(
@@ -63,7 +63,7 @@ package struct ForbiddenAPI: Sendable {
     "Hash values differ from one process to the next, so they can't go in files or messages.",
     section: "Swift's documentation for Hasher")
   static let threadsRule = Rule(
-    "handed-in.threads", "Pass blocking work to threads.run instead of starting your own threads.",
+    "injected.threads", "Pass blocking work to threads.run instead of starting your own threads.",
     section: "chapter 1, injected dependencies")
 
   /// Returns `rule` reworded to match the dependencies that the step's chapter injects.
@@ -97,11 +97,11 @@ package struct ForbiddenAPI: Sendable {
   }
 
   static let isolationRule = Rule(
-    "isolation.walls",
+    "isolation.unchecked",
     "Don't bypass the compiler's concurrency checks. They protect your code from data races.",
     section: "chapter 1, compiler errors")
   static let terminationRule = Rule(
-    "isolation.ending",
+    "isolation.no-exit",
     "A server must not exit its process. Return, or throw an error that explains the problem.",
     section: "chapter 1, injected dependencies")
 

@@ -62,8 +62,7 @@ package struct RunOptions: Sendable, ExpressibleByDictionaryLiteral {
     // The number of the run that `check` should narrate, or stop in.
     case replay, debug
     // What to run.
-    case seed, servers, faults, keep, lose, part, tasks, model, seconds, depth
-    case byHand = "by-hand"
+    case seed, servers, faults, keep, drop, inject, part, tasks, model, seconds, depth
     case folder = "in"
     // What to write.
     case trace, html, svg, from, to, history

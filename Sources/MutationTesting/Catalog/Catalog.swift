@@ -8,7 +8,7 @@ internal import Platform
 ///
 ///     ## Mutants
 ///
-///     ### keeps-vote-across-terms: 3.1.frees-vote
+///     ### keeps-vote-across-terms: 3.1.clears-vote
 ///     A description of the bug.
 ///     ```diff observe
 ///     - votedFor = nil

@@ -1,7 +1,7 @@
 /// A disk fault scenario. The raw values are the names that `simulate N --faults` accepts.
 package enum DiskFault: String {
   /// One server loses power just before a disk operation that the seed selects.
-  case powerFailure = "power-cut"
+  case powerFailure = "power-failure"
   /// Every server loses power at the same moment.
   case allLosePower = "all-lose-power"
   /// The leader loses power while a command is in flight.

@@ -7,7 +7,8 @@ internal import Simulator
 extension HeartbeatChecks {
   package var restartsTimer: Check {
     makeCheck(
-      "goes-on", "A leader restarts its heartbeat timer right away, without waiting for its peers."
+      "restarts-timer",
+      "A leader restarts its heartbeat timer right away, without waiting for its peers."
     ) { check in
       for servers in [2, 3] {
         try check.runOnce { simulation in

@@ -104,7 +104,8 @@ package struct HeartbeatChecks<State: ServerContract> {
   }
 
   package var sendsConcurrently: Check {
-    makeCheck("at-once", "Heartbeats go out concurrently, without waiting for replies.") { check in
+    makeCheck("concurrent", "Heartbeats go out concurrently, without waiting for replies.") {
+      check in
       for servers in 3...5 {
         try check.runOnce { simulation in
           let harness = ServerHarness<State>(simulation, servers: servers) { _, peer in

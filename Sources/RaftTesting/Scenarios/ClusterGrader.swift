@@ -101,8 +101,8 @@ extension ClusterGrader {
       scenario, members: Array(repeating: Server.self, count: servers),
       seed: options.number(.seed, default: 1),
       selection: options[.keep].flatMap(FaultSelection.init),
-      dropped: options[.lose].flatMap(DroppedMessages.init),
-      manualFaults: options[.byHand].flatMap { ManualFaults($0, serverCount: servers) })
+      dropped: options[.drop].flatMap(DroppedMessages.init),
+      manualFaults: options[.inject].flatMap { ManualFaults($0, serverCount: servers) })
     let result = try run.execute(tracing: true)
     return .cluster(
       run.narration(of: result, asDiagram: options[.format] == "diagram", width: options.width),

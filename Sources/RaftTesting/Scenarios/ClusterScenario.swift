@@ -63,7 +63,7 @@ package struct ClusterProperties: Sendable {
     self.recovery = recovery ?? self.agreement
     self.linearizability = linearizability ?? safety
     hostContract = Rule(
-      "\(step).manners", "A server sends requests only to its peers, and doesn't flood them.",
+      "\(step).traffic", "A server sends requests only to its peers, and doesn't flood them.",
       section: "chapter \(step.chapter), The cluster")
   }
 

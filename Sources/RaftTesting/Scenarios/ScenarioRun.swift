@@ -36,7 +36,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
   var selection: FaultSelection?
   /// Messages to drop that would otherwise be delivered.
   var dropped: DroppedMessages
-  /// The faults given with `--by-hand`.
+  /// The faults given with `--inject`.
   var manualFaults: ManualFaults?
 
   init(
@@ -67,8 +67,8 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     "swift run workbook simulate \(Scenario.chapter) --servers \(members.count) --seed \(seed)"
       + (scenario == .none ? "" : " --faults \(scenario.rawValue)")
       + (selection.map { " --keep \($0)" } ?? "")
-      + (dropped.numbers.isEmpty ? "" : " --lose \(dropped)")
-      + (manualFaults.map { " --by-hand '\($0)'" } ?? "")
+      + (dropped.numbers.isEmpty ? "" : " --drop \(dropped)")
+      + (manualFaults.map { " --inject '\($0)'" } ?? "")
   }
 
   var plan: FaultPlan {

@@ -15,8 +15,8 @@ extension NodeSettings {
     var rest = arguments[...]
     while let argument = rest.popFirst() {
       switch argument {
-      case "--open", "--tell", "--faults", "--power-cuts": flags.insert(argument)
-      case "--id", "--data", "--peers", "--client", "--founders", "--election-timeout",
+      case "--open", "--log-roles", "--faults", "--power-failures": flags.insert(argument)
+      case "--id", "--data", "--peers", "--client", "--initial-configuration", "--election-timeout",
         "--heartbeat", "--trace", "--trace-start", "--written-by":
         guard let value = rest.popFirst() else {
           throw WorkbookError("\(argument) requires a value.")
@@ -40,15 +40,15 @@ extension NodeSettings {
       id: ServerID(number), servers: servers,
       client: try Self.parseAddress(value("--client"), "--client"),
       folder: URL(fileURLWithPath: try value("--data")))
-    if let text = values["--founders"] { founders = try parseFounders(text) }
+    if let text = values["--initial-configuration"] { founders = try parseFounders(text) }
     if let text = values["--election-timeout"] { electionTimeout = try Self.parseTimeout(text) }
     if let text = values["--heartbeat"] { heartbeatInterval = try Self.parseMilliseconds(text) }
     try configureTrace(values)
     writtenBy = values["--written-by"]
     allowsRemoteAccess = flags.contains("--open")
-    logsRoleChanges = flags.contains("--tell")
+    logsRoleChanges = flags.contains("--log-roles")
     allowsFaultInjection = flags.contains("--faults")
-    simulatesPowerFailures = flags.contains("--power-cuts")
+    simulatesPowerFailures = flags.contains("--power-failures")
     if !allowsRemoteAccess, let address = addresses.first(where: { !$0.isLoopback }) {
       throw WorkbookError(
         "\(address) is not a loopback address. There are no passwords, so anyone who can reach it "
@@ -74,7 +74,8 @@ extension NodeSettings {
     guard founders.count == numbers.count, founders.allSatisfy({ servers[$0] != nil }),
       Set(founders).count == founders.count
     else {
-      throw WorkbookError("--founders must list servers from --peers, like 1,2,3, but got \(text).")
+      throw WorkbookError(
+        "--initial-configuration must list servers from --peers, like 1,2,3, but got \(text).")
     }
     return founders.sorted()
   }

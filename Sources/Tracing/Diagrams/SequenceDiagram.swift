@@ -10,7 +10,7 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
   /// The number of rows, including earlier rows that were dropped from `rows`.
   public private(set) var total: Int
   public private(set) var rows: [Row]
-  /// Whether each message is shown with the number that `simulate --lose` accepts.
+  /// Whether each message is shown with the number that `simulate --drop` accepts.
   private(set) var showsMessageNumbers: Bool
 
   public struct Row: Hashable, Codable, Sendable {

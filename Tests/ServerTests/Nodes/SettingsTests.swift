@@ -112,7 +112,7 @@ import Testing
         + "0.0.0.0:8101 can read and write all data.")
     #expect(!settings.logsRoleChanges)
     let hostnameSettings = try NodeSettings(
-      arguments: arguments("--peers", "1=node-1:7101,2=node-2:7101") + ["--open", "--tell"])
+      arguments: arguments("--peers", "1=node-1:7101,2=node-2:7101") + ["--open", "--log-roles"])
     #expect(hostnameSettings.logsRoleChanges)
     #expect(hostnameSettings.servers[2]?.peer.description == "node-2:7101")
   }

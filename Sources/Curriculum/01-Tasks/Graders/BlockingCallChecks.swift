@@ -70,7 +70,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.4.side-by-side", "Loads don't wait for each other. Each load runs on its own thread.",
+      "1.4.concurrent", "Loads don't wait for each other. Each load runs on its own thread.",
       call: "load(name), called many times concurrently,"
     ) { check in
       // Three loads keep a failure's trace short. Forty catch code that limits concurrency.

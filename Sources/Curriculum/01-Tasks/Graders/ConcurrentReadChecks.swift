@@ -31,7 +31,7 @@ extension TasksChecks {
       }
     }
 
-    Check("1.2.at-once", "The reads overlap, so the call takes as long as the slowest read.") {
+    Check("1.2.concurrent", "The reads overlap, so the call takes as long as the slowest read.") {
       check in
       try runScenario(seeds: 5, durations: ["a": .seconds(1), "b": .seconds(3), "c": .seconds(2)]) {
         state, env in
@@ -62,7 +62,7 @@ extension TasksChecks {
       }
     }
 
-    Check("1.2.nothing-left", "No reads are still in flight when the call returns or throws.") {
+    Check("1.2.no-leaks", "No reads are still in flight when the call returns or throws.") {
       check in
       try runScenario(seeds: 5, durations: ["c": .seconds(5)], missing: ["b"]) { state, env in
         let outcome = await env.outcome { try await state.readConcurrently("a", "b", "c") }

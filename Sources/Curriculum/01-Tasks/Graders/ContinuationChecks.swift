@@ -51,7 +51,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.6.all", "Every task that's waiting for the value resumes exactly once.",
+      "1.6.resumes-all", "Every task that's waiting for the value resumes exactly once.",
       call: "value(), called by three tasks,"
     ) { check in
       try runScenario(seeds: 5) { state, env in

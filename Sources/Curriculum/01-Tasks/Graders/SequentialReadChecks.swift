@@ -80,7 +80,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.1.none", "An empty array causes no reads and returns [].", call: "readSequentially([])"
+      "1.1.empty", "An empty array causes no reads and returns [].", call: "readSequentially([])"
     ) {
       check in
       try runScenario(seeds: 1) { state, env in

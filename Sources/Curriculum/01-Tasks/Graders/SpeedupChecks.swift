@@ -86,7 +86,8 @@ extension TasksChecks {
       }
     }
 
-    Check("1.10.busy", "No worker is idle while there are pieces left to run.") { check in
+    Check("1.10.no-idle-workers", "No worker is idle while there are pieces left to run.") {
+      check in
       // All pieces take the same time, so running them in batches is as fast as using a queue.
       for (pieces, workers, oneWorkerTime, parallelTime) in [
         (7, 3, 2250, 1250), (2, 3, 1000, 750), (7, 5, 2250, 1000), (4, 1, 1500, 1500),

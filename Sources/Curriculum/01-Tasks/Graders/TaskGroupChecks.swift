@@ -8,7 +8,7 @@ extension TasksChecks {
     Checks.defaults(call: #"readAll(["a", "b", "c"])"#, section: "chapter 1, Task groups")
 
     Check(
-      "1.3.at-once", "All the reads overlap, so the call takes as long as the slowest read.",
+      "1.3.concurrent", "All the reads overlap, so the call takes as long as the slowest read.",
       call: #"readAll(["a", "b", "c", "d", "e"])"#
     ) { check in
       // Five files keep a failure's trace short. Forty catch code that limits concurrency.
@@ -39,7 +39,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.3.every-place", "The result has one element for each name, even if a name appears twice.",
+      "1.3.duplicates", "The result has one element for each name, even if a name appears twice.",
       call: #"readAll(["a", "b", "a"])"#
     ) { check in
       try runScenario(seeds: 5) { state, _ in
@@ -94,7 +94,7 @@ extension TasksChecks {
       }
     }
 
-    Check("1.3.none", "An empty array causes no reads and returns [].", call: "readAll([])") {
+    Check("1.3.empty", "An empty array causes no reads and returns [].", call: "readAll([])") {
       check in
       try runScenario(seeds: 1) { state, _ in
         try check.expectReturned(await state.readAll([]), [], "readAll([]) didn't return [].")

@@ -55,7 +55,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.8.exceeded", "If the timeout expires first, the call throws TimeoutError.",
+      "1.8.times-out", "If the timeout expires first, the call throws TimeoutError.",
       call: "withTimeout(.seconds(1)) { /* returns 7 after 3 s */ }"
     ) { check in
       for behavior in SimulatedOperation.CancellationBehavior.allCases {
@@ -124,7 +124,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.8.leaves-nothing", "Once the call returns or throws, no task is waiting for the timeout.",
+      "1.8.no-leaks", "Once the call returns or throws, no task is waiting for the timeout.",
       call: "withTimeout(.seconds(60)) { /* returns 7 after 1 s */ }"
     ) { check in
       try runWithSeeds(5) { simulation in

@@ -29,7 +29,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.9.reset",
+      "1.9.restart",
       "The action runs one timeout after the last restart.",
       call: "restartTimer()"
     ) { check in
@@ -67,7 +67,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.9.start-anew",
+      "1.9.replaces",
       "A new timer replaces the previous timer, even if that timer has stopped or fired.",
       call: "startTimer(.seconds(3)) { … }, called again,"
     ) { check in
@@ -137,7 +137,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.9.reset-wins",
+      "1.9.restart-wins",
       "After restartTimer() returns, the action doesn't run until a full timeout has passed.",
       call: "restartTimer(), called just as the timer fires,"
     ) { check in

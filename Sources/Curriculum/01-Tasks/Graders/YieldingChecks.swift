@@ -32,7 +32,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.5.gives-way",
+      "1.5.yields",
       "The task suspends at least every \(maxChunksPerTurn) chunks so that other tasks can run.",
       call: "sum(chunks), with 40 chunks,"
     ) { check in
@@ -51,7 +51,7 @@ extension TasksChecks {
     // This check catches code that starts a child task for every chunk at once. Each child computes
     // only one chunk, but together they fill the queue ahead of any other task.
     Check(
-      "1.5.between", "Other tasks run between the chunks, not after all of them.",
+      "1.5.interleaves", "Other tasks run between the chunks, not after all of them.",
       call: "sum(chunks), with 100 chunks,"
     ) { check in
       // Use only the in-order schedule. A random schedule could starve the other task by chance.
@@ -69,7 +69,7 @@ extension TasksChecks {
       }
     }
 
-    Check("1.5.none", "The sum of an empty array is 0.", call: "sum([])") { check in
+    Check("1.5.empty", "The sum of an empty array is 0.", call: "sum([])") { check in
       try runScenario(seeds: 1) { state, _ in
         try check.expectReturned(await state.sum([]), 0, "sum([]) didn't return 0.")
       }

@@ -75,7 +75,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.2.nothing-lost", "No increment is lost, no matter how the tasks interleave.") {
+    Check("2.2.no-lost-update", "No increment is lost, no matter how the tasks interleave.") {
       check in
       @Sendable func verify(_ simulation: Simulation, _ tasks: Int, pause: Duration = .zero)
         async throws
@@ -118,7 +118,7 @@ extension CounterChecks {
       try check.runSeeds(50) { try await verify($0, 10) }
     }
 
-    Check("2.2.together", "No task waits for another task's pause.") { check in
+    Check("2.2.concurrent", "No task waits for another task's pause.") { check in
       try check.runOnce { simulation in
         let run = await IncrementRun(
           state: makeState(), simulation: simulation, tasks: 10, pause: .seconds(1))

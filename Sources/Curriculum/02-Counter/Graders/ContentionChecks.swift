@@ -51,7 +51,8 @@ extension CounterChecks {
       }
     }
 
-    Check("2.8.holds", "Only the lock's holder reads or writes the total (account 1).") { check in
+    Check("2.8.holds-lock", "Only the lock's holder reads or writes the total (account 1).") {
+      check in
       try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 10])
         await addSamples(1, to: ledger)
@@ -59,7 +60,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.8.lets-go", "The lock is always released. On an error, add throws and adds nothing.") {
+    Check("2.8.unlocks", "The lock is always released. On an error, add throws and adds nothing.") {
       check in
       for fails in [false, true] {
         try check.runOnce { simulation in
@@ -94,7 +95,8 @@ extension CounterChecks {
       try check.runSeeds(50) { try await verify($0, 10) }
     }
 
-    Check("2.8.outside", "The lock is held only for work that needs exclusive access.") { check in
+    Check("2.8.critical-section", "The lock is held only for work that needs exclusive access.") {
+      check in
       try check.runOnce { simulation in
         let ledger = Ledger(simulation, balances: [1: 0], accessTime: .milliseconds(5))
         let samples = SharedVariable<[SimulatedSample]>([])
@@ -150,7 +152,7 @@ extension CounterChecks {
     }
 
     Check(
-      "2.8.any-moment",
+      "2.8.cancel-race",
       "Whenever add is canceled, it either finishes or throws without adding anything. Either way, "
         + "it releases the lock."
     ) { check in

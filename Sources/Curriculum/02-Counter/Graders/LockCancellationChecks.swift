@@ -19,7 +19,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.4.leaves", "A canceled task leaves the queue, and the others keep their order.") {
+    Check("2.4.dequeues", "A canceled task leaves the queue, and the others keep their order.") {
       check in
       let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
         "The lock went to a task that had left the queue, so the tasks behind it wait forever.")
@@ -63,7 +63,7 @@ extension CounterChecks {
     }
 
     Check(
-      "2.4.never-lost",
+      "2.4.handoff-race",
       "A task that's canceled just as it's handed the lock either acquires it or throws, not both."
     ) { check in
       @Sendable func verifyOtherTasks(_ monitor: LockMonitor<State>) throws {
@@ -103,7 +103,7 @@ extension CounterChecks {
     }
 
     Check(
-      "2.4.any-moment",
+      "2.4.cancel-race",
       "Whenever a task is canceled, it stops waiting right away, and no other task is affected."
     ) { check in
       try check.runCancelingAtEveryPoint(seeds: 60, onDeadlock: lostLockPolicy) {

@@ -73,7 +73,7 @@ extension CounterChecks {
     }
 
     Check(
-      "2.7.never-falls", "A late or duplicate message never lowers a count.",
+      "2.7.monotonic", "A late or duplicate message never lowers a count.",
       call: "receive(request)"
     ) { check in
       try check.runOnce { _ in
@@ -130,7 +130,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.7.alone", "An exchange ticks even if the server has no peers.") { check in
+    Check("2.7.single-server", "An exchange ticks even if the server has no peers.") { check in
       try check.runOnce { _ in
         let state = makeState(id: 1)
         await state.exchange()
@@ -141,7 +141,8 @@ extension CounterChecks {
       }
     }
 
-    Check("2.7.at-once", "Each reply is handled when it arrives, even if another peer is slow.") {
+    Check("2.7.concurrent", "Each reply is handled when it arrives, even if another peer is slow.")
+    {
       check in
       // Three peers keep a failure's trace short. About forty catch code that limits concurrency.
       for others in [[], (5...40).map { ServerID($0) }] {

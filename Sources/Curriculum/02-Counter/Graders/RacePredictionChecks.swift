@@ -9,10 +9,10 @@ internal import Simulator
 /// interleavings of its reads and writes, so they're the same for every `State`.
 extension CounterChecks {
   @Checks static var racePredictionChecks: [Check] {
-    boundCheck("2.1.least", "lower bound", \.lowerBound, adjective: "worst") {
+    boundCheck("2.1.lower-bound", "lower bound", \.lowerBound, adjective: "worst") {
       $0.min { $0.value < $1.value }
     }
-    boundCheck("2.1.greatest", "upper bound", \.upperBound, adjective: "best") {
+    boundCheck("2.1.upper-bound", "upper bound", \.upperBound, adjective: "best") {
       $0.max { $0.value < $1.value }
     }
 
@@ -105,7 +105,8 @@ extension CounterChecks {
       }
     }
 
-    Check("2.1.loses", "An update is lost when two tasks read the same value and both write.") {
+    Check("2.1.lost-update", "An update is lost when two tasks read the same value and both write.")
+    {
       check in
       let order = try lostUpdateInterleaving()
       let replay = try RunLog.withSideRun { try ReadWaitWriteCounter.replay(order) }

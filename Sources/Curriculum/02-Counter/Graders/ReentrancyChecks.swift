@@ -75,7 +75,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.3.refused", "The counter doesn't change if permission is denied.") { check in
+    Check("2.3.denied", "The counter doesn't change if permission is denied.") { check in
       for initialValue in [0, 1] {
         try check.runOnce { simulation in
           let state = makeState()
@@ -128,7 +128,9 @@ extension CounterChecks {
       }
     }
 
-    Check("2.3.room", "If the counter is below the limit, a task with permission increments it.") {
+    Check(
+      "2.3.below-limit", "If the counter is below the limit, a task with permission increments it."
+    ) {
       check in
       try forEachBoundedRun(check) { run in
         let expected = min(run.limit, run.answers.count { $0 })
@@ -139,7 +141,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.3.together", "No task waits for another task's permission.") { check in
+    Check("2.3.concurrent", "No task waits for another task's permission.") { check in
       try check.runOnce { simulation in
         let run = await BoundedIncrementRun(
           state: makeState(), simulation: simulation, limit: 10,

@@ -29,7 +29,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.5.overtaken", "The read and the increment happen in one critical section.") { check in
+    Check("2.5.atomic", "The read and the increment happen in one critical section.") { check in
       try check.runOnce { _ in
         let uncontended = SimulatedMutex()
         _ = takeTickets(1, [makeState(tickets: uncontended)], uncontended)

@@ -23,7 +23,7 @@ extension CounterChecks {
 
   static var transferAtAnyMomentCheck: Check {
     Check(
-      "2.6.any-moment",
+      "2.6.cancel-race",
       "Whenever a transfer is canceled, it either finishes or throws without moving anything. "
         + "Either way, it releases its locks."
     ) { check in

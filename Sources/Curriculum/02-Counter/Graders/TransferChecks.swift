@@ -35,12 +35,12 @@ extension CounterChecks {
       try checkSingleTransfer(check, amount: 10, returns: true, balances: [1: 0, 2: 10])
     }
 
-    Check("2.6.too-little", "Without enough funds, a transfer returns false and moves nothing.") {
+    Check("2.6.overdraft", "Without enough funds, a transfer returns false and moves nothing.") {
       check in
       try checkSingleTransfer(check, amount: 11, returns: false, balances: [1: 10, 2: 0])
     }
 
-    Check("2.6.holds", "A task must hold an account's lock to read or write the account.") {
+    Check("2.6.holds-lock", "A task must hold an account's lock to read or write the account.") {
       check in
       for amount in [4, 11] {
         try check.runOnce { simulation in
@@ -51,7 +51,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.6.lets-go", "Both locks are released, whatever the outcome.") { check in
+    Check("2.6.unlocks", "Both locks are released, whatever the outcome.") { check in
       // Try both directions, because the code may take a different path for each lock order.
       for (source, target) in [(1, 2), (2, 1)] {
         for amount in [4, 11] {
@@ -106,7 +106,7 @@ extension CounterChecks {
       }
     }
 
-    Check("2.6.enough", "The balance is checked and updated under the same locks.") { check in
+    Check("2.6.atomic", "The balance is checked and updated under the same locks.") { check in
       try check.runEverySchedule { simulation in
         let ledger = Ledger(simulation, balances: [1: 10, 2: 0, 3: 0])
         let results = await runTransfers(

@@ -26,14 +26,15 @@ extension Rule {
   static let electsLeader = Rule(
     "3.8.elects", "If a quorum can communicate, a leader is soon elected.", section: "§5.2")
   static let keepsLeader = Rule(
-    "3.8.stays", "A leader that can reach every server remains the leader.", section: "§5.2")
+    "3.8.stable-leader", "A leader that can reach every server remains the leader.", section: "§5.2"
+  )
   static let replacesLeader = Rule(
     "3.8.reelects", "When the leader fails, the other servers elect a new one in a higher term.",
     section: "§5.2")
   static let requiresQuorum = Rule(
-    "3.8.waits", "No server is elected without votes from a quorum.", section: "§5.2")
+    "3.8.needs-quorum", "No server is elected without votes from a quorum.", section: "§5.2")
   static let converges = Rule(
-    "3.8.returns", "Once the network heals, all servers agree on one leader and one term.",
+    "3.8.converges", "Once the network heals, all servers agree on one leader and one term.",
     section: "§5.2")
   static let safety = Rule(
     "3.8.safe", "No fault can produce two leaders in one term or break any other safety invariant.",

@@ -16,12 +16,12 @@ extension ElectionTransitions {
 
     given({ !$0.isSingleServer }) {
       TransitionRule(
-        "3.4.counts-anew", "§5.2", "Each election starts with only the candidate's own vote."
+        "3.4.resets-votes", "§5.2", "Each election starts with only the candidate's own vote."
       )
       .whenOutcome { $0.after.votes.count > 1 }
       .then(.votes) { [$0.serverID] }
       TransitionRule(
-        "3.4.needs-others", "§5.2", "A candidate that has peers can't win with its own vote alone."
+        "3.4.needs-quorum", "§5.2", "A candidate that has peers can't win with its own vote alone."
       )
       .then(.role, is: .candidate)
     }
@@ -72,7 +72,7 @@ extension ElectionTransitions {
           && $0.changesNothing
       }
     TransitionRule(
-      "3.5.later-term", "§5.1", "A candidate steps down when a reply has a higher term."
+      "3.5.higher-term", "§5.1", "A candidate steps down when a reply has a higher term."
     )
     .when(\.hasHigherTerm)
     .becomesFollower(inTerm: \.call.reply.term)
@@ -101,7 +101,7 @@ extension ElectionTransitions {
       )
       .when(\.concedesElection)
       TransitionRule(
-        "3.5.refusal-is-no-vote", "§5.2",
+        "3.5.granted-only", "§5.2",
         "A rejection doesn't count as a vote, and changes nothing."
       )
       .when { !$0.call.reply.voteGranted }

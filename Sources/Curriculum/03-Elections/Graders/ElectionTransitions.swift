@@ -8,14 +8,14 @@ package enum ElectionTransitions {
 
   static let observingTerm: [TransitionRule<ObserveCall>] = transitionRules {
     TransitionRule(
-      "3.1.ignores-earlier", "§5.1", "Terms never decrease: an equal or lower term changes nothing."
+      "3.1.stale-term", "§5.1", "Terms never decrease: an equal or lower term changes nothing."
     )
     .when { $0.call.term <= $0.before.currentTerm }
     .changesNothing()
 
     given({ $0.call.term > $0.before.currentTerm }) {
       TransitionRule(
-        "3.1.takes-later-term", "§5.1", "A server adopts a higher term as soon as it sees one."
+        "3.1.higher-term", "§5.1", "A server adopts a higher term as soon as it sees one."
       )
       .then(.currentTerm, is: \.call.term)
       TransitionRule(
@@ -24,14 +24,15 @@ package enum ElectionTransitions {
       )
       .then(.role, is: .follower)
       TransitionRule(
-        "3.1.frees-vote", "Figure 2",
+        "3.1.clears-vote", "Figure 2",
         "A vote lasts for one term, so adopting a higher term clears votedFor."
       )
       .then(.votedFor, is: nil)
     }
 
     TransitionRule(
-      "3.1.waits-again", "§5.2", "Every server except the leader keeps its election timer running."
+      "3.1.timer-running", "§5.2",
+      "Every server except the leader keeps its election timer running."
     )
     .keepsElectionTimerRunning()
     .leavesHeartbeatTimerUnchanged()
@@ -90,7 +91,7 @@ package enum ElectionTransitions {
     }
     .then(.role, is: .follower)
     TransitionRule(
-      "3.2.later-term", "§5.1",
+      "3.2.higher-term", "§5.1",
       "A server adopts a request's higher term, and is then free to vote in that term."
     )
     .when { $0.call.term > $0.before.currentTerm }
@@ -105,7 +106,7 @@ package enum ElectionTransitions {
     .then(.votedFor, is: \.call.candidateID)
     .then(.role) { $0.call.term > $0.before.currentTerm ? .follower : $0.before.role }
     TransitionRule(
-      "3.2.refusal-changes-nothing", "§5.2",
+      "3.2.rejection-keeps-state", "§5.2",
       "Rejecting a request from the current term changes nothing."
     )
     .when { !$0.output.voteGranted }
@@ -125,7 +126,7 @@ package enum ElectionTransitions {
     }
     .then(.electionTimer, is: .restarted)
     TransitionRule(
-      "3.2.refusal-keeps-timer", "§5.2", "Rejecting a request leaves the election timer alone."
+      "3.2.rejection-keeps-timer", "§5.2", "Rejecting a request leaves the election timer alone."
     )
     .then(where: { !$0.output.voteGranted }) { $0.leavesElectionTimerUnchanged() }
     .keepsElectionTimerRunning()
@@ -150,7 +151,7 @@ package enum ElectionTransitions {
     .then(.role, is: .follower)
     .then(.currentTerm, is: \.call.term)
     TransitionRule(
-      "3.3.candidate-yields", "§5.2",
+      "3.3.candidate-steps-down", "§5.2",
       "A candidate becomes a follower when it hears from the leader of its term."
     )
     .when { $0.call.term == $0.before.currentTerm }
@@ -158,7 +159,7 @@ package enum ElectionTransitions {
     .then(.success, is: true)
     .then(.currentTerm, is: \.call.term)
     TransitionRule(
-      "3.3.leader-yields", "§5.1",
+      "3.3.leader-steps-down", "§5.1",
       "A leader steps down when it hears from the leader of a higher term."
     )
     .when { $0.call.term > $0.before.currentTerm && $0.before.role != .follower }
@@ -184,7 +185,7 @@ extension ElectionTransitions {
   /// Returns the rule for a request with a higher term. The caller adds assertions with `then`.
   private static func higherTermRule(_ step: String) -> TransitionRule<AppendEntries> {
     TransitionRule(
-      "\(step).later-term", "§5.1", "A server adopts the term of a leader that's ahead of it."
+      "\(step).higher-term", "§5.1", "A server adopts the term of a leader that's ahead of it."
     )
     .when { $0.call.term > $0.before.currentTerm }
   }

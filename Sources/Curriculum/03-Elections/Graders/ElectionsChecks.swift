@@ -31,7 +31,7 @@ enum ElectionsChecks<State: ElectionsContract>: ClusterGrader {
 
   private static var restoresPersistedState: Check {
     Check(
-      "3.1.starts-as-saved", "A server starts as a follower, with its persisted term and vote.",
+      "3.1.initial-state", "A server starts as a follower, with its persisted term and vote.",
       section: "Figure 2", call: "init(setup)"
     ) { check in
       for saved in [PersistentState(currentTerm: 3), .init(currentTerm: 3, votedFor: 1)] {

@@ -22,7 +22,7 @@ extension ElectionsChecks {
     shared.waitsForSlowReplies
     shared.handlesEveryReply
 
-    Check("3.7.now-and-then", "An occasional lost message doesn't make a leader step down.") {
+    Check("3.7.tolerates-loss", "An occasional lost message doesn't make a leader step down.") {
       check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
@@ -39,7 +39,8 @@ extension ElectionsChecks {
       }
     }
 
-    Check("3.7.first", "A leader sends its first heartbeats as soon as it wins.") { check in
+    Check("3.7.first-heartbeat", "A leader sends its first heartbeats as soon as it wins.") {
+      check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, peer in
           message.base is RequestVote
@@ -65,7 +66,8 @@ extension ElectionsChecks {
     shared.sendsOwnTerm
 
     // Catches a leader that steps down because of a heartbeat round from an earlier term.
-    Check("3.7.leads-on", "A healthy leader keeps leading until it sees a higher term.") { check in
+    Check("3.7.keeps-leading", "A healthy leader keeps leading until it sees a higher term.") {
+      check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 3) { message, _ in
           if message.term == 1 { return .unreachable(after: .milliseconds(300)) }

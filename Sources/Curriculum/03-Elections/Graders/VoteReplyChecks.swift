@@ -56,7 +56,8 @@ extension ElectionsChecks {
     }
 
     Check(
-      "3.6.its-request", "Each reply, however late, goes to the handler with its original request.",
+      "3.6.original-request",
+      "Each reply, however late, goes to the handler with its original request.",
       section: "chapter 3, Requesting votes"
     ) { check in
       try check.runOnce { simulation in
@@ -193,7 +194,7 @@ extension ElectionsChecks {
 
     // A leader may leave its election timer running. But the timer fires only once, so if it fires
     // while the server is leading, the server has to restart it when it steps down.
-    Check("3.6.waits-again", "Every server except the leader keeps its election timer running.") {
+    Check("3.6.timer-running", "Every server except the leader keeps its election timer running.") {
       check in
       try check.withServer(State.self, reply: .vote(granted: true)) { harness in
         await harness.runElection(until: .seconds(1))
@@ -222,7 +223,7 @@ extension ElectionsChecks {
 
   static var voteCreditedToSender: Check {
     Check(
-      "3.6.its-peer", "Each reply goes to the handler with the ID of the peer that sent it.",
+      "3.6.reply-sender", "Each reply goes to the handler with the ID of the peer that sent it.",
       section: "chapter 3, Requesting votes", call: "electionTimeoutElapsed()"
     ) { check in
       try forEachServer(clusterSizes: 5...5) { servers, id in

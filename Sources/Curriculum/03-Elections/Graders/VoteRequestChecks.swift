@@ -10,7 +10,10 @@ extension ElectionsChecks {
   @Checks static var voteRequestChecks: [Check] {
     Checks.defaults(call: "electionTimeoutElapsed()", section: "§5.2")
 
-    Check("3.6.stands", "A follower or candidate starts one election each time its timer fires.") {
+    Check(
+      "3.6.starts-election",
+      "A follower or candidate starts one election each time its timer fires."
+    ) {
       check in
       try forEachServer(clusterSizes: 3...3) { servers, id in
         let saved = id == 1 ? PersistentState(currentTerm: 3, votedFor: 2) : PersistentState()
@@ -95,7 +98,7 @@ extension ElectionsChecks {
       }
     }
 
-    Check("3.6.at-once", "A candidate sends all its requests concurrently.") { check in
+    Check("3.6.concurrent", "A candidate sends all its requests concurrently.") { check in
       for servers in 3...5 {
         try check.withServer(
           State.self, servers: servers,
@@ -148,7 +151,7 @@ extension ElectionsChecks {
 
     voteCreditedToSender
 
-    Check("3.6.as-they-come", "Every reply reaches the handler as soon as it arrives.") { check in
+    Check("3.6.prompt-replies", "Every reply reaches the handler as soon as it arrives.") { check in
       try check.runOnce { simulation in
         let harness = ServerHarness<State>(simulation, servers: 5) { _, peer in
           switch peer {

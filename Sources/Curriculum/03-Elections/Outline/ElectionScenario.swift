@@ -11,20 +11,20 @@ public enum ElectionScenario: String, Hashable, Sendable, CaseIterable {
   case minorityDown = "minority-down"
   /// The leader is isolated and then rejoins (ReElection; LeaderDisconnect,
   /// LeaderDisconnectThenReconnect).
-  case leaderIsolated = "leader-lost"
+  case leaderIsolated = "leader-isolated"
   /// The leader crashes and restarts from its persisted state.
   case leaderKilled = "leader-killed"
   /// A follower is isolated, starts one election after another, and then rejoins.
   case followerRejoins = "follower-returns"
   /// The leader and other servers are isolated until no quorum is left
   /// (LeaderAndAnotherDisconnect).
-  case noQuorum = "no-majority"
+  case noQuorum = "no-quorum"
   /// Every server is isolated for a while (DisconnectAllThenRestore).
-  case allIsolated = "all-apart"
+  case allIsolated = "all-isolated"
   /// One leader after another is isolated (ManyElections; DisconnectLoop).
   case manyElections = "many-elections"
   /// The leader loses its quorum but can still reach one follower. The partition never heals.
-  case partialPartition = "partly-cut"
+  case partialPartition = "partial-partition"
   /// Random crashes, pauses, and partitions, with dropped, duplicated, and delayed messages.
   case random
   /// Random conditions that are never repaired, such as a slow link or a constant load.

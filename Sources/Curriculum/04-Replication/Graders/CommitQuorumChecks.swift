@@ -9,7 +9,7 @@ extension ReplicationChecks {
   @Checks static var commitQuorumChecks: [Check] {
     Checks.defaults(call: "advanceCommitIndex()", section: "§5.3, §5.4.2")
 
-    Check("4.6.any-reply", "A reply may commit only some of the entries it acknowledges.") {
+    Check("4.6.partial-commit", "A reply may commit only some of the entries it acknowledges.") {
       check in
       try check.withServer(State.self, servers: 5) { harness in
         await harness.makeLeader()
@@ -30,7 +30,7 @@ extension ReplicationChecks {
       }
     }
 
-    Check("4.6.counts-anew", "A reelected leader counts only acknowledgments from its new term.") {
+    Check("4.6.stale-acks", "A reelected leader counts only acknowledgments from its new term.") {
       check in
       try check.runOnce { simulation in
         let harness = await makeReelectedLeader(simulation)

@@ -39,7 +39,7 @@ extension ReplicationChecks {
     }
 
     Check(
-      "4.11.terms-at-a-time", "With hints, repairing a peer takes at most one round trip per term."
+      "4.11.skips-terms", "With hints, repairing a peer takes at most one round trip per term."
     ) { check in
       // Each pair lists the terms in the leader's log, then the terms in the peer's log.
       for (leaderTerms, peerTerms) in [

@@ -11,7 +11,7 @@ extension ReplicationChecks {
     conflictHintChecks
 
     Check(
-      "4.11.at-once",
+      "4.11.sends-immediately",
       "A leader sends a command immediately if no other command from this term is in flight.",
       call: "propose(command)"
     ) { check in
@@ -43,7 +43,7 @@ extension ReplicationChecks {
     }
 
     Check(
-      "4.11.meanwhile",
+      "4.11.batches",
       "Commands that arrive while another is in flight are sent once that one is committed.",
       call: "receive(reply, from: peer, to: request)"
     ) { check in

@@ -24,7 +24,8 @@ extension ReplicationChecks {
     shared.waitsForSlowReplies
 
     Check(
-      "4.3.as-of-now", "Each request is built when it's sent, so it includes the latest commands."
+      "4.3.latest-entries",
+      "Each request is built when it's sent, so it includes the latest commands."
     ) { check in
       for (servers, saved) in [
         (2, Log()), (3, [LogEntry(term: 1, command: "a"), LogEntry(term: 3, command: "b")]),
@@ -67,7 +68,7 @@ extension ReplicationChecks {
 
     // This check needs step 4.5's reply handler to give each peer a different `nextIndex`.
     Check(
-      "4.3.its-own-part", "Each peer gets the entries that it's missing.",
+      "4.3.per-peer-entries", "Each peer gets the entries that it's missing.",
       preparation: { check in try check.runOnce { _ = await makeLeaderWithUnevenPeers($0) } },
       { check in
         try check.runSeeds(20) { simulation in
@@ -97,7 +98,7 @@ extension ReplicationChecks {
 
     // This check needs the handler from step 4.4, so that another leader can change S1's log.
     Check(
-      "4.3.one-moment",
+      "4.3.atomic-request",
       "A request is built atomically, so all of its fields reflect the same moment.",
       preparation: {
         try $0.runOnce { simulation in

@@ -9,7 +9,7 @@ internal import Simulator
 extension ReplicationChecks {
   static var interleavedReplyCheck: Check {
     Check(
-      "4.5.every-order",
+      "4.5.interleavings",
       "Replication works no matter how replies, commands, and term changes interleave.",
       section: "§5.3", call: "heartbeatIntervalElapsed()"
     ) { check in

@@ -141,17 +141,17 @@ extension RandomHistory.Property {
     id: "4.8.compare-and-set")
   fileprivate static let expectsNil: Self = Self(
     "An expected value of nil matches only a missing key, not an empty string.",
-    id: "4.8.expects-nothing")
+    id: "4.8.expects-nil")
   fileprivate static let anyString: Self = Self(
     "Any string is a valid key or value, including empty, long, and non-Latin strings.",
-    id: "4.8.any-text")
+    id: "4.8.any-string")
   fileprivate static let manyKeys: Self = Self(
     "A key keeps its value until it's deleted, even in a large store.", id: "4.8.many-keys")
   fileprivate static let valueSemantics: Self = Self(
     "Stores have value semantics, so each copy is independent.", id: "4.8.independent")
   fileprivate static let deterministic: Self = Self(
     "The same sequence of operations produces the same answers on every server.",
-    id: "4.8.same-everywhere")
+    id: "4.8.deterministic")
 
   private init(_ statement: String, id: String) {
     self.init(statement, section: "§2, chapter 4, The key-value store", ids: [id], in: "apply")

@@ -48,7 +48,7 @@ extension Rule {
     "A server that rejoins gets the entries it missed and discards its conflicting entries.",
     section: "§5.3")
   static let efficiency = Rule(
-    "4.10.frugal",
+    "4.10.efficient",
     "A leader sends each entry to each peer about once, and sends only heartbeats when idle.",
     section: "chapter 4, The cluster")
   static let linearizable = Rule(

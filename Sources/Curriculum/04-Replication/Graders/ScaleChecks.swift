@@ -48,7 +48,7 @@ extension ReplicationChecks {
   /// Catches a server that copies or scans the log for each entry, which is reported as a hang.
   static var thousandsCheck: Check {
     Check(
-      "4.7.thousands", "The cost of applying an entry doesn't depend on the log's length.",
+      "4.7.long-log", "The cost of applying an entry doesn't depend on the log's length.",
       call: "receive(request)"
     ) { check in
       try check.withServer(State.self) { harness in
@@ -76,7 +76,7 @@ extension ReplicationChecks {
   /// up on a peer, and a limit on backtracking.
   static var longOutageCheck: Check {
     Check(
-      "4.5.comes-back", "A peer gets everything it missed, no matter how long it was unreachable.",
+      "4.5.catches-up", "A peer gets everything it missed, no matter how long it was unreachable.",
       section: "§5.3", call: "heartbeatIntervalElapsed()"
     ) { check in
       try check.runOnce { simulation in

@@ -9,13 +9,13 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
   /// The largest possible minority never starts.
   case minorityDown = "minority-down"
   /// Many tasks propose commands concurrently (ConcurrentStarts).
-  case concurrentProposals = "concurrent-starts"
+  case concurrentProposals = "concurrent-proposals"
   /// Commands arrive while earlier commands are still unacknowledged.
   case unacknowledged
   /// Every server receives commands at the same time, even during elections.
-  case proposalsEverywhere = "every-server"
+  case proposalsEverywhere = "proposals-everywhere"
   /// Commands that are empty, a megabyte long, or full of unusual Unicode.
-  case unusualCommands = "odd-commands"
+  case unusualCommands = "unusual-commands"
   /// On some servers, the consumer of `commits` is blocked for a while.
   case blockedConsumer = "blocked-consumer"
   /// With no faults, each command is sent to each peer about once (RPCBytes).
@@ -28,9 +28,9 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
   /// One leader after another is isolated, until no quorum is left (LeaderFailure).
   case leaderFailure = "leader-failure"
   /// A follower is isolated and then rejoins (FailAgree; CommitWithDisconnectionAndRecover).
-  case followerRejoins = "fail-agree"
+  case followerRejoins = "follower-rejoins"
   /// Most followers are isolated and then rejoin (FailNoAgree; NoCommitWithNoQuorum).
-  case noQuorum = "fail-no-agree"
+  case noQuorum = "followers-isolated"
   /// A deposed leader rejoins with entries that no other server has (Rejoin).
   case rejoin
   /// Leaders in minority partitions collect entries that are never committed (Backup).
@@ -41,9 +41,9 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
   /// A follower rejoins with a short log and a high term.
   case shortLog = "short-log"
   /// The leader's messages are briefly dropped while a client waits (CommitAfterCallDrops).
-  case droppedRPCs = "call-drops"
+  case droppedRPCs = "dropped-rpcs"
   /// The leader is isolated for less than an election timeout (DisconnectLeaderBriefly).
-  case briefIsolation = "leader-briefly"
+  case briefIsolation = "brief-isolation"
   /// Links fail in only one direction.
   case oneWayLinks = "one-way"
   /// The leader is paused for a while.

@@ -134,13 +134,13 @@ extension DisksChecks {
 extension RandomHistory.Property {
   fileprivate static let writesNothing: Self = Self(
     "If the state hasn't changed, there's nothing to write.", section: "chapter 5",
-    ids: ["5.3.nothing"], in: "changes")
+    ids: ["5.3.unchanged"], in: "changes")
   fileprivate static let reproducesState: Self = Self(
     "Replaying the changes on the old state must reproduce the new state.", section: "§5.1 to §5.3",
-    ids: ["5.3.leads-there"], in: "changes")
+    ids: ["5.3.reproduces-state"], in: "changes")
   fileprivate static let safePrefixes: Self = Self(
     "The power can fail between records, so it must be safe to restart after any change.",
-    section: "chapter 5", ids: ["5.3.every-beginning"], in: "changes")
+    section: "chapter 5", ids: ["5.3.safe-prefixes"], in: "changes")
   fileprivate static let replaysInOrder: Self = Self(
     "Replaying all changes in order reproduces the persisted state.", section: "Figure 2",
     ids: ["5.4.all-changes"], in: "replay")

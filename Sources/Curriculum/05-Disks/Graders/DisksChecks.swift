@@ -38,7 +38,7 @@ enum DisksChecks<State: DisksContract>: ClusterGrader {
     case "5.9": rewriteHistories
     case "5.10":
       clusterChecks
-        + extraRuns(runs, matrix: [(.random, servers: 1...5), (.powerCut, servers: 2...5)])
+        + extraRuns(runs, matrix: [(.random, servers: 1...5), (.powerFailure, servers: 2...5)])
     case "5.11": groupCommitChecks
     default: []
     }

@@ -9,7 +9,7 @@ extension DisksChecks {
     check(.agreement, [.none], servers: 1...5, seeds: 1)
     check(.durability, [.forgottenWrite], servers: 3...3, seeds: 3)
     // None, some, or all of the unsynced writes can survive a power failure.
-    powerFailureSweep(.durability, .powerCut, servers: [1, 3])
+    powerFailureSweep(.durability, .powerFailure, servers: [1, 3])
     check(.durability, [.allLosePower], servers: 1...4, seeds: 8)
     check(.durability, [.leaderLosesPower], servers: 3...4, seeds: 6)
     check(.durability, [.diskFails], servers: 3...3, seeds: 6)
@@ -23,7 +23,7 @@ extension Rule {
     "5.10.agrees", "A leader accepts client commands, and every server promptly applies them.",
     section: "§5.3")
   static let durability = Rule(
-    "5.10.keeps", "An acknowledged write survives a power failure at any moment.",
+    "5.10.durable", "An acknowledged write survives a power failure at any moment.",
     section: "§8, Figure 3")
   static let safety = Rule(
     "5.10.safe",

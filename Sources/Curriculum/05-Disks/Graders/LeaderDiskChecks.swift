@@ -79,7 +79,7 @@ extension DisksChecks {
     }
 
     Check(
-      "5.8.by-copies",
+      "5.8.current-term-only",
       "As in chapter 4, only entries from the current term are committed by counting replicas.",
       section: "§5.4.2", call: "advanceCommitIndex()"
     ) { check in
@@ -104,7 +104,8 @@ extension DisksChecks {
     }
 
     Check(
-      "5.8.refuses", "Only a leader accepts commands, and it answers its clients if it steps down.",
+      "5.8.leader-only",
+      "Only a leader accepts commands, and it answers its clients if it steps down.",
       section: "§8"
     ) { check in
       try check.runOnce(onDeadlock: .violatesRuleBecause("S1 never responded to a client.")) {
@@ -186,7 +187,7 @@ extension DisksChecks {
 
   @Checks static var groupCommitChecks: [Check] {
     Check(
-      "5.11.one-sync",
+      "5.11.group-commit",
       "Calls to persist() that queue up while the disk is busy share the next fsync.",
       section: "chapter 5, step 5.11", call: "persist()"
     ) { check in
@@ -211,8 +212,8 @@ extension DisksChecks {
       }
     }
 
-    State.keepsUpWithSlowDisk(rule: "5.11.one-sync")
-    State.drainsSavesAfterTermChange(rule: "5.11.one-sync")
+    State.keepsUpWithSlowDisk(rule: "5.11.group-commit")
+    State.drainsSavesAfterTermChange(rule: "5.11.group-commit")
   }
 }
 

@@ -213,11 +213,11 @@ extension RandomHistory.Property {
   fileprivate static let handlersReply: Self = Self(
     "A server must send the reply that its handler returned for the request.",
     section: "§5.1, §5.2",
-    ids: ["5.7.the-answer"], in: "handleRequest")
+    ids: ["5.7.same-reply"], in: "handleRequest")
   fileprivate static let durableCandidacy: Self = Self(
     "A server becomes leader only after its term and its own vote are durable.",
     section: "§5.2, Figure 2", ids: ["5.7.request"], in: "send")
   fileprivate static let silentAfterFailure: Self = Self(
     "After a disk failure, a server sends nothing that depends on unsaved state.", section: "§5.2",
-    ids: ["5.7.silent"], in: "handleRequest", "send")
+    ids: ["5.7.disk-error"], in: "handleRequest", "send")
 }

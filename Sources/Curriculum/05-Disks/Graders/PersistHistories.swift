@@ -217,13 +217,14 @@ extension RandomHistory.Property {
     ids: ["5.5.on-disk"], in: "persist")
   fileprivate static let overlappingSaves: Self = Self(
     "Calls to persist() can overlap. Each returns only when its state is durable, even if it has "
-      + "nothing new to write.", section: "chapter 2, reentrancy", ids: ["5.5.at-once"],
+      + "nothing new to write.", section: "chapter 2, reentrancy", ids: ["5.5.concurrent"],
     in: "persist")
   fileprivate static let keepsDurableState: Self = Self(
     "A power failure during a persist() call never destroys durable state.", section: "§5.2",
-    ids: ["5.5.under-way"], in: "persist")
+    ids: ["5.5.power-failure"], in: "persist")
   fileprivate static let failsForGood: Self = Self(
     "After a disk error, persist() throws, and so does every later call. A later fsync may "
-      + "succeed, but it doesn't bring back the lost data.", section: "§5.2", ids: ["5.5.fails"],
+      + "succeed, but it doesn't bring back the lost data.", section: "§5.2",
+    ids: ["5.5.disk-error"],
     in: "persist")
 }

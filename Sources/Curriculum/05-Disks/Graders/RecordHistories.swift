@@ -197,7 +197,7 @@ extension RandomHistory {
 extension RandomHistory.Property {
   fileprivate static let encodesAll: Self = Self(
     "A record encodes its entire change, so different changes have different records.",
-    section: "chapter 5", ids: ["5.1.all-of-it"], in: "encodeRecord")
+    section: "chapter 5", ids: ["5.1.complete"], in: "encodeRecord")
   fileprivate static let hasChecksum: Self = Self(
     "A record includes a checksum of its contents, so that a reader can detect a flipped bit.",
     section: "chapter 5", ids: ["5.1.checksum"], in: "encodeRecord")
@@ -206,11 +206,11 @@ extension RandomHistory.Property {
     ids: ["5.2.reads-back"], in: "decodeRecords", "encodeRecord")
   fileprivate static let ignoresTornWrite: Self = Self(
     "A power failure can truncate the last record at any byte. A reader ignores that torn write.",
-    section: "chapter 5", ids: ["5.2.torn-end"], in: "decodeRecords")
+    section: "chapter 5", ids: ["5.2.torn-write"], in: "decodeRecords")
   fileprivate static let reportsCorruption: Self = Self(
     "A complete but corrupt record throws CorruptionError with the record's offset.",
     section: "chapter 5",
-    ids: ["5.2.damage"], in: "decodeRecords", "encodeRecord")
+    ids: ["5.2.corruption"], in: "decodeRecords", "encodeRecord")
 }
 
 extension WALChange {

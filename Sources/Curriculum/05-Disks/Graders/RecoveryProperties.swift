@@ -33,26 +33,28 @@ extension DisksChecks {
 
 extension RandomHistory.Property {
   static let startsEmpty: Self = Self(
-    "A server with no files starts with an empty state.", section: "§5.2", ids: ["5.6.new"],
+    "A server with no files starts with an empty state.", section: "§5.2", ids: ["5.6.no-files"],
     in: "recover")
   static let remembers: Self = Self(
     "A server restarts as a follower, with everything that it had persisted.", section: "Figure 2",
-    ids: ["5.6.remembers"], in: "recover")
+    ids: ["5.6.restores-state"], in: "recover")
   static let tornWrite: Self = Self(
     "A server recovers from a torn write, and its later records are readable.", section: "§5.2",
-    ids: ["5.6.torn-end"], in: "recover")
+    ids: ["5.6.torn-write"], in: "recover")
   static let corruption: Self = Self(
     "A server won't start from a corrupt file, and leaves the file for an operator to repair.",
-    section: "§5.2", ids: ["5.6.damage"], in: "recover")
+    section: "§5.2", ids: ["5.6.corruption"], in: "recover")
   static let fileName: Self = Self(
-    "The directory entry of a new log file must be durable.", section: "§5.2", ids: ["5.6.name"],
+    "The directory entry of a new log file must be durable.", section: "§5.2",
+    ids: ["5.6.directory-fsync"],
     in: "recover")
   static let secondFailure: Self = Self(
     "A server loses nothing if the power fails again during recovery.", section: "§5.2",
-    ids: ["5.6.again"], in: "recover")
+    ids: ["5.6.interrupted"], in: "recover")
   static let pageCache: Self = Self(
     "After a process crash, a server may read data that's only in the page cache. That data must "
-      + "be durable when recover() returns.", section: "§5.2", ids: ["5.6.synced"], in: "recover")
+      + "be durable when recover() returns.", section: "§5.2", ids: ["5.6.page-cache"],
+    in: "recover")
   static let rewritesEverything: Self = Self(
     "A rewritten file holds the entire state, and later records are appended to it.",
     section: "§5.2",
@@ -62,5 +64,5 @@ extension RandomHistory.Property {
     in: "compactWAL")
   static let atomicRewrite: Self = Self(
     "A power failure at any moment leaves either the old or the new file.", section: "§5.2",
-    ids: ["5.9.power"], in: "compactWAL", "recover")
+    ids: ["5.9.power-failure"], in: "compactWAL", "recover")
 }

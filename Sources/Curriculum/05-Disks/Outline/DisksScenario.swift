@@ -6,7 +6,7 @@ public enum DisksScenario: String, Hashable, Sendable, CaseIterable {
   /// is down.
   case forgottenWrite = "forgotten-write"
   /// One server loses power just before a disk operation chosen by the seed.
-  case powerCut = "power-cut"
+  case powerFailure = "power-failure"
   /// All servers lose power at the same moment.
   case allLosePower = "all-lose-power"
   /// The leader loses power while a command is in flight.

@@ -24,7 +24,7 @@ extension Chapter {
       "your chapter 5 servers and the contents of their disks"),
     suggestions: [
       .init(
-        "simulate 5 --faults power-cut --seed 31 --open",
+        "simulate 5 --faults power-failure --seed 31 --open",
         "compare a server's memory and disk when its power fails"),
       .init("finale --chapter 5", "run with real files and simulated power failures"),
     ])

@@ -22,10 +22,11 @@ extension ConsistencyChecks {
     }
     return [
       check(
-        "6.1.over", "One operation precedes another if it returned before the other was called.",
+        "6.1.precedes",
+        "One operation precedes another if it returned before the other was called.",
         isComplete: true),
       check(
-        "6.1.no-answer",
+        "6.1.pending",
         "An operation with no response can take effect at any later time, so it precedes nothing.",
         isComplete: false),
     ]
@@ -51,11 +52,11 @@ extension ConsistencyChecks {
     }
     return [
       check(
-        "6.2.answers",
+        "6.2.responses",
         "An order explains a history if applying it to an empty store produces the same responses.",
         isComplete: true),
       check(
-        "6.2.no-answer",
+        "6.2.pending",
         "An operation with no response still changes the store, and its result doesn't matter.",
         isComplete: false),
     ]

@@ -84,8 +84,9 @@ extension ConsistencyChecks {
   }
 
   @Checks static var linearizabilityChecks: [Check] {
-    searchCheck("6.3.in-turn", "If no operations overlap, real-time order is the only valid order.")
-    {
+    searchCheck(
+      "6.3.real-time-order", "If no operations overlap, real-time order is the only valid order."
+    ) {
       HistoryEnumerator.overlapping(upTo: 3).filter { $0.isComplete && $0.isSerial }
     }
 
@@ -99,7 +100,7 @@ extension ConsistencyChecks {
     }
 
     searchCheck(
-      "6.3.no-answer",
+      "6.3.pending",
       "An order must explain every response. "
         + "An operation with no response can take effect at any time after its call, or never."
     ) {
@@ -108,7 +109,7 @@ extension ConsistencyChecks {
         + HistoryEnumerator.sampled(upTo: 5, clients: 3, pendingPercent: 40, stalePercent: 10)
     }
 
-    searchCheck("6.3.memory", "The search never explores the same state twice.", steps: 100_000) {
+    searchCheck("6.3.memoizes", "The search never explores the same state twice.", steps: 100_000) {
       [true, false].map { StressHistories.rounds(25, isConsistent: $0) }
         + [[1], [1, 2, 1]].map { StressHistories.pendingPuts(8, thenReading: $0) }
     }
@@ -118,7 +119,7 @@ extension ConsistencyChecks {
     }
 
     searchCheck(
-      "6.3.gives-up",
+      "6.3.budget",
       "A search that exceeds its budget has no result, so it throws BudgetExceeded. "
         + "It must not return nil or an incomplete order.",
       steps: 2_000, mayGiveUp: true
@@ -137,7 +138,7 @@ extension ConsistencyChecks {
     ) { HistoryEnumerator.overlapping(upTo: 3) + StressHistories.randomHistories }
 
     firstViolationCheck(
-      "6.4.gives-up", "If a search gives up, the first violation is undecided.",
+      "6.4.budget", "If a search gives up, the first violation is undecided.",
       steps: 500, mayGiveUp: true
     ) { StressHistories.highlyConcurrent + [StressHistories.swapChain(12)] }
   }
@@ -165,7 +166,7 @@ extension ConsistencyChecks {
     }
     return [
       searchCheck(
-        "6.5.no-clock",
+        "6.5.program-order",
         "A sequentially consistent order must explain every response and keep each client's own "
           + "order, but it can ignore real time.", search: .sequentialOrder
       ) {
@@ -177,7 +178,7 @@ extension ConsistencyChecks {
         search: .sequentialOrder
       ) { histories(2) },
       searchCheck(
-        "6.5.no-answer",
+        "6.5.pending",
         "An order must explain every response, but pending calls can take effect late or never.",
         search: .sequentialOrder
       ) {
@@ -186,11 +187,11 @@ extension ConsistencyChecks {
         } + HistoryEnumerator.sampled(upTo: 4, clients: 2, pendingPercent: 40, stalePercent: 30)
       },
       searchCheck(
-        "6.5.memory", "The search never explores the same state twice.", search: .sequentialOrder,
+        "6.5.memoizes", "The search never explores the same state twice.", search: .sequentialOrder,
         steps: 100_000
       ) { [true, false].map { StressHistories.rounds(10, isConsistent: $0) } },
       searchCheck(
-        "6.5.gives-up",
+        "6.5.budget",
         "A search that exceeds its budget must throw BudgetExceeded instead of guessing.",
         search: .sequentialOrder, steps: 200, mayGiveUp: true
       ) { [Array(1...8), (1...8).reversed()].map(StressHistories.concurrentPuts) },
@@ -199,7 +200,7 @@ extension ConsistencyChecks {
 
   @Checks static var perKeyChecks: [Check] {
     searchCheck(
-      "6.9.together", "The per-key orders merge into one order that respects real time.",
+      "6.9.merged-order", "The per-key orders merge into one order that respects real time.",
       search: .linearizationByKey
     ) { HistoryEnumerator.overlapping(upTo: 3) + StressHistories.randomHistories }
     searchCheck(
@@ -208,7 +209,7 @@ extension ConsistencyChecks {
     ) { [true, false].map { StressHistories.manyKeys(10, isLinearizable: $0) } }
 
     searchCheck(
-      "6.9.gives-up", "If the search for any key throws BudgetExceeded, the error must propagate.",
+      "6.9.budget", "If the search for any key throws BudgetExceeded, the error must propagate.",
       search: .linearizationByKey, steps: 2_000, mayGiveUp: true
     ) { StressHistories.highlyConcurrent }
   }

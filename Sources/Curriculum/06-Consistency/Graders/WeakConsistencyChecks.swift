@@ -41,7 +41,8 @@ extension ConsistencyChecks {
       HistoryEnumerator.singleWriterHistories + HistoryEnumerator.distantDependencies
         + HistoryEnumerator.tenVersionHistories + HistoryEnumerator.longCausalHistories
     }
-    causalCheck("6.7.chains", "Causality is transitive: the cause of a cause is also a cause.") {
+    causalCheck("6.7.transitive", "Causality is transitive: the cause of a cause is also a cause.")
+    {
       causalChains
     }
   }
@@ -95,7 +96,7 @@ extension ConsistencyChecks {
         + HistoryEnumerator.tenVersionHistories.map { $0.withFinalReads[0] }).map { storeCase($0) }
     }
     classificationCheck(
-      "6.8.gives-up", "If a search throws BudgetExceeded, strongestModel must propagate the error.",
+      "6.8.budget", "If a search throws BudgetExceeded, strongestModel must propagate the error.",
       steps: 3, mayGiveUp: true
     ) { [storeCase(distinguishingHistories[0])] }
     classificationCheck("6.8.weakest", "A store's model is only as strong as its weakest history.")

@@ -31,7 +31,7 @@ extension VariantNode: ClientTypeProviding where Variant: ClientTypeProviding {
 
 extension Rule {
   static let availability = Rule(
-    "7.6.answers", "A client promptly gets a response as long as a quorum is running.",
+    "7.6.responds", "A client promptly gets a response as long as a quorum is running.",
     section: "§8")
   static let atMostOnce = Rule(
     "7.6.once", "A command is applied only once, no matter how often its client retries.",

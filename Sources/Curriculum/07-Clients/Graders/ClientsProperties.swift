@@ -4,7 +4,7 @@ internal import Grading
 extension RandomHistory.Property {
   static let uniqueID: Self = Self(
     "Every client gets a unique ID. An ID is never reused, even after its session is evicted.",
-    section: "§8", ids: ["7.1.new-number", "7.3.new-number"], in: "register")
+    section: "§8", ids: ["7.1.unique-id", "7.3.unique-id"], in: "register")
   static let newCommand: Self = Self(
     "A new command is applied, and its client gets the store's response.", "7.1.applies")
   static let duplicate: Self = Self(
@@ -14,15 +14,15 @@ extension RandomHistory.Property {
     "7.1.any-order")
   static let unknownClient: Self = Self(
     "A command from an unknown client isn't applied, and gets the response `expired`.",
-    "7.1.strangers")
+    "7.1.unknown-client")
   static let keepsAwaited: Self = Self(
     "Responses that a client still awaits are kept, and so are other clients' responses.",
-    "7.2.awaited")
+    "7.2.in-flight")
   static let lateCopy: Self = Self(
     "A duplicate isn't applied again, even if the original response has been discarded.",
-    "7.2.late")
+    "7.2.late-duplicate")
   static let longWait: Self = Self(
-    "An awaited response is kept, no matter how many requests arrive.", "7.2.long")
+    "An awaited response is kept, no matter how many requests arrive.", "7.2.slow-client")
   static let memory: Self = Self(
     "Responses below the client's `lowestInFlight` and evicted sessions use no memory.",
     "7.2.memory", "7.3.memory")
@@ -32,7 +32,7 @@ extension RandomHistory.Property {
   static let evicted: Self = Self(
     "An evicted client's commands get the response `expired`.", "7.3.expired")
   static let deterministic: Self = Self(
-    "Servers that apply the same log reach the same state.", "7.3.same")
+    "Servers that apply the same log reach the same state.", "7.3.deterministic")
   static let exactlyOnce: Self = Self(
     "The store applies each new command once, and a duplicate gets the original response.")
 }
@@ -40,31 +40,31 @@ extension RandomHistory.Property {
 /// The rules of step 7.4.
 extension RandomHistory.Property {
   static let afterTimeout: Self = Self(
-    "If a server doesn't respond, the client tries another server.", "7.4.next")
+    "If a server doesn't respond, the client tries another server.", "7.4.next-server")
   static let followsHint: Self = Self(
     "If a rejection names a leader, the client goes there next.", "7.4.hint")
   static let afterRejection: Self = Self(
-    "If a server doesn't know the leader, the client tries another server.", "7.4.refused")
+    "If a server doesn't know the leader, the client tries another server.", "7.4.no-hint")
   static let afterUnknown: Self = Self(
     "The client retries after an unknown outcome, in case the command was lost.", "7.4.unknown")
   static let staleHint: Self = Self(
-    "A leader hint can be stale, so the client eventually tries every server.", "7.4.wrong-hint")
+    "A leader hint can be stale, so the client eventually tries every server.", "7.4.stale-hint")
   static let hintToTriedServer: Self = Self(
     "The client follows a hint to a server it already tried, which may now be the leader.",
-    "7.4.asked-before")
+    "7.4.hint-after-rejection")
   static let hintToSilentServer: Self = Self(
     "The client follows a hint to a server that timed out earlier, which may now be the leader.",
-    "7.4.back-again")
+    "7.4.hint-after-timeout")
   static let usesAttempts: Self = Self(
     "The client tries up to `maxAttempts` times, even if there's only one server.", "7.4.attempts")
   static let givesUp: Self = Self(
     "After its last attempt, the client returns nil: the outcome is unknown.", "7.4.gives-up")
   static let backsOff: Self = Self(
-    "After a rejection, the client backs off before it retries.", "7.4.pauses")
+    "After a rejection, the client backs off before it retries.", "7.4.backs-off")
   static let remembersLeader: Self = Self(
-    "A request goes first to the server that handled the last request.", "7.4.remembers")
+    "A request goes first to the server that handled the last request.", "7.4.caches-leader")
   static let concurrentRequests: Self = Self(
-    "Requests can be concurrent, and each request reaches the leader.", "7.4.together")
+    "Requests can be concurrent, and each request reaches the leader.", "7.4.concurrent")
   static let cancellation: Self = Self(
     "If its task is canceled, the client stops retrying and returns.", "7.4.cancelled")
   static let finalResponse: Self = Self(
@@ -78,19 +78,21 @@ extension RandomHistory.Property {
     "7.5.registers")
   static let numbering: Self = Self(
     "Each operation gets a new sequence number, and all its retries send the identical command.",
-    "7.5.same-number")
+    "7.5.sequence-number")
   static let ownResponse: Self = Self(
-    "Calls can be concurrent, and each call gets its own response.", "7.5.its-own")
+    "Calls can be concurrent, and each call gets its own response.", "7.5.own-response")
   static let stillAwaited: Self = Self(
-    "`lowestInFlight` never exceeds the sequence number of a call that's in flight.", "7.5.awaited")
+    "`lowestInFlight` never exceeds the sequence number of a call that's in flight.",
+    "7.5.in-flight")
   static let movesOn: Self = Self(
-    "A finished call is no longer in flight, whether it got a response or gave up.", "7.5.moves-on")
+    "A finished call is no longer in flight, whether it got a response or gave up.",
+    "7.5.finished-calls")
   static let expiredSession: Self = Self(
     "If the session has expired, an earlier attempt may have been applied, so the outcome is "
       + "unknown. The client registers again for its next command.", "7.5.expired")
   static let survivesFaults: Self = Self(
     "Sequence numbers and results stay correct through outages, expired sessions, and "
-      + "cancellation. Once the faults end, calls succeed again.", "7.5.in-trouble")
+      + "cancellation. Once the faults end, calls succeed again.", "7.5.faults")
 }
 
 extension RandomHistory.Property {

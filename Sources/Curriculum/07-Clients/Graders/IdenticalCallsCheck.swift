@@ -8,7 +8,8 @@ extension ClientsChecks {
   /// Covers what the random histories can't, because they tell calls apart by their operations.
   static var identicalCallsCheck: Check {
     Check(
-      "7.5.its-own", "Calls can be concurrent, and each call gets its own response.", section: "§8",
+      "7.5.own-response", "Calls can be concurrent, and each call gets its own response.",
+      section: "§8",
       call: "execute(operation)"
     ) { check in
       let create = KeyValue.Operation.compareAndSet(key: "x", expected: nil, value: "1")

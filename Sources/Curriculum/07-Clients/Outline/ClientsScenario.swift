@@ -3,9 +3,9 @@ public enum ClientsScenario: String, Hashable, Sendable, CaseIterable {
   /// No faults.
   case none
   /// The chapter's opening example: a response is lost, and the client retries.
-  case lostResponse = "lost-answer"
+  case lostResponse = "lost-response"
   /// The network drops 20 percent of client requests and responses.
-  case lostResponses = "lost-answers"
+  case lostResponses = "lost-responses"
   /// One leader after another crashes and restarts.
   case leaderCrashes = "leader-crashes"
   /// Random crashes, pauses, partitions, and dropped messages, including client responses.

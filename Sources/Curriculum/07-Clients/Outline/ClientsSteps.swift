@@ -14,6 +14,6 @@ extension Chapter {
       .clusters(ClientsScenario.allCases.map { .init($0.rawValue, servers: $0.clusterSizes) }),
       "your chapter 7 clients, and servers that apply each command at most once"),
     suggestions: [
-      .init("simulate 7 --faults lost-answer", "replay the opening story with your code")
+      .init("simulate 7 --faults lost-response", "replay the opening story with your code")
     ])
 }

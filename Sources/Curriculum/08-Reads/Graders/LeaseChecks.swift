@@ -17,7 +17,7 @@ extension ReadsChecks {
   /// - Parameter requiresLease: Whether to report the step as not implemented if S1 waits.
   private static func validLeaseCheck(requiresLease: Bool) -> Check {
     Check(
-      "8.9.at-once",
+      "8.9.no-round-trip",
       "While its lease is valid, a leader returns true without contacting its peers.",
       section: "dissertation, §6.4.1", call: "confirmLeadership()"
     ) { check in

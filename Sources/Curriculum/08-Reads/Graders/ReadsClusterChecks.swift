@@ -11,7 +11,7 @@ extension ReadsChecks {
   }
 
   @Checks static var checkQuorumChecks: [Check] {
-    check(.stepsDown, [.noMajority], servers: 2...5, seeds: 3).alsoChecking([.startsNewElection])
+    check(.stepsDown, [.noQuorum], servers: 2...5, seeds: 3).alsoChecking([.startsNewElection])
     check(.staysLeader, [.minorityIsolated], servers: 1...5, seeds: 2)
   }
 
@@ -35,7 +35,7 @@ extension Rule {
   static let staysLeader = Rule(
     "8.5.keeps-leading", "A leader that hears from a quorum stays leader.", section: citation)
   static let startsNewElection = Rule(
-    "8.5.waits",
+    "8.5.timer-running",
     "After stepping down, a server can time out and start an election like any other follower.",
     section: citation)
   static let clients = Rule(
@@ -67,7 +67,7 @@ extension ReadsScenario: ClusterScenario {
   func run(in harness: ClusterHarness, _ plan: FaultPlan) async throws -> [String] {
     switch self {
     case .oldLeader: try await harness.readFromDeposedLeader()
-    case .noMajority: try await harness.isolateMajority()
+    case .noQuorum: try await harness.isolateMajority()
     case .minorityIsolated: try await harness.isolateMinority()
     case .none, .random: return try await harness.runClients(under: plan, rule: .clients)
     case .leases: return try await harness.runClients(under: plan, rule: .leases)

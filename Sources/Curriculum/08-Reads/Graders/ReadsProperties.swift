@@ -3,18 +3,18 @@ internal import Grading
 /// The rules of steps 8.1 and 8.2.
 extension RandomHistory.Property {
   static let noOp: Self = Self(
-    "A new leader begins its term by appending an entry.", section: "§8", ids: ["8.1.own-entry"],
+    "A new leader begins its term by appending an entry.", section: "§8", ids: ["8.1.no-op"],
     in: "appendNoOp")
   static let harmlessNoOp: Self = Self(
     "The entry that begins a term doesn't change the store.", section: "§8",
-    ids: ["8.1.no-command"], in: "appendNoOp")
+    ids: ["8.1.keeps-store"], in: "appendNoOp")
   static let commitsAlone: Self = Self(
     "In a one-server cluster, a new leader commits its log at once.", section: "§8",
-    ids: ["8.1.alone"], in: "appendNoOp")
+    ids: ["8.1.single-server"], in: "appendNoOp")
   static let coversEarlierTerms: Self = Self(
     "A read waits for at least every entry from before the leader's term, because a new leader "
       + "doesn't know yet which of those entries are committed.", section: "§8",
-    ids: ["8.2.own-entry"], in: "readIndex", "appendNoOp")
+    ids: ["8.2.earlier-terms"], in: "readIndex", "appendNoOp")
   static let coversCommitted: Self = Self(
     "The read index covers every committed entry, because a client may have seen its result.",
     section: "§8", ids: ["8.2.commit-index"], in: "readIndex")
@@ -38,12 +38,13 @@ extension RandomHistory.Property {
       + "either role.", section: checkQuorum, in: "checkQuorum")
   static let keepsState: Self = Self(
     "A leader that steps down becomes a follower, and keeps its log and its vote.",
-    section: checkQuorum, ids: ["8.5.keeps-all"], in: "checkQuorum")
+    section: checkQuorum, ids: ["8.5.keeps-state"], in: "checkQuorum")
   static let keepsTimer: Self = Self(
     "Reads don't restart the election timer, or a busy server would never time out.",
     section: checkQuorum, ids: ["8.5.timer", "8.6.timer"])
   static let adoptsTerm: Self = Self(
-    "A server adopts a higher term from any request or reply.", section: "§5.1", ids: ["8.6.terms"])
+    "A server adopts a higher term from any request or reply.", section: "§5.1",
+    ids: ["8.6.higher-term"])
   static let repliesWithTerm: Self = Self(
     "A reply carries the current term of the server that sends it.", section: "§5.1",
     ids: ["8.6.own-term"], in: "receive(_: ReadIndex)")
@@ -59,39 +60,39 @@ enum CallRule: CaseIterable {
     switch self {
     case .leaderOnly:
       (
-        ["8.3.not-leading", "8.4.refused", "8.6.no-index", "8.9.no-lead"],
+        ["8.3.not-leading", "8.4.not-leading", "8.6.not-leading", "8.9.not-leading"],
         "A server that isn't the leader fails immediately, with or without a lease. If it rejects "
           + "a read, it names the leader that it knows of."
       )
     case .confirms:
-      (["8.3.yes"], "If a quorum replies, the leader promptly confirms its leadership.")
+      (["8.3.confirms"], "If a quorum replies, the leader promptly confirms its leadership.")
     case .countsEveryReply:
       (
-        ["8.3.every-answer"],
+        ["8.3.any-reply-counts"],
         "Any reply in the leader's term confirms its leadership, even a rejection. A delayed reply "
           + "doesn't undo a newer one."
       )
     case .freshQuorum:
       (
-        ["8.3.since-the-call", "8.4.since-the-call", "8.6.since-the-call"],
+        ["8.3.fresh-quorum", "8.4.fresh-quorum", "8.6.fresh-quorum"],
         "Leadership is confirmed only when a quorum replies to requests sent after the call."
       )
     case .oldReplies:
-      (["8.5.late-answers"], "Replies from an earlier term don't confirm leadership.")
+      (["8.5.stale-acks"], "Replies from an earlier term don't confirm leadership.")
     case .oldRequests:
       (
-        ["8.6.old-question"],
+        ["8.6.stale-request"],
         "A ReadIndex request doesn't confirm leadership for other calls, because it may be older."
       )
     case .stepsDown:
       (
-        ["8.3.no-longer", "8.4.ends", "8.6.no-longer"],
+        ["8.3.deposed", "8.4.deposed", "8.6.deposed"],
         "A pending call stops waiting if the server steps down. A leadership check fails even if "
           + "the server is reelected, because another may have been leader in between."
       )
     case .noStarvation:
       (
-        ["8.3.busy", "8.4.busy", "8.6.busy"],
+        ["8.3.no-starvation", "8.4.no-starvation", "8.6.no-starvation"],
         "New reads and writes don't starve a read that's already waiting."
       )
     case .addsNothing: (["8.4.no-entry"], "A read adds nothing to the log.")
@@ -99,7 +100,7 @@ enum CallRule: CaseIterable {
       (["8.4.applied"], "A read waits until the log is applied through its read index.")
     case .freshValue:
       (
-        ["8.4.present", "8.6.present"],
+        ["8.4.no-stale-read", "8.6.no-stale-read"],
         "A read sees every write that was committed before it started. A follower requests a new "
           + "read index for it, and waits until that index is applied."
       )
@@ -112,7 +113,7 @@ enum CallRule: CaseIterable {
       )
     case .followerFinishes:
       (
-        ["8.6.ends"],
+        ["8.6.times-out"],
         "A follower rejects a read if the read index, or the entry at that index, never arrives."
       )
     case .oldIndex:
@@ -122,7 +123,7 @@ enum CallRule: CaseIterable {
       )
     case .leaseStart:
       (
-        ["8.9.from-sending"],
+        ["8.9.lease-start"],
         "A lease lasts for one duration from the start of a round that a quorum has acknowledged, "
           + "not from when the replies arrive."
       )

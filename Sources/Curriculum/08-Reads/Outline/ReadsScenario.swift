@@ -6,9 +6,9 @@ public enum ReadsScenario: String, Hashable, Sendable, CaseIterable {
   /// client reads from the old leader.
   case oldLeader = "old-leader"
   /// The leader can't reach a quorum.
-  case noMajority = "no-majority"
+  case noQuorum = "no-quorum"
   /// The largest possible minority is isolated.
-  case minorityIsolated = "minority-cut"
+  case minorityIsolated = "minority-isolated"
   /// Random faults while clients read and write.
   case random
   /// Random faults, with leader leases enabled.
@@ -20,7 +20,7 @@ public enum ReadsScenario: String, Hashable, Sendable, CaseIterable {
   public var clusterSizes: ClosedRange<Int> {
     switch self {
     case .none, .minorityIsolated, .random, .leases, .swarm: 1...5
-    case .noMajority: 2...5
+    case .noQuorum: 2...5
     case .oldLeader: 3...5
     }
   }

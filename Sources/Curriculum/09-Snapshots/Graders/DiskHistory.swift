@@ -172,34 +172,34 @@ struct DiskHistory<State: SnapshotsContract> {
 extension RandomHistory.Property {
   static let durable: Self = Self(
     "When `persist` returns, the snapshot and the entries after it are durable.",
-    section: "dissertation, §5.1", ids: ["9.5.saved"], in: "persist")
+    section: "dissertation, §5.1", ids: ["9.5.durable"], in: "persist")
   static let order: Self = Self(
     "The old log file stays intact until the snapshot is durable.", section: "dissertation, §5.1",
     ids: ["9.5.order"], in: "persist")
   static let failed: Self = Self(
     "If a write fails, nothing that was durable is lost, and no later `persist` succeeds.",
-    section: "dissertation, §5.1", ids: ["9.5.failed"], in: "persist")
+    section: "dissertation, §5.1", ids: ["9.5.disk-error"], in: "persist")
   static let writesOnce: Self = Self(
     "A snapshot that's already on disk isn't written again.", section: "dissertation, §5.1",
     ids: ["9.5.once"], in: "persist")
   static let recovers: Self = Self(
     "A restarted server recovers its term, vote, snapshot, and remaining log.",
-    section: "dissertation, §5.1", ids: ["9.6.goes-on"], in: "recover", "replay")
+    section: "dissertation, §5.1", ids: ["9.6.restores-state"], in: "recover", "replay")
   static let everyMoment: Self = Self(
     "A server recovers everything it persisted, no matter when the power fails.",
-    section: "dissertation, §5.1", ids: ["9.6.every-moment"], in: "recover", "replay")
+    section: "dissertation, §5.1", ids: ["9.6.power-failure"], in: "recover", "replay")
   static let synced: Self = Self(
     "A server makes its recovered state durable before using that state.",
-    section: "dissertation, §5.1", ids: ["9.6.synced"], in: "recover")
+    section: "dissertation, §5.1", ids: ["9.6.page-cache"], in: "recover")
   static let snapshotFirst: Self = Self(
     "A snapshot's rename must be durable before the log file is compacted, even during startup.",
     section: "dissertation, §5.1", ids: ["9.6.snapshot-first"], in: "recover")
   static let damage: Self = Self(
     "A server doesn't start if its snapshot is missing or a file is corrupt.",
-    section: "dissertation, §5.1", ids: ["9.6.damage"], in: "recover")
+    section: "dissertation, §5.1", ids: ["9.6.corruption"], in: "recover")
   static let openFails: Self = Self(
     "If the disk fails during startup, `recover` throws.", section: "dissertation, §5.1",
-    ids: ["9.6.failed"], in: "recover")
+    ids: ["9.6.disk-error"], in: "recover")
   static let gap: Self = Self(
     "If the log skips an index, `replay` throws `LogGapError`.", section: "dissertation, §5.1",
     ids: ["9.6.gap"], in: "replay")

@@ -233,7 +233,7 @@ struct LongLogHistory<State: SnapshotsContract> {
 extension RandomHistory.Property {
   fileprivate static let dropsApplied: Self = Self(
     "Taking a snapshot removes the entries it covers from the log.", section: "§7",
-    ids: ["9.2.drops"], in: "takeSnapshot")
+    ids: ["9.2.compacts"], in: "takeSnapshot")
   fileprivate static let keepsLongLog: Self = Self(
     "The entries that follow a snapshot stay, however many there are.", section: "§7",
     in: "takeSnapshot", "replay", "receive(_: InstallSnapshot)")
@@ -248,5 +248,5 @@ extension RandomHistory.Property {
     ids: ["9.3.bounded"], in: "isSnapshotDue")
   fileprivate static let worthIt: Self = Self(
     "Snapshots are expensive, so a server doesn't take them too often.",
-    section: "dissertation, §5.1.2", ids: ["9.3.worth-it"], in: "isSnapshotDue")
+    section: "dissertation, §5.1.2", ids: ["9.3.not-too-often"], in: "isSnapshotDue")
 }

@@ -13,9 +13,9 @@ extension SnapshotsChecks {
 
   static var slowDisk: [Check] {
     [
-      State.keepsUpWithSlowDisk(rule: "9.5.at-once"),
-      State.drainsSavesAfterTermChange(rule: "9.5.at-once"),
-      State.drainsSaves(rule: "9.5.at-once", laterTerm: 1, batchSize: 400).asAdvisory(
+      State.keepsUpWithSlowDisk(rule: "9.5.concurrent"),
+      State.drainsSavesAfterTermChange(rule: "9.5.concurrent"),
+      State.drainsSaves(rule: "9.5.concurrent", laterTerm: 1, batchSize: 400).asAdvisory(
         "if the next snapshot is due before the last one is on disk, your persist() calls queue "
           + "up without bound. A call whose state is already durable can skip a snapshot that's "
           + "due if the log has been compacted since the call."),
@@ -25,7 +25,7 @@ extension SnapshotsChecks {
   @Checks static var persistingSnapshots: [Check] {
     Checks.defaults(call: "persist()", section: "§7; dissertation, §5.1")
 
-    Check("9.5.at-once", "`persist` is safe to call while another call is in progress.") {
+    Check("9.5.concurrent", "`persist` is safe to call while another call is in progress.") {
       check in
       try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
         let simulation = harness.simulation
@@ -103,7 +103,7 @@ extension SnapshotsChecks {
       }
     }
 
-    Check("9.5.takes-it", "`persist` takes a snapshot whenever `isSnapshotDue()` is true.") {
+    Check("9.5.takes-snapshot", "`persist` takes a snapshot whenever `isSnapshotDue()` is true.") {
       check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
         for last in stride(from: 1_000, through: 26_000, by: 1_000) {

@@ -26,7 +26,7 @@ extension SnapshotsChecks {
       "9.7.entries", "A leader doesn't send its snapshot if its log has the entries a peer needs.",
       logLengths: [20, 15, 12])
 
-    Check("9.7.nothing-new", "An up-to-date peer gets heartbeats, even if the log is empty.") {
+    Check("9.7.up-to-date", "An up-to-date peer gets heartbeats, even if the log is empty.") {
       check in
       try check.withServer(State.self, disk: DiskContents()) { _, _ in
         // S2 has every entry, and doesn't reply to a snapshot that it doesn't need.
@@ -43,7 +43,8 @@ extension SnapshotsChecks {
       }
     }
 
-    Check("9.7.others", "Sending a snapshot to an unreachable peer doesn't delay other peers.") {
+    Check("9.7.unreachable", "Sending a snapshot to an unreachable peer doesn't delay other peers.")
+    {
       check in
       for delay in [10, 5_000] {
         try check.withServer(State.self, disk: DiskContents()) { _, peer in

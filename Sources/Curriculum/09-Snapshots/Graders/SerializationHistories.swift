@@ -248,19 +248,19 @@ extension RandomHistory.Property {
     in: "serialize", "init")
   fileprivate static let answers: Self = Self(
     "A snapshot includes the cached responses, so a retry gets its original response.",
-    section: "§7", ids: ["9.1.answers"], in: "serialize", "init")
+    section: "§7", ids: ["9.1.responses"], in: "serialize", "init")
   fileprivate static let clients: Self = Self(
-    "A restored store never reuses a client ID.", section: "§7", ids: ["9.1.clients"],
+    "A restored store never reuses a client ID.", section: "§7", ids: ["9.1.client-ids"],
     in: "serialize", "init")
   fileprivate static let eviction: Self = Self(
     "The restored store evicts the same sessions as the original.", section: "§7",
     ids: ["9.1.eviction"], in: "serialize", "init")
   fileprivate static let sessions: Self = Self(
     "A restored store behaves like the original after any history.", section: "§7",
-    ids: ["9.1.all"], in: "serialize", "init")
+    ids: ["9.1.round-trip"], in: "serialize", "init")
   fileprivate static let notAStore: Self = Self(
     "`init(serialized:)` throws if the bytes aren't a valid store.", section: "§7",
-    ids: ["9.1.no-store"], in: "serialize", "init")
+    ids: ["9.1.invalid-data"], in: "serialize", "init")
   fileprivate static let decodes: Self = Self(
     "A store can decode its own serialized bytes.", section: "§7", in: "serialize", "init")
 }

@@ -8,7 +8,7 @@ extension SnapshotsChecks {
   @Checks static var recovery: [Check] {
     Checks.defaults(call: "recover()", section: "§7; dissertation, §5.1")
 
-    Check("9.6.new", "A server with no files starts with empty state.") { check in
+    Check("9.6.no-files", "A server with no files starts with empty state.") { check in
       try withOpenServer(check) { harness in
         let report = await harness.server.report
         try check.expect(
@@ -33,7 +33,7 @@ extension SnapshotsChecks {
     // S1 installed a snapshot that conflicts with its log. The power failed after S1 wrote the
     // snapshot, but before it rewrote the log file.
     Check(
-      "9.6.other-entries",
+      "9.6.conflicting-log",
       "If the log file conflicts with the snapshot's last entry, `recover` discards the later "
         + "entries."
     ) { check in
@@ -89,7 +89,8 @@ extension SnapshotsChecks {
 
     DiskHistory<State>.check(step: "9.6", count: 160)
 
-    Check("9.6.damage", "A server that has a snapshot doesn't start without its log.") { check in
+    Check("9.6.corruption", "A server that has a snapshot doesn't start without its log.") {
+      check in
       try withOpenServer(check) { harness in
         let logs = Set(harness.disk().files.map(\.name))
         try await harness.saveSnapshotAndLog(through: 8, commitIndex: 3)
@@ -103,7 +104,8 @@ extension SnapshotsChecks {
       "your server starts if it has a snapshot and no log, although it has lost its term and its "
         + "vote. It should throw `MissingWALError`.")
 
-    Check("9.6.goes-on", "A server never restarts in a term below its snapshot's.") { check in
+    Check("9.6.restores-state", "A server never restarts in a term below its snapshot's.") {
+      check in
       try withOpenServer(check) { harness in
         await harness.deliver(RequestVote(term: 1, candidateID: 3, lastLogIndex: 0, lastLogTerm: 0))
         try await harness.server.persist()

@@ -46,7 +46,7 @@ enum SnapshotsChecks<State: SnapshotsContract>: ClusterGrader {
     case "9.9":
       [
         catchUpCheck(
-          "9.9.then-the-rest", "A peer that has fallen far behind eventually gets the whole log.",
+          "9.9.catches-up", "A peer that has fallen far behind eventually gets the whole log.",
           logLengths: [0, 3, 9], replies: true)
       ]
     case "9.10": cluster + extraRuns(runs, matrix: [(.random, servers: 1...5)])

@@ -8,7 +8,7 @@ extension SnapshotsChecks {
   @Checks static var cluster: [Check] {
     check(.agreement, [.none], servers: 1...5, seeds: 2)
     check(.catchUp, [.followerOffline], servers: 3...5, seeds: 4)
-    powerFailureSweep(.durability, .powerCut, servers: [1, 3], maxOperations: 40)
+    powerFailureSweep(.durability, .powerFailure, servers: [1, 3], maxOperations: 40)
     check(.durability, [.allLosePower], servers: 1...4, seeds: 6)
     check(.durability, [.diskFails], servers: 3...3, seeds: 6)
     check(.safety, [.random], servers: 1...5, seeds: 8)
@@ -25,7 +25,7 @@ extension Rule {
     "9.10.catches-up",
     "A server that needs compacted entries catches up from the leader's snapshot.", section: "§7")
   static let durability = Rule(
-    "9.10.keeps", "No acknowledged write is lost, no matter when the power fails.",
+    "9.10.durable", "No acknowledged write is lost, no matter when the power fails.",
     section: "§8, §7")
   static let safety = Rule(
     "9.10.safe", "Compaction never loses a committed entry.", section: "Figure 3, §7")
@@ -55,7 +55,7 @@ extension SnapshotsScenario: ClusterScenario {
       harness.cluster.schedule(plan)
       if self == .none { await harness.cluster.run(for: .milliseconds(800)) }
       if self == .followerOffline { try await leaveFollowerBehind(harness) }
-      if self == .powerCut {
+      if self == .powerFailure {
         try await cutPower(harness)
       } else if let fault = DiskFault(rawValue: rawValue) {
         try await harness.injectDiskFault(fault)

@@ -3,9 +3,9 @@ public enum SnapshotsScenario: String, Hashable, Sendable, CaseIterable {
   /// Client traffic with no faults.
   case none
   /// A follower is unavailable until the entries it needs have been compacted.
-  case followerOffline = "follower-away"
+  case followerOffline = "follower-offline"
   /// One server loses power just before a disk operation. The seed selects which one.
-  case powerCut = "power-cut"
+  case powerFailure = "power-failure"
   /// All servers lose power at the same moment.
   case allLosePower = "all-lose-power"
   /// A disk fails, and the host stops its server.

@@ -35,7 +35,7 @@ extension Chapter {
       "your chapter 9 servers, with log compaction"),
     suggestions: [
       .init(
-        "simulate 9 --faults follower-away --open",
+        "simulate 9 --faults follower-offline --open",
         "a lagging follower catches up from a snapshot"),
       .init("finale --chapter 9", "a long-running store that restarts quickly"),
     ])

@@ -25,7 +25,8 @@ extension MembershipChecks {
       }
     }
 
-    Check("10.4.another", "A new server that never replies doesn't block other changes.") { check in
+    Check("10.4.unresponsive", "A new server that never replies doesn't block other changes.") {
+      check in
       try withFollowers(check, [2, 3, 5]) { harness, followers in
         await harness.makeLeader()
         await harness.propose(10)
@@ -40,7 +41,7 @@ extension MembershipChecks {
       }
     }
 
-    Check("10.4.back-again", "A server that rejoins has to catch up like a new server.") { check in
+    Check("10.4.rejoins", "A server that rejoins has to catch up like a new server.") { check in
       for addsS6First in [false, true] {
         try withFollowers(check, [2, 3, 4]) { harness, followers in
           await harness.becomeLeader([1, 2, 3, 4, 5])
@@ -75,7 +76,8 @@ extension MembershipChecks {
     }
 
     Check(
-      "10.4.waits", "A new server must finish a catch-up round within an election timeout to join."
+      "10.4.fast-round",
+      "A new server must finish a catch-up round within an election timeout to join."
     ) { check in try verifyJoinUnderLoad(check, roundTrip: 400, expectingJoin: false) }
 
     Check("10.4.under-load", "A distant server joins after a quick catch-up round.") { check in
@@ -87,7 +89,7 @@ extension MembershipChecks {
       "under steady writes, a server that's farther away than the others never gets to join. The "
         + "chapter's text explains how to catch up in rounds.")
 
-    Check("10.4.waits", "A new server that has stopped replying can't join.") { check in
+    Check("10.4.fast-round", "A new server that has stopped replying can't join.") { check in
       try verifySilentServerWaits(check)
     }.asAdvisory(
       "an idle leader adds a server that caught up and then crashed. The provided code now "

@@ -61,7 +61,7 @@ enum MembershipChecks<State: MembershipContract>: ClusterGrader {
   /// Ends step 10.11 before its joint histories if `leaveJointConfiguration` isn't written yet.
   private static var jointReadsPreparation: Check {
     Check(
-      "10.11.answered", "A joint quorum can confirm the leader, too.", section: "§6",
+      "10.11.joint-quorum", "A joint quorum can confirm the leader, too.", section: "§6",
       call: "leaveJointConfiguration()",
       preparation: { check in
         try check.withServer(State.self, disk: DiskContents()) { harness in

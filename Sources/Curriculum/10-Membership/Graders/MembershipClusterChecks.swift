@@ -32,7 +32,7 @@ extension Rule {
     "10.9.changes", "If a client keeps retrying a configuration change, the change soon succeeds.",
     section: "§6")
   static let leaderStability = Rule(
-    "10.9.undisturbed", "A removed or isolated server doesn't depose the leader.",
+    "10.9.no-disruption", "A removed or isolated server doesn't depose the leader.",
     section: "dissertation, §4.2.3")
   static let election = Rule(
     "10.9.elects", "A quorum of servers that can reach each other soon elects a leader.",

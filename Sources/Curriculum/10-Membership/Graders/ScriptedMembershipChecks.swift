@@ -13,7 +13,7 @@ extension MembershipChecks {
     Checks.defaults(call: "configuration(at: index)", section: "dissertation, §4.1")
 
     Check(
-      "10.1.newest",
+      "10.1.pending-snapshot",
       "A new snapshot's configuration applies immediately, even before it's persisted.",
       preparation: { try $0.withServer(State.self) { await $0.server.advanceCommitIndex() } },
       { check in
@@ -37,7 +37,7 @@ extension MembershipChecks {
     Checks.defaults(call: "advanceCommitIndex()", section: "dissertation, §4.1")
 
     Check(
-      "10.2.never-back",
+      "10.2.monotonic",
       "The commit index never decreases, even if the new quorum is further behind.",
       preparation: {
         try $0.withServer(State.self) { _ = await $0.server.canChangeConfiguration(to: [1, 3]) }
@@ -58,7 +58,7 @@ extension MembershipChecks {
       })
 
     Check(
-      "10.2.newcomer", "A non-voting member doesn't count toward a quorum.",
+      "10.2.non-voter", "A non-voting member doesn't count toward a quorum.",
       preparation: { try $0.withServer(State.self) { _ = await $0.server.catchUp(7) } },
       { check in
         try check.withServer(State.self, disk: DiskContents()) { harness in
@@ -98,7 +98,7 @@ extension MembershipChecks {
     Checks.defaults(call: "leaveJointConfiguration()", section: "§6")
 
     Check(
-      "10.10.old-notes", "A server's acknowledgments from an earlier term don't count.",
+      "10.10.stale-acks", "A server's acknowledgments from an earlier term don't count.",
       call: "advanceCommitIndex()"
     ) { check in
       try check.withServer(State.self, servers: 5, disk: DiskContents()) { harness in
@@ -128,7 +128,7 @@ extension MembershipChecks {
       call: "recordAck(from: server, round: ackedRound)", section: "dissertation, §6.4")
 
     Check(
-      "10.11.ends", "A follower that loses its leader rejects its pending reads.",
+      "10.11.leader-lost", "A follower that loses its leader rejects its pending reads.",
       call: "readAsFollower(key)"
     ) { check in
       try check.withServer(State.self, disk: DiskContents()) { _, _ in

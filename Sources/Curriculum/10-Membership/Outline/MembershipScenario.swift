@@ -6,16 +6,16 @@ public enum MembershipScenario: String, Hashable, Sendable, CaseIterable {
   /// leaves.
   case replaced
   /// Joint consensus replaces the first half of the servers with the second half (10.10).
-  case jointConsensus = "at-once"
+  case jointConsensus = "joint-consensus"
   /// A server keeps running because it never learns that it was removed.
   case removedServer = "removed-server"
   /// A follower is isolated for a while and then returns, without deposing the leader.
   case followerReturns = "follower-returns"
   /// A partial partition leaves the leader connected to just one follower. That follower can still
   /// reach every server.
-  case partialPartition = "partly-cut"
+  case partialPartition = "partial-partition"
   /// Two leaders start competing changes, which reproduces the bug reported in 2015 (10.3).
-  case competingChanges = "run-of-2015"
+  case competingChanges = "competing-changes"
   /// A server becomes the only voter, wins without a vote request, and immediately loses power.
   case soleLeader = "sole-leader"
   /// Random configuration changes, crashes and partitions, on an unreliable network.

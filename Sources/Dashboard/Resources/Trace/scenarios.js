@@ -42,31 +42,31 @@ const SCENARIOS = new Map(Object.entries({
   "minority-down": [firstLeader, "The largest possible minority never starts."],
 
   "split-votes": [first(isElection), "Election timeouts are nearly equal, so elections can overlap."],
-  "leader-lost": [firstPartition, "The leader is isolated and later rejoins."],
+  "leader-isolated": [firstPartition, "The leader is isolated and later rejoins."],
   "leader-killed": [firstCrash, "The leader crashes and later restarts."],
   "follower-returns": [firstHealing, "A follower is isolated for a while and then rejoins."],
-  "no-majority": [firstPartition, "A partition leaves the leader without a quorum."],
-  "all-apart": [firstPartition, "Every server is isolated for a while."],
+  "no-quorum": [firstPartition, "A partition leaves the leader without a quorum."],
+  "all-isolated": [firstPartition, "Every server is isolated for a while."],
   "many-elections": [firstPartition, "One leader after another is isolated."],
-  "partly-cut": [firstPartition, "The leader loses its quorum but can still reach one follower."],
+  "partial-partition": [firstPartition, "The leader loses its quorum but can still reach one follower."],
 
-  "concurrent-starts": [firstProposal, "Many tasks propose commands concurrently."],
+  "concurrent-proposals": [firstProposal, "Many tasks propose commands concurrently."],
   "unacknowledged": [firstProposal, "Commands arrive before earlier ones are acknowledged."],
-  "every-server": [firstProposal, "Every server receives commands, even during elections."],
-  "odd-commands": [firstProposal, "Commands are empty, very long, or full of unusual characters."],
+  "proposals-everywhere": [firstProposal, "Every server receives commands, even during elections."],
+  "unusual-commands": [firstProposal, "Commands are empty, very long, or full of unusual characters."],
   "blocked-consumer": [first(isKind("consumerBlocked")), "Some commit consumers stop reading for a while."],
   "rpc-bytes": [firstProposal, "Each command should be sent to each peer about once."],
   "rpc-count": [firstProposal, "The cluster should send few unnecessary messages."],
   "follower-failure": [firstPartition, "Followers are isolated until no quorum is left."],
   "leader-failure": [firstPartition, "Leaders are isolated until no quorum is left."],
-  "fail-agree": [firstHealing, "An isolated follower rejoins and has to catch up."],
-  "fail-no-agree": [firstPartition, "Most followers are isolated and later rejoin."],
+  "follower-rejoins": [firstHealing, "An isolated follower rejoins and has to catch up."],
+  "followers-isolated": [firstPartition, "Most followers are isolated and later rejoin."],
   "rejoin": [firstTruncation, "A deposed leader rejoins with entries that no other server has."],
   "backup": [firstTruncation, "Leaders without a quorum collect entries that are later replaced."],
   "isolated-leader": [firstTruncation, "An isolated leader accepts commands that are replaced when it rejoins."],
   "short-log": [firstHealing, "A follower rejoins with a short log and a high term."],
-  "call-drops": [firstPartition, "The leader's messages are briefly dropped while a client waits."],
-  "leader-briefly": [firstPartition, "The leader is isolated for less than an election timeout."],
+  "dropped-rpcs": [firstPartition, "The leader's messages are briefly dropped while a client waits."],
+  "brief-isolation": [firstPartition, "The leader is isolated for less than an election timeout."],
   "one-way": [firstPartition, "Links fail in only one direction."],
   "paused-leader": [first(isKind("paused")), "The leader is paused for a while."],
   "follower-crashes": [firstCrash, "A follower crashes and later restarts."],
@@ -82,25 +82,25 @@ const SCENARIOS = new Map(Object.entries({
 
   "forgotten-write": [first((event) => isCrash(event) && !!event.word),
     "Two servers store a write, and one loses power while the other is down."],
-  "power-cut": [firstCrash, "A server loses power just before a disk operation."],
+  "power-failure": [firstCrash, "A server loses power just before a disk operation."],
   "all-lose-power": [firstCrash, "All servers lose power at once."],
   "leader-loses-power": [firstCrash, "The leader loses power with a command in flight."],
   "disk-fails": [firstCrash, "A disk fails, and the host stops its server."],
 
-  "lost-answer": [first(isDuplicate), "A response is lost, so the client retries a command that was already applied."],
-  "lost-answers": [first(isDuplicate), "Many requests and responses are lost, so clients retry."],
+  "lost-response": [first(isDuplicate), "A response is lost, so the client retries a command that was already applied."],
+  "lost-responses": [first(isDuplicate), "Many requests and responses are lost, so clients retry."],
   "client-swarm": [firstProposal, "The seed chooses faults that last for the whole run."],
 
   "old-leader": [first(isCut, isVictory, isRead), "A client reads from an isolated leader that has been replaced."],
-  "minority-cut": [firstPartition, "The largest possible minority is isolated."],
+  "minority-isolated": [firstPartition, "The largest possible minority is isolated."],
   "leases": [firstFault, "The seed chooses the faults, and leaders use leases."],
 
-  "follower-away": [first(installedSnapshot), "A follower needs entries that the leader has compacted."],
+  "follower-offline": [first(installedSnapshot), "A follower needs entries that the leader has compacted."],
 
   "replaced": [firstChange, "New servers join one at a time, and the original servers leave."],
-  "at-once": [firstChange, "Joint consensus replaces several servers in one change."],
+  "joint-consensus": [firstChange, "Joint consensus replaces several servers in one change."],
   "removed-server": [first(newConfiguration, isPreVote), "A removed server keeps running and asks for pre-votes."],
-  "run-of-2015": [firstChange, "Two leaders start competing configuration changes."],
+  "competing-changes": [firstChange, "Two leaders start competing configuration changes."],
   "sole-leader": [firstCrash, "A server becomes the only voter, wins alone, and loses power."],
   "reads": [firstFault, "Clients read from any server amid random faults and configuration changes."],
 }));
@@ -109,7 +109,7 @@ const scenarioOf = ({ chapter, scenario }) =>
   SCENARIOS.get(`${chapter} ${scenario}`) ?? SCENARIOS.get(scenario) ?? [];
 
 // These rules are checked at the end of a run, long after the election that breaks them.
-const DISRUPTION_RULES = new Set(["10.9.undisturbed"]);
+const DISRUPTION_RULES = new Set(["10.9.no-disruption"]);
 
 // Returns the `index` of the event at which the page opens, and the scenario's `summary`, if any.
 function findFocus(trace) {

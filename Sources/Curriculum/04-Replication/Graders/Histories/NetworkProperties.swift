@@ -72,26 +72,26 @@ extension RandomHistory.Property {
     section: "§5.4.2", in: "advanceCommitIndex")
   static let itsPeer: Self = Self(
     "Each reply reaches the handler with the ID of its sender.", section: "§5.3",
-    ids: ["4.5.its-peer"],
+    ids: ["4.5.reply-sender"],
     in: "heartbeatIntervalElapsed")
   static let promptReplies: Self = Self(
     "Every reply reaches the handler as soon as it arrives.", section: "§5.3",
-    ids: ["4.5.as-they-come"], in: "heartbeatIntervalElapsed")
+    ids: ["4.5.prompt-replies"], in: "heartbeatIntervalElapsed")
   static let nothingTwice: Self = Self(
     "A leader sends only the entries that a peer is missing.", section: "§5.3",
-    ids: ["4.5.nothing-twice"], in: "entries", "receive")
+    ids: ["4.5.no-resending"], in: "entries", "receive")
   static let itsRequest: Self = Self(
     "Every reply is handled with its original request, even if it's late.", section: "§5.3",
-    ids: ["4.5.its-request"], in: "heartbeatIntervalElapsed")
+    ids: ["4.5.original-request"], in: "heartbeatIntervalElapsed")
   static let earlierTerm: Self = Self(
     "A leader ignores acknowledgments from an earlier term.", section: "§5.3",
-    ids: ["4.5.earlier-term"], in: "heartbeatIntervalElapsed", "receive")
+    ids: ["4.5.stale-term"], in: "heartbeatIntervalElapsed", "receive")
   static let backsUp: Self = Self(
     "After a rejection, the leader backtracks until the logs match, then sends the rest.",
-    section: "§5.3", ids: ["4.5.backs-up"], in: "receive", "heartbeatIntervalElapsed")
+    section: "§5.3", ids: ["4.5.backtracks"], in: "receive", "heartbeatIntervalElapsed")
   static let getsEverything: Self = Self(
     "Every reachable peer eventually has the leader's log.", section: "§5.3",
-    ids: ["4.5.gets-everything"], in: "heartbeatIntervalElapsed", "receive")
+    ids: ["4.5.converges"], in: "heartbeatIntervalElapsed", "receive")
   static let anySize: Self = Self(
     "In a cluster of any size, a quorum is more than half of the servers.", section: "§5.3, §5.4.2",
     ids: ["4.6.any-size"], in: "advanceCommitIndex")
@@ -109,34 +109,34 @@ extension RandomHistory.Property {
     section: "§5.3, Figure 2", ids: ["4.7.follower"], in: "applyCommitted")
   static let interleavedCommits: Self = Self(
     "Under any interleaving, each commit is yielded once, in order.", section: "§5.3, Figure 2",
-    ids: ["4.7.every-order"], in: "applyCommitted")
+    ids: ["4.7.interleavings"], in: "applyCommitted")
   static let yieldsOnlyCommitted: Self = Self(
     "An entry isn't yielded until commitIndex reaches it.", section: "§5.3, Figure 2",
-    ids: ["4.7.not-before"], in: "applyCommitted")
+    ids: ["4.7.not-before-commit"], in: "applyCommitted")
   static let slowConsumer: Self = Self(
     "A slow or late consumer doesn't miss commits or block handlers.", section: "§5.3, Figure 2",
     ids: ["4.7.slow-consumer"], in: "applyCommitted")
   static let goneConsumer: Self = Self(
     "A server keeps applying entries when nobody reads its commits.", section: "§5.3, Figure 2",
-    ids: ["4.7.gone-consumer"], in: "applyCommitted")
+    ids: ["4.7.no-consumer"], in: "applyCommitted")
   static let refuses: Self = Self(
     "A non-leader rejects a command immediately, and names the leader if it knows of one.",
-    section: "§8", ids: ["4.9.refused"], in: "submit")
+    section: "§8", ids: ["4.9.leader-only"], in: "submit")
   static let waitsForCommit: Self = Self(
     "A leader doesn't respond to a client until a quorum has the command.", section: "§8",
     ids: ["4.9.not-before-commit"], in: "submit")
   static let answers: Self = Self(
     "A client gets the store's answer once its command is applied.", section: "§8",
-    ids: ["4.9.answer"], in: "submit", "applyCommitted")
+    ids: ["4.9.response"], in: "submit", "applyCommitted")
   static let singleServer: Self = Self(
     "A single server commits inside propose, so add the client to `pendingClients` first.",
-    section: "§8", ids: ["4.9.alone"], in: "submit")
+    section: "§8", ids: ["4.9.single-server"], in: "submit")
   static let anyCommand: Self = Self(
     "Every command is applied and answered, even an invalid one.", section: "§8",
     ids: ["4.9.any-command"], in: "submit", "applyCommitted")
   static let ownAnswer: Self = Self(
     "Each concurrent client gets exactly one answer, for its own command.", section: "§8",
-    ids: ["4.9.its-own"], in: "submit", "applyCommitted")
+    ids: ["4.9.own-response"], in: "submit", "applyCommitted")
   static let followersApply: Self = Self(
     "Followers apply entries too, so a new leader's store is up to date.", section: "§8",
     ids: ["4.9.followers-apply"], in: "applyCommitted")
@@ -145,26 +145,27 @@ extension RandomHistory.Property {
     ids: ["4.9.unknown"], in: "didStepDown")
   static let comesThrough: Self = Self(
     "A deposed leader's command may still commit. The response must be its result or \"unknown\".",
-    section: "§8", ids: ["4.9.comes-through"], in: "didStepDown")
+    section: "§8", ids: ["4.9.late-commit"], in: "didStepDown")
   static let leadsAgain: Self = Self(
     "A client gets the result of its own entry, matched by index and term.", section: "§8",
-    ids: ["4.9.leads-again"], in: "didStepDown")
+    ids: ["4.9.reelected"], in: "didStepDown")
   static let sameCommand: Self = Self(
     "If clients submit identical commands, each command is applied and answered separately.",
     section: "§8", ids: ["4.9.same-command"], in: "submit", "applyCommitted")
   static let steadyHeartbeats: Self = Self(
     "A steady stream of clients doesn't hold up heartbeats.", section: "§8",
-    ids: ["4.9.heartbeats-go-on"], in: "submit", "heartbeatIntervalElapsed")
+    ids: ["4.9.steady-heartbeats"], in: "submit", "heartbeatIntervalElapsed")
   static let canceledClient: Self = Self(
     "A canceled client's command is still applied, and other clients aren't affected.",
-    section: "§8", ids: ["4.9.client-gone"], in: "submit")
+    section: "§8", ids: ["4.9.canceled-client"], in: "submit")
   static let appendsAsLeader: Self = Self(
     "A server appends a command only while it's the leader of the current term.", section: "§8",
     ids: ["4.9.own-term"], in: "submit")
   static let interleavedClients: Self = Self(
     "Each client gets one response, no matter how submissions and term changes interleave.",
-    section: "§8", ids: ["4.9.every-order"], in: "submit")
+    section: "§8", ids: ["4.9.interleavings"], in: "submit")
   static let manyClients: Self = Self(
-    "A leader accepts and answers a thousand concurrent clients.", section: "§8", ids: ["4.9.many"],
+    "A leader accepts and answers a thousand concurrent clients.", section: "§8",
+    ids: ["4.9.many-clients"],
     in: "submit", "propose")
 }

@@ -35,7 +35,7 @@ extension ReplicationTransitions {
 
   @ListBuilder<TransitionRule<Call>>
   private static func commitSafety<Call>() -> [TransitionRule<Call>] {
-    TransitionRule("4.6.never-falls", "§5.3", "commitIndex never decreases.")
+    TransitionRule("4.6.monotonic", "§5.3", "commitIndex never decreases.")
       .whenOutcome { $0.after.commitIndex < $0.before.commitIndex }
       .then(.commitIndex, is: \.expectedCommitIndex)
     TransitionRule("4.6.half-is-not-enough", "§5.3", "Exactly half of the servers isn't a quorum.")

@@ -21,7 +21,7 @@ extension ReplicationTransitions {
   private static let acceptingLeader: [TransitionRule<AppendEntries>] = transitionRules {
     ElectionTransitions.staleTermRule("4.4").then(.success, is: false)
     TransitionRule(
-      "4.4.yields", "§5.2", "A server becomes a follower when it hears from the current leader."
+      "4.4.steps-down", "§5.2", "A server becomes a follower when it hears from the current leader."
     )
     .when(\.isFromCurrentLeader)
     .then(.role, is: .follower)
@@ -116,7 +116,7 @@ extension ReplicationTransitions {
 
   private static let followingLeaderCommit: [TransitionRule<AppendEntries>] = transitionRules {
     TransitionRule(
-      "4.4.commit-never-falls", "Figure 2, AppendEntries RPC 5",
+      "4.4.commit-monotonic", "Figure 2, AppendEntries RPC 5",
       "commitIndex never decreases, even if leaderCommit is lower."
     )
     .whenOutcome { $0.after.commitIndex < $0.before.commitIndex }

@@ -10,7 +10,7 @@ extension ReplicationTransitions {
   package static let proposing: [TransitionRule<Command>] = transitionRules {
     given({ $0.before.role != .leader }) {
       TransitionRule(
-        "4.2.refuses", "§8",
+        "4.2.leader-only", "§8",
         "Only the leader accepts commands. Any other server rejects them and changes nothing."
       )
       .then(expecting: "rejected", \.isRejected)
@@ -24,7 +24,7 @@ extension ReplicationTransitions {
 
     given({ $0.before.role == .leader }) {
       TransitionRule(
-        "4.2.answer", "§8", "An accepted proposal returns the new entry's index and term."
+        "4.2.index-and-term", "§8", "An accepted proposal returns the new entry's index and term."
       )
       .whenOutcome { !$0.isRejected }
       .then(.output) {
@@ -46,9 +46,9 @@ extension ReplicationTransitions {
         .keepsProgress()
     }
     commitRules(
-      "4.6.alone",
+      "4.6.single-server",
       "A single server is a quorum, so propose calls advanceCommitIndex for the new entry.")
-    applyRules("4.7.alone-applies", "A server with no peers applies the entries that it commits.")
+    applyRules("4.7.single-server", "A server with no peers applies the entries that it commits.")
   }
 
   // MARK: - 4.3 Sending entries
@@ -89,7 +89,7 @@ extension ReplicationTransitions {
       )
       .then(.commitIndex, isOneOf: \.allowedCommitIndexesAfterElection)
       TransitionRule(
-        "4.3.leads-as-before", "§5.2",
+        "4.3.becomes-leader", "§5.2",
         "Winning an election works as in chapter 3, and also resets the peers' progress."
       )
       .then(electionRules)

@@ -20,7 +20,7 @@ extension ReplicationTransitions {
         ($0.call.request.term != $0.before.currentTerm || $0.before.role != .leader)
           && $0.changesNothing
       }
-    TransitionRule("4.5.later-term", "§5.1", "A leader steps down when a reply has a higher term.")
+    TransitionRule("4.5.higher-term", "§5.1", "A leader steps down when a reply has a higher term.")
       .when { $0.call.reply.term > $0.before.currentTerm }
       .becomesFollower(inTerm: \.call.reply.term)
       .keeps(.log)
@@ -32,7 +32,7 @@ extension ReplicationTransitions {
     .when { $0.before.role != .leader && $0.call.reply.term <= $0.before.currentTerm }
     .changesNothing()
     TransitionRule(
-      "4.5.earlier-request", "§5.1",
+      "4.5.stale-request", "§5.1",
       "A reply to a request from an earlier term says nothing about this term."
     )
     .when {
@@ -53,7 +53,7 @@ extension ReplicationTransitions {
     .keeps(.otherMatchIndexes)
     .keeps(.otherNextIndexes)
     TransitionRule(
-      "4.5.match-never-falls", "§5.3",
+      "4.5.match-monotonic", "§5.3",
       "matchIndex never decreases, even if replies are delayed or duplicated."
     )
     .when { $0.call.request.lastIndex < $0.oldMatchIndex }

@@ -32,7 +32,7 @@ package enum ReplicationTransitions {
     request: @escaping @Sendable (Transition<Call>) -> RequestVote
   ) -> [TransitionRule<Call>] {
     TransitionRule(
-      "4.1.later-last-term-wins", "§5.4.1",
+      "4.1.higher-last-term-wins", "§5.4.1",
       "The log that ends in the higher term is more up to date, even if it's shorter."
     )
     .when { request($0).lastLogTerm != $0.before.log.lastTerm }
@@ -89,7 +89,7 @@ package enum ReplicationTransitions {
         .then(.role, is: .follower)
         .keepsElectionTimerRunning()
       TransitionRule(
-        "4.1.asks-about-the-log", "§5.4.1",
+        "4.1.election-restriction", "§5.4.1",
         "A server doesn't vote for a candidate whose log is behind its own."
       )
       .when { $0.call.term > $0.before.currentTerm || $0.before.votedFor == nil }
@@ -98,7 +98,7 @@ package enum ReplicationTransitions {
         .when { $0.call.term > $0.before.currentTerm }
         .then(.currentTerm, is: \.call.term)
       TransitionRule(
-        "4.1.refusal-changes-nothing", "§5.2",
+        "4.1.rejection-keeps-state", "§5.2",
         "A server that rejects an out-of-date candidate doesn't record a vote or restart its timer."
       )
       .when { $0.call.term >= $0.before.currentTerm }
@@ -113,20 +113,20 @@ package enum ReplicationTransitions {
   }
 
   private static let rejectionAdoptsTerm = TransitionRule<RequestVote>(
-    "4.1.refusal-follows-term", "§5.1",
+    "4.1.higher-term", "§5.1",
     "A server adopts a request's higher term even if the candidate's log is behind.")
 
   package static let startingElection: [TransitionRule<BecomeCandidateCall>] = transitionRules {
     given({ !$0.isSingleServer }) {
       TransitionRule(
-        "4.1.request-tells-log", "§5.4.1",
+        "4.1.last-log-fields", "§5.4.1",
         "A vote request carries the index and term of the candidate's last entry."
       )
       .when { !$0.before.log.isEmpty }
       .then(.lastLogIndex, is: \.before.log.lastIndex)
       .then(.lastLogTerm, is: \.before.log.lastTerm)
       TransitionRule(
-        "4.1.stands-as-before", "§5.2",
+        "4.1.starts-election", "§5.2",
         "Starting an election works as in chapter 3, except for the request's log fields."
       )
       .then(ElectionTransitions.startingElection)
