@@ -43,7 +43,7 @@ import Testing
     let candidates = lines.indices.filter { index in
       let end = lines[index...].firstIndex { $0.hasSuffix("{") }
       return lines[index].firstMatch(of: /\bfunc (\w+)/)?.1 == name
-        && end.map { lines[$0 + 1].contains("todo(") } == true
+        && end.map { lines[$0 + 1].contains("// TODO:") } == true
     }
     let start = try #require(candidates.dropFirst(ordinal - 1).first, "\(name)")
     let end = try #require(lines[start...].firstIndex { $0.hasSuffix("{") })

@@ -168,7 +168,8 @@ struct SessionModel<Machine: SessionStateMachine> {
   private func describe(_ command: SessionCommand) -> String {
     guard step == "7.1" else { return command.text }
     return
-      "client \(command.clientID), command \(command.sequenceNumber): \(command.operation.command.text)"
+      "client \(command.clientID), command \(command.sequenceNumber): "
+      + command.operation.command.text
   }
 }
 
