@@ -33,10 +33,15 @@ struct ChapterCarry {
     for (path, text) in try context.ownFiles(of: chapter) {
       learnerFiles[String(path.trimmingPrefix("Chapters/\(chapter.folder)/"))] = text
     }
-    for file in chapter.inheritedFiles {
+    // Chapter 9's carried store has the current names, which a released Given.swift lacks.
+    let replacesGiven =
+      step == nil && sources[9] != nil
+      && baseline.text(at: "Chapters/\(chapter.folder)/Given.swift")?.contains("struct NotAStore")
+        == true
+    for file in chapter.inheritedFiles where !replacesGiven || file.name != "Given.swift" {
       let path = chapter.path(of: file)
       if ChapterProblem.isAbsentFromEdition(path, chapter: chapter, context: context) {
-        solutionFiles[file.name] = nil
+        if !replacesGiven { solutionFiles[file.name] = nil }
       } else if baseline.text(at: path)?.allSatisfy(\.isWhitespace) == false {
         // A file with origins is edited in place, and the others are regenerated.
         learnerFiles[file.name] =
