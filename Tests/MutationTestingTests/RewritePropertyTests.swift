@@ -62,8 +62,8 @@ import Testing
 
   private func keys(of step: Step, in solution: ReferenceSolution) -> Set<String> {
     Set(
-      solution.regions.filter { $0.step == step.number }.compactMap {
-        solution.source.declaration(containingLine: $0.begin)?.key
+      solution.regions.filter { $0.step == step.number }.map {
+        $0.declaration.key
       })
   }
 
