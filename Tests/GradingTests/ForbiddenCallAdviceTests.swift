@@ -11,7 +11,7 @@ import Testing
     ("2.4", "usleep(1)", "resumed by the task it's waiting for"),
     ("2.4", "_ = UUID()", "use a counter"),
     ("9.3", "_ = Date()", "restarting its injected timers"),
-    ("2.5", "_ = NSLock()", "tickets.withLock"),
+    ("2.5", "_ = NSLock()", "lastTicket.withLock"),
     ("3.1", "_ = Date()", "restarting its injected timers"),
     ("5.5", "_ = DispatchQueue()", "Use tasks"),
     ("6.3", "_ = Date()", "Each operation records when"),

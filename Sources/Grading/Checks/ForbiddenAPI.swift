@@ -88,7 +88,7 @@ package struct ForbiddenAPI: Sendable {
         "Random values make runs impossible to reproduce. If you need unique IDs, use a counter."
       case (threadsRule, 2):
         "No step needs a system thread or lock. An actor already runs one task at a time, and "
-          + "tickets.withLock synchronizes threads."
+          + "lastTicket.withLock synchronizes threads."
       case (threadsRule, _):
         "No step needs a system thread or lock. Use tasks, and let Swift isolate them."
       default: nil
