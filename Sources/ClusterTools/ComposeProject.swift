@@ -66,7 +66,7 @@ struct ComposeProject {
     let peers = allServers.map {
       "\($0)=node\($0):\(Self.peerPort)/127.0.0.1:\(Self.firstClientPort + $0 - 1)"
     }.joined(separator: ",")
-    let foundersOption = [
+    let configurationOption = [
       "--initial-configuration", (1...serverCount).map(String.init).joined(separator: ","),
     ]
     let command =
@@ -77,7 +77,7 @@ struct ComposeProject {
         "--open",
         // Lets `docker logs` show the elections.
         "--log-roles",
-      ] + (allServers.count > serverCount ? foundersOption : [])
+      ] + (allServers.count > serverCount ? configurationOption : [])
     // The workbook's root, relative to the output folder if possible.
     let parents = path.split(separator: "/").map { _ in ".." }
     let buildContext = isInsideWorkbook ? parents.joined(separator: "/") : root.path

@@ -12,7 +12,7 @@ struct RestOfCluster {
   /// What the clients send. Reads leave the store unchanged, and sessions add other state to it.
   enum Workload { case writes, reads, sessions }
 
-  static let founders: [ServerID] = [1, 2, 3, 4, 5]
+  static let initialConfiguration: [ServerID] = [1, 2, 3, 4, 5]
   /// The servers that join and leave.
   static let transientServers: [ServerID] = [1, 6, 7]
   static let keys: [String] = ["x", "y", "z"]
@@ -108,7 +108,7 @@ extension [LogEntry] {
 
   func configuration(at index: Int) -> [ServerID] {
     prefix(index).reversed().lazy.compactMap(\.command.configuration).first
-      ?? RestOfCluster.founders
+      ?? RestOfCluster.initialConfiguration
   }
 
   func hasConfiguration(after index: Int) -> Bool {

@@ -12,7 +12,7 @@ struct Leadership {
   var stored: [ServerID: Int] = [:]
   /// How many of those S1 has been told about.
   var acknowledged: [ServerID: Int] = [:]
-  var newcomer: ServerID?
+  var nonVoter: ServerID?
   /// The highest index that S1 has had reason to commit.
   var maxCommitIndex: Int = 0
 }
@@ -35,7 +35,7 @@ struct WaitingClient {
 /// The events in which S1 is a candidate or the leader.
 extension ServerHistory {
   var peers: [ServerID] {
-    (log.configuration + [leadership.newcomer].compactMap(\.self)).unique.filter { $0 != 1 }
+    (log.configuration + [leadership.nonVoter].compactMap(\.self)).unique.filter { $0 != 1 }
   }
 
   /// Makes S1 a candidate. If its log allows it to win, it usually does.
@@ -124,7 +124,7 @@ extension ServerHistory {
   /// Asks the leader to add or remove one server.
   func proposeChange(using rng: inout SeededGenerator) async throws {
     let (oldLog, old) = (log, log.configuration)
-    let id = rng.pick(from: RestOfCluster.transientServers + [leadership.newcomer ?? 1])
+    let id = rng.pick(from: RestOfCluster.transientServers + [leadership.nonVoter ?? 1])
     let isAddition = !old.contains(id)
     guard !isAddition || features.contains(.newServers) && id != 1 else { return }
     history.record("S1 is asked to \(isAddition ? "add" : "remove") \(id)")
@@ -132,7 +132,7 @@ extension ServerHistory {
     let proposal = await server.propose(Command(configuration: old.toggling(id)))
     try await observe()
     let isAccepted = log.count > oldLog.count
-    if isAllowed { leadership.newcomer = isAddition && !isAccepted ? id : nil }
+    if isAllowed { leadership.nonVoter = isAddition && !isAccepted ? id : nil }
     // A new server has certainly not caught up before its first acknowledgment.
     let mustWait =
       !isAllowed || isAddition && leadership.acknowledged[id, default: 0] == 0 && committed > 0

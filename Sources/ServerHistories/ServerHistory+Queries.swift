@@ -161,7 +161,8 @@ extension ServerHistory {
     try history.expect(
       .snapshotServers, summary, stateFacts,
       equal: ComparedValue(
-        "servers", expected: log.configuration(at: index), actual: snapshot.configuration.sorted()
+        "configuration", expected: log.configuration(at: index),
+        actual: snapshot.configuration.sorted()
       ) { $0.listed })
     try checkValues(
       in: storeType.init(serialized: snapshot.data), at: index, suspect ?? .compaction, summary)
@@ -177,7 +178,7 @@ extension ServerHistory {
     let first = max(report.log.baseIndex, report.persistent.snapshot?.lastIncludedIndex ?? 0).number
     for index in [rng.int(in: first...log.count), log.count, rng.int(in: first...log.count)] {
       try expectAnswer(
-        "servers(upTo: \(index))", .configuration, expected: Set(log.configuration(at: index)),
+        "configuration(at: \(index))", .configuration, expected: Set(log.configuration(at: index)),
         actual: Set(await server.configuration(at: LogIndex(index))))
     }
     guard features.contains(.leading) else { return }
@@ -187,19 +188,20 @@ extension ServerHistory {
     for number in (1...7).shuffled(using: &rng).prefix(6) {
       voters.insert(ServerID(number))
       try expectAnswer(
-        "isMajority(\(voters.sorted()))", .quorum, expected: servers.isQuorum(voters),
+        "isQuorum(\(voters.sorted()))", .quorum, expected: servers.isQuorum(voters),
         actual: await server.isQuorum(voters))
     }
     if isLeader, features.contains(.changes) {
       let toggled = (1...7).map { ServerID($0) }.shuffled(using: &rng).prefix(rng.pick(0, 1, 1, 2))
       let new = toggled.reduce(servers) { $0.toggling($1) }.shuffled(using: &rng)
       try expectAnswer(
-        "mayChange(to: \(new))", .changes, expected: canStartChange && toggled.count == 1,
+        "canChangeConfiguration(to: \(new))", .changes,
+        expected: canStartChange && toggled.count == 1,
         actual: await server.canChangeConfiguration(to: new))
     }
     guard features.contains(.membership) else { return }
     try expectAnswer(
-      "isMember()", .membership, expected: isMember, actual: await server.canCampaign())
+      "canCampaign()", .membership, expected: isMember, actual: await server.canCampaign())
   }
 
   private func checkPreVote(

@@ -55,7 +55,7 @@ extension ServerHistory {
       }
     }
     try await observe()
-    try expectLog(oldLog, .recovery, "Saving changed S1's log.")
+    try expectLog(oldLog, .recovery, "persist() changed S1's log.")
     for (operation, disk) in fsyncs.dropLast() {
       try await probeRecovery(
         from: disk.afterPowerFailure(), "during persist(), after \(operation)")

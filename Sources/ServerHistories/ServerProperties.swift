@@ -29,11 +29,11 @@ extension RandomHistory.Property {
     section: "§8", in: "propose")
   static let request: Self = Self(
     "A request carries the leader's term, its commit index, and a slice of its log.",
-    section: "§5.3", in: "entries")
+    section: "§5.3", in: "makeAppendEntries")
   static let progress: Self = Self(
     "matchIndex is the highest index that the peer acknowledged in this term, and a success "
       + "moves nextIndex past the entries that it acknowledges.", section: "§5.3",
-    in: "receive", "teach")
+    in: "receive", "catchUp")
   static let commitRule: Self = Self(
     "A leader commits the last entry from its own term that a quorum has stored.",
     section: "§5.4.2", in: "advanceCommitIndex")
@@ -51,20 +51,21 @@ extension RandomHistory.Property {
     section: "§7", in: "takeSnapshot")
   static let snapshotRequest: Self = Self(
     "A peer gets the latest snapshot if and only if its next entry has been compacted.",
-    section: "§7", in: "snapshot")
+    section: "§7", in: "makeInstallSnapshot")
   static let configuration: Self = Self(
     "A server uses the latest configuration in its log or snapshot.", section: "dissertation, §4.1",
-    in: "servers")
+    in: "configuration")
   static let quorum: Self = Self(
     "A quorum is more than half of the servers in the latest configuration.",
-    section: "dissertation, §4.1", in: "isMajority")
+    section: "dissertation, §4.1", in: "isQuorum")
   static let changes: Self = Self(
     "A leader changes one server at a time, once it has committed an entry from its own term and "
-      + "any new server has caught up.", section: "dissertation, §4.1, §4.2.1", in: "mayChange",
-    "teach")
+      + "any new server has caught up.", section: "dissertation, §4.1, §4.2.1",
+    in: "canChangeConfiguration",
+    "catchUp")
   static let membership: Self = Self(
     "A server is a member if it's in the committed configuration or any later one.",
-    section: "dissertation, §4.2.2", in: "isMember")
+    section: "dissertation, §4.2.2", in: "canCampaign")
   static let preVote: Self = Self(
     "A server grants a pre-vote if it has no working leader and the sender's log is up to date.",
     section: "dissertation, §9.6", in: "hasActiveLeader", "receive")

@@ -97,7 +97,7 @@ extension ClusterRunner {
         print(#"{"ready":1,"client":"\#(client)","peer":"\#(peer)"}"#)
       }
     }
-    // These generic functions recover the server's concrete type for `Commands` and `Saving`.
+    // These generic functions recover the server's concrete type for its hooks.
     func makeDiskNode(_ type: (some DisksContract).Type) throws -> RaftNode {
       try node(type, CommandHooks(), PersistenceHooks())
     }

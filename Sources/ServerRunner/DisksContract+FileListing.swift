@@ -88,12 +88,12 @@ extension DisksContract {
       let state = try replay(changes)
       output("  Recovered state: \(state.summary).")
       return true
-    } catch let damage as CorruptionError {
+    } catch let corruption as CorruptionError {
       // The records before the corruption are still readable.
-      if let (changes, _) = try? decodeRecords(Array(bytes.prefix(max(0, damage.offset)))) {
+      if let (changes, _) = try? decodeRecords(Array(bytes.prefix(max(0, corruption.offset)))) {
         showAll(changes)
       }
-      show(at: damage.offset, "corrupt: \(damage.reason)")
+      show(at: corruption.offset, "corrupt: \(corruption.reason)")
       output("  A power failure can't cause this, so the server won't start with this file.")
     } catch {
       output("  The server won't start with this file: \(error).")

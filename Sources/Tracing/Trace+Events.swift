@@ -5,10 +5,10 @@ public import Raft
 /// when an event is recorded.
 extension Trace.Event {
   package static func started(
-    _ id: ServerID, _ report: ServerReport, founders: [ServerID]? = nil
+    _ id: ServerID, _ report: ServerReport, initialConfiguration: [ServerID]? = nil
   ) -> Self {
     Self(.started, id) {
-      $0.founders = founders
+      $0.initialConfiguration = initialConfiguration
       ($0.after, $0.log) = (Trace.State(report), Trace.change(in: report.log, since: Log()))
     }
   }

@@ -8,8 +8,10 @@ extension Trace {
 
     public init() { encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes] }
 
-    public func line(_ header: Header) -> Data { encoded(header) }
-    public func line(_ event: Event) -> Data { encoded(event) }
+    public func line(_ header: Header) -> Data { encoded(header.stored) }
+    public func line(_ event: Event) -> Data {
+      event.kind == .failed ? encoded(event.storedFailure) : encoded(event)
+    }
 
     private func encoded(_ value: some Encodable) -> Data {
       // Encoding can't fail, because a trace contains no floating-point numbers.
@@ -46,5 +48,6 @@ extension Trace {
       }
       return event
     }
+    resolveAliases()
   }
 }

@@ -20,12 +20,13 @@ extension Trace {
     var state: State?
     var log = Log()
     var isPaused = false
-    var founders: [ServerID]?
+    var initialConfiguration: [ServerID]?
 
     mutating func apply(_ event: Event) {
       switch event.kind {
       case .saved: return
-      case .crashed, .started: self = ServerSummary(founders: event.founders)
+      case .crashed, .started:
+        self = ServerSummary(initialConfiguration: event.initialConfiguration)
       case .paused: isPaused = true
       case .resumed: isPaused = false
       default: break
@@ -45,7 +46,7 @@ extension Trace {
       var event = Event(time: time, .changed, id)
       event.before = state
       event.after = state
-      event.founders = founders
+      event.initialConfiguration = initialConfiguration
       event.log = Log.Difference(lastCommonIndex: log.baseIndex, appended: log.entries)
       return [event] + (isPaused ? [Event(time: time, .paused, id)] : [])
     }

@@ -92,7 +92,7 @@ public struct Trace: Hashable, Sendable {
     public var votes: [ServerID]?
     /// The cluster's initial configuration, in a `started` event. If it's nil, every server
     /// is a member.
-    public var founders: [ServerID]?
+    public var initialConfiguration: [ServerID]?
     public var command: String?
     /// The index of the entry that was proposed or applied.
     public var index: LogIndex?
@@ -103,7 +103,8 @@ public struct Trace: Hashable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
       case time, kind, server, peer, number, message, timer, due, delay, before, after, log
-      case votes, founders, command, index
+      case votes, command, index
+      case initialConfiguration = "founders"
       case text = "sentence"
       case inReplyTo = "answers"
       case installedSnapshotIndex = "installed"

@@ -182,18 +182,36 @@ import Testing
     #expect(!board(.todo, isSingleStep: true).isDone)
   }
 
+  @Test func `a note appears wherever results do`() throws {
+    let noted = StepResult(step: tasks.steps[1], status: .passed, notes: ["it's slow."])
+    let result = ChapterResult.graded(stepResults([.passed]) + [noted])
+    let learner = LearnerProgress(name: "ada", results: [(tasks, result)])
+    let scoreboard = ChapterScoreboard(chapter: tasks, result: result, style: .plain)
+    let outputs: [[String]] = [
+      scoreboard.lines, [scoreboard].lines(style: .plain),
+      ChapterScoreboard(chapter: tasks, result: result, style: .plain, isSingleStep: true).lines,
+      ChapterScoreboard(chapter: tasks, result: result, style: .plain, isCompact: true).lines,
+      WorkshopScoreboard(learners: [learner], style: .plain).table,
+      [ResultFormatter.testOutput(for: noted)], [try LearnerReport(learner).json],
+    ]
+    for lines in outputs { #expect(lines.count { $0.contains("it's slow.") } == 1) }
+  }
+
   @Test func `the JSON has every key in every step`() throws {
     let report = GradeReport(
       chapter: tasks, result: .graded(stepResults([.passed, .failed, .todo])))
     #expect(
       try report.json == #"{"chapter":1,"steps":["#
-        + #"{"extra":false,"file":null,"line":null,"message":null,"picture":null,"rule":null,"#
-        + #""section":null,"status":"passed","step":"1.1","title":"Sequential awaits"},"#
+        + #"{"extra":false,"file":null,"line":null,"message":null,"notes":[],"picture":null,"#
+        + #""rule":null,"ruleID":null,"section":null,"#
+        + #""status":"passed","step":"1.1","title":"Sequential awaits"},"#
         + #"{"extra":false,"file":"Chapters/01-Tasks/State.swift","line":32,"#
-        + #""message":"It happened.","picture":null,"rule":"1.2.rule","section":"§1","#
+        + #""message":"It happened.","notes":[],"picture":null,"#
+        + #""rule":"1.2.rule","ruleID":"1.2.rule","section":"§1","#
         + #""status":"failed","step":"1.2","title":"Concurrent reads"},"#
         + #"{"extra":false,"file":"Chapters/01-Tasks/State.swift","line":32,"#
-        + #""message":"not implemented yet","picture":null,"rule":null,"section":null,"#
+        + #""message":"not implemented yet","notes":[],"picture":null,"#
+        + #""rule":null,"ruleID":null,"section":null,"#
         + #""status":"todo","step":"1.3","title":"Task groups"}]}"#
     )
     let broken = GradeReport(chapter: tasks, result: .problem(.missing(tasks.statePath)))

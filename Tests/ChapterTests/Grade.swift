@@ -77,7 +77,7 @@ func grade(_ number: String) async throws {
   let result = try await results.result(for: step, chapter: chapter)
   let message = ResultFormatter.testOutput(for: result)
   switch result.status {
-  case .passed: break
+  case .passed: if !result.notes.isEmpty { print(message) }
   case .todo where !requiresEveryStep || result.isComplete:
     try Test.cancel(Comment(rawValue: message))
   case .todo, .failed, .crashed, .timeout:

@@ -90,7 +90,7 @@ import Testing
       let arguments = try JSONDecoder().decode(
         [String].self, from: Data(service.prefix { $0 != "\n" }.utf8))
       let settings = try NodeSettings(arguments: Array(arguments.dropFirst(4)))
-      #expect(settings.founders == [1, 2, 3] && settings.servers.count == 6)
+      #expect(settings.initialConfiguration == [1, 2, 3] && settings.servers.count == 6)
     }
   }
 

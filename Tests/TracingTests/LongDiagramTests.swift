@@ -72,12 +72,12 @@ import Tracing
     persistent.snapshot = Snapshot(
       lastIncludedIndex: 1, lastIncludedTerm: 1, configuration: [1, 2], data: [])
     let start = Trace.Event(.started, 1) {
-      ($0.after, $0.founders) = (Trace.State(ServerReport(persistent: persistent)), [1])
+      ($0.after, $0.initialConfiguration) = (Trace.State(ServerReport(persistent: persistent)), [1])
     }
     let header = Trace.Header(chapter: 10, servers: 2, seed: nil, scenario: "test")
     let tail = Trace(header: header, events: [start] + replication(1...1)).tail(1)
     let summary = try Trace(jsonLines: tail.jsonLines).events[0]
-    #expect(summary.founders == [1])
+    #expect(summary.initialConfiguration == [1])
     #expect(summary.after?.snapshotServers == [1, 2])
   }
 }

@@ -1,5 +1,6 @@
 internal import Curriculum
 package import Grading
+internal import Tracing
 
 /// The arguments that follow a subcommand, parsed into positionals, flags, and option values.
 package struct Arguments: Hashable {
@@ -18,7 +19,8 @@ package struct Arguments: Hashable {
         continue
       }
       let parts = argument.split(separator: "=", maxSplits: 1).map(String.init)
-      guard let option = command.options.first(where: { $0.name == parts[0] }) else {
+      let name = Aliases.options.current(parts[0])
+      guard let option = command.options.first(where: { $0.name == name }) else {
         let suggestion = parts[0].suggestion(among: command.options.map(\.name) + ["--help"])
         throw UsageError("Unknown option '\(parts[0])'.\(suggestion)")
       }

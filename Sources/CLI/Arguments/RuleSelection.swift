@@ -1,4 +1,5 @@
 internal import Grading
+internal import Tracing
 
 /// A rule, and the step in which to check it.
 struct RuleSelection {
@@ -14,13 +15,14 @@ struct RuleSelection {
       if positionals.count > 1 { throw UsageError("Unexpected argument '\(last)'.") }
       return nil
     }
-    let number = positionals.count > 1 ? positionals[0] : StepID(prefixOf: last)?.description
+    id = Aliases.rules.current(last)
+    let number = positionals.count > 1 ? positionals[0] : StepID(prefixOf: id)?.description
     guard let selection = try number.map({ try ChapterSelection($0, chapters: chapters) }),
       let step = selection.step
     else {
       throw UsageError("Name the step in which to check \(last), as in 'check 1.3 \(last)'.")
     }
-    (id, self.step) = (last, step)
+    self.step = step
   }
 
   /// Returns the known ID that the learner most likely meant, if any.

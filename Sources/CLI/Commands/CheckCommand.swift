@@ -1,5 +1,6 @@
 internal import Foundation
 public import Grading
+internal import Tracing
 
 extension Subcommand {
   static let check = Subcommand(
@@ -88,7 +89,7 @@ struct GradeReport: Encodable {
 
 extension StepResult: Encodable {
   private enum Key: CodingKey {
-    case step, title, extra, status, rule, section, message, file, line, picture
+    case step, title, extra, status, rule, ruleID, section, message, file, line, picture, notes
   }
 
   /// Encodes nil values as null, so that scripts don't have to test for missing keys.
@@ -98,12 +99,14 @@ extension StepResult: Encodable {
     try container.encode(step.title, forKey: .title)
     try container.encode(step.isOptional, forKey: .extra)
     try container.encode(status, forKey: .status)
-    try container.encode(violation?.rule.id, forKey: .rule)
+    try container.encode(violation.map { Aliases.rules.released($0.rule.id) }, forKey: .rule)
+    try container.encode(violation?.rule.id, forKey: .ruleID)
     try container.encode(violation?.rule.section, forKey: .section)
     try container.encode(message, forKey: .message)
     try container.encode(position?.file, forKey: .file)
     try container.encode(position?.line, forKey: .line)
     try container.encode(violation?.pagePath, forKey: .picture)
+    try container.encode(notes, forKey: .notes)
   }
 
   private var message: String? {

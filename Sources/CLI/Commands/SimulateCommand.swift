@@ -1,6 +1,7 @@
 internal import Curriculum
 internal import Foundation
 internal import Grading
+internal import Tracing
 
 extension Subcommand {
   private static let scenarioList = Curriculum.chapters(with: .cluster).map { chapter in
@@ -130,7 +131,9 @@ extension Subcommand {
   }
 
   private static func parseScenario(from arguments: Arguments, chapter: Chapter) throws -> String {
-    guard let name = arguments.values["--faults"] else { return "none" }
+    guard let name = arguments.values["--faults"].map(Aliases.scenarios.current) else {
+      return "none"
+    }
     let names = chapter.scenarios.map(\.name)
     guard !names.isEmpty else { throw UsageError("--faults works only with \(clusterChapters).") }
     if names.contains(name) { return name }

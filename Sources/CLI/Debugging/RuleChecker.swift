@@ -124,7 +124,8 @@ struct RuleChecker {
       commands = [(arguments, "see that failure")]
     }
     console.write(
-      style.advice(sentences.map { $0 + "." }.joined(separator: " "), commands: commands))
+      ResultFormatter.notes(of: result, style: style, namingStep: true)
+        + style.advice(sentences.map { $0 + "." }.joined(separator: " "), commands: commands))
     // An editor must not start its debugger if there's nothing to debug.
     return passes && !isDebugging ? 0 : 1
   }

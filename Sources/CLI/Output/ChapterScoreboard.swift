@@ -40,7 +40,10 @@ extension [ChapterScoreboard] {
   func lines(style: TextStyle) -> [String] {
     // A learner may skip ahead, so prefer a chapter that they've started.
     let current = firstIndex { $0.isStarted && !$0.isDone } ?? firstIndex { !$0.isDone }
-    let lines = indices.flatMap { $0 == current ? self[$0].lines : [self[$0].summary] } + [""]
+    let lines =
+      indices.flatMap { $0 == current ? self[$0].lines : [self[$0].summary] + self[$0].notes } + [
+        ""
+      ]
     if let current { return lines + self[current].nextSteps }
     let optionalSteps = flatMap(\.remainingOptionalSteps)
     return lines
@@ -95,10 +98,11 @@ struct ChapterScoreboard {
 
   private func rows(for stepResult: StepResult) -> [String] {
     if stepResult.isFailure, stepResult != stepResults.first(where: \.isFailure) {
-      return [briefRow(stepResult)]
+      return [briefRow(stepResult)] + ResultFormatter.notes(of: stepResult, style: style)
     }
     if stepResult.status == .passed, !isSingleStep {
       return [ResultFormatter.headline(for: stepResult, style: style)]
+        + ResultFormatter.notes(of: stepResult, style: style)
     }
     return blockedRow(stepResult).map { [$0] }
       ?? ResultFormatter.lines(for: stepResult, style: style)
@@ -109,7 +113,7 @@ struct ChapterScoreboard {
     var rows: [String] = []
     var rest = stepResults[...]
     while let first = rest.first {
-      let group = rest.prefix { $0.status == first.status && !$0.isFailure }
+      let group = rest.prefix { $0.status == first.status && !$0.isFailure && $0.notes.isEmpty }
       rest = rest.dropFirst(max(1, group.count))
       guard group.count > 1, let last = group.last else {
         rows += self.rows(for: first)
@@ -131,6 +135,11 @@ struct ChapterScoreboard {
 
   /// The chapter's heading and progress on one line.
   var summary: String { heading(progress: progress) }
+
+  /// The notes of every step, for display under the summary.
+  var notes: [String] {
+    stepResults.flatMap { ResultFormatter.notes(of: $0, style: style, namingStep: true) }
+  }
 
   private var progress: String {
     if case .problem(let problem) = result { return problem.summary }

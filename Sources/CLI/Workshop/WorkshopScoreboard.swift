@@ -23,7 +23,10 @@ struct WorkshopScoreboard {
         // Learners' paths usually differ at the end, so truncate the beginning.
         let name = learner.name.count > width ? "…" + learner.name.suffix(width - 1) : learner.name
         let counts = learner.results.map { progress($0.result) }
-        return [style.bold(row(name, counts, width))] + firstProblem(of: learner) + [""]
+        let notes = learner.results.flatMap(\.result.stepResults).flatMap {
+          ResultFormatter.notes(of: $0, style: style, namingStep: true)
+        }
+        return [style.bold(row(name, counts, width))] + firstProblem(of: learner) + notes + [""]
       }
   }
 

@@ -1,6 +1,7 @@
 internal import CLI
 internal import Contracts
 internal import Platform
+internal import Tracing
 
 /// A command in the cluster console.
 enum ClusterCommand: Hashable {
@@ -39,7 +40,7 @@ enum ClusterCommand: Hashable {
     .init("restart 3", "restart a server from its persistent state"),
     .init("pause 3", "freeze a server; it won't notice that time has passed"),
     .init("resume 3", "resume a paused server"),
-    .init("cut 1,2 | 3,4,5", "partition the network (`cut leader` isolates the leader)"),
+    .init("partition 1,2 | 3,4,5", "split the network (`partition leader` isolates the leader)"),
     .init("slow 3 200", "delay a server's messages by 200 ms (0 removes the delay)"),
     .init("elect 3", "fire a server's election timer now"),
     .init("heal", "remove all partitions and delays (killed servers stay down)"),
@@ -62,7 +63,9 @@ enum ClusterCommand: Hashable {
   /// - Throws: `WorkbookError` that explains the correct syntax.
   init?(_ line: String, servers: ClosedRange<Int>) throws {
     let parts = line.split(whereSeparator: \.isWhitespace).map(String.init)
-    guard let name = parts.first, !name.hasPrefix("#") else { return nil }
+    guard let name = parts.first.map(Aliases.faultCommands.current), !name.hasPrefix("#") else {
+      return nil
+    }
     let arguments = Array(parts.dropFirst())
     switch name {
     case "kill": self = .kill(try Self.parseTarget(arguments, command: name, servers))
@@ -70,7 +73,7 @@ enum ClusterCommand: Hashable {
     case "pause": self = .pause(try Self.parseTarget(arguments, command: name, servers))
     case "resume": self = .resume(try Self.parseServers(arguments, command: name, servers))
     case "log": self = .log(try Self.parseTarget(arguments, command: name, servers))
-    case "cut": self = .partition(try Self.parseGroups(arguments, servers))
+    case "partition": self = .partition(try Self.parseGroups(arguments, servers))
     case "slow": self = try Self.parseSlow(arguments, servers)
     case "elect": self = .elect(try Self.parseServers(arguments, command: name, servers))
     case "remove": self = .remove(try Self.parseTarget(arguments, command: name, servers))
@@ -134,10 +137,12 @@ enum ClusterCommand: Hashable {
   {
     let groups = try words.joined(separator: " ")
       .split(separator: "|", omittingEmptySubsequences: false)
-      .map { try parseTarget($0.split(separator: " ").map(String.init), command: "cut", servers) }
+      .map {
+        try parseTarget($0.split(separator: " ").map(String.init), command: "partition", servers)
+      }
     let listed = groups.flatMap { if case .servers(let numbers) = $0 { numbers } else { [Int]() } }
     guard Set(listed).count == listed.count else {
-      throw WorkbookError("A server can be on only one side, as in `cut 1,2 | 3,4,5`.")
+      throw WorkbookError("A server can be on only one side, as in `partition 1,2 | 3,4,5`.")
     }
     return groups
   }

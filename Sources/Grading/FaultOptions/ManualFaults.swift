@@ -1,9 +1,10 @@
 public import Raft
+internal import Tracing
 
 /// Faults that a user schedules for a simulated cluster, in milliseconds of virtual time.
 ///
-/// For example: "179.5 kill 3; 400 restart 3; 500 cut 1,2; 600 heal; 700 put color blue". Until the
-/// first fault, the run is identical to an ordinary run with the same seed.
+/// For example: "179.5 kill 3; 400 restart 3; 500 partition 1,2; 600 heal; 700 put color blue".
+/// Until the first fault, the run is identical to an ordinary run with the same seed.
 public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
   public enum Action: Hashable, Sendable {
     case kill(ServerID)
@@ -29,7 +30,7 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
   /// The syntax, for error messages.
   public static let usage =
     "Give each fault a time in milliseconds (up to 20000) and an action, as in \"179.5 kill 3; "
-    + "400 restart 3; 500 cut 1,2; 550 slow 3 100; 600 elect 3; 700 heal\"."
+    + "400 restart 3; 500 partition 1,2; 550 slow 3 100; 600 elect 3; 700 heal\"."
 
   private static let maxCount = 100
   /// The latest time allowed for a fault. This bounds the run, which lasts past its final fault.
@@ -68,12 +69,12 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
 
   private static func parseActions(_ verb: String, _ words: [String], serverCount: Int) -> [Action]?
   {
-    switch verb {
+    switch Aliases.faultCommands.current(verb) {
     case "kill": return parseServers(words, serverCount)?.map(Action.kill)
     case "restart": return parseServers(words, serverCount)?.map(Action.restart)
     case "pause": return parseServers(words, serverCount)?.map(Action.pause)
     case "resume": return parseServers(words, serverCount)?.map(Action.resume)
-    case "cut":
+    case "partition":
       guard let side = parseServers(words, serverCount) else { return nil }
       let others = (1...serverCount).map { ServerID($0) }.filter { !side.contains($0) }
       return [.partition(side, from: others)]

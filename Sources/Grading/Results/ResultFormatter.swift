@@ -43,12 +43,21 @@ public enum ResultFormatter {
     switch result.status {
     case .passed, .todo:
       return [headline(for: result, style: style)]
-        + result.notes.flatMap { style.wrapped("Note: \($0)", indent: 4) }
+        + notes(of: result, style: style)
         + printedOutput(of: result, style: style)
     case .failed, .crashed, .timeout:
-      return description(ofFailure: result, style: style) + printedOutput(of: result, style: style)
-        + nextSteps(after: result) + debugCommand(for: result, style: style)
+      return description(ofFailure: result, style: style) + notes(of: result, style: style)
+        + printedOutput(of: result, style: style) + nextSteps(after: result)
+        + debugCommand(for: result, style: style)
     }
+  }
+
+  /// Returns a step's notes. Use `namingStep` unless they appear under the step's headline.
+  package static func notes(of result: StepResult, style: TextStyle, namingStep: Bool = false)
+    -> [String]
+  {
+    let label = namingStep ? "Note on \(result.step.number)" : "Note"
+    return result.notes.flatMap { style.wrapped("\(label): \($0)", indent: namingStep ? 2 : 4) }
   }
 
   /// Returns a failure for display above its run's transcript, which has the code's output.
@@ -92,7 +101,7 @@ public enum ResultFormatter {
     case .failed, .crashed, .timeout:
       firstLine = "\(result.step.heading): \(result.violation?.summary ?? "no result")\(position)"
     }
-    let printed = printedOutput(of: result, style: .plain)
+    let printed = notes(of: result, style: .plain) + printedOutput(of: result, style: .plain)
     guard let violation = result.violation else {
       return ([firstLine] + printed).joined(separator: "\n")
     }

@@ -94,7 +94,7 @@ struct FinishedProcess {
           line > 0 ? SourcePosition(file: Self.relativePath(path), line: line) : stepPosition
         return StepResult(
           step: step, status: .todo, position: position, unimplementedStep: heading,
-          printedLines: printedLines())
+          printedLines: printedLines(), notes: notes)
       case .failed where line != lastFailure: break
       case .failed(let violation):
         let functions =
@@ -105,7 +105,7 @@ struct FinishedProcess {
         return StepResult(
           step: step, status: .failed, violation: violation,
           position: position,
-          printedLines: printedLines(inRun: violation.run))
+          printedLines: printedLines(inRun: violation.run), notes: notes)
       case .deadlocked(let violation):
         return StepResult(
           step: step, status: .timeout, violation: violation, position: awaitPosition,
@@ -114,7 +114,8 @@ struct FinishedProcess {
     }
     if isPreparing {
       var result = StepResult(
-        step: step, status: .passed, unimplementedStep: missingStep, printedLines: latestLines)
+        step: step, status: .passed, unimplementedStep: missingStep, printedLines: latestLines,
+        notes: notes)
       result.isInterrupted = missingStep == nil
       return result
     }

@@ -1,3 +1,5 @@
+internal import Tracing
+
 /// A request to a chapter's runner, passed as command-line arguments.
 package struct RunnerRequest: Sendable {
   package enum Command: String, Sendable {
@@ -29,10 +31,12 @@ package struct RunnerRequest: Sendable {
     else { return nil }
     (self.command, self.chapter, step, options) = (command, chapter, StepID(arguments[1]), [:])
     for index in stride(from: 2, to: arguments.count, by: 2) {
-      guard let key = RunOptions.Key.allCases.first(where: { $0.flag == arguments[index] })
-      else { return nil }
+      let flag = Aliases.options.current(arguments[index])
+      guard let key = RunOptions.Key.allCases.first(where: { $0.flag == flag }) else { return nil }
       options[key] = arguments[index + 1]
     }
+    options[.faults] = options[.faults].map(Aliases.scenarios.current)
+    options[.rule] = options[.rule].map(Aliases.rules.current)
     guard options[.subject].map({ GradingTarget(rawValue: $0) != nil }) ?? true else { return nil }
   }
 

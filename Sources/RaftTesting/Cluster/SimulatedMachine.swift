@@ -64,8 +64,9 @@ final class SimulatedMachine: @unchecked Sendable {
     let state = host.initialState
     incarnation.state = state
     incarnation.consumer.recordSnapshot(state.persistent.snapshot, lastApplied: 0)
-    let founders = cluster.options.initialMemberCount == nil ? nil : cluster.initialMembers
-    cluster.record(.started(id, state.report, founders: founders))
+    let initialConfiguration =
+      cluster.options.initialMemberCount == nil ? nil : cluster.initialMembers
+    cluster.record(.started(id, state.report, initialConfiguration: initialConfiguration))
     cluster.checkInvariants { $0.checkStart(id, state, ownsDisk: persistentServerType != nil) }
     cluster.updateAgreement()
     incarnation.electionTimer.restart()

@@ -130,7 +130,7 @@ extension Command: HandlerCall {
   package var shortDescription: String { "propose(\"\(self)\")" }
 }
 
-/// A call to `entries(for:)`, which builds the AppendEntries request for a peer.
+/// A call to `makeAppendEntries(for:)`, which builds the AppendEntries request for a peer.
 package struct EntriesCall: HandlerCall {
   package let peer: ServerID
   /// Whether the peer receives the request immediately. Otherwise it's delayed or lost.

@@ -9,12 +9,12 @@ extension CheckContext {
   ///
   /// - Parameters:
   ///   - disk: The server's own disk, or nil if the host persists the server's state.
-  ///   - founders: The initial configuration, or nil for all servers.
+  ///   - initialConfiguration: The initial configuration, or nil for all servers.
   ///   - seeds: How many random schedules to try, or nil to run once with the default schedule.
   ///   - script: How the peers reply. By default, they're unreachable.
   package func withServer<State: ServerContract>(
     _: State.Type, servers: Int = 3, id: ServerID = 1, saved: PersistentState = PersistentState(),
-    disk: DiskContents? = nil, founders: [ServerID]? = nil, seeds: UInt64? = nil,
+    disk: DiskContents? = nil, initialConfiguration: [ServerID]? = nil, seeds: UInt64? = nil,
     peers script: @escaping ScriptedPeers.Script = { _, _ in .unreachable() },
     _ body: @escaping @Sendable (ServerHarness<State>) async throws -> Void
   ) throws {
@@ -23,7 +23,8 @@ extension CheckContext {
       let folder = disk.map { SimulatedFolder($0, simulation: simulation, seed: seed) }
       try await body(
         ServerHarness(
-          simulation, servers: servers, id: id, saved: saved, folder: folder, founders: founders,
+          simulation, servers: servers, id: id, saved: saved, folder: folder,
+          initialConfiguration: initialConfiguration,
           script))
     }
     if let seeds { try runSeeds(seeds, run) } else { try runOnce(run) }
@@ -61,7 +62,8 @@ package struct ServerHarness<State: ServerContract>: Sendable {
   package init(
     _ simulation: Simulation, servers: Int, id: ServerID = 1,
     saved: PersistentState = PersistentState(), folder: SimulatedFolder? = nil,
-    lease: Duration? = nil, founders: [ServerID]? = nil, _ script: @escaping ScriptedPeers.Script
+    lease: Duration? = nil, initialConfiguration: [ServerID]? = nil,
+    _ script: @escaping ScriptedPeers.Script
   ) {
     self.simulation = simulation
     self.id = id
@@ -74,11 +76,14 @@ package struct ServerHarness<State: ServerContract>: Sendable {
     let setup = ServerSetup(
       id: id, peers: peers, network: network, electionTimer: timers.election,
       heartbeatTimer: timers.heartbeat, persistedState: saved, directory: folder,
-      lease: lease.map { Lease(duration: $0) { simulation.now } }, initialConfiguration: founders,
+      lease: lease.map { Lease(duration: $0) { simulation.now } },
+      initialConfiguration: initialConfiguration,
       clock: ServerClock { simulation.now })
     server = RunLog.withLabel("\(id)") { State(setup) }
     RunLog.label(server, as: "\(id)")
-    network.record(.started(id, ServerReport(persistent: saved), founders: founders), for: id)
+    network.record(
+      .started(id, ServerReport(persistent: saved), initialConfiguration: initialConfiguration),
+      for: id)
     for peer in peers {
       network.record(.started(peer, ServerReport(persistent: PersistentState())), for: peer)
     }

@@ -12,11 +12,12 @@ extension InvariantChecker {
         "\(id) sent a message with term \(term) while it was in term \(sender.currentTerm).", [id],
         expected: "term \(sender.currentTerm)", actual: "term \(term)")
     }
-    let maySendBeforeSaving = durableLogs[id] != nil && envelope.message.base is RequestVote
-    if term > highestSentTerms[id.number - 1], !maySendBeforeSaving || disk.currentTerm >= term {
+    let maySendBeforePersisting = durableLogs[id] != nil && envelope.message.base is RequestVote
+    if term > highestSentTerms[id.number - 1], !maySendBeforePersisting || disk.currentTerm >= term
+    {
       highestSentTerms[id.number - 1] = term
     }
-    if disk.currentTerm < term, !maySendBeforeSaving {
+    if disk.currentTerm < term, !maySendBeforePersisting {
       report(
         .durableTermAndVote, "\(id) sent a message with term \(term) before persisting that term.",
         [id], expected: "currentTerm \(term) on disk",
@@ -25,7 +26,7 @@ extension InvariantChecker {
     switch (envelope.message.base, envelope.request?.base) {
     case (let request as RequestVote, _):
       checkSender(of: request, "candidateID", id)
-      if !maySendBeforeSaving || disk.currentTerm == term && disk.votedFor == id {
+      if !maySendBeforePersisting || disk.currentTerm == term && disk.votedFor == id {
         checkVote(for: request.candidateID, term: request.term, voter: id, disk: disk)
       }
     case (let reply as RequestVote.Reply, let request as RequestVote):

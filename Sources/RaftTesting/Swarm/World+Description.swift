@@ -83,14 +83,16 @@ extension World {
   }
 
   private var reconfigurationDescription: String {
-    let founders = (1...(options.initialMemberCount ?? serverCount)).map { ServerID($0) }
+    let initialConfiguration = (1...(options.initialMemberCount ?? serverCount)).map {
+      ServerID($0)
+    }
     let changes =
       switch reconfiguration {
       case .random: "adds and removes servers"
       case .shrinking: "mostly removes servers"
       case .growing: "mostly adds servers"
       }
-    return "The cluster starts with \(founders.listed), and an operator \(changes)."
+    return "The cluster starts with \(initialConfiguration.listed), and an operator \(changes)."
   }
 
   private var latencyDescription: String? {

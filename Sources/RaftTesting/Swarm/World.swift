@@ -179,8 +179,8 @@ struct World: Sendable {
 
   private mutating func drawFaults(_ rng: inout SeededGenerator, drawn: Set<Feature>) {
     reconfiguration = rng.pick(.random, .random, .random, .shrinking, .shrinking, .growing)
-    let founders = rng.pick(1, serverCount, rng.int(in: 1...serverCount))
-    let memberCount = has(.reconfiguration) ? founders : serverCount
+    let initialConfiguration = rng.pick(1, serverCount, rng.int(in: 1...serverCount))
+    let memberCount = has(.reconfiguration) ? initialConfiguration : serverCount
     options.initialMemberCount = memberCount
 
     // Without pre-vote, a server that can't receive would depose every leader.

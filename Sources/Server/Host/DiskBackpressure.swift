@@ -9,7 +9,7 @@ final class DiskBackpressure {
   private let windowSize: Int
   private let startSave: () -> Void
   private var countInWindow: Int = 0
-  private var isSaving: Bool = false
+  private var isPersisting: Bool = false
   /// The commands that are held back. `NodeLimits.maxPendingCommands` limits their number.
   private var queue: ArraySlice<() -> Void> = []
 
@@ -26,15 +26,15 @@ final class DiskBackpressure {
   }
 
   func saveDidFinish() {
-    isSaving = false
+    isPersisting = false
     drain()
   }
 
   private func drain() {
     while !queue.isEmpty {
       if countInWindow == windowSize {
-        guard !isSaving else { return }
-        isSaving = true
+        guard !isPersisting else { return }
+        isPersisting = true
         countInWindow = 0
         startSave()
       }

@@ -50,7 +50,8 @@ package final class HostEnvironment: Sendable {
       settings.logsRoleChanges ? RoleChangeLogger(server: settings.id, log: log) : nil
     guard let trace = settings.trace else {
       return roleLogger.map {
-        NodeTracer(nil, $0, server: settings.id, founders: settings.founders)
+        NodeTracer(
+          nil, $0, server: settings.id, initialConfiguration: settings.initialConfiguration)
       }
     }
     let header = Trace.Header(
@@ -58,7 +59,8 @@ package final class HostEnvironment: Sendable {
     let file = try TraceFile(
       trace.file, server: settings.id, header: header,
       startTime: trace.start ?? MonotonicClock.nanoseconds)
-    return NodeTracer(file, roleLogger, server: settings.id, founders: settings.founders)
+    return NodeTracer(
+      file, roleLogger, server: settings.id, initialConfiguration: settings.initialConfiguration)
   }
 
   var clock: ServerClock {

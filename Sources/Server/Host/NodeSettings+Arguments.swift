@@ -2,6 +2,7 @@ internal import Foundation
 internal import Networking
 public import Platform
 internal import Raft
+internal import Tracing
 
 extension NodeSettings {
   /// Parses the arguments that follow `runner node CHAPTER`, other than `--subject`.
@@ -13,7 +14,7 @@ extension NodeSettings {
     var values: [String: String] = [:]
     var flags: Set<String> = []
     var rest = arguments[...]
-    while let argument = rest.popFirst() {
+    while let argument = rest.popFirst().map(Aliases.options.current) {
       switch argument {
       case "--open", "--log-roles", "--faults", "--power-failures": flags.insert(argument)
       case "--id", "--data", "--peers", "--client", "--initial-configuration", "--election-timeout",
@@ -40,7 +41,9 @@ extension NodeSettings {
       id: ServerID(number), servers: servers,
       client: try Self.parseAddress(value("--client"), "--client"),
       folder: URL(fileURLWithPath: try value("--data")))
-    if let text = values["--initial-configuration"] { founders = try parseFounders(text) }
+    if let text = values["--initial-configuration"] {
+      initialConfiguration = try parseConfiguration(text)
+    }
     if let text = values["--election-timeout"] { electionTimeout = try Self.parseTimeout(text) }
     if let text = values["--heartbeat"] { heartbeatInterval = try Self.parseMilliseconds(text) }
     try configureTrace(values)
@@ -68,16 +71,17 @@ extension NodeSettings {
 
   private static let maxServerCount = 99
 
-  private func parseFounders(_ text: String) throws(WorkbookError) -> [ServerID] {
+  private func parseConfiguration(_ text: String) throws(WorkbookError) -> [ServerID] {
     let numbers = text.split(separator: ",", omittingEmptySubsequences: false).map { Int($0) }
-    let founders = numbers.compactMap { $0.map { ServerID($0) } }
-    guard founders.count == numbers.count, founders.allSatisfy({ servers[$0] != nil }),
-      Set(founders).count == founders.count
+    let initialConfiguration = numbers.compactMap { $0.map { ServerID($0) } }
+    guard initialConfiguration.count == numbers.count,
+      initialConfiguration.allSatisfy({ servers[$0] != nil }),
+      Set(initialConfiguration).count == initialConfiguration.count
     else {
       throw WorkbookError(
         "--initial-configuration must list servers from --peers, like 1,2,3, but got \(text).")
     }
-    return founders.sorted()
+    return initialConfiguration.sorted()
   }
 
   private var addresses: [SocketAddress] {

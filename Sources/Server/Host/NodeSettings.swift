@@ -15,7 +15,7 @@ public struct NodeSettings: Sendable {
   /// Every server, including this one and any that might join later.
   public let servers: [ServerID: Addresses]
   /// The servers in the initial configuration.
-  public var founders: [ServerID]
+  public var initialConfiguration: [ServerID]
   /// The address on which this server accepts clients. Port 0 means any free port.
   public let clientListenAddress: SocketAddress
   /// The folder that holds the server's durable state.
@@ -42,7 +42,7 @@ public struct NodeSettings: Sendable {
   init(id: ServerID, servers: [ServerID: Addresses], client: SocketAddress, folder: URL) {
     self.id = id
     self.servers = servers
-    founders = servers.keys.sorted()
+    initialConfiguration = servers.keys.sorted()
     self.clientListenAddress = client
     self.folder = folder
   }

@@ -52,7 +52,7 @@ package final class RaftNode: @unchecked Sendable {
     let clientListener = try Listener(address: settings.clientListenAddress, loop: environment.loop)
     self.environment = environment
     self.chapter = chapter
-    configurationTracker = ConfigurationTracker(founders: settings.founders)
+    configurationTracker = ConfigurationTracker(initialConfiguration: settings.initialConfiguration)
     peers = PeerConnections(peerListener, environment)
     host = ServerHost<Server>(environment, commands, persistence) { [peers] in peers.sendRPC($0) }
     clientPort = ClientPort(clientListener, environment.limits) { [self] in

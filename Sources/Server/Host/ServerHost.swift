@@ -81,13 +81,16 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
     } onEnd: {
       host.value?.scheduleTraceUpdate()
     }
-    let (id, founders) = (environment.settings.id, environment.settings.founders)
+    let (id, initialConfiguration) = (
+      environment.settings.id, environment.settings.initialConfiguration
+    )
     server = Server(
       ServerSetup(
-        id: id, peers: founders.filter { $0 != id }, network: network, electionTimer: electionTimer,
+        id: id, peers: initialConfiguration.filter { $0 != id }, network: network,
+        electionTimer: electionTimer,
         heartbeatTimer: heartbeatTimer, persistedState: storage.initialState,
         directory: storage.folder,
-        initialConfiguration: founders, clock: environment.clock))
+        initialConfiguration: initialConfiguration, clock: environment.clock))
     host.withLock { $0 = self }
     if let commits = commands?.commits(server) {
       // Clients get their responses from `submit`, so nothing needs the commit stream. Cancel it,

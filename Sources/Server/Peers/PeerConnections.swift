@@ -17,7 +17,7 @@ final class PeerConnections: @unchecked Sendable {
   init(_ listener: Listener, _ environment: HostEnvironment) {
     self.listener = listener
     self.environment = environment
-    members = environment.settings.founders
+    members = environment.settings.initialConfiguration
     let peers = environment.settings.servers.filter { $0.key != environment.settings.id }
     outgoingLinks = peers.reduce(into: [:]) { links, server in
       links[server.key] = OutgoingLink(

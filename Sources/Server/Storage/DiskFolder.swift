@@ -85,8 +85,8 @@ final class DiskFolder: DataDirectory, @unchecked Sendable {
     guard let path = state.withLock({ $0.lastRead?.path }) else { return error }
     return switch error {
     case is SystemError, is StorageError: error
-    case let damage as CorruptionError:
-      StorageError.corrupt(file: path, offset: damage.offset, reason: damage.reason)
+    case let corruption as CorruptionError:
+      StorageError.corrupt(file: path, offset: corruption.offset, reason: corruption.reason)
     default: StorageError.unusable(file: path, reason: "\(error)")
     }
   }

@@ -17,16 +17,17 @@ final class NodeTracer: Sendable {
   private let id: ServerID
   private let file: TraceFile?
   private let roleLogger: RoleChangeLogger?
-  private let founders: [ServerID]
+  private let initialConfiguration: [ServerID]
   private let trackedState: Mutex<State>
   /// Caps the `applied` events per `observe` call, since a restart reapplies the whole log.
   private static let maxAppliedEvents = 1_000
 
   init(
-    _ file: TraceFile?, _ roleLogger: RoleChangeLogger?, server id: ServerID, founders: [ServerID]
+    _ file: TraceFile?, _ roleLogger: RoleChangeLogger?, server id: ServerID,
+    initialConfiguration: [ServerID]
   ) {
     self.id = id
-    self.founders = founders
+    self.initialConfiguration = initialConfiguration
     self.file = file
     self.roleLogger = roleLogger
     let report = ServerReport(persistent: PersistentState())
@@ -40,7 +41,7 @@ final class NodeTracer: Sendable {
       current.lastReport = report
       current.durableState = Trace.State(report.persistent)
     }
-    add(.started(id, report, founders: founders))
+    add(.started(id, report, initialConfiguration: initialConfiguration))
   }
 
   private func add(_ event: @autoclosure () -> Trace.Event) { file?.add { event().at($0) } }

@@ -30,7 +30,8 @@ struct StoredCluster<State: SnapshotsContract> {
     recordedFormat = try Self.recordedFormat(in: migration.settings.folder)
     for peer in migration.settings.servers.keys.sorted() where peer != migration.settings.id {
       guard let folder = migration.folder(of: peer) else {
-        let isMember = migration.settings.founders.contains(peer) || own.members.contains(peer)
+        let isMember =
+          migration.settings.initialConfiguration.contains(peer) || own.members.contains(peer)
         if isMember, !isLocalCluster { isComplete = false }
         continue
       }

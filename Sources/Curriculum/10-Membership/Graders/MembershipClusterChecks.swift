@@ -83,16 +83,18 @@ extension MembershipScenario: ClusterScenario {
     let workload = ClientWorkload(
       clientCount: self == .reads ? 4 : 2, keyCount: 2, thinkTime: 5...30,
       retryTimeout: .seconds(1), readsFromAnyServer: self == .reads)
-    let founders = Array(harness.servers.prefix(initialServerCount(total: harness.servers.count)))
+    let initialConfiguration = Array(
+      harness.servers.prefix(initialServerCount(total: harness.servers.count)))
     return try await harness.withClients(workload) {
       harness.cluster.schedule(plan)
       switch self {
-      case .replaced: try await replaceAll(founders, harness)
+      case .replaced: try await replaceAll(initialConfiguration, harness)
       case .jointConsensus:
-        let others = harness.servers.filter { !founders.contains($0) }
+        let others = harness.servers.filter { !initialConfiguration.contains($0) }
         try await harness.changeConfiguration(
-          to: others, jointCommand: Command(jointConfigurationFrom: founders, to: others))
-        for id in founders { harness.cluster.apply(.crash(id)) }
+          to: others,
+          jointCommand: Command(jointConfigurationFrom: initialConfiguration, to: others))
+        for id in initialConfiguration { harness.cluster.apply(.crash(id)) }
       case .removedServer: try await removeFollower(harness)
       case .partialPartition:
         let oldLeader = try await harness.waitForLeader("after the cluster started")
@@ -120,13 +122,15 @@ extension MembershipScenario: ClusterScenario {
   }
 
   /// Adds the other servers one at a time, then removes and shuts down the initial members.
-  private func replaceAll(_ founders: [ServerID], _ harness: ClusterHarness) async throws {
-    var members = founders
-    for id in harness.servers where !founders.contains(id) {
+  private func replaceAll(_ initialConfiguration: [ServerID], _ harness: ClusterHarness)
+    async throws
+  {
+    var members = initialConfiguration
+    for id in harness.servers where !initialConfiguration.contains(id) {
       members.append(id)
       try await harness.changeConfiguration(to: members)
     }
-    for id in founders {
+    for id in initialConfiguration {
       members.removeAll { $0 == id }
       try await harness.changeConfiguration(to: members)
       harness.cluster.apply(.crash(id))

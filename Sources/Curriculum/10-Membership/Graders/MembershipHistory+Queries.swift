@@ -32,7 +32,7 @@ extension MembershipHistory {
         configuration(at: index), await server.configuration(at: .init(index))
       )
       if actual.sorted() == expected.old.sorted() { continue }
-      var property: RandomHistory.Property = expected.index == 0 ? .founders : .latest
+      var property: RandomHistory.Property = expected.index == 0 ? .initialConfiguration : .latest
       if expected != latest { property = .ownIndex }
       if Set(actual) == overwritten?.old { property = .overwritten }
       if first > 0 { property = first == installedCount ? .installed : .compacted }

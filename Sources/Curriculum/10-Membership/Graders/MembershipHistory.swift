@@ -89,20 +89,21 @@ final class MembershipHistory<State: MembershipContract>: @unchecked Sendable {
 
   init(_ history: RandomHistory, step: Int, isBasic: Bool, hasLulls: Bool) {
     var setup = history.setup
-    let founders = Self.randomServers(using: &setup).union([
+    let initialConfiguration = Self.randomServers(using: &setup).union([
       step < 10 ? setup.pick(1, 1, 1, 2) : setup.pick(1, 2)
     ])
     let script = SharedVariable<ScriptedPeers.Script> { _, _ in .unreachable() }
     (self.history, self.step, self.isBasic, self.script) = (history, step, isBasic, script)
     self.hasLulls = hasLulls
-    configurations = [Configuration(old: founders)]
+    configurations = [Configuration(old: initialConfiguration)]
     longBursts = [1, 3, 5].contains(step) && setup.oneIn(12) ? (step == 3 ? 1 : 2) : 0
     let folder = SimulatedFolder(simulation: history.simulation)
     folder.syncLatency = 50...100
     harness = ServerHarness(
-      history.simulation, servers: 6, folder: folder, founders: founders.sorted()
+      history.simulation, servers: 6, folder: folder,
+      initialConfiguration: initialConfiguration.sorted()
     ) { await script.value($0, $1) }
-    history.recordSetup("initial configuration", founders.listed)
+    history.recordSetup("initial configuration", initialConfiguration.listed)
   }
 
   static func randomServers(using rng: inout SeededGenerator) -> Set<ServerID> {

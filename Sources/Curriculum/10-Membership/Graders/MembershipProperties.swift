@@ -2,7 +2,7 @@ internal import Grading
 
 /// The properties that `MembershipHistory` checks.
 extension RandomHistory.Property {
-  static let founders: Self = Self(
+  static let initialConfiguration: Self = Self(
     "If the log has no configuration entry, the initial configuration applies.",
     section: "dissertation, §4.1", ids: ["10.1.initial"], in: "configuration")
   static let latest: Self = Self(
@@ -192,7 +192,8 @@ extension RandomHistory.Property {
     "A follower stores and commits what its leader sends.", section: "§5.3", in: "appendEntries")
 
   static let withRuleIDs: [Self] = [
-    .founders, .latest, .ownIndex, .overwritten, .compacted, .installed, .majority, .strangers,
+    .initialConfiguration, .latest, .ownIndex, .overwritten, .compacted, .installed, .majority,
+    .strangers,
     .votes, .commits, .removedLeader, .ownDisk, .ownTerm, .single, .tooMany, .emptyChange,
     .oneByOne, .refused, .ownEntryFirst, .waits, .member, .notMember, .leaving, .handsOver,
     .readOnly, .grants, .logBehind, .staleTerm, .anybody, .loyal, .undisturbed, .question,

@@ -73,7 +73,7 @@ const serverActions = (execute) => ({
   r: () => applyToSelection("restart", execute),
   p: () => applyToSelection("pause", execute),
   u: () => applyToSelection("resume", execute),
-  c: () => applyToSelection("cut", execute),
+  c: () => applyToSelection("partition", execute),
   s: () => applyToSelection("slow", execute, " 200"),
   e: () => applyToSelection("elect", execute),
   h: () => execute("heal"),

@@ -7,6 +7,9 @@ const isFailure = (event) => ["broken", "misuse", "failed"].includes(event.kind)
 // With `spreadsEvents`, a run in which little time passes is laid out by the order of its events.
 function readTrace(text, { spreadsEvents = false } = {}) {
   const [header, ...events] = JSON.parse("[" + text.trim().split("\n").join(",") + "]");
+  // `scenario` and `word` keep their released spellings, so prefer the current ones.
+  header.scenario = header.faults ?? header.scenario;
+  for (const event of events) if (event.ruleID) event.word = event.ruleID;
   const isSpread = spreadsEvents && header.seed === undefined && spreadIfSimultaneous(events);
   const servers = Array.from({ length: countServers(header, events) }, (_, offset) => ({
     number: offset + 1,
