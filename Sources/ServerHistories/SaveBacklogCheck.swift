@@ -5,9 +5,10 @@ internal import RaftTesting
 internal import Simulator
 
 extension DisksContract {
-  /// Returns an advisory check that saves from an earlier term don't each cost an fsync.
+  /// Returns a check that saves from an earlier term don't each cost an fsync.
   package static func drainsSavesAfterTermChange(rule id: String) -> Check {
-    drainsSaves(rule: id, laterTerm: 2, batchSize: 1).asAdvisory(
+    drainsSaves(rule: id, laterTerm: 2, batchSize: 1).asNote(
+      ifLegacy: self,
       "when the term changes, each persist() call that's still queued costs an fsync, which "
         + "stalls a busy server. A call can also skip the disk if `durableState` has a "
         + "higher term than the server had "
@@ -16,7 +17,10 @@ extension DisksContract {
 
   /// Returns a check that queues saves in term 1, and then keeps committing batches of entries.
   package static func drainsSaves(rule id: String, laterTerm: Term, batchSize: Int) -> Check {
-    Check(id, "Queued calls finish even if entries keep arriving.", call: "persist()") { check in
+    Check(
+      id, "A queued persist() call skips the work that was done while it waited.",
+      section: "chapter 5, step 5.11", call: "persist()"
+    ) { check in
       try check.withServer(Self.self, disk: DiskContents()) { harness in
         harness.folder?.syncLatency = 20_000...20_000
         let isSaved = TaskResults<Bool>()
@@ -39,6 +43,11 @@ extension DisksContract {
         try check.expect(
           isSaved.inOrder.count == 100,
           "After 500 ms, calls to persist() were still waiting for the disk.",
+          [
+            Fact("history", "100 calls queued up in term 1, and entries kept arriving"),
+            Fact("new entries", "\(batchSize) committed every 15 ms, in term \(laterTerm)"),
+            Fact("fsync", "20 ms"),
+          ],
           expected: "100 calls have returned", actual: "\(isSaved.inOrder.count) have returned")
       }
     }

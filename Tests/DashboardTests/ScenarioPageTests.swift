@@ -71,7 +71,8 @@ import Tracing
 
   @Test func `a membership page shows each server's status and configuration`() async throws {
     var trace = try await recordedTrace(chapter: 10, faults: "replaced")
-    trace.events[try #require(trace.events.firstIndex { $0.kind == .started })].founders = [1, 2]
+    trace.events[try #require(trace.events.firstIndex { $0.kind == .started })]
+      .initialConfiguration = [1, 2]
     let notes = try await Browser.run(
       in: trace,
       """

@@ -59,7 +59,7 @@ extension Finale {
       let leader = try await leader()
       reportPass("All servers are back, and S\(leader.server) leads term \(leader.term).")
       try checkForLostWrites(
-        "Steps 5.5 and 5.7: a server saves its state and calls fsync before it responds, so an "
+        "Steps 5.5 and 5.7: a server writes its state and calls fsync before it responds, so an "
           + "acknowledged write survives a power failure.", "Figure 2", facts: powerFailureLosses)
       reportPass(noLossMessage)
     }

@@ -1,3 +1,4 @@
+internal import Contracts
 package import Simulator
 
 /// A rule, together with the test that decides whether the learner's code follows it.
@@ -39,17 +40,33 @@ public struct Check: Sendable {
     self.body = { _ in try body() }
   }
 
-  /// Returns a check that prints `note` instead of failing the step.
+  /// Returns a check that prints `note` instead of failing if `state` is in the legacy edition.
   ///
-  /// Use it for behavior that a released chapter didn't require, so that existing solutions keep
-  /// passing. The check must reuse the ID of a rule that's checked earlier in the same step.
-  package func asAdvisory(_ note: String) -> Check {
+  /// Use it for behavior that the text requires today, but that a released chapter didn't.
+  package func asNote(ifLegacy state: Any.Type, _ note: String) -> Check {
+    state is any LegacyContract.Type ? onViolation { throw Advice(note: note) } : self
+  }
+
+  /// Returns a check that calls `handler` instead of reporting a violation.
+  package func onViolation(_ handler: @escaping @Sendable () throws -> Void) -> Check {
     Check(rule, call: call) {
-      do {
-        return try run()
-      } catch is RuleViolation, is ShrinkableViolation {
-        throw Advice(note: note)
-      }
+      if try !passes() { try handler() }
+      return nil
+    }.alsoChecking(otherRules)
+  }
+
+  /// Returns a check that applies only to code that passes all of `prerequisites`.
+  package func onlyIfPassing(_ prerequisites: Check...) -> Check {
+    Check(rule, call: call) { try prerequisites.allSatisfy { try $0.passes() } ? run() : nil }
+      .alsoChecking(otherRules)
+  }
+
+  private func passes() throws -> Bool {
+    do {
+      try run()
+      return true
+    } catch is RuleViolation, is ShrinkableViolation {
+      return false
     }
   }
 

@@ -4,9 +4,12 @@ internal import Raft
 internal import Simulator
 
 extension DisksContract {
-  /// Returns an advisory check that detects saves queuing up behind a slow disk.
+  /// Returns a check that detects saves queuing up behind a slow disk.
   package static func keepsUpWithSlowDisk(rule id: String) -> Check {
-    Check(id, "persist() doesn't wait for changes made after the call.", call: "persist()") {
+    Check(
+      id, "persist() doesn't wait for changes made after the call.",
+      section: "chapter 5, step 5.11", call: "persist()"
+    ) {
       check in
       try check.withServer(Self.self, disk: DiskContents()) { harness in
         harness.folder?.syncLatency = 20_000...20_000
@@ -23,7 +26,8 @@ extension DisksContract {
           isSaved[70] == true, "After 150 ms, persist() was still waiting for the disk.",
           expected: "persist() has returned", actual: "persist() is still waiting")
       }
-    }.asAdvisory(
+    }.asNote(
+      ifLegacy: self,
       "if entries arrive faster than the disk can fsync, calls to persist() queue up and "
         + "replies fall ever further behind. That doesn't fail this step. To fix it, have "
         + "persist() skip the disk when its turn comes if `durableState` already covers the "

@@ -147,7 +147,7 @@ package struct EntriesCall: HandlerCall {
   }
 
   package var narration: String { "it built an AppendEntries request for \(peer)" }
-  package var shortDescription: String { "entries(for: \(peer))" }
+  package var shortDescription: String { "makeAppendEntries(for: \(peer))" }
 }
 
 package struct AdvanceCommitCall: HandlerCall {

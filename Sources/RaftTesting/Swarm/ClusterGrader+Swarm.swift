@@ -10,12 +10,13 @@ extension ClusterGrader {
   ///   - usesReadIndex: Whether clients may read through ReadIndex. Turn this off if the chapter
   ///     implements it in a later step.
   ///   - strictRule: For a step that was added after the first release, the rule to cite. Such a
-  ///     step also fails for the safety bug that the release's provided code had.
+  ///     step fails even a legacy answer for the safety bug that its provided code had.
   package static func swarm(
     seeds: ClosedRange<UInt64>, usesReadIndex: Bool = true, strictRule: Rule? = nil
   ) -> [Check] {
     guard let scenario = Scenario.allCases.first(where: \.isSwarm) else { return [] }
     let rule = strictRule ?? Scenario.properties.safety
+    let isStrict = strictRule != nil || !(Server.self is any LegacyContract.Type)
     let check = Check(rule, call: "The cluster (faults: swarm)") {
       var note: String?
       for seed in seeds {
@@ -28,7 +29,7 @@ extension ClusterGrader {
           run.selection = FaultSelection(seed: seed, Set(features.map(\.rawValue)))
         }
         let result = try run.execute(tracing: false)
-        if strictRule != nil || !result.remarks.contains(SwarmRun.unsavedTermNote) {
+        if isStrict || !result.remarks.contains(SwarmRun.unsavedTermNote) {
           try run.grade(result)
         }
         note = note ?? result.remarks.last.map { "\($0) To see it, run `\(run.replayCommand)`." }

@@ -205,15 +205,19 @@ extension DisksChecks {
           saves.append(save)
         }
         for save in saves { try await save.value }
-        // One fsync per `persist` call is slow but correct, so report the step as unimplemented.
-        if harness.folder.syncCount > 10 {
-          todo("5.11 Group commit", path: "Chapters/05-Disks/State.swift", line: 0)
-        }
+        if harness.folder.syncCount > 10 { reportGroupCommitAsUnimplemented() }
       }
     }
 
-    State.keepsUpWithSlowDisk(rule: "5.11.group-commit")
-    State.drainsSavesAfterTermChange(rule: "5.11.group-commit")
+    State.keepsUpWithSlowDisk(rule: "5.11.group-commit").onViolation {
+      reportGroupCommitAsUnimplemented()
+    }
+    State.drainsSavesAfterTermChange(rule: "5.11.backlog")
+  }
+
+  /// Ends the optional step without failing it, because a slow `persist` is still correct.
+  private static func reportGroupCommitAsUnimplemented() {
+    todo("5.11 Group commit", path: "Chapters/05-Disks/State.swift", line: 0)
   }
 }
 

@@ -12,15 +12,15 @@ extension DisksChecks {
         step: "5.7", "However messages overlap, none leaves before the disk backs its promise.",
         call: Check.wholeServer, count: count, length: 14,
         properties: [.durableReply, .handlersReply, .durableCandidacy, .silentAfterFailure]
+          + (checksRequests ? [.durableVoteRequest] : [])
       ) {
         try await MessageHistory<State>($0, checksRequests: checksRequests).run(canFail: canFail)
       }
     }
-    // Asking early is safe, as long as the candidate doesn't count any votes until it has
-    // persisted.
     return [
       histories(count: 120), histories(count: 30, canFail: true),
-      histories(count: 10, checksRequests: true).asAdvisory(
+      histories(count: 10, checksRequests: true).asNote(
+        ifLegacy: State.self,
         "your candidate asks for votes before its term is durable. That's safe only because "
           + "it waits for the disk before it counts them."),
     ]
@@ -157,7 +157,7 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
     let request = departure.request
     guard let outcome = departure.reply else {
       return try await expectOnDisk(
-        departure, .durableCandidacy, term: request.term, vote: 1, "S1 asked for votes")
+        departure, .durableVoteRequest, term: request.term, vote: 1, "S1 asked for votes")
     }
     let facts = [Fact("request", request.shortDescription)]
     guard let reply = try? outcome.get() else {
@@ -217,6 +217,9 @@ extension RandomHistory.Property {
   fileprivate static let durableCandidacy: Self = Self(
     "A server becomes leader only after its term and its own vote are durable.",
     section: "§5.2, Figure 2", ids: ["5.7.request"], in: "send")
+  fileprivate static let durableVoteRequest: Self = Self(
+    "A candidate asks for votes only after its term and its own vote are durable.",
+    section: "§5.2, Figure 2", ids: ["5.7.vote-request"], in: "send")
   fileprivate static let silentAfterFailure: Self = Self(
     "After a disk failure, a server sends nothing that depends on unsaved state.", section: "§5.2",
     ids: ["5.7.disk-error"], in: "handleRequest", "send")

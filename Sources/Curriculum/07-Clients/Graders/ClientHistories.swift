@@ -11,7 +11,8 @@ extension ClientsChecks {
       check(.search(past: .unknown), count: 12, length: 2),
       check(.staleHints, count: 40, length: 8), check(.concurrentSearches, count: 15, length: 3),
       check(.anyRequests, count: 360, length: 30),
-      check(.newLeaders, count: 150, length: 30).asAdvisory(
+      check(.newLeaders, count: 150, length: 30).asNote(
+        ifLegacy: State.self,
         "your client forgets a leader that isn't in `servers`, which costs it a redirect on every "
           + "request."),
     ]
@@ -28,7 +29,7 @@ extension ClientsChecks {
       "The client follows these rules through any mix of calls, faults and responses.",
       call: stage.numbersCommands ? "execute(operation)" : "sendWithRetries(request)", count: count,
       length: length,
-      properties: [.search(past: nil), .oneCallAtATime].contains(stage)
+      properties: [.search(past: nil), .newLeaders, .oneCallAtATime].contains(stage)
         ? RandomHistory.Property.all : []
     ) { history in
       var driver = ClientDriver<State>(history, stage: stage)

@@ -89,7 +89,7 @@ extension SnapshotsChecks {
 
     DiskHistory<State>.check(step: "9.6", count: 160)
 
-    Check("9.6.corruption", "A server that has a snapshot doesn't start without its log.") {
+    Check("9.6.missing-wal", "A server that has a snapshot doesn't start without its log.") {
       check in
       try withOpenServer(check) { harness in
         let logs = Set(harness.disk().files.map(\.name))
@@ -98,13 +98,18 @@ extension SnapshotsChecks {
         guard let state = try? await harness.restarted(disk: disk).persistentState else { return }
         try check.expect(
           await state.includes(harness.persistentState), "S1 started without its log file.",
-          expected: "`recover` throws", actual: "`recover` returns")
+          [Fact("on disk", "a snapshot at index 3, but no term, vote, or later entries")],
+          expected: "`recover` throws MissingWALError", actual: "`recover` returns")
       }
-    }.asAdvisory(
+    }.asNote(
+      ifLegacy: State.self,
       "your server starts if it has a snapshot and no log, although it has lost its term and its "
         + "vote. It should throw `MissingWALError`.")
 
-    Check("9.6.restores-state", "A server never restarts in a term below its snapshot's.") {
+    Check(
+      "9.6.snapshot-term", "A server never restarts in a term below its snapshot's.",
+      call: "replay(changes)"
+    ) {
       check in
       try withOpenServer(check) { harness in
         await harness.deliver(RequestVote(term: 1, candidateID: 3, lastLogIndex: 0, lastLogTerm: 0))
@@ -117,9 +122,11 @@ extension SnapshotsChecks {
         guard let state = try? await harness.restarted(disk: disk).persistentState else { return }
         try check.expect(
           state.currentTerm >= state.log.baseTerm, "S1 restarted in a term below its snapshot's.",
+          [Fact("history", "the power failed after the snapshot was written, but before the log")],
           expected: "at least term \(state.log.baseTerm)", actual: "term \(state.currentTerm)")
       }
-    }.asAdvisory(
+    }.asNote(
+      ifLegacy: State.self,
       "after a power failure between its two files, your server can restart in a term below its "
         + "snapshot's. It should move up to the snapshot's term, with no vote.")
   }

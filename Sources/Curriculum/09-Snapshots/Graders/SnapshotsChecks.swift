@@ -36,8 +36,7 @@ enum SnapshotsChecks<State: SnapshotsContract>: ClusterGrader {
     case "9.3": [LongLogHistory<State>.check(step: step)]
     case "9.5":
       [DiskHistory<State>.check(step: step, count: 150 + runs)]
-        + persistingSnapshots + slowDisk
-        + [LongLogHistory<State>.check(step: step)]
+        + persistingSnapshots + [LongLogHistory<State>.check(step: step), slowDisk]
     case "9.6": recovery + [LongLogHistory<State>.check(step: step)]
     case "9.7":
       sendingSnapshots

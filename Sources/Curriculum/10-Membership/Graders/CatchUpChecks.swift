@@ -80,18 +80,20 @@ extension MembershipChecks {
       "A new server must finish a catch-up round within an election timeout to join."
     ) { check in try verifyJoinUnderLoad(check, roundTrip: 400, expectingJoin: false) }
 
-    Check("10.4.under-load", "A distant server joins after a quick catch-up round.") { check in
+    Check("10.4.distant-server", "A distant server joins after a quick catch-up round.") { check in
       // A client's retry interval may be much longer than a round.
       for interval in [20, 700] {
         try verifyJoinUnderLoad(check, roundTrip: 60, retryingEvery: interval, expectingJoin: true)
       }
-    }.asAdvisory(
+    }.asNote(
+      ifLegacy: State.self,
       "under steady writes, a server that's farther away than the others never gets to join. The "
         + "chapter's text explains how to catch up in rounds.")
 
-    Check("10.4.fast-round", "A new server that has stopped replying can't join.") { check in
+    Check("10.4.crashed-server", "A new server that has stopped replying can't join.") { check in
       try verifySilentServerWaits(check)
-    }.asAdvisory(
+    }.asNote(
+      ifLegacy: State.self,
       "an idle leader adds a server that caught up and then crashed. The provided code now "
         + "prevents that with `hasGoneSilent`: see State.swift and Changed.swift in the solution.")
   }

@@ -79,17 +79,19 @@ extension MembershipChecks {
 
   static var silentLeader: Check {
     Check(
-      "10.6.leader", "A server trusts its leader for the minimum election timeout.",
+      "10.6.silent-leader", "A server trusts its leader only for the minimum election timeout.",
       section: "dissertation, §4.2.3", call: "hasActiveLeader()"
     ) { check in
       try check.withServer(State.self) { harness in
         await harness.replicate([])
         await harness.wait(until: .milliseconds(160))
         try check.expect(
-          await !harness.server.hasActiveLeader(), "S1 still trusts its leader after 160 ms.",
-          expected: "false", actual: "true")
+          await !harness.server.hasActiveLeader(),
+          "S1 still trusts its leader after 160 ms of silence.",
+          [Fact("minimum election timeout", "150 ms")], expected: "false", actual: "true")
       }
-    }.asAdvisory(
+    }.asNote(
+      ifLegacy: State.self,
       "your server trusts its leader until its own timer fires. That's safe, but elections are "
         + "quicker if `hasActiveLeader()` returns false after the minimum election timeout.")
   }
