@@ -92,6 +92,8 @@ import Testing
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     try workbook.write(answer(replication), to: replication.statePath)
+    try workbook.write(
+      "## 4.4\n### 1\nLook.\n### 2\nThink.\n### 3\nWrite.\n", to: replication.hintsPath)
     for line in ["diff 4.1", "hint 4.4", "reset 4.11"] { #expect(await workbook.run(line) == 0) }
     let output = workbook.output.text.collapsingWhitespace
     #expect(output.contains("\(replication.steps[0].heading): same"))

@@ -49,6 +49,8 @@ import Testing
     "func f() { switch x { case .some(let next): use(next) } }",
     "func f() { var a = 0, goal = 1; goal += a }",
     "struct Mine { var servers = 0; func f(other: Mine) { use(servers, other.servers) } }",
+    "func f() { struct Mine { var kept = 0 }; use(all[0].kept) }",
+    "func f() { ( func g ] (a: Int) {} for let",
     "struct Gap {}; func f() -> Gap { Gap() }",
   ])
   func `the learner's own names are left alone`(_ code: String) {

@@ -32,7 +32,7 @@ import Testing
     try workbook.delete(path)
     try workbook.link(path, to: "../../Solutions/01-Tasks/State.swift")
     #expect(await workbook.run("reset 1") == 1)
-    #expect(try workbook.read(path).contains("// BEGIN 1.1"))
+    #expect(try workbook.read(path) == TestWorkbook.solution(of: workbook.chapter(1)))
   }
 
   @Test func `an inherited overload isn't reset in place of a missing function`() async throws {

@@ -53,7 +53,7 @@ struct LocalScopes {
 
   /// Returns the first token of each argument or parameter, or of each label in `name(a:b:)`.
   func arguments(in open: Int) -> [Int] {
-    let inside = open + 1..<closer(of: open)
+    let inside = open + 1..<max(open + 1, closer(of: open))
     let separator = self[inside.upperBound - 1] == ":" ? ":" : ","
     return inside.filter { $0 == open + 1 || parents[$0 - 1] == open && self[$0 - 1] == separator }
   }

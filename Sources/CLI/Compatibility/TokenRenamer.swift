@@ -93,7 +93,8 @@ struct TokenRenamer {
     guard let expected = rename.old.labels else { return rename.isType || !isCall(index) }
     guard isCall(index) else {
       let isProperty = declarations.contains { !$0.isFunction && $0.name == code[index] }
-      return !isProperty && !["case", "let", "var"].contains(code[index - 1])
+      return !isProperty && !["?", ".", "["].contains(code[index + 1])
+        && !["case", "let", "var"].contains(code[index - 1])
         && (!isMember(index) || code[index - 2] == "self")
     }
     let labels = labels(in: index + 1)
@@ -127,7 +128,7 @@ struct TokenRenamer {
     let likely = members.first {
       name.count > 2 && $0.owner?.lowercased().hasSuffix(name.lowercased()) == true
     }
-    guard likely == nil, namesakes.isEmpty, !isOwnTupleLabel(code[index]) else { return likely }
+    guard likely == nil, namesakes.isEmpty, !isOwnField(code[index]) else { return likely }
     return members.first { $0.owner != "State" || name == "server" || name == "0" && isCall(index) }
   }
 
@@ -166,9 +167,16 @@ struct TokenRenamer {
     return isLabel(index) && !(code.isWord(callee) && isCall(callee))
   }
 
-  private func isOwnTupleLabel(_ name: String) -> Bool {
-    file.tokens.indices.contains {
-      code[$0] == name && isTupleLabel($0) && memberwiseRename(at: $0) == nil
+  /// Returns whether a name is a field in one of the learner's tuples or local types.
+  private func isOwnField(_ name: String) -> Bool {
+    file.tokens.indices.contains { index in
+      guard code[index] == name else { return false }
+      if isTupleLabel(index) { return memberwiseRename(at: index) == nil }
+      let header = file.tokens[..<max(0, code.parents[index])].reversed().prefix {
+        !["{", "}"].contains($0.text)
+      }
+      return code.local(name, at: index)?.index == index
+        && header.contains { ["struct", "class"].contains($0.text) }
     }
   }
 
