@@ -74,8 +74,8 @@ import Testing
       return contents
       """)
     #expect(
-      lines[0] == "Chapters/01-Tasks/State.swift:39: A `}` is missing above this line, in "
-        + "`readSequentially`. The `{` on line 33 is never closed.")
+      lines[0] == "Chapters/01-Tasks/State.swift:52: A `}` is missing above this line, in "
+        + "`readSequentially`. The `{` on line 46 is never closed.")
     #expect(lines[1] == "public func readConcurrently(")
   }
 
@@ -92,8 +92,8 @@ import Testing
       """)
     #expect(
       lines[0]
-        == "Chapters/01-Tasks/State.swift:37: There's an extra `}` in `readSequentially`. The `}` on "
-        + "line 36 ends the function."
+        == "Chapters/01-Tasks/State.swift:50: There's an extra `}` in `readSequentially`. The `}` on "
+        + "line 49 ends the function."
     )
     #expect(lines[1] == "return contents")
   }
@@ -112,7 +112,7 @@ import Testing
     #expect(lines[1] == "public func load(_ name: String) async throws -> String {")
     #expect(
       lines[0].hasSuffix(
-        "missing above this line, in `readAll`. The `{` on line 46 is never closed."))
+        "missing above this line, in `readAll`. The `{` on line 61 is never closed."))
   }
 
   @Test func `the report points to a missing brace before else in step 3.2`() async throws {
@@ -133,12 +133,12 @@ import Testing
     ("print(\"hello)", "unterminated string literal", nil),
     (
       "print(\"hello\"\nlet x = 1", "expected ')' in expression list",
-      "The `(` on line 32 is never closed."
+      "The `(` on line 45 is never closed."
     ),
     ("print(\"hello\"))", "consecutive statements", "There's an extra `)`."),
     (
       "/* print(\"hello\")", "unterminated '/*' comment",
-      "The comment starts on line 32. Close it with `*/`."
+      "The comment starts on line 45. Close it with `*/`."
     ),
   ])
   func `an unbalanced delimiter is reported first`(

@@ -58,11 +58,11 @@ import Testing
     ),
     (
       "func value() async ->", "func value() async throws ->",
-      "67: value() can't throw, because it must always return a result. Remove `throws`."
+      "85: value() can't throw, because it must always return a result. Remove `throws`."
     ),
     (
       "func restartTimer() {", "func restartTimer() async {",
-      "93: restartTimer() can't be `async`. It's a handler, so it must run from start to finish "
+      "115: restartTimer() can't be `async`. It's a handler, so it must run from start to finish "
         + "without suspending."
     ),
   ])
@@ -86,7 +86,7 @@ import Testing
     for style in ["swift", "llvm"] {
       #expect(
         try await errorLines(tasks, workbook, style: style) == [
-          "\(tasks.statePath):44: error: 'nil' is incompatible with return type '[String]'",
+          "\(tasks.statePath):59: error: 'nil' is incompatible with return type '[String]'",
           "return nil", "^",
           "… and 1 more error, which may be caused by this one.",
         ])

@@ -133,7 +133,8 @@ import Testing
       await SelfTest(context: context).checkBuildPath(for: try workbook.chapter(1))
     }
     #expect(try await diagnosis().message.hasPrefix("Fast path"))
-    try workbook.write("import Missing\n", to: "Solutions/01-Tasks/State.swift")
+    let path = try workbook.chapter(1).solutionPath
+    try workbook.write("import Missing\n" + workbook.read(path), to: path)
     let failure = try await diagnosis()
     #expect(failure.status == .warning && failure.details.joined().contains("'Missing'"))
     context.environment["WORKBOOK_FULL_BUILD"] = "1"

@@ -84,9 +84,10 @@ import Testing
       let lines = try workbook.read(path).components(separatedBy: "\n")
       let members = lines.filter { $0.hasPrefix("  public ") }
       #expect(members.count == expected.count)
-      // Every body consists of just a `todo`.
+      // Every body consists of just comments and a `todo`.
       let bodies = lines.filter { $0.hasPrefix("    ") && !$0.hasPrefix("    _ ") }
-      #expect(!bodies.isEmpty && bodies.allSatisfy { $0.hasPrefix("    todo(\"") })
+      #expect(bodies.contains { $0.hasPrefix("    // TODO: ") })
+      #expect(bodies.allSatisfy { $0.hasPrefix("    todo(\"") || $0.hasPrefix("    // ") })
     }
     #expect(await workbook.run("reset \(number) --empty") == 0)
     #expect(workbook.output.text.contains("already matches an empty skeleton."))
