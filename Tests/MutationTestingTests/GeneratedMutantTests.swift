@@ -192,8 +192,8 @@ import Testing
     ("certify 1 --generate --seed 3", "--seed requires --sample."),
     ("certify 1 --generate --only x --sample 1", "--only can't be used with --sample."),
     (
-      "certify 1 --generate --only 1.6-boolean-f833",
-      "Unknown generated mutant '1.6-boolean-f833'. Did you mean '1.6-boolean-30c5'?"
+      "certify 1 --generate --only 1.6-boolean-30c6",
+      "Unknown generated mutant '1.6-boolean-30c6'. Did you mean '1.6-boolean-30c5'?"
     ),
   ])
   func `invalid options are rejected`(_ line: String, _ message: String) async throws {
