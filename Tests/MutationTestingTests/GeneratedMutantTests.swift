@@ -136,7 +136,7 @@ import Testing
     let moved =
       "// An extra line.\n" + solution.replacing("    total += chunk", with: "      total += chunk")
     #expect(ids == (try mutantIDs(in: moved)))
-    #expect(ids.contains("1.6-boolean-30c5"))
+    #expect(ids.contains("1.6-boolean-89d1"))
     let changed = solution.replacing("fulfilledValue == nil", with: "nil == fulfilledValue")
     let changedIDs = try mutantIDs(in: changed)
     #expect(Set(ids).subtracting(changedIDs).allSatisfy { $0.hasPrefix("1.6-") })
@@ -192,8 +192,8 @@ import Testing
     ("certify 1 --generate --seed 3", "--seed requires --sample."),
     ("certify 1 --generate --only x --sample 1", "--only can't be used with --sample."),
     (
-      "certify 1 --generate --only 1.6-boolean-30c6",
-      "Unknown generated mutant '1.6-boolean-30c6'. Did you mean '1.6-boolean-30c5'?"
+      "certify 1 --generate --only 1.6-boolean-89dx",
+      "Unknown generated mutant '1.6-boolean-89dx'. Did you mean '1.6-boolean-89d1'?"
     ),
   ])
   func `invalid options are rejected`(_ line: String, _ message: String) async throws {

@@ -60,11 +60,11 @@ import Testing
   @Test func `a survivor is shown with its diff and a suggested fix`() throws {
     let mutants = try GeneratedMutant.all(
       for: tasksChapter, solution: TestWorkbook.reference(for: tasksChapter))
-    let mutant = try #require(mutants.first { $0.id == "1.6-boolean-30c5" })
+    let mutant = try #require(mutants.first { $0.id == "1.6-boolean-89d1" })
     let problem = try #require(GeneratedOutcome.survived.problem)
     #expect(
       mutant.lines(problem, style: .plain) == [
-        "Solutions/01-Tasks/State.swift:98: 1.6-boolean-30c5 survived. Add a check, or explain in",
+        "Solutions/01-Tasks/State.swift:98: 1.6-boolean-89d1 survived. Add a check, or explain in",
         "  Tests/Mutants/equivalent.md why it's equivalent.",
         "    - guard fulfilledValue == nil else { return false }",
         "    + guard fulfilledValue == nil else { return true }",
@@ -80,11 +80,11 @@ import Testing
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     try workbook.write(
-      "# Equivalent\n\n- `1.6-boolean-30c5`: Because.\n", to: EquivalentMutants.path)
-    #expect(await workbook.run("certify 1 --generate --list --only 1.6-boolean-30c5") == 0)
+      "# Equivalent\n\n- `1.6-boolean-89d1`: Because.\n", to: EquivalentMutants.path)
+    #expect(await workbook.run("certify 1 --generate --list --only 1.6-boolean-89d1") == 0)
     #expect(
       workbook.output.text == """
-        Solutions/01-Tasks/State.swift:98: 1.6-boolean-30c5 is equivalent: Because.
+        Solutions/01-Tasks/State.swift:98: 1.6-boolean-89d1 is equivalent: Because.
             - guard fulfilledValue == nil else { return false }
             + guard fulfilledValue == nil else { return true }
         1 mutant
