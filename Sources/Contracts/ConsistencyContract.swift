@@ -4,7 +4,7 @@
 /// Each client performs one operation at a time and stops if it doesn't get a response. No two
 /// calls or returns in a history have the same timestamp.
 public protocol ConsistencyContract: Sendable {
-  /// Creates a checker whose searches throw `BudgetExceeded` after trying `searchBudget` operations.
+  /// Creates a checker whose searches throw `BudgetExceeded` after `searchBudget` operations.
   init(searchBudget: Int)
 
   /// Returns whether `first` completed before `second` was called (step 6.1).

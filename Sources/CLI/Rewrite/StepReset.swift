@@ -3,7 +3,7 @@ internal import Grading
 internal import Platform
 internal import SwiftSource
 
-/// Puts the skeleton's code back in one step's functions, wherever they are, and changes no other byte.
+/// Restores the skeleton's code in one step's functions, wherever they are, and nothing else.
 struct StepReset {
   private let submission: Submission
   private let solution: ReferenceSolution

@@ -97,7 +97,7 @@ struct LegacyClientNetwork: ClientNetwork {
 
 /// The network type that a legacy `State` expects from the provided files of chapters 9 and 10.
 ///
-/// It's declared here so that a chapter that still has its own `Door` shadows it without a conflict.
+/// It's declared here so that a chapter with its own `Door` shadows it without a conflict.
 @_documentation(visibility: internal)
 public struct Door: Network {
   private let base: any Network

@@ -14,7 +14,8 @@ extension Chapter {
       Step("8.7", "The cluster", []),
       Step("8.8", "Batching reads", ["confirmLeadership"], isOptional: true),
       Step(
-        "8.9", "Leader leases", ["confirmLeadership", "heartbeatIntervalElapsed"], isOptional: true),
+        "8.9", "Leader leases", ["confirmLeadership", "heartbeatIntervalElapsed"],
+        isOptional: true),
     ],
     inheritedFiles: [
       InheritedFile(name: "Compatibility.swift", chapter: nil, isAddedAfterRelease: true),
