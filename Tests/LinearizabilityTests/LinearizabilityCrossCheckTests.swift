@@ -60,7 +60,8 @@ import Testing
         client: 41, .put(key: "x", value: "last"), callTime: end + 1, returnTime: end + 2,
         completion: .ok(.done)),
       ClientOperation(
-        client: 42, read, callTime: end + 3, returnTime: end + 4, completion: .ok(.value(oldValue))),
+        client: 42, read, callTime: end + 3, returnTime: end + 4,
+        completion: .ok(.value(oldValue))),
     ]
     guard case .violated(let violation) = LinearizabilityChecker.result(for: history) else {
       Issue.record("The stale read wasn't detected.")

@@ -27,7 +27,8 @@ import Testing
       requestID: 9,
       AnyMessage(
         AppendEntries.Reply(
-          term: 4, success: false, conflict: AppendEntries.ConflictHint(term: nil, firstIndex: 5)))),
+          term: 4, success: false,
+          conflict: AppendEntries.ConflictHint(term: nil, firstIndex: 5)))),
     .raft(
       requestID: 9,
       AnyMessage(
