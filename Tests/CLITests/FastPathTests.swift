@@ -177,8 +177,8 @@ import Testing
       let position = try implementFirstStep(code, in: workbook)
       let stepResult = try #require(try await grade(context).stepResults.first)
       // A loop can be interrupted at an instruction with no line number. The result then points to
-      // the start of the enclosing function.
-      let functionStart = SourcePosition(file: position.file, line: position.line - 1)
+      // the start of the enclosing function, above the TODO comment.
+      let functionStart = SourcePosition(file: position.file, line: position.line - 2)
       #expect(stepResult.status == status)
       #expect(
         stepResult.position == position

@@ -91,6 +91,9 @@ import Testing
     try #require(before.contains(oldTodo))
     try workbook.write(before.replacing(oldTodo, with: "return []"), to: tasks.statePath)
     #expect(await workbook.run("reset 1.1") == 0)
-    #expect(try workbook.read(tasks.statePath) == before.replacing(oldTodo, with: newTodo))
+    let expected = before.replacing(oldTodo, with: newTodo).replacing(
+      "TODO: 1.1 An old title",
+      with: "TODO: 1.1 Read each file in turn, and return the contents in the same order.")
+    #expect(try workbook.read(tasks.statePath) == expected)
   }
 }

@@ -75,10 +75,11 @@ import Testing
     #expect(
       workbook.output.text.hasPrefix("Reset \(chapter.statePath) to an empty skeleton.\n"))
     let backups = workbook.list(".workbook/backups/\(chapter.folder)")
-    #expect(backups.count == chapter.paths.count)
+    #expect(backups.count == chapter.paths.count { !$0.isCompatibilityFile })
     let backup = try #require(backups.first { $0.hasPrefix("State.") })
     #expect(try workbook.read(".workbook/backups/\(chapter.folder)/\(backup)") == before)
-    for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
+    for (path, solution) in zip(chapter.paths, chapter.solutionPaths)
+    where !path.isCompatibilityFile {
       let expected = try workbook.read(solution).components(separatedBy: "\n")
         .filter { $0.hasPrefix("  public ") }
       let lines = try workbook.read(path).components(separatedBy: "\n")

@@ -6,11 +6,11 @@ import Raft
 actor Examples {
   let peers: [ServerID] = []
   let account: any Account
-  let tickets: any Guarded
+  let lastTicket: any IntMutex
 
-  init(account: any Account, tickets: any Guarded) {
+  init(account: any Account, lastTicket: any IntMutex) {
     self.account = account
-    self.tickets = tickets
+    self.lastTicket = lastTicket
   }
 }
 

@@ -149,7 +149,7 @@ import Testing
       "Sources/Grading/StepRunner/StepRunner.swift": ["injected.randomness"],
       "Sources/Grading/StepRunner/StepRunner+Replay.swift": ["injected.randomness"],
       "Sources/Curriculum/02-Counter/Outline/RealThreads.swift": ["injected.threads"],
-      "Sources/Contracts/Todo.swift": ["isolation.no-exit"],
+      "Sources/Contracts/Hosting/TodoHandler.swift": ["isolation.no-exit"],
       // These models of random histories are confined to the simulation's thread.
       "Sources/Curriculum/04-Replication/Graders/Histories/NetworkHistory.swift": [
         "isolation.unchecked"

@@ -37,20 +37,18 @@ struct StepLocator {
     let candidates = step.functions.flatMap(functions).sorted {
       $0.function.line < $1.function.line
     }
-    let calls =
-      calls + calls.map(spelling)
-      + calls.map { spelling(of: String($0.prefix { $0 != "(" })) }
+    let baseNames = calls.map { spelling(of: String($0.prefix { $0 != "(" })) }
+    let calls = calls + calls.map(spelling)
     let called =
       candidates.first { calls.contains(where: $0.function.matches) }
-      ?? candidates.first { _, function in
-        calls.contains { $0.prefix { $0 != "(" } == function.name }
-      }
+      ?? candidates.first { baseNames.contains($0.function.name) }
     return called.map(position) ?? position(of: step)
   }
 
   /// Returns the position of a function in any file, including the inherited ones.
   func position(ofFunction name: String) -> SourcePosition? {
     files.lazy.compactMap { path, source in
+      if path.hasSuffix("Compatibility.swift") { return nil }
       // An inherited file can be from either edition.
       let line =
         source.line(of: spelling(of: name))

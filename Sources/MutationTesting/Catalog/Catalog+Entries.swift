@@ -58,7 +58,8 @@ extension Catalog {
       let selected = chosen.filter { chapterFiles.contains($0.position.file) }
       guard !selected.isEmpty else { continue }
       let solutionFiles = try chapter.solvedSources(in: context)
-      let paths = solutionFiles.keys.sorted()
+      // The compatibility files repeat functions' names, which would make diffs ambiguous.
+      let paths = solutionFiles.keys.filter { !$0.hasSuffix("Compatibility.swift") }.sorted()
       let solution = SourceFile(
         paths.compactMap { solutionFiles[$0] }.joined(separator: fileSeparator))
       let solutionCode = normalized(solutionFiles)
@@ -72,7 +73,7 @@ extension Catalog {
               to: SourceFile(files[chapter.statePath] ?? ""))
           } else {
             let texts = try mutant.applied(to: solution).components(separatedBy: fileSeparator)
-            files = Dictionary(uniqueKeysWithValues: zip(paths, texts))
+            files = solutionFiles.merging(zip(paths, texts)) { $1 }
           }
           let steps = try mutant.stepsToGrade(in: chapter)
           let changedFiles = files.filter { $0.value != solutionFiles[$0.key] }

@@ -63,7 +63,7 @@ extension ReplicationChecks {
 extension RandomHistory.Property {
   static let sendsItsLog: Self = Self(
     "A request carries a slice of the leader's log.", section: "§5.3",
-    in: "heartbeatIntervalElapsed", "entries")
+    in: "heartbeatIntervalElapsed", "makeAppendEntries")
   static let commitsPromptly: Self = Self(
     "A leader commits an entry from its own term as soon as a quorum has it.", section: "§5.3",
     in: "receive", "advanceCommitIndex")
@@ -79,7 +79,7 @@ extension RandomHistory.Property {
     ids: ["4.5.prompt-replies"], in: "heartbeatIntervalElapsed")
   static let nothingTwice: Self = Self(
     "A leader sends only the entries that a peer is missing.", section: "§5.3",
-    ids: ["4.5.no-resending"], in: "entries", "receive")
+    ids: ["4.5.no-resending"], in: "makeAppendEntries", "receive")
   static let itsRequest: Self = Self(
     "Every reply is handled with its original request, even if it's late.", section: "§5.3",
     ids: ["4.5.original-request"], in: "heartbeatIntervalElapsed")
