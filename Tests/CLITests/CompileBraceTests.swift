@@ -18,7 +18,7 @@ import Testing
   func `a missing closing brace is attributed to the enclosing function`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
     var removedCount = 0
-    for path in chapter.solutionPaths where !path.hasSuffix("Compatibility.swift") {
+    for path in chapter.solutionPaths where !path.isCompatibilityFile {
       let text = try solution(path)
       #expect(BraceMismatch(source: text, reference: text) == nil)
       let source = SourceFile(text)

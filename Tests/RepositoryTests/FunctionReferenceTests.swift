@@ -6,7 +6,8 @@ import Testing
 /// Graders name the learner's functions in strings, which the compiler can't check.
 @Suite(.concurrent) struct FunctionReferenceTests {
   private func solutionFunctions(in folder: String) -> [SourceFile.Function] {
-    Repository.swiftFiles(in: folder).flatMap { SourceFile($0.text).functions }
+    Repository.swiftFiles(in: folder).filter { !$0.path.isCompatibilityFile }
+      .flatMap { SourceFile($0.text).functions }
   }
 
   /// Returns the string literals that are passed as `in:`, `function:` or `functions:`.

@@ -48,13 +48,6 @@ struct ChapterRenamer {
   }
 }
 
-extension String {
-  /// Whether this is the path of a provided file that only keeps earlier releases working.
-  var isCompatibilityFile: Bool {
-    ["Compatibility.swift", "StoreCompatibility.swift"].contains(fileName)
-  }
-}
-
 extension Declaration {
   /// The unqualified name of the enclosing type.
   var ownerName: String? { owner?.split(separator: ".").last.map(String.init) }

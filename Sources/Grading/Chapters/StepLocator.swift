@@ -48,7 +48,7 @@ struct StepLocator {
   /// Returns the position of a function in any file, including the inherited ones.
   func position(ofFunction name: String) -> SourcePosition? {
     files.lazy.compactMap { path, source in
-      if path.hasSuffix("Compatibility.swift") { return nil }
+      if path.isCompatibilityFile { return nil }
       // An inherited file can be from either edition.
       let line =
         source.line(of: spelling(of: name))

@@ -59,7 +59,7 @@ extension Catalog {
       guard !selected.isEmpty else { continue }
       let solutionFiles = try chapter.solvedSources(in: context)
       // The compatibility files repeat functions' names, which would make diffs ambiguous.
-      let paths = solutionFiles.keys.filter { !$0.hasSuffix("Compatibility.swift") }.sorted()
+      let paths = solutionFiles.keys.filter { !$0.isCompatibilityFile }.sorted()
       let solution = SourceFile(
         paths.compactMap { solutionFiles[$0] }.joined(separator: fileSeparator))
       let solutionCode = normalized(solutionFiles)
