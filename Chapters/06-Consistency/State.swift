@@ -70,7 +70,7 @@ public struct State: ConsistencyContract {
   }
 
   /// Finds the put that `get` observed, and returns the operations its client performed before it.
-  func writerHistory(before get: ClientOperation, in history: [ClientOperation])
+  func writerSession(before get: ClientOperation, in history: [ClientOperation])
     -> [ClientOperation]
   {
     // TODO: 6.6 Return what the writer had done before the put that this get observed.
@@ -78,7 +78,7 @@ public struct State: ConsistencyContract {
   }
 
   /// Returns the index of the put that `get` observed, or nil if there is none.
-  func readsFrom(_ get: ClientOperation, in history: [ClientOperation]) -> Int? {
+  func observedPutIndex(_ get: ClientOperation, in history: [ClientOperation]) -> Int? {
     // TODO: 6.6 Find the put whose value this get returned.
     todo("6.6 Session guarantees")
   }

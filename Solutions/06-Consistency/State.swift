@@ -107,24 +107,24 @@ public struct State: ConsistencyContract {
         case .readYourWrites: session.filter(\.isPut)
         case .monotonicReads: session.filter { !$0.isPut }
         case .monotonicWrites:
-          session.flatMap { writerHistory(before: $0, in: history) }.filter(\.isPut)
+          session.flatMap { writerSession(before: $0, in: history) }.filter(\.isPut)
         case .writesFollowReads:
-          session.flatMap { writerHistory(before: $0, in: history) }.filter { !$0.isPut }
+          session.flatMap { writerSession(before: $0, in: history) }.filter { !$0.isPut }
         }
       return get.isPut || dependencies.allSatisfy { $0.key != get.key || $0.version <= get.version }
     }
   }
 
   /// Finds the put that `get` observed, and returns the operations its client performed before it.
-  func writerHistory(before get: ClientOperation, in history: [ClientOperation])
+  func writerSession(before get: ClientOperation, in history: [ClientOperation])
     -> [ClientOperation]
   {
-    guard !get.isPut, let put = readsFrom(get, in: history) else { return [] }
+    guard !get.isPut, let put = observedPutIndex(get, in: history) else { return [] }
     return history[..<put].filter { $0.client == history[put].client }
   }
 
   /// Returns the index of the put that `get` observed, or nil if there is none.
-  func readsFrom(_ get: ClientOperation, in history: [ClientOperation]) -> Int? {
+  func observedPutIndex(_ get: ClientOperation, in history: [ClientOperation]) -> Int? {
     history.firstIndex { $0.isPut && $0.key == get.key && $0.version == get.version }
   }
 
@@ -134,7 +134,7 @@ public struct State: ConsistencyContract {
     for (index, operation) in history.enumerated() {
       var causes: Set<Int> = []
       let previous = history[..<index].lastIndex { $0.client == operation.client }
-      let put = operation.isPut ? nil : readsFrom(operation, in: history)
+      let put = operation.isPut ? nil : observedPutIndex(operation, in: history)
       for cause in [previous, put].compactMap(\.self) {
         causes.formUnion(causalPasts[cause] + [cause])
       }

@@ -26,7 +26,7 @@ import Testing
     (5, "saved = setup.saved", "durableState = setup.persistedState"),
     (
       6, #"behind(get, in: all).map(\.called)"#,
-      #"writerHistory(before: get, in: all).map(\.callTime)"#
+      #"writerSession(before: get, in: all).map(\.callTime)"#
     ),
     (6, "Situation(done: [], value: nil)", "SearchState(appliedCounts: [], value: nil)"),
     (7, "number = command.number", "lastSequenceNumber = command.sequenceNumber"),

@@ -79,9 +79,9 @@ extension Rename {
       draft → temporaryFile;
     State 6
       init(steps:) → init(searchBudget:), steps → searchBudget, Situation → SearchState,
-      keeps(_:_:) → satisfies(_:_:), behind(_:in:) → writerHistory(before:in:),
+      keeps(_:_:) → satisfies(_:_:), behind(_:in:) → writerSession(before:in:),
       firstImpossible(in:) → firstViolation(in:), isBefore(_:_:) → precedes(_:_:),
-      source(of:in:) → readsFrom(_:in:), isCausal(_:) → isCausallyConsistent(_:);
+      source(of:in:) → observedPutIndex(_:in:), isCausal(_:) → isCausallyConsistent(_:);
     Situation 6
       done → appliedCounts;
     Session 7 9 10

@@ -9,7 +9,7 @@ extension Chapter {
       Step("6.3", "Linearizability", ["linearization", "order"]),
       Step("6.4", "Finding the first violation", ["firstViolation"]),
       Step("6.5", "Sequential consistency", ["sequentialOrder"]),
-      Step("6.6", "Session guarantees", ["satisfies", "writerHistory", "readsFrom"]),
+      Step("6.6", "Session guarantees", ["satisfies", "writerSession", "observedPutIndex"]),
       Step("6.7", "Causal consistency", ["isCausallyConsistent"]),
       Step("6.8", "Classifying five stores", ["strongestModel"]),
       Step("6.9", "Checking keys separately", ["linearizationByKey"], isOptional: true),
