@@ -6,6 +6,7 @@ import PackageDescription
 // Sources/README.md describes the modules. Each chapter uses the same folder name in several places:
 //   Chapters/01-Tasks/                         Chapter01, the learner's code
 //   Solutions/01-Tasks/                        Solution01, the reference solution
+//   Tests/Experiments/01-Tasks/                Experiments01, the learner's own tests
 //   Sources/Curriculum/01-Tasks/Graders/       Curriculum01, which grades both
 //   Sources/Curriculum/01-Tasks/Runner.swift   Runner01, the executable that links those three
 //   Sources/Curriculum/01-Tasks/Outline/       part of Curriculum, which the CLI links without graders
@@ -128,12 +129,18 @@ let runners = chapters.flatMap { chapter -> [Target] in
   ]
 }
 
+/// Returns the library that a chapter's tests import. Only some need to build a Raft cluster.
+@MainActor func testLibrary(of chapter: String) -> Target.Dependency {
+  serverChapters.contains(chapter) ? "ClusterTesting" : "SimulatedTesting"
+}
+
 let chapterTests = Target.testTarget(
   name: "ChapterTests",
-  dependencies: ["Curriculum", "GradingSupport"] + gradingRunners(of: chapters),
-  exclude: allChapters.filter { !chapters.contains($0) }
-    .compactMap { Int($0.prefix(2)) }.map { "Chapter\($0).swift" }
-    + (onlyChapter == nil ? [] : ["Summary.swift"]))
+  dependencies: ["CLI", "GradingSupport", chapters.last.map(testLibrary) ?? "SimulatedTesting"]
+    + gradingRunners(of: chapters),
+  exclude: ["Certification"]
+    + allChapters.filter { !chapters.contains($0) }
+    .compactMap { Int($0.prefix(2)) }.map { "Chapter\($0).swift" })
 
 let testSupport: [Target] = [
   .target(name: "TestSupport", dependencies: ["Platform"], path: "Tests/TestSupport"),
@@ -141,6 +148,12 @@ let testSupport: [Target] = [
   .target(
     name: "CommandSupport", dependencies: ["CLI", "GradingSupport", "TestSupport"],
     path: "Tests/CommandSupport"),
+  .target(
+    name: "SimulatedTesting", dependencies: ["RunnerCore", "TestSupport"],
+    path: "Tests/SimulatedTesting"),
+  .target(
+    name: "ClusterTesting", dependencies: ["SimulatedTesting", "RaftTesting"],
+    path: "Tests/ClusterTesting"),
   .target(name: "ModelVariants", dependencies: ["RaftTesting"], path: "Tests/ModelVariants"),
 ]
 
@@ -180,6 +193,13 @@ let ownTests: [Target] = [
   .testTarget(name: "ToolsTests", dependencies: ["tools", "CommandSupport"]),
   .testTarget(
     name: "SolutionTests", dependencies: ["GradingSupport"] + gradingRunners(of: allChapters)),
+  // The examples in ChapterTests, run on the solutions and the catalog instead of a learner's code.
+  .testTarget(
+    name: "ExampleTests",
+    dependencies: ["ClusterTesting", "CommandSupport", "MutationTesting", "ModelVariants"]
+      + gradingRunners(of: allChapters),
+    path: "Tests/ChapterTests", exclude: ["Grading"],
+    linkerSettings: [.unsafeFlags(exports, .when(platforms: [.linux]))]),
   .testTarget(name: "RepositoryTests", dependencies: ["Curriculum", "GradingSupport"]),
 ]
 for target in ownTests { target.dependencies.append("TestSupport") }
@@ -268,6 +288,14 @@ let learners = chapters.flatMap { chapter -> [Target] in
   ]
 }
 
+// The learner's own tests.
+let experiments = (wantedTests == nil ? chapters : []).map { chapter in
+  Target.testTarget(
+    name: module("Experiments", chapter),
+    dependencies: dependencies(on: "Chapter", of: [chapter]) + [testLibrary(of: chapter)],
+    path: "Tests/Experiments/\(chapter)", swiftSettings: [index, importContracts])
+}
+
 /// Returns the named targets and their transitive dependencies.
 func needed(by names: [String], among targets: [Target]) -> [Target] {
   var found: Set<String> = []
@@ -287,11 +315,11 @@ func needed(by names: [String], among targets: [Target]) -> [Target] {
 let executables = infrastructure.filter { $0.type == .executable }.map(\.name)
 let isWholePackage =
   onlyChapter == nil && (wantedTests == nil || testTargets.count == ownTests.count)
-let roots = testTargets.map(\.name) + (isWholePackage ? executables : ["workbook"])
+let roots = (testTargets + experiments).map(\.name) + (isWholePackage ? executables : ["workbook"])
 
 let package = Package(
   name: "raft-workbook",
   platforms: [.macOS(.v15)],
-  targets: needed(by: roots, among: infrastructure + learners),
+  targets: needed(by: roots, among: infrastructure + learners + experiments),
   swiftLanguageModes: [.v6]
 )

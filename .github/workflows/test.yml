@@ -102,7 +102,7 @@ jobs:
           status=0
           CHAPTER=1 swift test 2>&1 | tee "$RUNNER_TEMP/chapter.log" || status=$?
           test "$status" = 1
-          grep -F '1.1 Sequential awaits: not implemented yet' "$RUNNER_TEMP/chapter.log"
+          grep -F '1.1  Sequential awaits: not implemented yet' "$RUNNER_TEMP/chapter.log"
 
       - name: Check the machine
         id: doctor

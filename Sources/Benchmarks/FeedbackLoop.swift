@@ -49,6 +49,10 @@ struct FeedbackLoop {
         "clone to first result", .ratio(coldStart / baseline, digits: 0), .seconds(coldStart),
         isRecorded: true),
       firstChapterTest,
+      try await compare("`CHAPTER=3 swift test`", rounds: 5, target: 30) {
+        try edit(step: "3.1", chapter: Curriculum.chapters[2])
+        return try await time("env", ["CHAPTER=3", "swift", "test"], in: cloneFolder)
+      },
       try await compare("`swift run workbook check 1.1`", rounds: 5, target: 6) {
         try edit(step: "1.1", chapter: tasks)
         return try await timeWorkbook("check", "1.1")

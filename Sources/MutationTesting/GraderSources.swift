@@ -49,7 +49,8 @@ struct GraderSources {
       Self.sharedModules
       + (code.contains("import RaftTesting\n") ? ["RaftTesting", "Linearizability"] : [])
       + (code.contains("import ServerHistories\n") ? ["ServerHistories"] : [])
-    return ["Package.swift", "Sources/Curriculum/Curriculum.swift", folder]
+    let peers = code.contains("mixedCluster(") ? ["Solutions/\(chapter.folder)"] : []
+    return ["Package.swift", "Sources/Curriculum/Curriculum.swift", folder] + peers
       + imported.map { "Sources/Curriculum/\($0.folder)" } + modules.map { "Sources/\($0)" }
   }
 

@@ -71,7 +71,9 @@ extension ChapterRunner {
     case .check: check(request, with: grader)
     case .rules: return .lines(rules(request, grader: grader))
     case .explore: return try (grader as? any ExplorationProvider.Type)?.explore(options)
-    case .simulate: return try (grader as? any SimulationProvider.Type)?.simulate(options)
+    case .simulate:
+      RunLog.start(.simulating)
+      return try (grader as? any SimulationProvider.Type)?.simulate(options)
     case .pace: return try (grader as? any BenchmarkProvider.Type)?.benchmark(options)
     case .judge:
       guard let checker = grader as? any HistoryChecker.Type else { return nil }
@@ -94,7 +96,10 @@ extension ChapterRunner {
   {
     let options = request.options
     guard let step = request.step, let report = options[.report] else { fail(usage, code: 64) }
-    var checks = grader.checks(for: step, extraRuns: options.number(.runs, default: 0))
+    let reference = chapter.state(.solution) as? any ServerContract.Type
+    var checks = ReferenceServer.$type.withValue(reference) {
+      grader.checks(for: step, extraRuns: options.number(.runs, default: 0))
+    }
     if checks.isEmpty { fail("This runner has no step \(step).", code: 64) }
     if options[.engines] != nil { checks = checks.filter(\.isEngine) }
     if let id = options[.rule] { checks = checks.filter { $0.rules.contains { $0.id == id } } }

@@ -7,9 +7,9 @@ internal import Simulator
 ///
 /// A simulation can't interrupt a loop that never suspends, so the watchdog has its own thread. It
 /// traps inside the loop, so that the backtrace points to the learner's code.
-enum Watchdog {
+package enum Watchdog {
   /// Watches the calling thread until the process exits.
-  static func start(cpuLimit: Duration?) {
+  package static func start(cpuLimit: Duration?) {
     let thread = WatchedThread.current
     let monitor = JobMonitor.install()
     Thread {

@@ -30,6 +30,7 @@ package struct CapturedOutput: Sendable {
   private static let separator: UInt8 = 0x1E
   private static let newline: UInt8 = 0x0A
   private static let runPrefix: Data = Data("\u{1E}run\t".utf8)
+  private static let forwardedPrefix: String = "\u{1E}forwarded\t"
 
   private let data: Data
 
@@ -46,6 +47,30 @@ package struct CapturedOutput: Sendable {
   /// Returns the marker that follows the text of a `print`.
   static func marker(printedBy lane: String, at nanoseconds: Int64) -> String {
     "\u{1E}print\t\(nanoseconds)\t\(lane)\t\n"
+  }
+
+  /// Returns the marker that follows a `print` which the run's timeline repeats.
+  static func marker(forwardedLines count: Int) -> String { "\(forwardedPrefix)\(count)\n" }
+
+  /// Returns a simulation's output without those markers.
+  ///
+  /// - Parameter keepingForwarded: Whether to keep the marked lines, as for a run that has no
+  ///   timeline because it crashed.
+  package static func unmarked(_ lines: [String], keepingForwarded: Bool) -> [String] {
+    var result: [String] = []
+    for line in lines {
+      let parts = line.components(separatedBy: forwardedPrefix)
+      guard parts.count == 2, let count = UInt32(parts[1]) else {
+        result.append(line)
+        continue
+      }
+      if !keepingForwarded {
+        result.removeLast(min(Int(count), result.count))
+      } else if !parts[0].isEmpty {
+        result.append(parts[0])
+      }
+    }
+    return result
   }
 
   /// The run that was in progress when the process ended.

@@ -17,6 +17,8 @@ package final class RunLog {
     case replaying(run: Int)
     /// Shows one run's events and output as they happen, and enables breakpoints only in that run.
     case debugging(run: Int)
+    /// Passes each `print` to the running simulation's `onPrint`, and doesn't number the runs.
+    case simulating
   }
 
   private static let threadLog: ThreadLocal<RunLog> = ThreadLocal()
@@ -41,6 +43,7 @@ package final class RunLog {
     switch mode {
     case .grading: break
     case .replaying: RuntimeHooks.afterEachPrint { _ in threadLog.value?.labelPrint() }
+    case .simulating: RuntimeHooks.afterEachPrint { threadLog.value?.forwardPrint($0) }
     case .debugging:
       log.console = dup(STDOUT_FILENO)
       hideFromDebugger()
@@ -75,7 +78,7 @@ package final class RunLog {
 
   /// Labels what an actor prints with `lane`, such as "S2".
   package static func label(_ actor: any Actor, as lane: @autoclosure () -> String) {
-    guard let log = threadLog.value, log.isNarrating else { return }
+    guard let log = threadLog.value, log.labelsPrints else { return }
     log.lanes.add(actor, lane: lane())
   }
 
@@ -83,7 +86,8 @@ package final class RunLog {
   package static func withLabel<Value>(_ lane: @autoclosure () -> String, _ body: () -> Value)
     -> Value
   {
-    isNarrating ? LaneNames.$inherited.withValue(lane(), operation: body) : body()
+    guard threadLog.value?.labelsPrints == true else { return body() }
+    return LaneNames.$inherited.withValue(lane(), operation: body)
   }
 }
 
@@ -92,11 +96,16 @@ extension RunLog {
     !isInSideRun && (mode == .replaying(run: run) || mode == .debugging(run: run))
   }
 
+  private var labelsPrints: Bool { isNarrating || mode == .simulating }
   private var isDebugging: Bool { console >= 0 }
   private var now: Int64 { Simulation.running.value?.nanoseconds ?? 0 }
 
   private func beginRun() {
     guard !isInSideRun else { return }
+    guard mode != .simulating else {
+      lanes = LaneNames()
+      return
+    }
     if isNarrating { exit(0) }
     run += 1
     if isDebugging {
@@ -137,6 +146,21 @@ extension RunLog {
     guard isNarrating else { return }
     fflush(nil)
     write(CapturedOutput.marker(printedBy: lanes.current(), at: now))
+  }
+
+  /// Forwards text that has also gone to standard output, where it survives a crash.
+  private func forwardPrint(_ text: String) {
+    let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+    if !isInSideRun {
+      guard let onPrint = Simulation.running.value?.onPrint else { return }
+      let lane = lanes.current()
+      for line in lines.dropLast(lines.last?.isEmpty == true ? 1 : 0) {
+        let text = String(decoding: line, as: UTF8.self)
+        onPrint(TranscriptLine(time: .nanoseconds(now), lane: lane, text: text, isOutput: true))
+      }
+    }
+    fflush(nil)
+    write(CapturedOutput.marker(forwardedLines: lines.count - 1))
   }
 
   /// Returns the end of the log, or nil if standard output isn't a file.

@@ -31,6 +31,9 @@ public final class Simulation: @unchecked Sendable {
   /// Called between jobs: before each job runs, and before each advance of the clock.
   package var willStep: (() -> Void)?
 
+  /// Called with each line that the code prints, if the `RunLog` is in its `simulating` mode.
+  package var onPrint: ((TranscriptLine) -> Void)?
+
   /// The source of randomness for injected dependencies, such as network delays.
   ///
   /// It's separate from the schedule's generator, so a replayed schedule gets the same delays.

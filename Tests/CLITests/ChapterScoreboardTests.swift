@@ -192,7 +192,7 @@ import Testing
       ChapterScoreboard(chapter: tasks, result: result, style: .plain, isSingleStep: true).lines,
       ChapterScoreboard(chapter: tasks, result: result, style: .plain, isCompact: true).lines,
       WorkshopScoreboard(learners: [learner], style: .plain).table,
-      [ResultFormatter.testOutput(for: noted)], [try LearnerReport(learner).json],
+      [try LearnerReport(learner).json],
     ]
     for lines in outputs { #expect(lines.count { $0.contains("it's slow.") } == 1) }
   }

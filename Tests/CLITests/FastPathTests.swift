@@ -45,6 +45,24 @@ import Testing
     try await ChapterBuilder(context).build(Submission(chapter: tasks, context: context)).get()
   }
 
+  @Test(.fastPath) func `a failing step shows the warnings about its code and its helpers`()
+    async throws
+  {
+    try await withBuiltWorkbook { workbook, context in
+      let position = try implementFirstStep("let mine = 1; return help()", in: workbook)
+      try workbook.write(
+        "func help() -> [String] { let called = 1; return [] }\nfunc other() { let unrelated = 1 }",
+        to: "Chapters/01-Tasks/Help.swift")
+      // The second time, the library comes from the cache.
+      for _ in 1...2 {
+        let warnings = try await grade(context).stepResults.flatMap(\.warnings)
+        #expect(
+          Set(warnings.map { $0.components(separatedBy: ": warning: ")[0] })
+            == ["\(position)", "Chapters/01-Tasks/Help.swift:1"])
+      }
+    }
+  }
+
   @Test func `the full build keeps the caller's environment, so SwiftPM doesn't replan`()
     async throws
   {

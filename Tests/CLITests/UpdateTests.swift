@@ -93,6 +93,22 @@ extension TestWorkbook {
     #expect(copies.output.contains("Chapter 1: merged. Your original files are backed up in"))
   }
 
+  @Test func `the learner's own tests come along, and whatever they replace is backed up`()
+    async throws
+  {
+    let copies = try Copies()
+    defer { copies.remove() }
+    let starter = "Tests/Experiments/03-Elections/Experiments.swift"
+    try copies.old.write("edited", to: starter)
+    try copies.old.write("added", to: "Tests/Experiments/04-Replication/More/Mine.swift")
+    try copies.old.write("", to: "Chapters/Examples/Lock.swift")
+    try copies.new.write("provided", to: starter)
+    #expect(await copies.update() == 0)
+    #expect(copies.new.contents(of: "Tests") == copies.old.contents(of: "Tests"))
+    #expect(try copies.new.read("\(Copies.backup)/replaced/\(starter)") == "provided")
+    #expect(copies.output.contains("Copied your tests") && !copies.output.contains("Examples"))
+  }
+
   @Test func `a chapter that wasn't started keeps the new files`() async throws {
     let copies = try Copies()
     defer { copies.remove() }

@@ -2,6 +2,7 @@ import Contracts
 import Foundation
 import Grading
 import Platform
+import Raft
 import Testing
 
 @testable import CLI
@@ -31,6 +32,9 @@ import Testing
     ("delete \t a", .store(.delete(key: "a"))),
     ("put  a \u{A0}b", .store(.put(key: "a", value: "b"))),
     ("delete color", .store(.delete(key: "color"))),
+    ("cas a nil dark red", .store(.compareAndSet(key: "a", expected: nil, value: "dark red"))),
+    ("cas a 1 2", .store(.compareAndSet(key: "a", expected: "1", value: "2"))),
+    (" submit  book 7  ann ", .submit("book 7  ann")),
     ("log leader", .log(.leader)), ("status", .status), ("wait leader", .waitForLeader),
     ("help", .help), ("quit", .quit),
   ])
@@ -71,6 +75,8 @@ import Testing
     ("put color  ", "`put` needs a key and a value, as in `put color blue`."),
     ("get a # note", "`get` takes only a key, as in `get color`."),
     ("get", "`get` needs a key, as in `get color`."),
+    ("cas a 1", "`cas` needs a key and two values, as in `cas color blue red`."),
+    ("submit", "`submit` needs a command, as in `submit book 7 ann`."),
     ("wait", "The only form of `wait` is `wait leader`."),
     ("status 3", "`status` takes no arguments."),
   ])

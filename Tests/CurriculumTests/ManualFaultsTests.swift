@@ -1,4 +1,5 @@
 import Curriculum
+import Platform
 import Raft
 import Simulator
 import Testing
@@ -14,26 +15,26 @@ import Testing
   @Test(arguments: [
     "179.5 kill 3", "0 restart 1,2", "400 pause 3; 500.000001 resume 3", "1 cut 1; 2 heal",
     "1 slow 3 100; 2 slow 1,2 0", "1 elect 2",
-    "20000 put color dark blue",
+    "20000 put color dark blue", "1 kill leader", "1 cut S1, 2 | 3;", "1 get x; 2 cas x nil 1",
   ])
-  func `a valid fault list round-trips through its description`(_ text: String) {
-    #expect(ManualFaults(text, serverCount: 3)?.description == text)
+  func `a valid fault list round-trips through its description`(_ text: String) throws {
+    #expect(try ManualFaults(text, serverCount: 3).description == text)
   }
 
   @Test(arguments: [
-    "", "kill 3", "1 kill", "1 kill 4", "1 kill 0", "1 kill 1,x", "1 kill 1 2", "-1 kill 1",
+    "", "kill 3", "1 kill", "1 kill 4", "1 kill 0", "1 kill 1,x", "1 status", "-1 kill 1",
     "1.0000001 heal", "1. heal", "20000.000001 heal", "1 heal 2", "1 put color", "1 explode 1",
     "1 slow 3", "1 slow 3 10001", "1 slow 3 -1", "1 slow 4 100", "1 slow 3 100 2", "1 elect",
     "1 heal; soon heal", "1 put it 's", "99999999999999999999 heal",
   ])
   func `an invalid fault list is rejected`(_ text: String) {
-    #expect(ManualFaults(text, serverCount: 3) == nil)
+    #expect(throws: WorkbookError.self) { try ManualFaults(text, serverCount: 3) }
   }
 
   private func events(_ text: String?) throws -> [Trace.Event] {
     try ScenarioRun(
       ReplicationScenario.none, members: Array(repeating: ModelNode.self, count: 3),
-      seed: 1, manualFaults: text.flatMap { ManualFaults($0, serverCount: 3) }
+      seed: 1, manualFaults: text.map { try ManualFaults($0, serverCount: 3) }
     ).execute(tracing: true).outcome.events
   }
 
@@ -89,6 +90,23 @@ import Testing
     #expect(!baseline.contains { $0.detail == "candidate" && $0.time > 400_000_000 })
   }
 
+  @Test func `the leader is whichever server leads when the fault is due`() throws {
+    let run = ScenarioRun(
+      ElectionScenario.none, members: Array(repeating: ModelNode.self, count: 3), seed: 1,
+      manualFaults: try ManualFaults(
+        "1 kill leader; 500 kill leader; 2000 kill leader", serverCount: 3))
+    let result = try run.execute(tracing: true)
+    let crashed = result.outcome.events.filter { $0.kind == .crashed }.map(\.server)
+    #expect(crashed.count == 2 && crashed == result.outcome.liveness.agreements.map(\.leader))
+    #expect(result.remarks == ["Skipped “1 kill leader”, because there was no leader."])
+    #expect(run.setupDescription == "3 servers, faults: yours")
+  }
+
+  @Test func `a server outside the groups of a partition can reach them all`() throws {
+    let cuts = try events("300 partition 1 | 2").filter { $0.kind == .cut }
+    #expect(cuts.map { [$0.server, $0.peer] } == [[1, 2], [2, 1]])
+  }
+
   @Test func `healing the network removes all slowdowns`() throws {
     let events = try events("300 slow 1,2 50; 350 slow 2 50; 400 heal")
     let changes = events.filter { $0.kind == .networkChanged }
@@ -111,7 +129,7 @@ import Testing
   @Test func `the replay command includes the manual faults`() throws {
     let run = ScenarioRun(
       ElectionScenario.none, members: Array(repeating: ModelNode.self, count: 3),
-      seed: 7, manualFaults: ManualFaults("300 kill 1", serverCount: 3)
+      seed: 7, manualFaults: try ManualFaults("300 kill 1", serverCount: 3)
     )
     #expect(
       run.trace(of: try run.execute(tracing: true)).header.command

@@ -104,7 +104,7 @@ import Tracing
     let pattern = #""(\d+\.\d+\.[a-z][a-z0-9-]*)"|\bRule\(\s*"([^"\\]+)""#
     var rules: Set<String> = []
     for module in ["Curriculum", "Grading", "RaftTesting", "ServerHistories"] {
-      let folder = StepRunner.root().appending(path: "Sources/\(module)")
+      let folder = StepRunner.root.appending(path: "Sources/\(module)")
       for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path)
       where path.hasSuffix(".swift") {
         let source = try String(contentsOf: folder.appending(path: path), encoding: .utf8)
@@ -121,7 +121,7 @@ import Tracing
   /// Reads the headings of a chapter's mutants: `### name: RULE` or `### name: STEP RULE`.
   private static func mutants(in chapter: Chapter) throws -> [(location: String, rule: String)] {
     let path = "Tests/Mutants/\(chapter.folder).md"
-    let catalog = try String(contentsOf: StepRunner.root().appending(path: path), encoding: .utf8)
+    let catalog = try String(contentsOf: StepRunner.root.appending(path: path), encoding: .utf8)
     var section = ""
     var mutants: [(location: String, rule: String)] = []
     for (index, line) in catalog.components(separatedBy: "\n").enumerated() {

@@ -61,7 +61,7 @@ import Testing
     defer { try? FileManager.default.removeItem(at: folder) }
     var plan = LocalCluster.Plan(
       chapter: try #require(Curriculum.chapter(4)), target: .solution,
-      serverCount: 5, folder: folder, root: StepRunner.root())
+      serverCount: 5, folder: folder, root: StepRunner.root)
     plan.timeoutScale = 20
     let cluster = try LocalCluster(plan, runner: BuildProducts.runner)
     let session = ClusterSession(cluster: cluster, style: .plain)

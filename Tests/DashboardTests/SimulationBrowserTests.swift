@@ -199,7 +199,11 @@ private final class FakeSimulation: Sendable {
       show(try? trace(seed: seed), "Seed \(seed).")
     } else if line.hasPrefix("hand") {
       let text = String(line.dropFirst(5))
-      let plan = ManualFaults(text, serverCount: 3)?.plan ?? FaultPlan()
+      let entries = (try? ManualFaults(text, serverCount: 3))?.entries ?? []
+      let plan = FaultPlan(
+        entries.flatMap { entry in
+          (entry.command.faults([1, 2, 3], leader: 1) ?? []).map { (entry.time, $0) }
+        })
       show(try? trace(seed: state.withLock { $0.seed }, plan: plan), "", manualFaults: text)
     } else {
       show(nil, "Your code crashed in this run.")

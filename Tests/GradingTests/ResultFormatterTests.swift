@@ -25,9 +25,6 @@ import Testing
     #expect(
       formatted(result)
         == "  ○ 1.2  Concurrent reads: not implemented yet (Chapters/01-Tasks/State.swift:38)")
-    #expect(
-      ResultFormatter.testOutput(for: result)
-        == "1.2 Concurrent reads: not implemented yet — Chapters/01-Tasks/State.swift:38")
   }
 
   @Test func `a blocked step names the step it depends on`() {
@@ -38,10 +35,6 @@ import Testing
         == "  ○ 1.2  Concurrent reads: blocked until you implement step 1.1 Sequential awaits "
         + "(Chapters/01-Tasks/State.swift:38)"
     )
-    #expect(
-      ResultFormatter.testOutput(for: result)
-        == "1.2 blocked until you implement step 1.1 Sequential awaits — "
-        + "Chapters/01-Tasks/State.swift:38")
   }
 
   @Test func `a violation shows what happened and which command to run next`() {
@@ -77,13 +70,6 @@ import Testing
                  Replay: swift run workbook explore 1.2 --seed 4
                  Debug: swift run workbook check 1.2.concurrent
         """)
-    #expect(
-      ResultFormatter.testOutput(for: result).hasPrefix(
-        """
-        1.2 Concurrent reads: b started after a finished. — Chapters/01-Tasks/State.swift:38
-                 Independent files are read concurrently. (SE-0317)
-                   files      three, 1 s each
-        """))
   }
 
   @Test func `a crash names the rule being checked but doesn't claim that it was violated`() {

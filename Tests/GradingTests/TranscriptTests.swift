@@ -42,7 +42,18 @@ import Testing
     #expect(crash.violation?.run == 7)
     let todo = result([.unimplemented(heading: step.heading, path: "x", line: 1)], output: output)
     #expect(ResultFormatter.lines(for: todo).last == "           last")
-    #expect(ResultFormatter.testOutput(for: todo).hasSuffix(" last"))
+  }
+
+  @Test func `a simulation's prints are dropped from its output only if the timeline has them`() {
+    let text =
+      "dumped\none\ntwo\n" + CapturedOutput.marker(forwardedLines: 2) + "open"
+      + CapturedOutput.marker(forwardedLines: 0) + "timeline"
+    let lines = text.components(separatedBy: "\n")
+    #expect(CapturedOutput.unmarked(lines, keepingForwarded: false) == ["dumped", "timeline"])
+    #expect(
+      CapturedOutput.unmarked(lines, keepingForwarded: true) == [
+        "dumped", "one", "two", "open", "timeline",
+      ])
   }
 
   @Test func `a passing step shows the last run that printed`() {
@@ -55,7 +66,7 @@ import Testing
       let violation = Rule(id, "", section: "").violation("", expected: "a", actual: "b")
       var result = StepResult(step: step, status: .failed, violation: violation)
       result.extraRuns = extraRuns
-      return ResultFormatter.testOutput(for: result).components(separatedBy: "workbook ").last
+      return ResultFormatter.lines(for: result).last?.components(separatedBy: "workbook ").last
     }
     #expect(command("1.1.order") == "check 1.1.order")
     #expect(command("1.10.order") == "check 1.1 1.10.order")

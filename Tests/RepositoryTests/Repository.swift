@@ -5,7 +5,7 @@ import Testing
 
 /// The repository's source files.
 enum Repository {
-  static let root = StepRunner.root()
+  static let root = StepRunner.root
 
   /// A file's contents and its path relative to the root.
   struct File {

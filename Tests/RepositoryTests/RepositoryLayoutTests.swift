@@ -68,7 +68,8 @@ import Testing
       modules[module, default: []].flatMap { [$0] + allDependencies(of: $0) }
     }
     let allowedImports = modules.mapValues { Set($0 + $0.flatMap(allDependencies)) }
-    for file in Repository.swiftFiles(in: "Sources", "Solutions") {
+    for file in Repository.swiftFiles(in: "Sources", "Solutions")
+    where !file.path.hasSuffix("Tests.swift") {
       let allowed = try #require(allowedImports[file.module], "Add it to Sources/README.md.")
       for name in imports(of: file) where !Self.toolchainModules.contains(name) {
         let isChapter = name.wholeMatch(of: /(Chapter|Solution|Curriculum)\d\d/) != nil
@@ -211,7 +212,9 @@ import Testing
       return Set(names.filter { $0.wholeMatch(of: /\d\d-\w+(\.md)?/) != nil })
     }
     let names = Set(chapters.map(\.folder))
-    for path in ["Solutions", "Sources/Curriculum"] { #expect(try folders(path) == names) }
+    for path in ["Solutions", "Sources/Curriculum", "Tests/Experiments"] {
+      #expect(try folders(path) == names)
+    }
     #expect(try folders("Tests/Mutants") == Set(names.map { "\($0).md" }))
     let manifest = try String(
       contentsOf: Repository.root.appendingPathComponent("Package.swift"), encoding: .utf8)
@@ -235,11 +238,11 @@ import Testing
         .appendingPathComponent("Tests/ChapterTests/Chapter\(chapter.number).swift")
       let text = try String(contentsOf: file, encoding: .utf8)
       for step in chapter.steps {
-        #expect(
-          text.contains(
-            "@Test func `\(step.heading)`() async throws { try await grade(\"\(step.number)\") }"))
+        #expect(text.contains("@Test(.grades(\"\(step.number)\"))\n  func `\(step.heading)"))
       }
-      #expect(text.components(separatedBy: "@Test").count - 1 == chapter.steps.count)
+      for test in text.components(separatedBy: "@Test").dropFirst() {
+        #expect(test.contains("#expect"))
+      }
     }
   }
 }

@@ -5,7 +5,7 @@ import Testing
 @Suite(.concurrent) struct SchedulingTests {
   @Test func `every test is in a suite that is concurrent or exclusive`() {
     let files = Repository.swiftFiles(in: "Tests").filter {
-      !$0.path.hasPrefix("Tests/ChapterTests/")
+      !$0.path.hasPrefix("Tests/ChapterTests/") && !$0.path.hasPrefix("Tests/Experiments/")
     }
     var suites: Set<String> = []
     var tests: [(name: String, location: String)] = []

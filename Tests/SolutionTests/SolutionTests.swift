@@ -19,7 +19,7 @@ extension Chapter {
   func passes(_ number: String) async throws {
     let (chapter, step) = try #require(Curriculum.step(number))
     let result = try await chapter.stepRunner.grade(step, of: chapter, target: .solution)
-    #expect(result.status == .passed, Comment(rawValue: ResultFormatter.testOutput(for: result)))
+    #expect(result.status == .passed, "\(ResultFormatter.lines(for: result))")
     #expect(result.notes == [])
   }
 }
@@ -40,7 +40,7 @@ extension Chapter {
   @Test func `chapter 7's first code block matches the explore command's output`() async throws {
     let chapter = try #require(Curriculum.chapter(7))
     let text = try String(
-      contentsOf: StepRunner.root().appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
+      contentsOf: StepRunner.root.appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
       encoding: .utf8)
     let opening = text.components(separatedBy: "```")[1]
     let output = try await chapter.stepRunner.output(for: ["explore", "7", "--subject", "solution"])
@@ -75,7 +75,7 @@ extension Chapter {
 /// The skeletons match the solutions they were generated from.
 @Suite(.concurrent, .requiresUntouchedChapters) struct Skeletons {
   private func text(_ path: String) throws -> String {
-    try String(contentsOf: StepRunner.root().appendingPathComponent(path), encoding: .utf8)
+    try String(contentsOf: StepRunner.root.appendingPathComponent(path), encoding: .utf8)
   }
 
   @Test("match what's generated from the solution", arguments: Curriculum.chapters.map(\.number))
@@ -94,11 +94,11 @@ extension Chapter {
   func areGradedSafely(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
     let runner = StepRunner(
-      program: chapter.stepRunner.program, root: StepRunner.root(), writesPages: false,
+      program: chapter.stepRunner.program, root: StepRunner.root, writesPages: false,
       files: [chapter.statePath: try text(chapter.solutionPath)])
     for result in try await runner.grade(chapter, target: .learner) {
       #expect(
-        [.todo, .failed].contains(result.status), "\(ResultFormatter.testOutput(for: result))")
+        [.todo, .failed].contains(result.status), "\(ResultFormatter.lines(for: result))")
     }
   }
 

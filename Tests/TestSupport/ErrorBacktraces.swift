@@ -7,9 +7,9 @@
 /// Swift Testing hooks into the runtime to cache a backtrace for every thrown error, and scans the
 /// cache after each test and each `#expect(throws:)`. Fuzz tests and simulations throw so many
 /// errors that these scans end up taking minutes. The console output doesn't show the backtraces.
-enum ErrorBacktraces {
+package enum ErrorBacktraces {
   /// Removes the hooks. Does nothing if the runtime doesn't export them.
-  static func disable() { _ = disabled }
+  package static func disable() { _ = disabled }
 
   private static let disabled: Void = {
     #if os(Linux)

@@ -1,5 +1,6 @@
 internal import Curriculum
 package import Grading
+internal import Platform
 internal import Tracing
 
 /// The arguments that follow a subcommand, parsed into positionals, flags, and option values.

@@ -1,4 +1,5 @@
 internal import Grading
+internal import Platform
 internal import Tracing
 
 /// A rule, and the step in which to check it.

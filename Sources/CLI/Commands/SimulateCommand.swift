@@ -1,6 +1,7 @@
 internal import Curriculum
 internal import Foundation
 internal import Grading
+internal import Platform
 internal import Tracing
 
 extension Subcommand {
@@ -29,7 +30,7 @@ extension Subcommand {
         "--keep <faults>", "Inject only some of a seed's random faults, such as 7:2,5 or 7:none."),
       .init("--drop <messages>", "Drop messages by their numbers in the diagram, such as 9,12-14."),
       .init(
-        "--inject <faults>", "Add your own faults: \"179.5 kill 3; 400 slow 2 90; 500 elect 1\"."),
+        "--inject <faults>", "Add timed console commands: \"300 put x 1; 500 kill leader\"."),
       .init("--diagram", "Print a sequence diagram of the messages."),
       .init("--html <file>", "Write a web page for stepping through the run."),
       .init("--open", "Write the web page and open it in your browser."),
@@ -159,8 +160,11 @@ extension Subcommand {
 
   private static func manualFaults(_ arguments: Arguments, servers: Int) throws -> ManualFaults? {
     guard let text = arguments.values["--inject"] else { return nil }
-    if let faults = ManualFaults(text, serverCount: servers) { return faults }
-    throw UsageError("Can't parse '\(text)'. \(ManualFaults.usage)")
+    do {
+      return try ManualFaults(text, serverCount: servers)
+    } catch {
+      throw UsageError("\(error)")
+    }
   }
 
   /// Returns the port for the live page, or nil without `--live`. Port 0 means any free port.

@@ -34,8 +34,8 @@ extension Subcommand {
       failure: "A command failed, or an error occurred.") + [.interrupted],
     notes: [
       "Once the servers are running, enter `help` to list the commands. The servers listen only on "
-        + "127.0.0.1, and always stop when this command exits. Their logs remain in "
-        + ".workbook/cluster.",
+        + "127.0.0.1, and always stop when this command exits. Their data remains in "
+        + ".workbook/cluster, and what they print is in its output folder.",
       "Each server's port accepts Redis clients, as in `redis-cli -c -p <port> set color blue`, "
         + "and serves /status to browsers.",
       "The trace is written when the script ends, after `quit`, or after Ctrl-C. Press Ctrl-C "
@@ -67,7 +67,8 @@ extension Subcommand {
     notes: [
       "The code that ran in the simulator runs here unchanged, with real sockets, a real clock, "
         + "and a real disk. No two runs are alike, so this is a demonstration: `check` decides "
-        + "whether a chapter is done. The servers' logs remain in .workbook/finale.",
+        + "whether a chapter is done. The servers' data remains in .workbook/finale, and what they "
+        + "print is in its output folder.",
       "From chapter 5 on, servers persist their own state. Because `kill -9` alone doesn't lose "
         + "any writes, the finale also discards whatever a killed server hadn't fsynced.",
     ],

@@ -25,6 +25,8 @@ package struct Grader: Sendable {
   private let builder: ChapterBuilder
   private let drawsDiagrams: Bool
   private let onResult: @Sendable (Chapter, StepResult) -> Void
+  /// Whether the runners already contain the learner's latest code, as they do in `swift test`.
+  var usesLinkedCode: Bool = false
 
   /// - Parameters:
   ///   - drawsDiagrams: Whether to write a trace page for each violation that has a trace.
@@ -54,7 +56,9 @@ package struct Grader: Sendable {
         program: program, root: context.outputRoot ?? context.root, writesPages: drawsDiagrams,
         extraRuns: extraRuns, files: files)
       runner.solutionRoot = context.root
-      return .graded(try await results(from: runner, for: chapter, step: step, target: target))
+      let results = try await results(from: runner, for: chapter, step: step, target: target)
+      guard target == .learner else { return .graded(results) }
+      return .graded(await submission.addingWarnings(to: results, from: program, in: context))
     case .failure(let problem): return .problem(problem)
     }
   }
@@ -94,6 +98,10 @@ package struct Grader: Sendable {
     let chapter = submission.chapter
     if let problem = ChapterProblem.findIncludingUnreadable(in: chapter, context: context) {
       return .failure(problem)
+    }
+    if usesLinkedCode {
+      let runner = context.products.appendingPathComponent(chapter.runnerName)
+      return .success(ChapterProgram(executable: runner))
     }
     // Every runner has the reference solution linked in.
     if target == .solution, let runner = builder.upToDateRunner(for: chapter) {

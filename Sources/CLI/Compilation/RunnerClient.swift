@@ -2,6 +2,7 @@ internal import Curriculum
 package import Foundation
 package import Grading
 internal import Platform
+internal import Simulator
 
 /// Runs a chapter's runner in a child process and shows its output.
 package struct RunnerClient: Sendable {
@@ -75,9 +76,9 @@ package struct RunnerClient: Sendable {
     var request = request
     request.options.merge([.subject: target.rawValue, .width: context.console.style.width])
     let child = runner.process(request.arguments, environment: environment)
-    let output = try await child.output(timeout: StepRunner.timeout)
-    if output.status == .timedOut { throw StepRunner.timeoutError }
-    return output
+    let (lines, status) = try await child.output(timeout: StepRunner.timeout)
+    if status == .timedOut { throw StepRunner.timeoutError }
+    return (CapturedOutput.unmarked(lines, keepingForwarded: status != .exited(0)), status)
   }
 
   /// Returns the runner's output, with an explanation if it didn't finish.

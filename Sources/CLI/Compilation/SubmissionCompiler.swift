@@ -74,9 +74,9 @@ package struct SubmissionCompiler: Sendable {
     try Data(Self.holderSource(for: submission.chapter).utf8)
       .write(to: workFolder.appendingPathComponent(Self.holderFile))
     let builtLibrary = workFolder.appendingPathComponent(library.lastPathComponent)
-    if let output = try await buildAndLoad(builtLibrary, arguments, in: workFolder) {
-      return .failure(BuildLog(lines: output, root: workFolder))
-    }
+    let (output, isLoadable) = try await buildAndLoad(builtLibrary, arguments, in: workFolder)
+    guard isLoadable else { return .failure(BuildLog(lines: output, root: workFolder)) }
+    try Data(output.joined(separator: "\n").utf8).write(to: folder.appending(path: Self.logFile))
     try Self.fileChecksum(of: builtLibrary).write(to: checksumFile)
     guard rename(builtLibrary.path, library.path) == 0 else {
       throw WorkbookError("Can't write \(library.path).")
@@ -84,13 +84,23 @@ package struct SubmissionCompiler: Sendable {
     return .success(program)
   }
 
+  /// Returns what the compiler said about a program's library, or nil if it has no library.
+  static func log(of program: ChapterProgram) -> BuildLog? {
+    guard let folder = program.plugin?.parent,
+      let text = try? String(contentsOf: folder.appending(path: logFile), encoding: .utf8)
+    else { return nil }
+    return BuildLog(lines: text.components(separatedBy: "\n"), root: folder)
+  }
+
+  private static let logFile: String = "log"
+
   private static func fileChecksum(of file: URL) throws -> Data {
     Data(checksum(Array(try Data(contentsOf: file))).bytes)
   }
 
-  /// Builds a library and has the runner load it. If a command fails, returns its output.
+  /// Builds a library and has the runner load it, stopping at the first command that fails.
   private func buildAndLoad(_ library: URL, _ arguments: [String], in folder: URL) async throws
-    -> [String]?
+    -> (output: [String], isLoadable: Bool)
   {
     let commands = toolchain.commands(
       compiling: arguments, into: library, isForDebugger: isForDebugger)
@@ -102,11 +112,13 @@ package struct SubmissionCompiler: Sendable {
       }
       let loadTest = ChapterProgram(executable: runner, plugin: library)
         .process([], environment: context.environment)
+      var output: [String] = []
       for child in children + [loadTest] {
         let (lines, status) = try await child.output()
-        guard status == .exited(0) else { return lines }
+        guard status == .exited(0) else { return (lines, false) }
+        output += lines
       }
-      return nil
+      return (output, true)
     }
   }
 

@@ -69,7 +69,10 @@ struct RuleChecker {
   private func grade(using runner: StepRunner) async throws -> StepResult {
     let progress = ProgressIndicator("grading step \(step.number) …", console: console)
     defer { progress.end() }
-    return try await runner.grade(step, of: chapter, target: target)
+    let result = try await runner.grade(step, of: chapter, target: target)
+    guard target == .learner else { return result }
+    return await Submission(chapter: chapter, context: context)
+      .addingWarnings(to: [result], from: runner.program, in: context)[0]
   }
 
   /// Returns the program with full debug information for the learner's code.

@@ -130,7 +130,7 @@ struct ChapterScoreboard {
   private var outputNotice: [String] {
     let step = stepResults.first { $0.status == .passed && !$0.printedLines.isEmpty }?.step
     guard !isSingleStep, let step else { return [] }
-    return ["  `\(Subcommand.invocation("check \(step.number)"))` shows what your code printed."]
+    return ["  `\(style.commandLine(for: "check \(step.number)"))` shows what your code printed."]
   }
 
   /// The chapter's heading and progress on one line.

@@ -35,9 +35,17 @@ extension TextStyle {
     return command?.options.map(\.name).contains(option) == true ? " \(option) \(learner)" : ""
   }
 
+  /// Returns what to type in order to run the workbook with these arguments.
+  func commandLine(for arguments: String) -> String {
+    guard suggestsTests, let check = arguments.wholeMatch(of: /check (\d+)(\.\d+)?/) else {
+      return Subcommand.invocation(arguments + learnerOption(for: arguments))
+    }
+    return "CHAPTER=\(check.1) swift test" + (check.2.map { " --filter \(check.1)\($0)" } ?? "")
+  }
+
   /// Returns a sentence followed by suggested commands and their purposes.
   package func advice(_ sentence: String, commands: [(String, String)]) -> [String] {
-    let lines = commands.map { (Subcommand.invocation($0.0 + learnerOption(for: $0.0)), $0.1) }
+    let lines = commands.map { (commandLine(for: $0.0), $0.1) }
     let width = lines.map(\.0.count).max() ?? 0
     return wrapped(sentence, indent: 0)
       + lines.flatMap { line, purpose -> [String] in

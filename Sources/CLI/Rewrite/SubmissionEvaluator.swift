@@ -14,24 +14,11 @@ protocol SubmissionEvaluator: Sendable {
 
 /// Evaluates code with the real compiler and graders.
 struct ToolchainEvaluator: SubmissionEvaluator {
-  /// Compiles against the modules that were built with `workbook`, so no runner is needed.
   func compileErrors(in submission: Submission, context: CommandContext) async throws -> [String] {
-    let folder = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID())").realPath
-    defer { try? FileManager.default.removeItem(at: folder) }
-    try submission.write(to: folder)
-    let module = "Chapter\(submission.chapter.folder.prefix(2))"
-    // Type checking alone would miss uninitialized properties and data races.
-    let arguments =
-      ["-emit-sil", "-o", "chapter.sil", "-whole-module-optimization"]
-      + CommandContext.compilerFlags(
-        module: module, chapter: submission.chapter.number, products: context.products)
-      + submission.files.keys.sorted()
-    let (lines, status) = try await context.withCompilerEnvironment {
-      try await $0.program("swiftc", arguments, in: folder).output()
-    }
-    guard status != .exited(0) else { return [] }
-    let errors = BuildLog(lines: lines, root: folder).errors.map(\.message)
-    return errors.isEmpty ? [lines.first ?? "the compiler failed"] : errors
+    let (log, compiles) = try await submission.diagnose(in: context)
+    guard !compiles else { return [] }
+    return log.errors.isEmpty
+      ? [log.lines.first ?? "the compiler failed"] : log.errors.map(\.message)
   }
 
   func passingSteps(among steps: [Step], in submission: Submission, context: CommandContext)

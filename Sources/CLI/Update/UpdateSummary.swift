@@ -20,6 +20,7 @@ struct UpdateSummary {
   var backupFolder: String?
   /// The files that the learner had added to both copies.
   var replacedFiles: [String] = []
+  var hasCopiedExperiments: Bool = false
   var hasCopiedData: Bool = false
   /// The entries of `.workbook` that differ between the copies.
   var skippedData: [String] = []
@@ -83,6 +84,7 @@ struct UpdateSummary {
       notes.append(
         "Chapter \(update.chapter.number) already had compile errors, so it wasn't graded.")
     }
+    if hasCopiedExperiments { notes.append("Copied your tests from Tests/Experiments.") }
     if hasCopiedData { notes.append("Copied your saved data from .workbook.") }
     if !skippedData.isEmpty {
       notes.append("Kept this folder's own \(skippedData.joined(conjunction: "and")).")

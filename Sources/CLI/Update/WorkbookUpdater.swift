@@ -50,6 +50,7 @@ struct WorkbookUpdater {
     }
     do {
       for update in updates { summary.chapters.append((update, try install(update))) }
+      try copyExperiments()
       try copySavedData(in: ".workbook")
     } catch let error as CocoaError {
       throw WorkbookError(
@@ -63,7 +64,8 @@ struct WorkbookUpdater {
   private var unknownFolders: [String] {
     let names =
       (try? FileManager.default.contentsOfDirectory(atPath: old.url("Chapters").path)) ?? []
-    return names.filter { !$0.hasPrefix(".") && !Curriculum.chapters.map(\.folder).contains($0) }
+    let known = Curriculum.chapters.map(\.folder) + ["Examples"]
+    return names.filter { !$0.hasPrefix(".") && !known.contains($0) }
       .sorted().map { "Chapters/\($0)" }.filter { !old.swiftFiles(in: $0).isEmpty }
   }
 
@@ -107,6 +109,23 @@ struct WorkbookUpdater {
       }
     try rewrite.commit(makesBackups: false)
     return .updated
+  }
+
+  /// Copies the learner's own tests, and backs up any different file that one of them replaces.
+  private mutating func copyExperiments() throws {
+    for path in old.swiftFiles(in: "Tests/Experiments") {
+      let contents = try Data(contentsOf: old.url(path))
+      if new.fileExists(path) {
+        let current = try Data(contentsOf: new.url(path))
+        guard current != contents else { continue }
+        try current.writeIfChanged(to: new.url("\(backupFolder)/replaced/\(path)"))
+        summary.replacedFiles.append(path)
+      }
+      try contents.writeIfChanged(to: new.url("\(backupFolder)/\(path)"))
+      try contents.writeIfChanged(to: new.url(path))
+      summary.backupFolder = backupFolder
+      summary.hasCopiedExperiments = true
+    }
   }
 
   /// Copies the entries of a folder that this copy lacks.

@@ -1,6 +1,7 @@
 package import Contracts
 internal import Foundation
 internal import Networking
+internal import Raft
 package import Server
 
 /// A client that accesses the replicated key-value store over the Redis protocol.
@@ -42,10 +43,34 @@ package final class StoreClient {
 
   /// Tries each server in turn until the operation is accepted or the timeout expires.
   package func run(_ operation: KeyValue.Operation, timeout: Duration) -> Response {
+    retrying(for: timeout) { attempt(operation, timeout: $0) }
+  }
+
+  /// Does the same for a raw log command. Redis has no such command, so this uses HTTP.
+  func submit(_ command: Command, timeout: Duration) -> Response {
+    retrying(for: timeout) { timeout in
+      let server = "S\(currentServerIndex + 1)"
+      let response = connections.request(
+        "POST", "/submit", body: command.text, headers: ["X-Workbook: cut"],
+        port: ports[currentServerIndex], timeout: timeout)
+      guard let response else { return .unknown("\(server) didn't respond.") }
+      guard !(400..<500).contains(response.status) else {
+        let fields = try? JSONDecoder().decode([String: String].self, from: response.body)
+        return .rejected(fields?["error"] ?? "\(server) rejected the command.")
+      }
+      return switch try? JSONDecoder().decode(Outcome.self, from: response.body) {
+      case .applied(let answer): .answered(answer)
+      case .refused: .retryable("\(server) isn't the leader.")
+      case .unknown, nil: .unknown("\(server) didn't commit the command in time.")
+      }
+    }
+  }
+
+  private func retrying(for timeout: Duration, _ attempt: (Duration) -> Response) -> Response {
     let deadline = ContinuousClock.now + timeout
     var response: Response
     repeat {
-      response = attempt(operation, timeout: max(deadline - .now, .milliseconds(100)))
+      response = attempt(max(deadline - .now, .milliseconds(100)))
       guard case .retryable = response else { return response }
       moveToNextServer()
       Thread.sleep(forTimeInterval: 0.02)

@@ -128,7 +128,8 @@ struct ClusterConsole: Sendable {
     let ports = clientPorts.map(String.init).joined(separator: ", ")
     let example = "redis-cli -c -p \(clientPorts[0]) set color blue"
     return "\(clientPorts.count) servers are listening for clients on local ports \(ports) "
-      + "(try `\(example)`). Type `help` for a list of commands, or `quit` to stop."
+      + "(try `\(example)`). Type `help` for a list of commands, or `quit` to stop. "
+      + cluster.plan.outputNotice
   }
 
   private func show(_ commandLine: String, _ lines: [String], isOK: Bool = true) {

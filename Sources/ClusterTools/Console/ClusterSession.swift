@@ -4,6 +4,7 @@ internal import Dashboard
 internal import Foundation
 package import Grading
 internal import Platform
+internal import Raft
 internal import Server
 internal import Synchronization
 
@@ -75,6 +76,7 @@ package struct ClusterSession: Sendable {
     case .remove(let target):
       return try await forEachServer(target, "Removed and shut down", cluster.remove)
     case .store(let operation): return [try await run(operation)]
+    case .submit(let command): return [try await submit(command)]
     case .log(let target): return try await serverNumbers(for: target).flatMap { try log(of: $0) }
     case .status:
       let configuration = cluster.leader?.servers.map { ["  Configuration: \(names($0))."] }
@@ -110,7 +112,8 @@ package struct ClusterSession: Sendable {
       "Other programs can use the servers as a Redis cluster, through a client library or "
       + "`redis-cli -c -p \(cluster.clientPorts[0])`. The supported commands are GET, SET (with NX "
       + "or IFEQ), DEL and EXISTS. A command with several keys handles them one at a time."
-    return style.table(ClusterCommand.helpLines) + style.wrapped(redisNote, indent: 2)
+    let entries = ClusterCommand.helpLines.map { Subcommand.HelpEntry($0.term, $0.description) }
+    return style.table(entries) + style.wrapped(redisNote, indent: 2)
   }
 
   private func names(_ ids: [Int]) -> String { ids.map { "S\($0)" }.joined(separator: ", ") }
@@ -151,17 +154,36 @@ package struct ClusterSession: Sendable {
 
   private func run(_ operation: KeyValue.Operation) async throws -> String {
     let index = (cluster.leader?.server ?? cluster.runningServers.first ?? 1) - 1
+    return try await describeResponse { [ports = cluster.clientPorts] in
+      StoreClient(ports: ports, firstServerIndex: index).run(operation, timeout: Self.storeTimeout)
+    }
+  }
+
+  private func submit(_ command: Command) async throws -> String {
+    // The console has to start and stop the servers that a configuration adds and removes.
+    guard cluster.plan.spareCount == 0 || !command.text.hasPrefix("servers ") else {
+      throw WorkbookError("Use `add` and `remove` to change the configuration.")
+    }
+    let index = try await leader().server - 1
+    return try await describeResponse { [ports = cluster.clientPorts] in
+      StoreClient(ports: ports, firstServerIndex: index).submit(command, timeout: Self.storeTimeout)
+    }
+  }
+
+  private func describeResponse(to request: @escaping @Sendable () -> StoreClient.Response)
+    async throws -> String
+  {
     // The client blocks while it waits for a leader, so give each request its own thread.
     let response: StoreClient.Response = await withCheckedContinuation { continuation in
-      Thread { [ports = cluster.clientPorts] in
-        let client = StoreClient(ports: ports, firstServerIndex: index)
-        continuation.resume(returning: client.run(operation, timeout: Self.storeTimeout))
-      }.start()
+      Thread { continuation.resume(returning: request()) }.start()
     }
     switch response {
     case .answered(.value(let value)): return value?.escapingControlCharacters ?? "(no value)"
     case .answered(.deleted(false)): return "There was nothing to delete."
-    case .answered(.done), .answered(.deleted(true)): return "Acknowledged."
+    case .answered(.done), .answered(.deleted(true)), .answered(.swapped(true)):
+      return "Acknowledged."
+    case .answered(.swapped(false)): return "The value didn't match, so nothing changed."
+    case .answered(.notUnderstood): return "Committed, but the state machine didn't understand it."
     case .answered(let answer): return "\(answer)"
     case .retryable(let reason):
       throw WorkbookError("No server accepted the command, so it had no effect. \(reason)")

@@ -21,6 +21,7 @@ extension ClusterCommands {
       }
     } catch  where !(error is CancellationError) {
       console.write(cluster.failureReport(for: error, style: console.style))
+      console.writeWrapped(plan.outputNotice, indent: 0)
       return 1
     }
     let outcome = plan.spareCount > 0 ? "replaced" : "killed and restarted"

@@ -84,10 +84,11 @@ package actor LiveSimulation {
       options.manualFaults = nil
       return await rerun("Cleared the manual faults.")
     case "hand":
-      guard let faults = ManualFaults(argument, serverCount: options.serverCount) else {
-        return reject("Invalid faults '\(argument)'. \(ManualFaults.usage)")
+      do {
+        options.manualFaults = try ManualFaults(argument, serverCount: options.serverCount)
+      } catch {
+        return reject("\(error)")
       }
-      options.manualFaults = faults
       return await rerun("The simulation ran again with your faults.")
     default: return reject("Unknown command '\(line)'. Use `seed 7` or `hand`.")
     }

@@ -216,6 +216,7 @@ package final class LocalCluster: Sendable {
 
   /// Runs one server process, and records how it exited.
   private func supervise(_ server: Int, _ child: ChildProcess) async {
+    let outputFile = try? ServerOutputFile(server: server, in: plan.folder)
     let status: ProcessExit
     do {
       status = try await child.run { running in
@@ -225,7 +226,13 @@ package final class LocalCluster: Sendable {
         }
         if !shouldRun { running.kill() }
       } onLine: { line in
-        self.handleOutput(line, from: server)
+        // The ready message can follow text that was printed without a newline.
+        let parts = line.components(separatedBy: #"{"ready":1,"#)
+        if parts.count == 1 || !parts[0].isEmpty {
+          outputFile?.append(parts[0])
+          self.handleOutput(parts[0], from: server)
+        }
+        if parts.count > 1 { self.markReady(server) }
       }
     } catch {
       handleOutput("can't start the process: \(error)", from: server)
@@ -251,12 +258,14 @@ package final class LocalCluster: Sendable {
 
   private func handleOutput(_ line: String, from server: Int) {
     processes.withLock { processes in
-      if !line.hasPrefix(#"{"ready""#) {
-        let recentLines = processes[server - 1].outputLines.suffix(Self.maxOutputLines - 1)
-        processes[server - 1].outputLines = recentLines + [line]
-      } else if processes[server - 1].state == .starting {
-        processes[server - 1].state = .running
-      }
+      let recentLines = processes[server - 1].outputLines.suffix(Self.maxOutputLines - 1)
+      processes[server - 1].outputLines = recentLines + [line]
+    }
+  }
+
+  private func markReady(_ server: Int) {
+    processes.withLock { processes in
+      if processes[server - 1].state == .starting { processes[server - 1].state = .running }
     }
   }
 

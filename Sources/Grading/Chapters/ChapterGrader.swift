@@ -7,6 +7,12 @@ package protocol ChapterGrader {
   static func checks(for step: StepID, extraRuns: Int) -> [Check]
 }
 
+/// The solution's server, which a runner supplies because the graders don't link the solutions.
+package enum ReferenceServer {
+  /// The server's type while a runner creates a step's checks, and otherwise nil.
+  @TaskLocal package static var type: (any ServerContract.Type)?
+}
+
 package protocol SimulationProvider: ChapterGrader {
   /// Returns the run that `simulate` shows, or nil if the options don't select a run.
   static func simulate(_ options: RunOptions) throws -> RunOutput?

@@ -1,59 +1,61 @@
-public import Raft
-internal import Tracing
+internal import Platform
 
-/// Faults that a user schedules for a simulated cluster, in milliseconds of virtual time.
+/// Console commands that a user schedules for a simulated cluster, in milliseconds of virtual time.
 ///
-/// For example: "179.5 kill 3; 400 restart 3; 500 partition 1,2; 600 heal; 700 put color blue".
-/// Until the first fault, the run is identical to an ordinary run with the same seed.
+/// For example: "179.5 kill leader; 500 partition 1,2 | 3; 600 heal; 700 put color blue".
+/// Until the first command, the run is identical to an ordinary run with the same seed.
 public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
-  public enum Action: Hashable, Sendable {
-    case kill(ServerID)
-    case restart(ServerID)
-    case pause(ServerID)
-    case resume(ServerID)
-    /// Separates the first group of servers from the second.
-    case partition([ServerID], from: [ServerID])
-    case slow(ServerID, by: Duration)
-    case elect(ServerID)
-    case heal
-    case put(key: String, value: String)
-  }
-
-  public struct ScheduledAction: Hashable, Sendable {
-    public let time: Duration
-    public let action: Action
+  package struct Entry: Hashable, Sendable {
+    package let time: Duration
+    package let command: ClusterCommand
+    /// The time and the command, as the user wrote them.
+    package let text: String
   }
 
   public let description: String
-  public let entries: [ScheduledAction]
+  package let entries: [Entry]
 
   /// The syntax, for error messages.
-  public static let usage =
-    "Give each fault a time in milliseconds (up to 20000) and an action, as in \"179.5 kill 3; "
-    + "400 restart 3; 500 partition 1,2; 550 slow 3 100; 600 elect 3; 700 heal\"."
+  private static let usage: String =
+    "Give each fault or client command a time in milliseconds (up to 20000), as in \"179.5 kill "
+    + "leader; 500 partition 1,2 | 3; 550 slow 3 100; 700 heal; 900 put color blue\"."
 
-  private static let maxCount = 100
+  private static let maxCount: Int = 100
   /// The latest time allowed for a fault. This bounds the run, which lasts past its final fault.
-  private static let maxTime = Duration.seconds(20)
-  /// The maximum delay for `slow`, in milliseconds. Real servers have the same limit.
-  private static let maxDelay = 10_000
+  private static let maxTime: Duration = .seconds(20)
 
-  /// Parses the faults for `serverCount` servers. Fails on a syntax error or an unknown server.
-  public init?(_ text: String, serverCount: Int) {
-    var entries: [ScheduledAction] = []
-    for line in text.split(separator: ";") {
-      let words = line.split(separator: " ").map(String.init)
-      guard words.count > 1, let time = Self.parseTime(words[0]), time <= Self.maxTime,
-        let actions = Self.parseActions(
-          words[1], Array(words.dropFirst(2)), serverCount: serverCount)
-      else { return nil }
-      entries += actions.map { ScheduledAction(time: time, action: $0) }
-    }
+  /// Parses the commands for `serverCount` servers.
+  ///
+  /// - Throws: `WorkbookError` that quotes the invalid command and explains the syntax.
+  public init(_ text: String, serverCount: Int) throws {
     // The replay command puts this text in single quotes, so it must be safe to quote.
-    let isQuotable = text.unicodeScalars.allSatisfy { $0 != "'" && $0.value >= 0x20 }
-    guard !entries.isEmpty, entries.count <= Self.maxCount, isQuotable else { return nil }
-    self.entries = entries
+    guard !text.utf8.contains(UInt8(ascii: "'")),
+      text.unicodeScalars.allSatisfy({ $0.value >= 0x20 })
+    else { throw WorkbookError("Faults can't contain single quotes or control characters.") }
+    let lines = text.split(separator: ";").map(\.trimmed).filter { !$0.isEmpty }
+    guard (1...Self.maxCount).contains(lines.count) else {
+      throw WorkbookError("Expected 1 to \(Self.maxCount) faults. \(Self.usage)")
+    }
+    entries = try lines.map { line in
+      do {
+        return try Self.parseEntry(line, servers: 1...serverCount)
+      } catch {
+        throw WorkbookError("Can't parse '\(line)'. \(error)")
+      }
+    }
     description = text
+  }
+
+  private static func parseEntry(_ line: String, servers: ClosedRange<Int>) throws -> Entry {
+    let parts = line.split(separator: " ", maxSplits: 1).map(String.init)
+    guard parts.count == 2, let time = parseTime(parts[0]), time <= maxTime,
+      let command = try ClusterCommand(parts[1], servers: servers, help: usage)
+    else { throw WorkbookError(usage) }
+    switch command {
+    case .add, .remove, .log, .status, .waitForLeader, .help, .quit:
+      throw WorkbookError("That command works only in the `cluster` console.")
+    default: return Entry(time: time, command: command, text: line)
+    }
   }
 
   /// Parses a number of milliseconds with up to six decimal places.
@@ -65,37 +67,5 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
       let nanoseconds = UInt32(fraction + String(repeating: "0", count: 6 - fraction.count))
     else { return nil }
     return .milliseconds(whole) + .nanoseconds(Int64(nanoseconds))
-  }
-
-  private static func parseActions(_ verb: String, _ words: [String], serverCount: Int) -> [Action]?
-  {
-    switch Aliases.faultCommands.current(verb) {
-    case "kill": return parseServers(words, serverCount)?.map(Action.kill)
-    case "restart": return parseServers(words, serverCount)?.map(Action.restart)
-    case "pause": return parseServers(words, serverCount)?.map(Action.pause)
-    case "resume": return parseServers(words, serverCount)?.map(Action.resume)
-    case "partition":
-      guard let side = parseServers(words, serverCount) else { return nil }
-      let others = (1...serverCount).map { ServerID($0) }.filter { !side.contains($0) }
-      return [.partition(side, from: others)]
-    case "elect": return parseServers(words, serverCount)?.map(Action.elect)
-    case "slow":
-      guard words.count == 2, let delay = Int(words[1]), (0...maxDelay).contains(delay) else {
-        return nil
-      }
-      return parseServers([words[0]], serverCount)?.map { .slow($0, by: .milliseconds(delay)) }
-    case "heal": return words.isEmpty ? [.heal] : nil
-    case "put":
-      let value = words.dropFirst().joined(separator: " ")
-      return words.count > 1 ? [.put(key: words[0], value: value)] : nil
-    default: return nil
-    }
-  }
-
-  private static func parseServers(_ words: [String], _ serverCount: Int) -> [ServerID]? {
-    let names = words.count == 1 ? words[0].split(separator: ",") : []
-    let numbers = names.compactMap { Int($0) }.filter { (1...serverCount).contains($0) }
-    guard !numbers.isEmpty, numbers.count == names.count else { return nil }
-    return numbers.map { ServerID($0) }
   }
 }

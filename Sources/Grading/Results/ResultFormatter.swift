@@ -6,7 +6,7 @@ internal import Tracing
 /// Formats step results for the terminal and for test output.
 public enum ResultFormatter {
   /// Describes a step that's unimplemented or blocked by an unimplemented step.
-  private static func unimplementedNote(_ result: StepResult) -> String {
+  package static func unimplementedNote(_ result: StepResult) -> String {
     result.blockedDescription ?? (result.step.isOptional ? "optional, " : "")
       + "not implemented yet"
   }
@@ -68,6 +68,9 @@ public enum ResultFormatter {
   private static func description(ofFailure result: StepResult, style: TextStyle) -> [String] {
     [headline(for: result, style: style)]
       + (result.violation.map { details(of: $0, for: result, style: style) } ?? [])
+      + result.warnings.flatMap {
+        style.wrapped($0.escapingControlCharacters, indent: 9, hanging: 11)
+      }
   }
 
   /// Returns a step's status and title on one line.
@@ -86,39 +89,13 @@ public enum ResultFormatter {
     }
   }
 
-  /// Formats a result as a message for `swift test`.
-  public static func testOutput(for result: StepResult) -> String {
-    let position = result.position.map { " — \($0)" } ?? ""
-    let firstLine: String
-    switch result.status {
-    case .passed:
-      firstLine =
-        "\(result.step.heading): passed" + (coverageNote(for: result).map { " \($0)" } ?? "")
-    case .todo where result.isBlockedByAnotherStep:
-      firstLine = "\(result.step.number) \(unimplementedNote(result))\(position)"
-    case .todo:
-      firstLine = "\(result.step.heading): \(unimplementedNote(result))\(position)"
-    case .failed, .crashed, .timeout:
-      firstLine = "\(result.step.heading): \(result.violation?.summary ?? "no result")\(position)"
-    }
-    let printed = notes(of: result, style: .plain) + printedOutput(of: result, style: .plain)
-    guard let violation = result.violation else {
-      return ([firstLine] + printed).joined(separator: "\n")
-    }
-    let rest =
-      details(of: violation, for: result, style: .plain, includingSummary: false) + printed
-      + nextSteps(after: result) + debugCommand(for: result, style: .plain)
-    return ([firstLine] + rest).joined(separator: "\n")
-  }
-
   /// Returns a failure's summary, rule, facts and trace.
   private static func details(
-    of violation: RuleViolation, for result: StepResult, style: TextStyle,
-    includingSummary: Bool = true
+    of violation: RuleViolation, for result: StepResult, style: TextStyle
   ) -> [String] {
     // After a crash or hang, the rule is shown only for context. It wasn't necessarily violated.
     let prefix = result.status == .failed ? "" : "The grader was checking this rule: "
-    var lines = includingSummary ? style.wrapped(violation.summary, indent: 9) : []
+    var lines = style.wrapped(violation.summary, indent: 9)
     lines += style.wrapped(
       "\(prefix)\(violation.rule.statement) (\(violation.rule.section))", indent: 9)
     lines += facts(of: violation, style: style)

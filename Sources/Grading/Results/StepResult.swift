@@ -37,6 +37,8 @@ public struct StepResult: Hashable, Sendable {
   public let notes: [String]
   /// The peak memory use of a passing step, in bytes.
   public let peakMemory: Int?
+  /// The compiler's warnings about the code of a failing step, each starting with its position.
+  package var warnings: [String] = []
   /// The number of additional clusters that the learner asked for.
   package var extraRuns: Int = 0
   /// Whether a passing step's remaining checks were skipped because a later step crashed or hung.

@@ -4,6 +4,8 @@ public struct TextStyle: Hashable, Sendable {
   public let usesColor: Bool
   /// The directory passed to `--of`, quoted for a shell; nil for the user's own code.
   public var learner: String?
+  /// Whether to suggest `swift test` in place of `check`.
+  package var suggestsTests: Bool = false
 
   /// Creates a style that's at least 40 columns wide, since anything narrower is unreadable.
   public init(width: Int, usesColor: Bool) {

@@ -5,7 +5,7 @@ package import Simulator
 package struct Transcript: Sendable {
   /// How many events to keep at the end of a long run, and before each printed line.
   private static let context: (atEnd: Int, beforeOutput: Int) = (20, 2)
-  private static let maxLineLength: Int = 1_000
+  fileprivate static let maxLineLength: Int = 1_000
 
   package let lines: [TranscriptLine]
 
@@ -63,9 +63,14 @@ package struct Transcript: Sendable {
   }
 }
 
+extension TranscriptLine {
+  /// A printed line with its mark, in a form that can't affect the terminal.
+  package var markedText: String { "▸ " + text.printable(maxLength: Transcript.maxLineLength) }
+}
+
 extension String {
   /// Returns a line of the learner's output in a form that can't affect the terminal.
-  func printable(maxLength: Int) -> String {
+  package func printable(maxLength: Int) -> String {
     let text = utf8.count > maxLength && count > maxLength ? prefix(maxLength) + "…" : self
     if text.utf8.allSatisfy({ $0 >= 0x20 && $0 < 0x7F }) { return text }
     return text.replacing("\t", with: "    ").escapingControlCharacters

@@ -1,4 +1,4 @@
-internal import Foundation
+package import Foundation
 internal import Platform
 
 /// The cause and location of a crash, parsed from a child process's output.
@@ -12,7 +12,7 @@ public struct CrashLog: Sendable {
   /// The innermost frame, if the crash was in the grader and no graded code was on the stack.
   let graderPosition: SourcePosition?
   /// Why the watchdog or the step limit stopped the code, if either did.
-  let hangReason: String?
+  package let hangReason: String?
 
   /// Parses a child's output. A `#fileID` in an error message is matched against `paths`.
   public init(_ text: String, signal: Int32?, paths: [String] = []) {
@@ -83,7 +83,7 @@ public struct CrashLog: Sendable {
   }
 
   /// Returns the last twelve lines before the runtime's own output begins.
-  static func printedLines(in output: Data) -> [String] {
+  package static func printedLines(in output: Data) -> [String] {
     let text = String(decoding: output.suffix(256 << 10), as: UTF8.self)
     let runtimePrefixes = [
       "*** ", "swift-runtime: ", "Thread ", "Fatal error", "watchdog: ", "Backtrace took", "💣",

@@ -25,7 +25,7 @@ public struct StepRunner: Sendable {
   public static let pagesDirectory = ".workbook/pictures"
 
   /// The CPU time for one step without extra runs. The runner's watchdog enforces it.
-  static let cpuLimit: Duration = .seconds(120)
+  package static let cpuLimit: Duration = .seconds(120)
 
   /// The wall-clock limit for a runner. It's only a backstop, and says nothing about the code.
   public static let timeout: Duration = .seconds(900)
@@ -148,7 +148,7 @@ public struct StepRunner: Sendable {
   ///
   /// Code that prints in a loop can push the watchdog's message out of the tail. In that case, the
   /// message is prepended to the result.
-  static func tail(of data: Data) -> String {
+  package static func tail(of data: Data) -> String {
     let end = data.suffix(256 << 10)
     var text = String(decoding: end, as: UTF8.self)
     if let found = data.range(of: Data("watchdog: ".utf8)), found.lowerBound < end.startIndex {

@@ -55,6 +55,7 @@ public final class Cluster: @unchecked Sendable {
     timeoutRNG = SeededGenerator(seed: seed ^ 0x7E4A_11ED)
     invariants = InvariantChecker(servers: members.count, initialMembers: initialMembers)
     recorder = options.isTraced ? ClusterRecorder() : nil
+    simulation.onPrint = recorder?.addOutput
     let disks = options.disks.prefix(members.count)
     let empty = Array(repeating: PersistentState(), count: members.count - disks.count)
     machines = zip(zip(servers, members), disks + empty).map {
@@ -66,6 +67,7 @@ public final class Cluster: @unchecked Sendable {
   public var now: Duration { simulation.now }
   /// The recorded events. Empty unless the run is traced.
   public var events: [Trace.Event] { recorder?.events ?? [] }
+  package var printedLines: PrintedLines { recorder?.printedLines ?? [:] }
   public var violations: [InvariantViolation] { invariants.violations }
   public var hasFailures: Bool { !invariants.violations.isEmpty || !misuses.isEmpty }
 

@@ -2,7 +2,7 @@ internal import Grading
 internal import Platform
 internal import Raft
 internal import Simulator
-public import Tracing
+package import Tracing
 
 /// Describes a run in plain English: its elections, commands, faults and failures.
 ///
@@ -18,21 +18,26 @@ public struct ClusterNarrator {
   private var receivedSnapshots = ReceivedSnapshots()
 
   /// Returns a timestamped description of each notable event, wrapped to `width` columns.
-  public static func lines(_ events: [Trace.Event], width: Int = 100) -> [String] {
+  package static func lines(
+    _ events: [Trace.Event], printed: PrintedLines = [:], width: Int = 100
+  ) -> [String] {
     var (narrator, events) = (ClusterNarrator(), events)
     // If a request made a server step down, show the role change before the vote or append.
     for index in events.indices.dropFirst()
     where events[index].kind == .roleChanged && events[index - 1].kind == .called {
       events.swapAt(index - 1, index)
     }
+    func output(before index: Int) -> [String] {
+      printed[index, default: []].map { "\(timestamp($0.time))  \($0.lane) \($0.markedText)" }
+    }
     return events.indices.flatMap { index -> [String] in
       guard let description = narrator.describe(events[index], laterEvents: events[(index + 1)...])
-      else { return [] }
+      else { return output(before: index) }
       let prefix = timestamp(.nanoseconds(events[index].time)) + "  "
       let lines = TextStyle(width: width, usesColor: false).wrapped(
         description, indent: prefix.count)
-      return [prefix + lines[0].dropFirst(prefix.count)] + lines.dropFirst()
-    }
+      return output(before: index) + [prefix + lines[0].dropFirst(prefix.count)] + lines.dropFirst()
+    } + output(before: events.count)
   }
 
   /// Returns nil for an event that's omitted or merged with a later event.

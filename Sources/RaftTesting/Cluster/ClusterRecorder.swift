@@ -1,10 +1,15 @@
 internal import Contracts
 internal import Raft
+package import Simulator
 internal import Tracing
+
+/// What the code printed in a run, keyed by the number of events that came before it.
+package typealias PrintedLines = [Int: [TranscriptLine]]
 
 /// Records a run's events, and links each event to its cause.
 final class ClusterRecorder {
   private(set) var events: [Trace.Event] = []
+  private(set) var printedLines: PrintedLines = [:]
   /// The timestamp for subsequent events.
   var time: Int64 = 0
   /// The number of the last message delivered to each server. Cleared by a timeout or command.
@@ -25,6 +30,8 @@ final class ClusterRecorder {
     }
     if event.kind == .called { insert(event) } else { events.append(event) }
   }
+
+  func addOutput(_ line: TranscriptLine) { printedLines[events.count, default: []].append(line) }
 
   /// Inserts a call before the events that it caused. Those events are already in the trace,
   /// because the host records a call only after it returns.

@@ -46,6 +46,7 @@ public struct ClusterRun: Sendable {
 
 public struct ClusterOutcome: Hashable, Sendable {
   public let events: [Trace.Event]
+  let printedLines: PrintedLines
   public let violations: [InvariantViolation]
   public let misuses: [HostMisuse]
   public let liveness: Liveness
@@ -60,6 +61,7 @@ public struct ClusterOutcome: Hashable, Sendable {
 
   init(_ cluster: Cluster, _ simulation: Simulation) {
     events = cluster.events
+    printedLines = cluster.printedLines
     violations = cluster.violations
     misuses = cluster.misuses
     liveness = cluster.liveness

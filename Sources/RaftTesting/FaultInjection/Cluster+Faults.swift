@@ -50,12 +50,15 @@ extension Cluster {
     updateAgreement()
   }
 
-  /// Submits a command to the leader with the highest term, without waiting for the result.
-  private func submit(_ command: Command) {
-    let leaders = servers.filter { state(of: $0)?.role == .leader }
-    let newestLeader = leaders.max {
+  /// The leader with the highest term, whether or not it can reach a quorum.
+  var newestLeader: ServerID? {
+    servers.filter { state(of: $0)?.role == .leader }.max {
       state(of: $0)?.currentTerm ?? 0 < state(of: $1)?.currentTerm ?? 0
     }
+  }
+
+  /// Submits a command to that leader, without waiting for the result.
+  private func submit(_ command: Command) {
     guard let newestLeader else { return }
     spawn { [self] in _ = await submit(command, to: newestLeader) }
   }

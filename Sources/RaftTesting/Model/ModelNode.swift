@@ -3,8 +3,7 @@ public import Raft
 
 /// A correct server that can run in a simulated cluster.
 ///
-/// Graders use it for the learner's peers, and tests use it to exercise hosts and simulators. The
-/// solutions could fill this role, but they change whenever the chapters do.
+/// Chapter 7 runs its clients against it, and tests use it to exercise hosts and simulators.
 public typealias ModelNode = VariantNode<StandardModel>
 
 /// Connects a `ModelServer` and a variant to a host's network, timers and clients.

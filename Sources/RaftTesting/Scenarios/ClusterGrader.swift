@@ -1,5 +1,6 @@
 package import Contracts
 package import Grading
+internal import Platform
 internal import Raft
 
 /// A grader that also runs the chapter's servers in simulated clusters.
@@ -49,13 +50,15 @@ extension ClusterGrader {
     }
   }
 
-  /// Returns a check that runs the learner's server under each ID, with model servers as peers.
+  /// Returns a check that runs the learner's server under each ID, with the solution as its peers.
   package static func mixedCluster(_ matrix: ScenarioMatrix) -> Check {
-    Check(Scenario.properties.safety, call: "Your server in a cluster of reference servers") {
+    let reference = ReferenceServer.type
+    return Check(Scenario.properties.safety, call: "Your server among reference servers") {
+      guard let reference else { throw WorkbookError("Only a runner can grade a mixed cluster.") }
       for (scenario, servers) in matrix {
         for count in servers {
           for position in 0..<count {
-            var members: [any ServerContract.Type] = Array(repeating: ModelNode.self, count: count)
+            var members = Array(repeating: reference, count: count)
             members[position] = Server.self
             try ScenarioRun(scenario, members: members, seed: UInt64(position + 1))
               .grade(learnerID: ServerID(position + 1))
@@ -102,7 +105,7 @@ extension ClusterGrader {
       seed: options.number(.seed, default: 1),
       selection: options[.keep].flatMap(FaultSelection.init),
       dropped: options[.drop].flatMap(DroppedMessages.init),
-      manualFaults: options[.inject].flatMap { ManualFaults($0, serverCount: servers) })
+      manualFaults: try options[.inject].map { try ManualFaults($0, serverCount: servers) })
     let result = try run.execute(tracing: true)
     return .cluster(
       run.narration(of: result, asDiagram: options[.format] == "diagram", width: options.width),

@@ -54,7 +54,9 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
 
   var setupDescription: String {
     var description = members.count == 1 ? "1 server" : "\(members.count) servers"
-    description += ", faults: \(scenario.rawValue)"
+    let hasOnlyManualFaults = scenario == .none && manualFaults != nil
+    description += ", faults: \(hasOnlyManualFaults ? "yours" : scenario.rawValue)"
+    if manualFaults != nil, !hasOnlyManualFaults { description += " and yours" }
     if let selection {
       description += " (\(selection.numbers.isEmpty ? "none" : "\(selection.numbers.count)") kept)"
     }
@@ -86,10 +88,11 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     let limits = SimulationLimits(
       maxSteps: 5_000_000, trapsAtStepLimit: true, jobTimeout: scenario.isSwarm ? 5 : 1)
     let run = ClusterRun(
-      members, seed: seed, plan: manualFaults?.plan ?? .none, duration: .zero, options: options,
-      limits: limits)
+      members, seed: seed, duration: .zero, options: options, limits: limits)
     let report = Mutex((remarks: [String](), violation: RuleViolation?.none))
     let outcome = try run.outcome { [scenario, plan, manualFaults] cluster in
+      manualFaults?.schedule(on: cluster) { remark in report.withLock { $0.remarks.append(remark) }
+      }
       do {
         let harness = ClusterHarness(cluster, Scenario.properties)
         let remarks =
@@ -98,14 +101,14 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
           } else {
             try await scenario.run(in: harness, plan)
           }
-        report.withLock { $0.remarks = remarks }
+        report.withLock { $0.remarks += remarks }
       } catch let violation as RuleViolation {
         // Manual faults can legitimately prevent the scenario from meeting its expectations.
         if manualFaults == nil { report.withLock { $0.violation = violation } }
       }
       guard let manualFaults else { return }
       await cluster.run(
-        for: max(.zero, manualFaults.plan.endTime + ManualFaults.settlingTime - cluster.now))
+        for: max(.zero, manualFaults.endTime - cluster.now))
     }
     let (remarks, violation) = report.withLock { $0 }
     return Result(outcome: outcome, remarks: remarks, scenarioViolation: violation)
@@ -113,8 +116,8 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
 
   /// Runs the scenario and throws its failure, if any.
   ///
-  /// - Parameter learnerID: The learner's server in a cluster of model servers, or nil if every
-  ///   server is the learner's. A mixed cluster has no replay command.
+  /// - Parameter learnerID: The learner's server in a cluster of reference servers, or nil if
+  ///   every server is the learner's. A mixed cluster has no replay command.
   @discardableResult
   func grade(learnerID: ServerID? = nil) throws -> ClusterOutcome {
     try grade(execute(tracing: false), learnerID: learnerID)
@@ -167,10 +170,17 @@ extension ScenarioRun {
       style.wrapped("\($0.label): \($0.value)", indent: 2)
     }
     var lines = ["\(setupDescription), seed \(seed)"] + facts + [""]
-    lines +=
-      asDiagram
-      ? SequenceDiagram(trace(of: result)).lines(width: width) + ["", SequenceDiagram.legend, ""]
-      : ClusterNarrator.lines(outcome.events, width: width) + [""]
+    if asDiagram {
+      lines += SequenceDiagram(trace(of: result)).lines(width: width)
+      lines += ["", SequenceDiagram.legend, ""]
+      let printed = outcome.printedLines.sorted { $0.key < $1.key }.flatMap(\.value)
+      if !printed.isEmpty {
+        lines += Transcript(printed).formatted(limit: .max, style: style) + [""]
+      }
+    } else {
+      lines += ClusterNarrator.lines(outcome.events, printed: outcome.printedLines, width: width)
+      lines.append("")
+    }
     if !outcome.finalLogs.rows.allSatisfy(\.log.isEmpty) {
       lines += outcome.finalLogs.lines(width: width) + [""]
     }

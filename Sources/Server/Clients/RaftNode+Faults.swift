@@ -27,7 +27,7 @@ extension RaftNode {
     respond(success)
   }
 
-  private func validateFaultRequest(_ request: HTTPRequest) throws(HTTPResponse) {
+  func validateFaultRequest(_ request: HTTPRequest) throws(HTTPResponse) {
     guard settings.allowsFaultInjection else {
       throw .error(.notFound, "Fault injection is disabled. Start the server with --faults.")
     }

@@ -1,6 +1,9 @@
+internal import Contracts
+internal import Foundation
 internal import Networking
+internal import Raft
 
-/// The server's HTTP routes: its status and, if enabled, fault injection.
+/// The server's HTTP routes: its status and, if enabled, the console's faults and raw commands.
 extension RaftNode {
   typealias Responder = @Sendable (HTTPResponse) -> Void
 
@@ -11,11 +14,36 @@ extension RaftNode {
         try handleStatus(request, respond)
       } else if request.path.hasPrefix("/faults/") {
         try handleFault(request, respond)
+      } else if request.path == "/submit" {
+        try handleRawCommand(request, respond)
       } else {
         throw .error(.notFound, "Not found. Try /status, or use redis-cli to access the store.")
       }
     } catch {
       respond(error)
+    }
+  }
+
+  /// Submits the request's body as a log command, and responds with the `Outcome`.
+  private func handleRawCommand(_ request: HTTPRequest, _ respond: @escaping Responder)
+    throws(HTTPResponse)
+  {
+    // A raw command skips all validation, so it's restricted in the same way as a fault.
+    try validateFaultRequest(request)
+    guard host.acceptsCommands else {
+      throw .error(.conflict, "Chapter \(chapter) servers only elect a leader.")
+    }
+    guard pendingCommandCount < limits.maxPendingCommands else {
+      throw .error(.conflict, "\(pendingCommandCount) commands are already pending.")
+    }
+    guard let text = String(validating: request.body, as: UTF8.self) else {
+      throw .error(.badRequest, "A command must be text in UTF-8.")
+    }
+    pendingCommandCount += 1
+    host.submit(Command(text), bypassingLog: false) { [self] outcome in
+      pendingCommandCount -= 1
+      let json = String(decoding: (try? JSONEncoder().encode(outcome)) ?? Data(), as: UTF8.self)
+      respond(HTTPResponse(.ok, .text(json, type: "application/json")))
     }
   }
 

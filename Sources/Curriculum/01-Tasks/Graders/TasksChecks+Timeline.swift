@@ -47,6 +47,8 @@ extension TasksChecks {
     let simulation = Simulation(schedule: .inOrder, limits: .grading)
     let env = TasksEnvironment(simulation, durations: durations, missing: missing)
     let state = env.makeState(State.self)
+    var printed: [String] = []
+    simulation.onPrint = { printed.append("  \($0.timestamp)  \($0.lane) \($0.markedText)") }
     let summary: String
     do {
       let outcome = try simulation.run { _ in await env.outcome { try await call(state) } }
@@ -58,7 +60,7 @@ extension TasksChecks {
       summary = "\(error)"
     }
     let span = durations.values.reduce(.zero, +)
-    return [title] + bars(reads: env.reads, span: span, width: width) + ["  " + summary]
+    return [title] + bars(reads: env.reads, span: span, width: width) + printed + ["  " + summary]
   }
 
   /// Returns one bar per read. The full width represents `span`, so all timelines share one scale.

@@ -57,6 +57,7 @@ extension CounterChecks {
   ) throws -> RunOutput {
     let style = TextStyle(width: width, usesColor: false)
     let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
+    simulation.onPrint = { [unowned simulation] in simulation.record($0.lane, $0.markedText) }
     let conclusion: [String]
     do {
       conclusion = summary(try simulation.run(body), style)

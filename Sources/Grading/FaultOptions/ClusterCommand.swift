@@ -1,12 +1,12 @@
-internal import CLI
-internal import Contracts
+package import Contracts
 internal import Platform
+package import Raft
 internal import Tracing
 
-/// A command in the cluster console.
-enum ClusterCommand: Hashable {
+/// A command for the cluster console, or for a simulation's `--inject` option.
+package enum ClusterCommand: Hashable, Sendable {
   /// The servers that a command applies to: a list of servers, or the current leader.
-  enum Target: Hashable {
+  package enum Target: Hashable, Sendable {
     case servers([Int])
     case leader
   }
@@ -22,46 +22,52 @@ enum ClusterCommand: Hashable {
   case add
   case remove(Target)
   case store(KeyValue.Operation)
+  case submit(Command)
   case log(Target)
   case status
   case waitForLeader
   case help
   case quit
 
-  var changesCluster: Bool {
+  package var changesCluster: Bool {
     switch self {
     case .kill, .restart, .pause, .resume, .partition, .slow, .elect, .heal, .add, .remove: true
-    case .store, .log, .status, .waitForLeader, .help, .quit: false
+    case .store, .submit, .log, .status, .waitForLeader, .help, .quit: false
     }
   }
 
-  static let helpLines: [Subcommand.HelpEntry] = [
-    .init("kill 3", "kill a server, like `kill -9` (also `kill 3,4` and `kill leader`)"),
-    .init("restart 3", "restart a server from its persistent state"),
-    .init("pause 3", "freeze a server; it won't notice that time has passed"),
-    .init("resume 3", "resume a paused server"),
-    .init("partition 1,2 | 3,4,5", "split the network (`partition leader` isolates the leader)"),
-    .init("slow 3 200", "delay a server's messages by 200 ms (0 removes the delay)"),
-    .init("elect 3", "fire a server's election timer now"),
-    .init("heal", "remove all partitions and delays (killed servers stay down)"),
-    .init("add", "start a server with an empty disk and add it to the cluster (chapter 10)"),
-    .init("remove 2", "remove a server from the cluster and shut it down (chapter 10)"),
-    .init("put color dark blue", "write a key; the rest of the line is the value"),
-    .init("get color", "read a key's latest value (reads are never stale)"),
-    .init("delete color", "delete a key"),
-    .init("log 3", "show the last entries in a server's log"),
-    .init("status", "show the state of every server"),
-    .init("wait leader", "wait up to 10 s for a leader that a quorum recognizes"),
-    .init("help", "show this list"),
-    .init("quit", "stop all servers and exit"),
+  package static let helpLines: [(term: String, description: String)] = [
+    ("kill 3", "kill a server, like `kill -9` (also `kill 3,4` and `kill leader`)"),
+    ("restart 3", "restart a server from its persistent state"),
+    ("pause 3", "freeze a server; it won't notice that time has passed"),
+    ("resume 3", "resume a paused server"),
+    ("partition 1,2 | 3,4,5", "split the network (`partition leader` isolates the leader)"),
+    ("slow 3 200", "delay a server's messages by 200 ms (0 removes the delay)"),
+    ("elect 3", "fire a server's election timer now"),
+    ("heal", "remove all partitions and delays (killed servers stay down)"),
+    ("add", "start a server with an empty disk and add it to the cluster (chapter 10)"),
+    ("remove 2", "remove a server from the cluster and shut it down (chapter 10)"),
+    ("put color dark blue", "write a key; the rest of the line is the value"),
+    ("get color", "read a key's latest value (reads are never stale)"),
+    ("delete color", "delete a key"),
+    ("cas color blue red", "compare-and-set: write red if the value is blue (`nil` for no value)"),
+    ("submit book 7 ann", "pass the rest of the line to your state machine as a raw command"),
+    ("log 3", "show the last entries in a server's log"),
+    ("status", "show the state of every server"),
+    ("wait leader", "wait up to 10 s for a leader that a quorum recognizes"),
+    ("help", "show this list"),
+    ("quit", "stop all servers and exit"),
   ]
 
   private static let commandNames = helpLines.map { String($0.term.prefix { $0 != " " }) }
 
   /// Parses a line, or returns nil if it's blank or a comment.
   ///
+  /// - Parameter help: What to tell someone who enters an unknown command.
   /// - Throws: `WorkbookError` that explains the correct syntax.
-  init?(_ line: String, servers: ClosedRange<Int>) throws {
+  package init?(
+    _ line: String, servers: ClosedRange<Int>, help: String = "Type `help` for a list of commands."
+  ) throws {
     let parts = line.split(whereSeparator: \.isWhitespace).map(String.init)
     guard let name = parts.first.map(Aliases.faultCommands.current), !name.hasPrefix("#") else {
       return nil
@@ -77,7 +83,12 @@ enum ClusterCommand: Hashable {
     case "slow": self = try Self.parseSlow(arguments, servers)
     case "elect": self = .elect(try Self.parseServers(arguments, command: name, servers))
     case "remove": self = .remove(try Self.parseTarget(arguments, command: name, servers))
-    case "put", "get", "delete": self = .store(try Self.parseOperation(name, line))
+    case "put", "get", "delete", "cas": self = .store(try Self.parseOperation(name, line))
+    case "submit":
+      guard !arguments.isEmpty else {
+        throw WorkbookError("`submit` needs a command, as in `submit book 7 ann`.")
+      }
+      self = .submit(Command(line.trimmed.dropFirst(name.count).trimmed))
     case "wait":
       guard arguments == ["leader"] else {
         throw WorkbookError("The only form of `wait` is `wait leader`.")
@@ -89,8 +100,8 @@ enum ClusterCommand: Hashable {
       self = commands[name] ?? .quit
     default:
       let match = name.closestMatch(among: Self.commandNames)
-      let hint = match.map { " Did you mean `\($0)`?" } ?? " Type `help` for a list of commands."
-      throw WorkbookError("Unknown command `\(name)`.\(hint)")
+      let hint = match.map { "Did you mean `\($0)`?" } ?? help
+      throw WorkbookError("Unknown command `\(name)`. \(hint)")
     }
   }
 
@@ -152,6 +163,12 @@ enum ClusterCommand: Hashable {
     switch (name, words.count) {
     case ("put", 3...):
       return .put(key: String(words[1]), value: line[words[2].startIndex...].trimmed)
+    case ("cas", 4...):
+      return .compareAndSet(
+        key: String(words[1]), expected: words[2] == "nil" ? nil : String(words[2]),
+        value: line[words[3].startIndex...].trimmed)
+    case ("cas", _):
+      throw WorkbookError("`cas` needs a key and two values, as in `cas color blue red`.")
     case ("get", 2): return .get(key: String(words[1]))
     case ("delete", 2): return .delete(key: String(words[1]))
     case (_, 3...): throw WorkbookError("`\(name)` takes only a key, as in `\(name) color`.")
