@@ -16,7 +16,9 @@ struct BookCatalog {
     9: ("a follower that catches up from a snapshot", "--faults follower-offline"),
     10: ("the replacement of every server", "--faults replaced --servers 6"),
   ]
-  private static let guides: [String] = ["Setup", "Debugging", "Clusters", "Updating", "Glossary"]
+  private static let guides: [String] = [
+    "Setup", "Testing", "Asyncio", "Debugging", "Clusters", "Updating", "Glossary",
+  ]
   private static let directives: String = """
     @Metadata {
       @TechnologyRoot
