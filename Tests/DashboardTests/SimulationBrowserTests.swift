@@ -1,4 +1,5 @@
 import Foundation
+import Raft
 import Simulator
 import Synchronization
 import Testing
