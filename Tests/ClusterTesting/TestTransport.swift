@@ -26,6 +26,8 @@ public struct TestTransport: ClientTransport {
   public func send(_ request: ClientRequest, to server: ServerID) async throws -> Outcome {
     try Task.checkCancellation()
     let result = await cluster.cluster.submit(request.command, to: server, timeout: .seconds(1))
+    // A real client can tell that a server is down only by waiting for it.
+    if result == .unreachable { try await advanceTime(by: .seconds(1)) }
     guard case .answered(let outcome) = result else { throw RPCTimeout(server) }
     guard case .applied = outcome, dropsNextResponse.value else { return outcome }
     dropsNextResponse.withLock { $0 = false }
