@@ -149,7 +149,7 @@ let testSupport: [Target] = [
     name: "CommandSupport", dependencies: ["CLI", "GradingSupport", "TestSupport"],
     path: "Tests/CommandSupport"),
   .target(
-    name: "SimulatedTesting", dependencies: ["RunnerCore", "TestSupport"],
+    name: "SimulatedTesting", dependencies: ["RunnerCore", "GradingSupport", "TestSupport"],
     path: "Tests/SimulatedTesting"),
   .target(
     name: "ClusterTesting", dependencies: ["SimulatedTesting", "RaftTesting"],

@@ -21,8 +21,7 @@
     }
     return files.contains { path in
       let data = try? Data(contentsOf: StepRunner.root.appendingPathComponent(path))
-      // The name is split so that this file doesn't match.
-      return data?.range(of: Data(("XCTest" + "Case").utf8)) != nil
+      return data?.range(of: Data("XCTestCase".utf8)) != nil
     }
   }
 #endif
