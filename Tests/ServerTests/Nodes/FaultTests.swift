@@ -137,6 +137,7 @@ import Testing
     let header = "\r\nX-Workbook: cut"
     let forbidden = "403 Fault requests must be local and include X-Workbook: cut."
     #expect(try await send("POST /faults/cut", #"{"peers":[2]}"#) == forbidden)
+    #expect(try await send("POST /submit", "put x 1") == forbidden)
     #expect(
       try await send("POST /faults/cut\(header)", "{")
         == #"400 Expected a body like {"peers":[2,3]}."#)

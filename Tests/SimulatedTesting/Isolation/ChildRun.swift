@@ -100,9 +100,10 @@ package final class ChildRun: Sendable {
   }
 
   private func record(_ error: any Error) {
-    // `#require` has already recorded an issue.
-    guard !(error is ExpectationFailedError), report.value.failures.count < Self.maxFailures
-    else { return }
+    let count = report.value.failures.count
+    // `#require` records an issue before it throws.
+    if error is ExpectationFailedError, count > 0 { return }
+    guard count < Self.maxFailures else { return }
     var failure = error as? RunFailure ?? RunFailure("Caught error: \(error)")
     let clusters = SimulatedRun.current?.clusters.value ?? []
     if !clusters.isEmpty {
