@@ -9,7 +9,8 @@ internal import Synchronization
 final class ChapterCertifier: Sendable {
   /// The cached form of a step's result or a compile error.
   enum Outcome: Codable, Hashable, Sendable {
-    case graded(StepResult.Status, violation: RuleViolation?, unimplementedStep: String?)
+    case graded(
+      StepResult.Status, violation: RuleViolation?, unimplementedStep: String?, notes: [String])
     case compileError(String)
   }
 
@@ -98,10 +99,11 @@ final class ChapterCertifier: Sendable {
       }
       switch try await outcome(of: &candidate, on: step) {
       case .compileError(let error): return .doesNotCompile(error)
-      case .graded(let status, let violation, let unimplemented):
+      case .graded(let status, let violation, let unimplemented, let notes):
         results.append(
           StepResult(
-            step: step, status: status, violation: violation, unimplementedStep: unimplemented))
+            step: step, status: status, violation: violation, unimplementedStep: unimplemented,
+            notes: notes))
       }
       if results.last?.isComplete == false { break }
     }
@@ -109,7 +111,8 @@ final class ChapterCertifier: Sendable {
   }
 
   /// The outcome of a step that passed without reaching a `todo`.
-  private static let passed = Outcome.graded(.passed, violation: nil, unimplementedStep: nil)
+  private static let passed = Outcome.graded(
+    .passed, violation: nil, unimplementedStep: nil, notes: [])
 
   private func passes(_ stub: Candidate, _ step: Step) async throws -> Bool {
     let key = stub.key(for: step)
@@ -159,7 +162,8 @@ final class ChapterCertifier: Sendable {
     violation?.trace = []
     violation?.diagram = nil
     let outcome = Outcome.graded(
-      result.status, violation: violation, unimplementedStep: result.unimplementedStep)
+      result.status, violation: violation, unimplementedStep: result.unimplementedStep,
+      notes: result.notes)
     // The system can kill a process, and CPU time varies a little from run to run, so cache a
     // crash or a timeout only if it's expected.
     if ![.crashed, .timeout].contains(result.status)

@@ -23,6 +23,8 @@ struct MutationResult: Sendable {
   let passedByStep: [String: Bool]
   /// What's wrong with the failure message, if anything.
   private(set) var messageFlaw: String?
+  /// How a variant's notes differ from those that the catalog lists, if they do.
+  private var noteMismatch: String?
   /// A description of the entry's first failed experiment, if any.
   var experimentFailure: String?
 
@@ -46,7 +48,9 @@ struct MutationResult: Sendable {
     messageFlaw = failure?.messageFlaw
     let rule = failure?.violation?.rule.id ?? failure?.status.rawValue ?? ""
     switch (failure, mutant.brokenRule) {
-    case (nil, nil): status = .accepted
+    case (nil, nil):
+      status = .accepted
+      noteMismatch = mutant.noteMismatch(in: results)
     case (nil, _?): status = .survived
     case (let failure?, nil):
       status = .rejected(
@@ -61,7 +65,7 @@ struct MutationResult: Sendable {
     let expected = mutant.brokenRule ?? ""
     switch status {
     case .killed, .accepted:
-      return messageFlaw.map { "was killed, but \($0)" }
+      return messageFlaw.map { "was killed, but \($0)" } ?? noteMismatch
         ?? experimentFailure.map { "failed an experiment: \($0)" }
     case .survived: return "survived: no check detected that it breaks \(expected)."
     case .misattributed(let step, let rule):
@@ -70,6 +74,17 @@ struct MutationResult: Sendable {
     case .rejected(let step, let rule, let message):
       return "is correct, but failed \(step) (\(rule)): \(message)"
     }
+  }
+}
+
+extension Mutant {
+  fileprivate func noteMismatch(in results: [StepResult]) -> String? {
+    let actual = results.flatMap(\.notes)
+    guard !notes.isEmpty else { return actual.first.map { "is correct, but got a note: \($0)" } }
+    // When only one step is graded, the note may belong to another.
+    guard results.count > 1 else { return nil }
+    return notes.first { phrase in !actual.contains { $0.contains(phrase) } }
+      .map { "got no note that says '\($0)'." }
   }
 }
 

@@ -123,6 +123,8 @@ struct Catalog: Sendable {
     guard parts.count == 2 else { return }
     switch parts[0] {
     case "whole": mutants[mutants.count - 1].replacementFolder = parts[1]
+    case "note": mutants[mutants.count - 1].notes.append(parts[1])
+    case "contrived": mutants[mutants.count - 1].isContrived = true
     case "runs":
       guard let runs = Int(parts[1]), runs > 0 else {
         return addError("'\(parts[1])' isn't a valid number of runs", at: position)
