@@ -6,7 +6,7 @@ internal import Platform
 /// Grades mutants and variants in parallel, as if they were a learner's code.
 final class Certifier {
   enum Grade: Sendable {
-    case results([StepResult])
+    case results([StepResult], LocationAccuracy? = nil)
     case doesNotCompile(String)
   }
 

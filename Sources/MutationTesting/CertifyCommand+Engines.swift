@@ -23,7 +23,7 @@ extension CertifyCommand {
     var (caughtCount, late, missed, successes) = (0, [String](), [String](), [Bool]())
     for (item, grade) in zip(items, try await Certifier(context).grade(jobs)) {
       let mutant = item.mutant
-      guard case .results(let results)? = grade else {
+      guard case .results(let results, _)? = grade else {
         throw WorkbookError("\(mutant.position): \(mutant.name) doesn't compile.")
       }
       guard let failure = results.first(where: { !$0.isComplete }) else {

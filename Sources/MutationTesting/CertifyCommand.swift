@@ -42,6 +42,11 @@ package enum CertifyCommand {
       }
     }
     console.writeWrapped(results.summary, indent: 0)
+    console.writeWrapped(LocationCounts(results).summary, indent: 0)
+    if selection?.step == nil, only == nil, sample == nil {
+      try MutationReport(RecordedTable.mutationResults.lines(in: context))
+        .rejectWorseLocations(in: results)
+    }
     if arguments.has("--record"), sample != nil {
       console.writeError("The results weren't recorded: --record is ignored with --sample.")
     } else if arguments.has("--record") {
@@ -161,8 +166,11 @@ extension Arguments {
     if has("--engines") { try reject(["--generate", "--changed", "--record"], with: "--engines") }
     if has("--changed") { try reject(["--generate", "--only", "--record"], with: "--changed") }
     if has("--seconds"), !has("--changed") { throw UsageError("--seconds requires --changed.") }
+    if has("--explained") { try reject(["--record"], with: "--explained") }
     guard !has("--generate") else { return }
-    if has("--list") { throw UsageError("--list requires --generate.") }
+    if let option = ["--list", "--explained"].first(where: has) {
+      throw UsageError("\(option) requires --generate.")
+    }
     if has("--only") { try reject(["--record"], with: "--only") }
   }
 }

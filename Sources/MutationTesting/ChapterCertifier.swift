@@ -10,7 +10,8 @@ final class ChapterCertifier: Sendable {
   /// The cached form of a step's result or a compile error.
   enum Outcome: Codable, Hashable, Sendable {
     case graded(
-      StepResult.Status, violation: RuleViolation?, unimplementedStep: String?, notes: [String])
+      StepResult.Status, violation: RuleViolation?, unimplementedStep: String?, notes: [String],
+      location: FaultLocation?)
     case compileError(String)
   }
 
@@ -29,6 +30,8 @@ final class ChapterCertifier: Sendable {
   private let context: CommandContext
   private let referenceFiles: [String: SourceFile]
   private let cache: ResultCache<Outcome>
+  private let locationCache: ResultCache<LocationAccuracy>
+  private let executable: URL
   /// Compiles entries quickly. If it's nil, each entry needs a full `swift build`.
   private let compiler: SubmissionCompiler?
   /// The tasks that grade stubs, by cache key. Entries with the same stub share a task.
@@ -57,6 +60,13 @@ final class ChapterCertifier: Sendable {
       folder: context.url("\(Certifier.folder)/\(chapter.folder)"),
       version: ContentHash.digest(of: [toolchain, graderDigest]))
     let solutionFiles = try chapter.solvedSources(in: context)
+    let localizerDigest = try sources.digest(of: ["Sources/CLI/FaultLocalization"])
+    locationCache = try ResultCache(
+      folder: context.url("\(Certifier.folder)/locations/\(chapter.folder)"),
+      version: ContentHash.digest(of: [
+        toolchain, graderDigest, localizerDigest, solutionFiles.codeDigest,
+      ]))
+    executable = copy
     referenceFiles = solutionFiles.mapValues(SourceFile.init)
     let fastCompiler = SubmissionCompiler(
       runner: runner, copy: copy, cache: ("certify", 800), context: context)
@@ -99,20 +109,48 @@ final class ChapterCertifier: Sendable {
       }
       switch try await outcome(of: &candidate, on: step) {
       case .compileError(let error): return .doesNotCompile(error)
-      case .graded(let status, let violation, let unimplemented, let notes):
+      case .graded(let status, let violation, let unimplemented, let notes, let location):
         results.append(
           StepResult(
             step: step, status: status, violation: violation, unimplementedStep: unimplemented,
             notes: notes))
+        results[results.count - 1].location = location
       }
       if results.last?.isComplete == false { break }
     }
-    return .results(results)
+    guard job.expectedRule != nil, !job.runsEnginesOnly, let last = results.last, !last.isComplete
+    else { return .results(results) }
+    return .results(results, try await locationAccuracy(of: last, in: candidate))
+  }
+
+  /// Locates a mutant's bug as `check` does, and compares the result with the code that it changes.
+  private func locationAccuracy(of failure: StepResult, in candidate: Candidate) async throws
+    -> LocationAccuracy
+  {
+    let (key, job) = (candidate.key(for: failure.step), candidate.job)
+    if let cached = locationCache[key] { return cached }
+    let comparison = try SolutionComparison(
+      Submission(job.files, chapter: job.chapter), context: context)
+    var location = failure.location
+    if let guess = location {
+      let runner = StepRunner(
+        program: ChapterProgram(executable: executable), root: context.root,
+        extraRuns: job.extraRuns)
+      location = try await FaultLocalizer(comparison)
+        .locate(guess, in: failure.step, compiler: compiler, runner: runner)
+    }
+    try Task.checkCancellation()
+    let changes = job.patchedKeys ?? comparison.changes.map(\.key)
+    let accuracy = LocationAccuracy(
+      reported: .init(location, changes: changes, comparison: comparison),
+      guessed: .init(failure.location, changes: changes, comparison: comparison))
+    try locationCache.store(accuracy, for: key)
+    return accuracy
   }
 
   /// The outcome of a step that passed without reaching a `todo`.
   private static let passed = Outcome.graded(
-    .passed, violation: nil, unimplementedStep: nil, notes: [])
+    .passed, violation: nil, unimplementedStep: nil, notes: [], location: nil)
 
   private func passes(_ stub: Candidate, _ step: Step) async throws -> Bool {
     let key = stub.key(for: step)
@@ -163,7 +201,7 @@ final class ChapterCertifier: Sendable {
     violation?.diagram = nil
     let outcome = Outcome.graded(
       result.status, violation: violation, unimplementedStep: result.unimplementedStep,
-      notes: result.notes)
+      notes: result.notes, location: result.location)
     // The system can kill a process, and CPU time varies a little from run to run, so cache a
     // crash or a timeout only if it's expected.
     if ![.crashed, .timeout].contains(result.status)

@@ -15,6 +15,8 @@ struct GradingJob: Sendable {
   var expectedRule: String?
   /// Whether to skip the scripted checks.
   var runsEnginesOnly: Bool = false
+  /// The keys of the declarations that a mutant changes, unless it's based on the solution.
+  var patchedKeys: [String]?
 
   /// Returns the files with `todo` in place of each function body that differs from the reference.
   ///

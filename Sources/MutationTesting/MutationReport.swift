@@ -20,6 +20,7 @@ struct MutationReport: Hashable {
   var undetected: [Int: Int] = [:]
   static let undetectedPath = "Tests/Mutants/not-found-yet.md"
   var catalogCounts: [Int: CatalogCounts] = [:]
+  var locationCounts: [Int: LocationCounts] = [:]
   var generatedCounts: [Int: GeneratedCounts] = [:]
   /// The last revision at which every chapter passed in a single run.
   var lastFullRun: Revision?
@@ -38,9 +39,16 @@ struct MutationReport: Hashable {
         lastFullRun = Revision(commit: String(match.1), hasUncommittedChanges: !match.2.isEmpty)
       }
       let cells = line.split(separator: "|").map(\.trimmed)
-      guard cells.count == Self.columnTitles.count,
-        let chapter = Int(cells[0].prefix(while: \.isNumber))
-      else { continue }
+      guard let chapter = cells.first.flatMap({ Int($0.prefix(while: \.isNumber)) }) else {
+        continue
+      }
+      let located = cells.compactMap { Int($0) }
+      if cells.count == Self.locationTitles.count, located.count == 4 {
+        locationCounts[chapter] = LocationCounts(
+          total: located[0], exact: located[1], exactOrCaller: located[2],
+          guessedExactly: located[3])
+      }
+      guard cells.count == Self.columnTitles.count else { continue }
       if let count = Int(cells[2]), count > 0 { undetected[chapter] = count }
       let numbers = [cells[1], cells[3]].flatMap { $0.components(separatedBy: " of ") }
         .compactMap { Int($0) }
@@ -58,10 +66,14 @@ struct MutationReport: Hashable {
 
   private static let columnTitles = [
     "Chapter", "Mutants killed", "Undetected", "Variants accepted", "Generated", "Killed",
-    "Don't compile", "Equivalent",
+    "Don't compile", "Explained",
+  ]
+  private static let locationTitles: [String] = [
+    "Chapter", "Failures", "Located exactly", "Exactly or at a caller",
+    "Exactly, by the rule alone",
   ]
 
-  /// The report as a Markdown table, with a row for each chapter.
+  /// The report as Markdown tables, with a row for each chapter.
   var lines: [String] {
     let rows = Curriculum.chapters.map { chapter -> [String] in
       let catalog = catalogCounts[chapter.number]
@@ -74,9 +86,33 @@ struct MutationReport: Hashable {
         catalog.map { "\($0.accepted) of \($0.variants)" } ?? "not run",
       ] + (generated ?? Array(repeating: "not run", count: 4))
     }
-    let alignments = ["---"] + Array(repeating: "---:", count: Self.columnTitles.count - 1)
-    let table = ([Self.columnTitles, alignments] + rows).map(RecordedTable.row)
-    return table + (lastFullRun.map { ["", $0.summary] } ?? [])
+    let locationRows = Curriculum.chapters.compactMap { chapter in
+      locationCounts[chapter.number].map {
+        ["\(chapter.number) \(chapter.title)"]
+          + [$0.total, $0.exact, $0.exactOrCaller, $0.guessedExactly].map(String.init)
+      }
+    }
+    let locations = locationRows.isEmpty ? [] : [""] + Self.table(Self.locationTitles, locationRows)
+    return Self.table(Self.columnTitles, rows) + locations
+      + (lastFullRun.map { ["", $0.summary] } ?? [])
+  }
+
+  private static func table(_ titles: [String], _ rows: [[String]]) -> [String] {
+    let alignments = ["---"] + Array(repeating: "---:", count: titles.count - 1)
+    return ([titles, alignments] + rows).map(RecordedTable.row)
+  }
+
+  /// Throws if the results of a whole chapter are located less accurately than the recorded ones.
+  func rejectWorseLocations(in results: [MutationResult]) throws {
+    for (number, recorded) in locationCounts.sorted(by: { $0.key < $1.key }) {
+      let chapterResults = results.filter { $0.mutant.step.id.chapter == number }
+      guard LocationCounts(chapterResults).isWorse(than: recorded) else { continue }
+      let missed = chapterResults.filter { $0.locationAccuracy?.reported ?? .exact != .exact }
+      throw WorkbookError(
+        "Chapter \(number)'s failures are located less accurately than Tests/Measurements.md "
+          + "records. These don't point at the changed code: "
+          + missed.map(\.mutant.name).joined(separator: ", ") + ".")
+    }
   }
 }
 
@@ -101,6 +137,8 @@ extension MutationReport {
   mutating func record(_ results: [MutationResult], chapters: [Chapter]) {
     for chapter in chapters {
       let chapterResults = results.filter { chapter.steps.contains($0.mutant.step) }
+      let located = LocationCounts(chapterResults)
+      locationCounts[chapter.number] = located.total > 0 ? located : nil
       let variants = chapterResults.filter(\.mutant.isVariant)
       catalogCounts[chapter.number] = CatalogCounts(
         killed: chapterResults.count { $0.status == .killed },

@@ -23,6 +23,8 @@ struct MutationResult: Sendable {
   let passedByStep: [String: Bool]
   /// What's wrong with the failure message, if anything.
   private(set) var messageFlaw: String?
+  /// How well a mutant's failure was located.
+  private(set) var locationAccuracy: LocationAccuracy?
   /// How a variant's notes differ from those that the catalog lists, if they do.
   private var noteMismatch: String?
   /// A description of the entry's first failed experiment, if any.
@@ -35,7 +37,8 @@ struct MutationResult: Sendable {
     self.mutant = mutant
     let results: [StepResult]
     switch grade {
-    case .results(let stepResults): results = stepResults
+    case .results(let stepResults, let accuracy):
+      (results, locationAccuracy) = (stepResults, accuracy)
     case .doesNotCompile(let error):
       (status, passedByStep) = (.doesNotCompile(error), [:])
       return

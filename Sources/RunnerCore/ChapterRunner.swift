@@ -103,6 +103,10 @@ extension ChapterRunner {
     if checks.isEmpty { fail("This runner has no step \(step).", code: 64) }
     if options[.engines] != nil { checks = checks.filter(\.isEngine) }
     if let id = options[.rule] { checks = checks.filter { $0.rules.contains { $0.id == id } } }
+    if let trial = options[.trial] {
+      if let index = Int(trial) { checks = Array(checks.dropFirst(index).prefix(1)) }
+      checks = checks.map { $0.withoutShrinking() }
+    }
     if let run = options[.debug].flatMap(Int.init) {
       RunLog.start(.debugging(run: run))
     } else {

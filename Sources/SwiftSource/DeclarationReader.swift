@@ -126,7 +126,9 @@ struct DeclarationReader {
       functions.append(
         SourceFile.Function(
           name: baseName, labeledName: "\(baseName)(\(labels))",
-          signature: "\(baseName)(\(signature(parameters)))", result: tokens[close..<body].code,
+          signature: "\(baseName)(\(signature(parameters)))",
+          parameterNames: parameters.map { $0.prefix { $0.text != ":" }.last?.text ?? "_" },
+          result: tokens[close..<body].code,
           line: token.line, start: index,
           tokens: tokens[body...end]))
     }

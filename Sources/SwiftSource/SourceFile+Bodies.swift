@@ -48,6 +48,30 @@ extension SourceFile {
     return body
   }
 
+  /// Returns a function's body in a form that also works inside a nested block.
+  ///
+  /// A body that's a single expression gets an explicit `return`.
+  package func statements(of function: Function) -> [String] {
+    let inside = function.tokens.dropFirst().dropLast()
+    guard let first = inside.first, let last = inside.last else { return [] }
+    var depth = 0
+    let outermost = inside.map(\.text).filter { word in
+      if ["{", "(", "["].contains(word) { depth += 1 }
+      if ["}", ")", "]"].contains(word) { depth -= 1 }
+      return depth == 0
+    }
+    let keywords: Set<String> = [
+      "return", "throw", "let", "var", "guard", "for", "while", "do", "if", "switch", "#if", "todo",
+      "fatalError",
+    ]
+    let isExpression =
+      ["if", "switch"].contains(first.text)
+      ? !inside.contains { $0.text == "return" } : keywords.isDisjoint(with: outermost)
+    var lines = Self.lines(of: bytes[first.bytes.lowerBound..<last.bytes.upperBound])
+    if isExpression, function.result.joined().contains("->") { lines[0] = "return " + lines[0] }
+    return lines
+  }
+
   /// Replaces a function's body, and returns whether the function was found.
   @discardableResult
   public mutating func replaceBody(of name: String, with body: [String]) -> Bool {

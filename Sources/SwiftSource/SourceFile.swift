@@ -9,6 +9,8 @@ public struct SourceFile: Sendable {
     let labeledName: String
     /// The name with labels and types, such as `receive(_: RequestVote)`, to distinguish overloads.
     package let signature: String
+    /// The parameters' names inside the body.
+    package let parameterNames: [String]
     /// The code between the parameters and the body, such as effects and the result type.
     let result: [String]
     package let line: Int

@@ -68,7 +68,7 @@ import Testing
     }
     #expect(result().status == .failed)
     #expect(result().position == SourcePosition(file: "Mine.swift", line: 1))
-    violation.culprit = "beat()"
+    violation.functions = ["beat()"]
     violation = try JSONDecoder().decode(RuleViolation.self, from: JSONEncoder().encode(violation))
     #expect(result().position?.file == "Old.swift")
   }

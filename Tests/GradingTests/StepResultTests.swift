@@ -105,8 +105,8 @@ import Testing
     #expect(line("release(), twice,") == 5)
     #expect(line("receive(request)") == 3)
     #expect(line("receive(request)", "receive(_: Count.Reply)") == 4)
-    // A function that isn't part of the step is never blamed.
-    #expect(line("other()") == 2)
+    #expect(line("other()") == 6)
+    #expect(line("acquire()", "release", "acquire") == 5)
   }
 
   @Test(arguments: [
@@ -125,7 +125,7 @@ import Testing
     let line = try #require(source.line(of: function))
     let owningStep = try #require(chapter.steps.first { $0.number == step })
     let locator = StepLocator(files: [(file, source)])
-    #expect(locator.position(of: owningStep, calls: [function])?.line == line)
+    #expect(locator.suspects(in: owningStep, calls: [function]).first?.position.line == line)
     #expect(locator.position(of: owningStep)?.line != line)
   }
 

@@ -84,7 +84,7 @@ import Testing
     #expect(await workbook.run("certify 1 --generate --list --only 1.6-boolean-89d1") == 0)
     #expect(
       workbook.output.text == """
-        Solutions/01-Tasks/State.swift:98: 1.6-boolean-89d1 is equivalent: Because.
+        Solutions/01-Tasks/State.swift:98: 1.6-boolean-89d1 is explained: Because.
             - guard fulfilledValue == nil else { return false }
             + guard fulfilledValue == nil else { return true }
         1 mutant

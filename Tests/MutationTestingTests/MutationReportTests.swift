@@ -38,6 +38,24 @@ import Testing
     #expect(MutationReport(["Some prose.", "", "| 9.9 | 1 of 1 |"]) == MutationReport())
   }
 
+  @Test func `a run that locates fewer mutants than the recorded one is rejected`() throws {
+    var report = sampleReport
+    report.locationCounts[2] = .init(total: 3, exact: 2, exactOrCaller: 3, guessedExactly: 1)
+    #expect(MutationReport(report.lines) == report)
+    func certify(_ distances: LocationAccuracy.Distance...) throws {
+      let results = distances.map {
+        MutationResult(
+          mutant: .reference(for: counterChapter),
+          grade: .results([], LocationAccuracy(reported: $0, guessed: .elsewhere)))
+      }
+      try report.rejectWorseLocations(in: results)
+    }
+    try certify(.exact, .exact, .caller)
+    try certify(.exact, .caller)
+    #expect(throws: WorkbookError.self) { try certify(.exact, .caller, .caller) }
+    #expect(throws: WorkbookError.self) { try certify(.exact, .exact, .elsewhere) }
+  }
+
   @Test func `a run replaces only the rows of the chapters that it covers`() throws {
     var report = sampleReport
     report.catalogCounts[1] = .init(killed: 1, mutants: 1, accepted: 1, variants: 1)

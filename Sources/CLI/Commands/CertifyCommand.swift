@@ -6,7 +6,7 @@ extension Subcommand {
       "<step>", "[<chapter>] [--only <name> | --sample <n> [--seed <seed>] | --record]",
       "[<chapter>] --changed [--sample <n> [--seed <seed>]] [--seconds <n>]",
       "[<chapter>] --generate [--sample <n> [--seed <seed>] | --only <id>] [--list]",
-      "[<chapter>] --generate --record",
+      "[<chapter>] --generate [--record | --explained]",
       "[<chapter> | <step>] --engines [--only <name> | --sample <n> [--seed <seed>]]",
     ],
     arguments: [
@@ -22,6 +22,7 @@ extension Subcommand {
       .init("--seconds <n>", "With --changed, stop after this long and list the remaining steps."),
       .init("--engines", "Turn off the scripted checks, and count what the generated ones catch."),
       .init("--generate", "Use mutants generated from the solutions."),
+      .init("--explained", "With --generate, use only the mutants that equivalent.md lists."),
       .init("--list", "List the generated mutants without grading them."),
       .init("--record", "Write the results for whole chapters to Tests/Measurements.md."),
     ],
@@ -45,7 +46,7 @@ extension Subcommand {
         + "step, ✗ a failed step, and · a step that wasn't graded.",
       "A generated mutant is killed if any step of its chapter rejects it. A mutant that doesn't "
         + "compile is stillborn and doesn't count. Each survivor is shown with its mutation, "
-        + "unless Tests/Mutants/equivalent.md explains why it's correct.",
+        + "unless Tests/Mutants/equivalent.md explains why it passes.",
     ]
   )
 }

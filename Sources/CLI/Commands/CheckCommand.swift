@@ -90,6 +90,7 @@ struct GradeReport: Encodable {
 extension StepResult: Encodable {
   private enum Key: CodingKey {
     case step, title, extra, status, rule, ruleID, section, message, file, line, picture, notes
+    case function
   }
 
   /// Encodes nil values as null, so that scripts don't have to test for missing keys.
@@ -105,6 +106,7 @@ extension StepResult: Encodable {
     try container.encode(message, forKey: .message)
     try container.encode(position?.file, forKey: .file)
     try container.encode(position?.line, forKey: .line)
+    try container.encode(location?.suspects.first?.name, forKey: .function)
     try container.encode(violation?.pagePath, forKey: .picture)
     try container.encode(notes, forKey: .notes)
   }

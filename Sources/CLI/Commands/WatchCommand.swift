@@ -49,11 +49,18 @@ extension Console {
     let lines = scoreboard.lines
     let trailer = [""] + scoreboard.nextSteps + footer(watching: selection)
     // The cursor takes up the row below the last line.
-    guard let height = height(), lines.count + trailer.count + 1 > height,
-      height - trailer.count - 2 >= Self.minScoreboardRows
-    else { return lines + trailer }
+    guard let height = height(), lines.count + trailer.count + 1 > height else {
+      return lines + trailer
+    }
+    // A failure and its location are worth more than the advice.
+    let location = result.stepResults.first(where: \.isFailure).map {
+      ResultFormatter.location(of: $0, style: style).flatMap(style.fitted)
+    }
+    let ending = location.map { $0 + footer(watching: selection) } ?? trailer
+    let rowCount = height - ending.count - 2
+    guard rowCount >= Self.minScoreboardRows else { return lines + trailer }
     let notice = "  … `\(Subcommand.invocation("check \(selection.number)"))` shows the rest."
-    return Array(lines.prefix(height - trailer.count - 2)) + [notice] + trailer
+    return lines.prefix(rowCount).prefix { $0 != location?.first } + [notice] + ending
   }
 
   fileprivate func footer(watching selection: ChapterSelection) -> [String] {

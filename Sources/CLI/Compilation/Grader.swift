@@ -27,6 +27,8 @@ package struct Grader: Sendable {
   private let onResult: @Sendable (Chapter, StepResult) -> Void
   /// Whether the runners already contain the learner's latest code, as they do in `swift test`.
   var usesLinkedCode: Bool = false
+  /// Whether to spend time on finding the causes of failures.
+  var explainsFailures: Bool = true
 
   /// - Parameters:
   ///   - drawsDiagrams: Whether to write a trace page for each violation that has a trace.
@@ -56,9 +58,8 @@ package struct Grader: Sendable {
         program: program, root: context.outputRoot ?? context.root, writesPages: drawsDiagrams,
         extraRuns: extraRuns, files: files)
       runner.solutionRoot = context.root
-      let results = try await results(from: runner, for: chapter, step: step, target: target)
-      guard target == .learner else { return .graded(results) }
-      return .graded(await submission.addingWarnings(to: results, from: program, in: context))
+      let results = try await results(from: runner, for: submission, step: step, target: target)
+      return .graded(results)
     case .failure(let problem): return .problem(problem)
     }
   }
@@ -130,18 +131,33 @@ package struct Grader: Sendable {
   }
 
   private func results(
-    from runner: StepRunner, for chapter: Chapter, step: Step?, target: GradingTarget
+    from runner: StepRunner, for submission: Submission, step: Step?, target: GradingTarget
   ) async throws -> [StepResult] {
+    let chapter = submission.chapter
     let activity = "grading chapter \(chapter.number) …"
     let progress = ProgressIndicator(activity, console: context.console)
     defer { progress.end() }
-    if let step { return [try await runner.grade(step, of: chapter, target: target)] }
-    let finished = Atomic(0)
-    return try await runner.grade(chapter, target: target) { stepResult in
-      onResult(chapter, stepResult)
-      let count = finished.add(1, ordering: .relaxed).newValue
-      progress.update("\(activity) \(count) of \(chapter.steps.count) steps")
+    var results: [StepResult]
+    if let step {
+      results = [try await runner.grade(step, of: chapter, target: target)]
+    } else {
+      let finished = Atomic(0)
+      results = try await runner.grade(chapter, target: target) { stepResult in
+        onResult(chapter, stepResult)
+        let count = finished.add(1, ordering: .relaxed).newValue
+        progress.update("\(activity) \(count) of \(chapter.steps.count) steps")
+      }
     }
+    guard target == .learner, explainsFailures, results.contains(where: \.isFailure) else {
+      return results
+    }
+    progress.update("\(activity) looking for the bug")
+    results = await submission.explainingFailures(in: results, runner: runner, context: context)
+    if step != nil {
+      results[0].earlierFailure = await submission.earlierFailure(
+        behind: results[0], runner: runner)
+    }
+    return results
   }
 
   /// Returns the error for a build failure outside the chapters' code.

@@ -72,7 +72,7 @@ struct RuleChecker {
     let result = try await runner.grade(step, of: chapter, target: target)
     guard target == .learner else { return result }
     return await Submission(chapter: chapter, context: context)
-      .addingWarnings(to: [result], from: runner.program, in: context)[0]
+      .explainingFailures(in: [result], runner: runner, context: context)[0]
   }
 
   /// Returns the program with full debug information for the learner's code.

@@ -76,7 +76,8 @@ struct SelfTest {
       var sources = Dictionary(uniqueKeysWithValues: try context.starterFiles(of: chapter))
       if let state { sources[chapter.statePath] = state }
       return try await context.withSubmissions([Submission(sources, chapter: chapter)]) { context in
-        let grader = Grader(context, drawsDiagrams: false)
+        var grader = Grader(context, drawsDiagrams: false)
+        grader.explainsFailures = false
         return .success(try await grader.grade(chapter, step: step, target: target))
       }
     } catch let error as WorkbookError {

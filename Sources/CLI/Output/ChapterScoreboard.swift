@@ -161,9 +161,10 @@ struct ChapterScoreboard {
     return "  \(style.dim("○")) \(number) \(stepResult.step.title): blocked by \(blocker)"
   }
 
-  /// Returns a failure on one line: the step, as much of the summary as fits, and the position.
+  /// Returns a failure on one line: the step, as much of the summary as fits, and a known position.
   private func briefRow(_ stepResult: StepResult) -> String {
-    let position = stepResult.position.map { " (\($0.file.fileName):\($0.line))" } ?? ""
+    let known = stepResult.location?.evidence == .guess ? nil : stepResult.position
+    let position = known.map { " (\($0.file.fileName):\($0.line))" } ?? ""
     let used = ResultFormatter.headline(for: stepResult).count + 2 + position.count
     let summary = stepResult.violation.flatMap { truncated($0.summary, to: style.width - used) }
     let headline = ResultFormatter.headline(for: stepResult, style: style)
@@ -219,6 +220,11 @@ struct ChapterScoreboard {
       return style.advice(
         "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",
         commands: [(check, "check your work"), hint])
+    }
+    if let earlier = stepResult.earlierFailure {
+      return style.advice(
+        "Next: fix \(earlier.heading). That step fails too, and it may be the cause.",
+        commands: [("check \(earlier.number)", "see that failure")])
     }
     let nextFailure = stepResults.first { $0.isFailure && $0.step != step }
     return style.advice(

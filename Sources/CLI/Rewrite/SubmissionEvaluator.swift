@@ -31,7 +31,9 @@ struct ToolchainEvaluator: SubmissionEvaluator {
     var builder = context.withRoot(home ?? context.root)
     builder.executable = context.executable
     let result = try await builder.withSubmissions([submission]) {
-      try await Grader($0, drawsDiagrams: false).grade(chapter)
+      var grader = Grader($0, drawsDiagrams: false)
+      grader.explainsFailures = false
+      return try await grader.grade(chapter)
     }
     return result.stepResults.filter { $0.status == .passed }.map(\.step)
   }

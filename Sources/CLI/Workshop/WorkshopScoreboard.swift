@@ -15,18 +15,22 @@ struct WorkshopScoreboard {
 
   private static let columnWidth = 13
 
-  /// A table of learners and chapters, with each learner's first problem below their row.
+  /// A table of learners and chapters, with each learner's problems below their row.
   var table: [String] {
     let width = min(learners.map(\.name.count).max() ?? 0, style.width / 2)
-    return [style.dim(row("", learners.first?.results.map(\.chapter.title) ?? [], width))]
+    // Leave out the chapters that nobody has reached.
+    let lastStarted = learners.compactMap { $0.results.lastIndex { progress($0.result) != "–" } }
+    let columnCount = (lastStarted.max() ?? 0) + 1
+    let titles = learners.first?.results.prefix(columnCount).map(\.chapter.title) ?? []
+    return [style.dim(row("", titles, width))]
       + learners.flatMap { learner -> [String] in
         // Learners' paths usually differ at the end, so truncate the beginning.
         let name = learner.name.count > width ? "…" + learner.name.suffix(width - 1) : learner.name
-        let counts = learner.results.map { progress($0.result) }
+        let counts = learner.results.prefix(columnCount).map { progress($0.result) }
         let notes = learner.results.flatMap(\.result.stepResults).flatMap {
           ResultFormatter.notes(of: $0, style: style, namingStep: true)
         }
-        return [style.bold(row(name, counts, width))] + firstProblem(of: learner) + notes + [""]
+        return [style.bold(row(name, counts, width))] + problems(of: learner) + notes + [""]
       }
   }
 
@@ -43,27 +47,30 @@ struct WorkshopScoreboard {
     return isUntouched ? "–" : "\(passed) of \(required.count)"
   }
 
-  /// Returns the learner's first problem and how to inspect it, or their next step if all is well.
-  private func firstProblem(of learner: LearnerProgress) -> [String] {
+  /// Returns each chapter's first problem and how to inspect it, or else the learner's next step.
+  private func problems(of learner: LearnerProgress) -> [String] {
     func lines(_ summary: String, diffing selection: String) -> [String] {
       let folder = learner.name.shellQuoted.escapingControlCharacters
       let invocation = Subcommand.invocation("diff \(selection) --of \(folder)")
       return style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
         + style.wrapped(style.dim(invocation), indent: 4, hanging: 6)
     }
-    for (chapter, result) in learner.results {
+    let problems = learner.results.flatMap { chapter, result -> [String] in
       switch result {
       case .problem(let problem):
         return lines(problem.message(for: chapter), diffing: "\(chapter.number)")
       case .graded(let stepResults):
-        guard let stepResult = stepResults.first(where: \.isFailure) else { continue }
+        guard let stepResult = stepResults.first(where: \.isFailure) else { return [] }
         let rule = stepResult.violation.map { " \($0.rule.id)" } ?? ""
         let position = stepResult.position.map { ", \($0)" } ?? ""
         let summary = stepResult.violation.map { " \($0.summary)" } ?? ""
         let message = "\(stepResult.status.rawValue)\(rule)\(position).\(summary)"
-        return lines(message, diffing: stepResult.step.number)
+        // A step's diff doesn't include carried or added files.
+        let isElsewhere = stepResult.position.map { $0.file != chapter.statePath } ?? false
+        return lines(message, diffing: isElsewhere ? "\(chapter.number)" : stepResult.step.number)
       }
     }
+    guard problems.isEmpty else { return problems }
     let next = learner.results.flatMap(\.result.stepResults).first { !$0.isComplete }?.step
     return style.wrapped(next.map { "next: \($0.heading)" } ?? "every chapter is done", indent: 2)
   }

@@ -1,3 +1,4 @@
+internal import Platform
 internal import SwiftSource
 
 /// Finds a step's code, in whichever of a chapter's files the learner has put it.
@@ -30,31 +31,42 @@ struct StepLocator {
     step.functions.lazy.flatMap(functions).first.map(position) ?? fallbackPosition(of: step)
   }
 
-  /// Returns the position of a step function that's named in `calls`, or else of the step.
+  /// Returns the functions that `calls` names, in that order, followed by the step's functions.
   ///
   /// - Parameter calls: Function names as a step lists them, or calls such as `stopTimer()`.
-  func position(of step: Step, calls: [String]) -> SourcePosition? {
-    let candidates = step.functions.flatMap(functions).sorted {
-      $0.function.line < $1.function.line
+  func suspects(in step: Step, calls: [String]) -> [Suspect] {
+    let own = step.functions.flatMap(functions)
+    let all: [Match] =
+      own
+      + files.filter { !$0.path.isCompatibilityFile }.flatMap { path, source in
+        source.declarations.compactMap(\.function).map { (path, $0) }
+      }
+    let named = calls.compactMap { call in
+      // An inherited file can be from either edition.
+      let base = String(call.prefix { $0 != "(" })
+      return [spelling(of: call), call, spelling(of: base), base].lazy
+        .compactMap { name in all.first { $0.function.matches(name) } }.first
     }
-    let baseNames = calls.map { spelling(of: String($0.prefix { $0 != "(" })) }
-    let calls = calls + calls.map(spelling)
-    let called =
-      candidates.first { calls.contains(where: $0.function.matches) }
-      ?? candidates.first { baseNames.contains($0.function.name) }
-    return called.map(position) ?? position(of: step)
+    return ((named + own).map(position) + [position(of: step)]).compactMap(suspect).unique
   }
 
-  /// Returns the position of a function in any file, including the inherited ones.
-  func position(ofFunction name: String) -> SourcePosition? {
-    files.lazy.compactMap { path, source in
-      if path.isCompatibilityFile { return nil }
-      // An inherited file can be from either edition.
-      let line =
-        source.line(of: spelling(of: name))
-        ?? (inheritedPaths.contains(path) ? source.line(of: name) : nil)
-      return line.map { SourcePosition(file: path, line: $0) }
-    }.first
+  /// Returns the function or property that contains a position.
+  func suspect(at position: SourcePosition?) -> Suspect? {
+    guard let position, let source = files.first(where: { $0.path == position.file })?.source
+    else { return nil }
+    return source.declarations.first { !$0.isType && $0.lines.contains(position.line - 1) }.map {
+      Suspect($0, path: position.file, among: files.flatMap(\.source.declarations))
+    }
+  }
+
+  /// Returns the only line on which a call to `suspect` can wait, if there's just one.
+  func onlyAwait(in suspect: Suspect) -> SourcePosition? {
+    let position = suspect.position
+    guard let source = files.first(where: { $0.path == position.file })?.source,
+      let function = source.declaration(containingLine: position.line - 1)?.function
+    else { return nil }
+    let lines = source.awaitLines(reachableFrom: [function.signature])
+    return lines.count == 1 ? SourcePosition(file: position.file, line: lines[0]) : nil
   }
 
   /// Returns whether the learner has yet to start the step.

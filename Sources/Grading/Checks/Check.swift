@@ -90,6 +90,17 @@ public struct Check: Sendable {
     }
   }
 
+  /// Returns a check that reports the first violation it finds, without shrinking it.
+  package func withoutShrinking() -> Check {
+    Check(rule, call: call) {
+      do {
+        return try run()
+      } catch let shrinkable as ShrinkableViolation {
+        throw shrinkable.violation
+      }
+    }
+  }
+
   /// Marks the check as one that `certify --engines` runs.
   package func asEngine(alsoChecking otherRules: [Rule] = []) -> Check {
     var check = alsoChecking(otherRules)

@@ -47,7 +47,7 @@ public enum ResultFormatter {
         + printedOutput(of: result, style: style)
     case .failed, .crashed, .timeout:
       return description(ofFailure: result, style: style) + notes(of: result, style: style)
-        + printedOutput(of: result, style: style) + nextSteps(after: result)
+        + printedOutput(of: result, style: style) + nextSteps(after: result, style: style)
         + debugCommand(for: result, style: style)
     }
   }
@@ -62,7 +62,7 @@ public enum ResultFormatter {
 
   /// Returns a failure for display above its run's transcript, which has the code's output.
   package static func failureLines(for result: StepResult, style: TextStyle) -> [String] {
-    description(ofFailure: result, style: style) + nextSteps(after: result)
+    description(ofFailure: result, style: style) + nextSteps(after: result, style: style)
   }
 
   private static func description(ofFailure result: StepResult, style: TextStyle) -> [String] {
@@ -135,14 +135,29 @@ public enum ResultFormatter {
     return ["         Debug: swift run workbook \(arguments)\(learner)"]
   }
 
-  /// Returns the source position, the hint command and the ways to replay the failure.
-  private static func nextSteps(after result: StepResult) -> [String] {
-    let position = result.position.map { "\($0)    " } ?? ""
+  /// Returns where to look for the bug, and the hint command.
+  package static func location(of result: StepResult, style: TextStyle) -> [String] {
+    let suspects = result.location?.suspects ?? []
+    let opening = result.location?.evidence == .guess ? "The best guess is" : "Look in"
+    let first = suspects.first.map { "\(opening) \($0.name):" }
+    let second = suspects.dropFirst().first.map {
+      "The bug could also be in \($0.name), at \($0.position)."
+    }
+    func wrapped(_ text: String?) -> [String] {
+      text.map { style.wrapped($0.escapingControlCharacters, indent: 9) } ?? []
+    }
+    let position = result.position.map { "\($0)    ".escapingControlCharacters } ?? ""
+    let hint = "         \(position)swift run workbook hint \(result.step.number)"
+    return wrapped(first) + [hint] + wrapped(second)
+  }
+
+  /// Returns the location, and the ways to replay the failure.
+  private static func nextSteps(after result: StepResult, style: TextStyle) -> [String] {
     let replay = result.violation?.replayCommand.map { "Replay: \($0)" }
     let page = result.violation?.pagePath.map {
       "To step through the run, open \($0) in a browser."
     }
-    let hint = "\(position)swift run workbook hint \(result.step.number)"
-    return [hint, replay, page].compactMap(\.self).map { "         " + $0 }
+    return location(of: result, style: style)
+      + [replay, page].compactMap(\.self).map { "         " + $0 }
   }
 }

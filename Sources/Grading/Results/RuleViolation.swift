@@ -91,10 +91,8 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var facts: [Fact] = []
   /// The expected and actual values, or nil if the process crashed or hung.
   public let mismatch: Mismatch?
-  /// The learner's functions that might be at fault, if the check doesn't call them directly.
+  /// The learner's functions that might be at fault, in any file, most likely first.
   public var functions: [String] = []
-  /// The function to point at, even if it was carried from an earlier chapter.
-  package var culprit: String?
   /// The task events that led to the failure.
   public var trace: [TaskEvent] = []
   /// A sequence diagram of the last events in the run.
@@ -115,7 +113,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var showsClientOperations = false
 
   private enum CodingKeys: String, CodingKey {
-    case rule, summary, facts, mismatch, functions, culprit
+    case rule, summary, facts, mismatch, functions
     case trace, diagram, pagePath, replayCommand, run
   }
 

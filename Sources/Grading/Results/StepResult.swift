@@ -23,9 +23,13 @@ public struct StepResult: Hashable, Sendable {
   public let step: Step
   public let status: Status
   /// The rule that was violated, or that was being checked when the code crashed or hung.
-  public let violation: RuleViolation?
+  public package(set) var violation: RuleViolation?
   /// The line that the learner should look at.
-  public let position: SourcePosition?
+  public private(set) var position: SourcePosition?
+  /// The functions that may have caused a failure. The first one contains `position`.
+  package var location: FaultLocation?
+  /// An earlier step that also fails, if this step was graded by itself.
+  package var earlierFailure: Step?
   /// The heading of the step whose `todo` call was reached during grading.
   ///
   /// If the status is `passed`, this names a later step that the remaining checks need.
@@ -58,6 +62,17 @@ public struct StepResult: Hashable, Sendable {
     self.coverage = coverage
     self.notes = notes
     self.peakMemory = peakMemory
+  }
+
+  /// Points the failure at a better location. An exact line is kept if it's in the same function.
+  package mutating func relocate(to new: FaultLocation) {
+    if new.suspects.first?.key != location?.suspects.first?.key {
+      if location?.evidence == .line, let position {
+        violation?.facts.append(Fact("stopped at", position.description))
+      }
+      position = new.suspects.first?.position
+    }
+    location = new
   }
 
   /// Whether the step passed, or is optional and hasn't been started.

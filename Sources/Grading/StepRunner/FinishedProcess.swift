@@ -49,9 +49,11 @@ struct FinishedProcess {
       let violation = ForbiddenAPI.rule(call.rule, step: step.id).violation(
         "Line \(call.line) uses \(call.spelling), which isn't allowed in this workbook.",
         expected: "no use of \(call.spelling)", actual: "\(call.spelling) on line \(call.line)")
-      return StepResult(
-        step: step, status: .failed, violation: violation,
-        position: SourcePosition(file: path, line: call.line), printedLines: reported.printedLines)
+      var result = failure(
+        of: step, .failed, violation, at: SourcePosition(file: path, line: call.line),
+        locator: locator, printedLines: reported.printedLines)
+      result.location?.check = nil
+      return result
     }
     // A step that hasn't been started is reported as unimplemented, not as wrong.
     guard reported.status != .passed,
@@ -66,21 +68,13 @@ struct FinishedProcess {
 
   private func reportedResult(for step: Step, locator: StepLocator) -> StepResult {
     let stepPosition = locator.position(of: step)
-    let (file, source) = locator.files.first { $0.path == stepPosition?.file } ?? locator.files[0]
-    // If the code has only one suspension point, a task that hangs must be waiting there.
-    let awaitLines = source.awaitLines(reachableFrom: step.functions.map(locator.spelling))
-    let awaitPosition =
-      awaitLines.count == 1 ? SourcePosition(file: file, line: awaitLines[0]) : stepPosition
-    var currentCheck: (rule: Rule, call: String)?
     var isPreparing = false
     var missingStep: String?
     var (coverage, notes) = ([String](), [String]())
     let lastFailure = report.last { if case .failed = $0 { true } else { false } }
     for line in report {
       switch line {
-      case .checking(let rule, let call):
-        currentCheck = (rule, call)
-        isPreparing = false
+      case .checking: isPreparing = false
       case .preparing: isPreparing = true
       case .coverage(let summary): coverage.append(summary)
       case .note(let note): notes.append(note)
@@ -97,19 +91,9 @@ struct FinishedProcess {
           printedLines: printedLines(), notes: notes)
       case .failed where line != lastFailure: break
       case .failed(let violation):
-        let functions =
-          violation.functions.isEmpty ? [currentCheck?.call ?? ""] : violation.functions
-        let position =
-          violation.culprit.flatMap(locator.position(ofFunction:))
-          ?? locator.position(of: step, calls: functions)
-        return StepResult(
-          step: step, status: .failed, violation: violation,
-          position: position,
-          printedLines: printedLines(inRun: violation.run), notes: notes)
+        return failure(of: step, .failed, violation, locator: locator, notes: notes)
       case .deadlocked(let violation):
-        return StepResult(
-          step: step, status: .timeout, violation: violation, position: awaitPosition,
-          printedLines: printedLines(inRun: violation.run))
+        return failure(of: step, .timeout, violation, locator: locator)
       }
     }
     if isPreparing {
@@ -119,28 +103,52 @@ struct FinishedProcess {
       result.isInterrupted = missingStep == nil
       return result
     }
-    guard let currentCheck else {
+    guard let (rule, call) = startedChecks.last else {
       return StepResult(step: step, status: .crashed, position: stepPosition)
     }
-    return crashResult(
-      for: step, stepPosition: stepPosition, awaitPosition: awaitPosition,
-      paths: locator.files.map(\.path),
-      rule: currentCheck.rule, call: currentCheck.call)
+    return crashResult(for: step, locator: locator, rule: rule, call: call)
   }
 
-  private func crashResult(
-    for step: Step, stepPosition: SourcePosition?, awaitPosition: SourcePosition?, paths: [String],
-    rule: Rule, call: String
+  private var startedChecks: [(rule: Rule, call: String)] {
+    report.compactMap { if case .checking(let rule, let call) = $0 { (rule, call) } else { nil } }
+  }
+
+  /// Returns a result that points at `line` if it's known, and otherwise at the likeliest function.
+  private func failure(
+    of step: Step, _ status: StepResult.Status, _ violation: RuleViolation,
+    at line: SourcePosition? = nil, locator: StepLocator, printedLines: [String]? = nil,
+    notes: [String] = []
   ) -> StepResult {
+    let guesses = locator.suspects(
+      in: step, calls: violation.functions + startedChecks.suffix(1).map(\.call))
+    let wait = status == .timeout ? guesses.first.flatMap(locator.onlyAwait) : nil
+    let position = line ?? wait ?? guesses.first?.position
+    let site = locator.suspect(at: position).map { [$0] } ?? []
+    var result = StepResult(
+      step: step, status: status, violation: violation, position: position,
+      printedLines: printedLines ?? self.printedLines(inRun: violation.run), notes: notes)
+    result.location = FaultLocation(
+      suspects: line == nil ? (site + guesses).unique : site,
+      evidence: line == nil ? .guess : .line,
+      // Every rerun of code that the watchdog had to stop would take seconds.
+      check: output.contains("watchdog: ") || isOutputTruncated ? nil : startedChecks.indices.last)
+    return result
+  }
+
+  private func crashResult(for step: Step, locator: StepLocator, rule: Rule, call: String)
+    -> StepResult
+  {
     var signal: Int32?
     if case .signaled(let number) = exitStatus { signal = number }
-    let log = CrashLog(output, signal: signal, paths: paths)
+    let log = CrashLog(output, signal: signal, paths: locator.files.map(\.path))
+    // A check can reach functions other than the one that it calls.
+    let site = locator.suspect(at: log.position)
+    let subject =
+      site == locator.suspects(in: step, calls: [call]).first ? call : site?.name ?? call
     func result(_ status: StepResult.Status, _ outcome: String) -> StepResult {
-      StepResult(
-        step: step, status: status,
-        violation: RuleViolation(interruptedRule: rule, "\(call) \(outcome).", run: runs.lastRun),
-        position: log.position ?? (status == .timeout ? awaitPosition : stepPosition),
-        printedLines: printedLines())
+      let violation = RuleViolation(
+        interruptedRule: rule, "\(subject) \(outcome).", run: runs.lastRun)
+      return failure(of: step, status, violation, at: log.position, locator: locator)
     }
     func hang(_ reason: String) -> StepResult { result(.timeout, "never returned: \(reason)") }
     if isOutputTruncated { return hang("it printed more than \(StepRunner.outputLimit >> 20) MB") }

@@ -48,7 +48,8 @@ package struct RunnerRequest: Sendable {
   /// The CPU time that the runner may use, or nil for a benchmark.
   package var cpuLimit: Duration? {
     guard command != .pace else { return nil }
-    return StepRunner.cpuLimit + .seconds(2) * options.number(.runs, default: 0)
+    let limit = options[.trial] == nil ? StepRunner.cpuLimit : StepRunner.cpuLimit / 6
+    return limit + .seconds(2) * options.number(.runs, default: 0)
   }
 
   package var arguments: [String] {
@@ -65,6 +66,8 @@ package struct RunOptions: Sendable, ExpressibleByDictionaryLiteral {
     case report, runs, pictures, engines, rule
     // The number of the run that `check` should narrate, or stop in.
     case replay, debug
+    // The index of a check to rerun without shrinking its failure, or "all".
+    case trial
     // What to run.
     case seed, servers, faults, keep, drop, inject, part, tasks, model, seconds, depth
     case folder = "in"

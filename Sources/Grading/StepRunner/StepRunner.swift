@@ -8,7 +8,7 @@ internal import SwiftSource
 /// A trap, an infinite loop or a call to `exit()` therefore affects only that step. The parent
 /// process never runs the code under test.
 public struct StepRunner: Sendable {
-  public let program: ChapterProgram
+  public package(set) var program: ChapterProgram
   private let root: URL
   /// The folder that contains `Solutions`. The default is `root`.
   package var solutionRoot: URL
@@ -82,7 +82,7 @@ public struct StepRunner: Sendable {
   }
 
   /// Runs a `check` request in a child process.
-  func execute(_ request: RunnerRequest) async throws
+  func execute(_ request: RunnerRequest, environment extra: [String: String] = [:]) async throws
     -> (process: FinishedProcess, output: CapturedOutput)
   {
     let folder = FileManager.default.temporaryDirectory
@@ -94,7 +94,12 @@ public struct StepRunner: Sendable {
     _ = FileManager.default.createFile(atPath: log.path, contents: nil)
     var request = request
     request.options[.report] = report.path
-    let child = program.process(request.arguments, environment: Self.environment)
+    var environment = Self.environment.merging(extra) { $1 }
+    // A backtrace is slow, and only the first run of a crash needs one.
+    if !request.options.keys.isDisjoint(with: [.trial, .replay]) {
+      environment["SWIFT_BACKTRACE"] = "enable=no"
+    }
+    let child = program.process(request.arguments, environment: environment)
     let logFile = try FileHandle(forWritingTo: log)
     let status = try await child.run(output: logFile, timeout: timeout)
     try? logFile.close()

@@ -67,10 +67,14 @@ extension Catalog {
       for mutant in selected {
         do {
           var files: [String: String]
+          var patchedKeys: [String]?
           if let folder = mutant.replacementFolder {
             files = try replacementFiles(folder, chapter, mutant, solutionFiles, in: context)
-            files[chapter.statePath] = try mutant.applied(
-              to: SourceFile(files[chapter.statePath] ?? ""))
+            let base = SourceFile(files[chapter.statePath] ?? "")
+            let patched = SourceFile(try mutant.applied(to: base))
+            let unchanged = Set(base.declarations.map(\.code))
+            files[chapter.statePath] = patched.text
+            patchedKeys = patched.declarations.filter { !unchanged.contains($0.code) }.map(\.key)
           } else {
             let texts = try mutant.applied(to: solution).components(separatedBy: fileSeparator)
             files = solutionFiles.merging(zip(paths, texts)) { $1 }
@@ -85,7 +89,7 @@ extension Catalog {
           }
           let job = GradingJob(
             name: mutant.name, files: files, chapter: chapter, steps: steps,
-            extraRuns: mutant.extraRuns, expectedRule: mutant.brokenRule)
+            extraRuns: mutant.extraRuns, expectedRule: mutant.brokenRule, patchedKeys: patchedKeys)
           entries.append((mutant, job))
         } catch let error as CatalogError {
           errors.append(error)

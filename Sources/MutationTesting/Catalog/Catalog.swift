@@ -124,7 +124,8 @@ struct Catalog: Sendable {
     switch parts[0] {
     case "whole": mutants[mutants.count - 1].replacementFolder = parts[1]
     case "note": mutants[mutants.count - 1].notes.append(parts[1])
-    case "contrived": mutants[mutants.count - 1].isContrived = true
+    // This label is only for readers.
+    case "contrived": break
     case "runs":
       guard let runs = Int(parts[1]), runs > 0 else {
         return addError("'\(parts[1])' isn't a valid number of runs", at: position)

@@ -28,8 +28,6 @@ struct Mutant: Hashable, Sendable {
   var experiments: [Experiment] = []
   /// Phrases that the notes of a passing entry must contain. Without any, it must get no notes.
   var notes: [String] = []
-  /// Whether the bug exists only to exercise a rule, and nobody is likely to write it.
-  var isContrived: Bool = false
 
   /// The ID of the rule that the entry violates, or nil if the entry isn't a bug.
   var brokenRule: String? { if case .mutant(let rule) = kind { rule } else { nil } }

@@ -23,8 +23,10 @@ extension CertifyCommand {
     if arguments.has("--record"), sample != nil || only != nil || arguments.has("--list") {
       throw UsageError("--record can't be used with --sample, --only or --list.")
     }
-    let mutants =
-      sample?.draw(from: allMutants) ?? allMutants.filter { only == nil || $0.id == only }
+    let pool = allMutants.filter {
+      !arguments.has("--explained") || equivalents.reasons[$0.id] != nil
+    }
+    let mutants = sample?.draw(from: pool) ?? pool.filter { only == nil || $0.id == only }
     if let only, mutants.isEmpty {
       let hint = only.suggestion(among: allMutants.map(\.id))
       throw UsageError("Unknown generated mutant '\(only)'.\(hint)")
@@ -32,7 +34,7 @@ extension CertifyCommand {
     let console = context.console
     if arguments.has("--list") {
       for mutant in mutants {
-        let note = equivalents.reasons[mutant.id].map { "is equivalent: \($0)" } ?? ""
+        let note = equivalents.reasons[mutant.id].map { "is explained: \($0)" } ?? ""
         console.write(mutant.lines(note, style: console.style))
       }
       console.write(mutants.count == 1 ? "1 mutant" : "\(mutants.count) mutants")

@@ -1,6 +1,6 @@
 internal import Grading
 
-/// The generated mutants that behave exactly like the solution, each with an explanation.
+/// The generated mutants that are expected to pass, each with an explanation.
 struct EquivalentMutants: Sendable {
   static let path = "Tests/Mutants/equivalent.md"
 

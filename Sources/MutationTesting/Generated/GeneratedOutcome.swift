@@ -8,7 +8,7 @@ enum GeneratedOutcome: Hashable, Sendable {
   case killed(Step)
   /// The mutant doesn't compile, so it doesn't count.
   case stillborn
-  /// The mutant survived, but is equivalent to the solution for the given reason.
+  /// The mutant survived, and equivalent.md gives this reason.
   case equivalent(String)
   case survived
   /// The mutant is listed as equivalent, but the given step rejected it.
@@ -19,7 +19,7 @@ enum GeneratedOutcome: Hashable, Sendable {
   init(_ grade: Certifier.Grade, reason: String?) {
     switch grade {
     case .doesNotCompile: self = .stillborn
-    case .results(let results):
+    case .results(let results, _):
       switch (results.first { !$0.isComplete }, reason) {
       case (let failure?, nil):
         self = failure.messageFlaw.map(Self.unclearFailure) ?? .killed(failure.step)
@@ -51,7 +51,7 @@ enum GeneratedOutcome: Hashable, Sendable {
     let columns: [(title: String, isCounted: (Step, Self) -> Bool)] = [
       ("total", { _, _ in true }), ("killed", { $1.isKilled }),
       ("by another step", { $1.isKilled && $1 != .killed($0) }),
-      ("stillborn", { $1 == .stillborn }), ("equivalent", { $1.isEquivalent }),
+      ("stillborn", { $1 == .stillborn }), ("explained", { $1.isEquivalent }),
       ("unexplained", { !$1.isSuccess }),
     ]
     func row(_ name: String, _ cells: [String]) -> String {

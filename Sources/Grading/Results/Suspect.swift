@@ -1,0 +1,39 @@
+package import SwiftSource
+
+/// A function or property that may contain the bug behind a failure.
+package struct Suspect: Hashable, Codable, Sendable {
+  /// The declaration's key, which identifies it even if its lines move.
+  package let key: String
+  /// The name to show, which has parameter types only if they tell overloads apart.
+  package let name: String
+  package let position: SourcePosition
+
+  /// - Parameter all: Every declaration in the chapter.
+  package init(_ declaration: Declaration, path: String, among all: [Declaration]) {
+    let isOverloaded = all.contains {
+      $0.owner == declaration.owner && $0.title == declaration.title && $0.key != declaration.key
+    }
+    let owner = declaration.owner.flatMap { $0 == "State" ? nil : $0 + "." } ?? ""
+    key = declaration.key
+    name = owner + ((isOverloaded ? declaration.function?.signature : nil) ?? declaration.title)
+    position = SourcePosition(file: path, line: declaration.line)
+  }
+}
+
+/// Where the bug behind a failure is thought to be, and why.
+package struct FaultLocation: Hashable, Codable, Sendable {
+  package enum Evidence: String, Codable, Sendable {
+    /// Nothing has confirmed the suspects.
+    case guess
+    /// The code crashed, hung or made a forbidden call in the first suspect.
+    case line
+    /// The failure goes away with the solution's version of the first suspect.
+    case comparison
+  }
+
+  /// The suspects, most likely first.
+  package var suspects: [Suspect]
+  package var evidence: Evidence
+  /// The index of the check that failed, or nil if it isn't worth running again.
+  package var check: Int?
+}
