@@ -165,6 +165,21 @@ extension TasksChecks {
           expected: "at most 1 more sleep", actual: "\(extraSleeps) more sleeps")
       }
     }.asEngine()
+
+    Check(
+      "1.7.finishes-promptly", "The stream finishes right after 0, without another sleep.",
+      call: "countdown(from: 2, every: .seconds(1))"
+    ) { check in
+      for start in [2, 0] {
+        try runScenario(seeds: 1) { state, env in
+          await consume(state.countdown(from: start, every: .seconds(1)), env: env).value
+          try check.expect(
+            "The countdown from \(start) kept its consumer waiting after the last number.",
+            equal: ComparedValue(
+              "finishes at", expected: .seconds(start), actual: env.now, describe: format))
+        }
+      }
+    }.asNote(ifLegacy: State.self, "Your countdown waits after 0. Finish the stream right away.")
   }
 
   /// Starts a task that reads each number from the stream as soon as it arrives.

@@ -88,7 +88,6 @@ extension TasksChecks {
 
     Check("1.10.no-idle-workers", "No worker is idle while there are pieces left to run.") {
       check in
-      // All pieces take the same time, so running them in batches is as fast as using a queue.
       for (pieces, workers, oneWorkerTime, parallelTime) in [
         (7, 3, 2250, 1250), (2, 3, 1000, 750), (7, 5, 2250, 1000), (4, 1, 1500, 1500),
       ] {
@@ -122,7 +121,7 @@ extension TasksChecks {
         }
       }
       for (pieces, expected) in [(7, 1.8), (2, 1000.0 / 750), (0, 1)] {
-        try measureJob(pieces: pieces) { job, result in
+        try measureJob(pieces: pieces, suspecting: jobFunctions.reversed()) { job, result in
           try check.expect(
             abs(result - expected) <= 1e-9,
             "The result isn't the ratio of the run times (\(list(job.runDurations.map(format)))).",
@@ -135,7 +134,7 @@ extension TasksChecks {
       // Fail the last piece too, since its error is easy to miss when no piece starts after it.
       // Fail in each of the two runs, since a part that succeeds once can still fail later.
       for (part, run) in [(4, 1), (6, 1), (nil, 1), (4, 2), (6, 2), (nil, 2)] as [(Int?, Int)] {
-        try runScenario(seeds: 3) { state, env in
+        try runScenario(seeds: 3, suspecting: jobFunctions) { state, env in
           let job = SimulatedJob(env: env, pieces: 7, failing: (part, run))
           let outcome = await env.outcome { try await state.measuredSpeedup(of: job, workers: 3) }
           let name = part.map { "Piece \($0)" } ?? "The serial part"
@@ -159,14 +158,40 @@ extension TasksChecks {
           expected: "throws CancellationError()", actual: outcome.summary)
       }
     }
+
+    slowPieceCheck.asNote(
+      ifLegacy: State.self,
+      "One slow piece leaves your other workers idle. Start a piece whenever a worker is free.")
   }
+
+  /// Rejects batches and fixed assignments, which keep the workers busy only if pieces are equal.
+  private static var slowPieceCheck: Check {
+    Check(
+      "1.10.slow-piece", "A free worker starts another piece, even if other workers are still busy."
+    ) { check in
+      for slowPiece in 0..<7 {
+        try runScenario(seeds: 1, suspecting: jobFunctions) { state, env in
+          let job = SimulatedJob(env: env, pieces: 7, slowPiece: slowPiece)
+          _ = try await state.measuredSpeedup(of: job, workers: 3)
+          guard let idle = job.firstIdleMoment else { return }
+          throw check.violation(
+            "A worker was idle at \(format(idle.time)), although a piece had yet to start.",
+            [Fact("job", "piece \(slowPiece) takes 2 s, and the other six take 250 ms each")],
+            expected: "busy workers: \(idle.workers)", actual: "busy workers: \(idle.busy)")
+        }
+      }
+    }
+  }
+
+  /// The functions that decide how a job runs, with the likelier one first.
+  private static var jobFunctions: [String] { ["duration", "measuredSpeedup"] }
 
   /// Calls the learner's `measuredSpeedup`, then passes the job and the result to `verify`.
   private static func measureJob(
-    pieces: Int, workers: Int = 3,
+    pieces: Int, workers: Int = 3, suspecting functions: [String] = jobFunctions,
     _ verify: @escaping @Sendable (SimulatedJob, Double) throws -> Void
   ) throws {
-    try runScenario(seeds: 3) { state, env in
+    try runScenario(seeds: 3, suspecting: functions) { state, env in
       let job = SimulatedJob(env: env, pieces: pieces)
       try verify(job, await state.measuredSpeedup(of: job, workers: workers))
     }
@@ -187,6 +212,8 @@ private struct SimulatedJob: Job {
   let pieces: Int
   /// The piece that fails (nil for the serial part), and the run in which it fails (1 or 2).
   var failing: (piece: Int?, run: Int)?
+  /// The piece that takes 2 s instead, if any.
+  var slowPiece: Int?
   let log = SharedVariable<[Part]>([])
 
   /// Every part that has run, in order of start time.
@@ -206,6 +233,17 @@ private struct SimulatedJob: Job {
     }
   }
 
+  /// The first time that a run falls below its peak concurrency while a piece has yet to start.
+  var firstIdleMoment: (time: Duration, busy: Int, workers: Int)? {
+    for (run, workers) in zip(runs, peakConcurrency) {
+      for time in run.map(\.end).sorted() where run.contains(where: { $0.start > time }) {
+        let busy = run.count { $0.start <= time && time < $0.end }
+        if busy < workers { return (time, busy, workers) }
+      }
+    }
+    return nil
+  }
+
   /// The parts, grouped by run. Each run starts with a serial part.
   private var runs: [[Part]] {
     parts.reduce(into: []) { runs, work in
@@ -220,7 +258,9 @@ private struct SimulatedJob: Job {
 
   func serialPart() async throws { try await perform(nil, for: .milliseconds(500)) }
 
-  func piece(_ number: Int) async throws { try await perform(number, for: .milliseconds(250)) }
+  func piece(_ number: Int) async throws {
+    try await perform(number, for: number == slowPiece ? .seconds(2) : .milliseconds(250))
+  }
 
   private func perform(_ piece: Int?, for duration: Duration) async throws {
     let index = parts.count
@@ -230,6 +270,9 @@ private struct SimulatedJob: Job {
     log.value[index].end = env.now
     log.value[index].isFinished = true
     let run = parts[...index].count { $0.piece == piece }
-    if let failing, failing == (piece, run) { throw Self.error(forPiece: piece) }
+    if let failing, failing == (piece, run) {
+      env.record("job", "throws \(Self.error(forPiece: piece))")
+      throw Self.error(forPiece: piece)
+    }
   }
 }

@@ -29,16 +29,24 @@ enum TasksChecks<State: TasksContract>: SimulationProvider {
   }
 
   /// Runs `body` once per seed, each time with a new `State` and `TasksEnvironment`.
+  ///
+  /// A violation points at `functions`, or at the call under test if there are none.
   static func runScenario(
     seeds: Int, durations: [String: Duration] = [:], missing: Set<String> = [],
     cleanupTime: Duration = .zero, throwsCustomError: Bool = false,
+    suspecting functions: [String] = [],
     _ body: @escaping @Sendable (State, TasksEnvironment) async throws -> Void
   ) throws {
     try runWithSeeds(seeds) { simulation in
       let env = TasksEnvironment(
         simulation, durations: durations, missing: missing, cleanupTime: cleanupTime,
         throwsCustomError: throwsCustomError)
-      try await body(env.makeState(State.self), env)
+      do {
+        try await body(env.makeState(State.self), env)
+      } catch var violation as RuleViolation {
+        violation.functions += functions
+        throw violation
+      }
     }
   }
 

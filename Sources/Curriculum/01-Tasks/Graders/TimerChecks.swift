@@ -11,8 +11,7 @@ extension TasksChecks {
     Check("1.9.fires-once", "The action runs once, one timeout after the timer starts.") { check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
-        env.record("you", "startTimer(3 s)")
-        await state.startTimer(.seconds(3), recorder.action)
+        await state.startTimer(.seconds(3), recorder.action, recordingIn: env)
         try await env.clock.sleep(for: .seconds(10))
         try recorder.expectFirings(
           at: [.seconds(3)], check, "A 3 s timer was started at 0 s and left running.")
@@ -21,7 +20,7 @@ extension TasksChecks {
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
         let timeout = Duration.microseconds(1_234_567)
-        await state.startTimer(timeout, recorder.action)
+        await state.startTimer(timeout, recorder.action, recordingIn: env)
         try await env.clock.sleep(for: .seconds(10))
         try recorder.expectFirings(
           at: [timeout], check, "A \(format(timeout)) timer was started at 0 s and left running.")
@@ -35,12 +34,10 @@ extension TasksChecks {
     ) { check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
-        env.record("you", "startTimer(3 s)")
-        await state.startTimer(.seconds(3), recorder.action)
+        await state.startTimer(.seconds(3), recorder.action, recordingIn: env)
         for _ in 1...3 {
           try await env.clock.sleep(for: .seconds(2))
-          env.record("you", "restartTimer()")
-          await state.restartTimer()
+          await state.restartTimer(recordingIn: env)
         }
         try await env.clock.sleep(for: .seconds(20))
         try recorder.expectFirings(
@@ -53,15 +50,13 @@ extension TasksChecks {
       check in
       try runScenario(seeds: 3) { state, env in
         let recorder = ActionRecorder(env)
-        env.record("you", "startTimer(3 s)")
-        await state.startTimer(.seconds(3), recorder.action)
+        await state.startTimer(.seconds(3), recorder.action, recordingIn: env)
         try await env.clock.sleep(for: .seconds(2))
-        env.record("you", "stopTimer()")
-        await state.stopTimer()
+        await state.stopTimer(recordingIn: env)
         try await env.clock.sleep(for: .seconds(20))
         try recorder.expectFirings(at: [], check, "A 3 s timer was stopped after 2 s.")
         // Stopping a timer that isn't running must be harmless.
-        await state.stopTimer()
+        await state.stopTimer(recordingIn: env)
         await env.makeState(State.self).stopTimer()
       }
     }
@@ -74,29 +69,24 @@ extension TasksChecks {
       try runScenario(seeds: 3) { state, env in
         let old = ActionRecorder(env, lane: "old action")
         let new = ActionRecorder(env)
-        env.record("you", "startTimer(5 s)")
-        await state.startTimer(.seconds(5), old.action)
+        await state.startTimer(.seconds(5), old.action, recordingIn: env)
         try await env.clock.sleep(for: .seconds(1))
-        env.record("you", "startTimer(3 s)")
-        await state.startTimer(.seconds(3), new.action)
+        await state.startTimer(.seconds(3), new.action, recordingIn: env)
         try await env.clock.sleep(for: .seconds(1))
-        env.record("you", "restartTimer()")
-        await state.restartTimer()
+        await state.restartTimer(recordingIn: env)
         try await env.clock.sleep(for: .seconds(8))
         try old.expectFirings(at: [], check, "A 5 s timer was replaced after 1 s.")
         try new.expectFirings(
           at: [.seconds(5)], check,
           "A running timer was replaced at 1 s by a 3 s timer, which was restarted at 2 s.")
-        env.record("you", "startTimer(3 s)")
-        await state.startTimer(.seconds(3), new.action)
+        await state.startTimer(.seconds(3), new.action, recordingIn: env)
         try await env.clock.sleep(for: .seconds(10))
         try new.expectFirings(
           at: [.seconds(5), .seconds(13)], check,
           "A timer fired at 5 s, and a new 3 s timer was started at 10 s.")
-        await state.startTimer(.seconds(3), old.action)
-        await state.stopTimer()
-        env.record("you", "stopTimer(), startTimer(3 s)")
-        await state.startTimer(.seconds(3), new.action)
+        await state.startTimer(.seconds(3), old.action, recordingIn: env)
+        await state.stopTimer(recordingIn: env)
+        await state.startTimer(.seconds(3), new.action, recordingIn: env)
         try await env.clock.sleep(for: .seconds(10))
         try new.expectFirings(
           at: [.seconds(5), .seconds(13), .seconds(23)], check,
@@ -198,8 +188,7 @@ extension TasksChecks {
           }
           try await env.clock.sleep(for: .seconds(4))
           if isStopped {
-            env.record("you", "stopTimer()")
-            await state.stopTimer()
+            await state.stopTimer(recordingIn: env)
           }
           try await env.clock.sleep(for: .seconds(10))
           let context = "A timer fired at 3 s, and its action started a 2 s timer"
@@ -209,6 +198,27 @@ extension TasksChecks {
         }
       }
     }
+
+    Check(
+      "1.9.restart-when-idle", "restartTimer() also starts a timer that has stopped or fired.",
+      call: "restartTimer()"
+    ) { check in
+      for isStopped in [true, false] {
+        try runScenario(seeds: 3) { state, env in
+          let recorder = ActionRecorder(env)
+          await state.startTimer(.seconds(3), recorder.action, recordingIn: env)
+          try await env.clock.sleep(for: .seconds(1))
+          if isStopped { await state.stopTimer(recordingIn: env) }
+          try await env.clock.sleep(for: .seconds(4))
+          await state.restartTimer(recordingIn: env)
+          try await env.clock.sleep(for: .seconds(10))
+          try recorder.expectFirings(
+            at: isStopped ? [.seconds(8)] : [.seconds(3), .seconds(8)], check,
+            "A 3 s timer \(isStopped ? "was stopped" : "fired"), and was then restarted at 5 s.")
+        }
+      }
+    }.asNote(
+      ifLegacy: State.self, "resetTimer() should also start a timer that has stopped or fired.")
   }
 
   /// Starts a 3 s timer, runs `call` just as the timer is about to fire, and waits another 10 s.
@@ -228,6 +238,26 @@ extension TasksChecks {
     }
     try await env.clock.sleep(for: .seconds(10))
     return count
+  }
+}
+
+/// The timer's methods, with each call added to the timeline that a failure shows.
+extension TasksContract {
+  fileprivate func startTimer(
+    _ timeout: Duration, _ action: @escaping @Sendable () -> Void, recordingIn env: TasksEnvironment
+  ) {
+    env.record("you", "startTimer(\(ResultFormatter.describe(timeout)))")
+    startTimer(timeout, action)
+  }
+
+  fileprivate func restartTimer(recordingIn env: TasksEnvironment) {
+    env.record("you", "restartTimer()")
+    restartTimer()
+  }
+
+  fileprivate func stopTimer(recordingIn env: TasksEnvironment) {
+    env.record("you", "stopTimer()")
+    stopTimer()
   }
 }
 

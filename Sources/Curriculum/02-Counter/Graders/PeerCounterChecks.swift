@@ -8,6 +8,8 @@ extension CounterChecks {
   @Checks static var peerCounterChecks: [Check] {
     Checks.defaults(call: "exchange()", section: "chapter 2, A counter per peer")
 
+    firstMessageChecks
+
     Check("2.7.tick", "tick() returns the highest known count plus one.", call: "tick()") {
       check in
       try check.runOnce { _ in
@@ -35,7 +37,8 @@ extension CounterChecks {
 
     Check(
       "2.7.receive",
-      "A message updates only its sender's count. A server's own count changes only in tick().",
+      "A message updates only its sender's count. A reply carries the server's own count, which "
+        + "changes only in tick().",
       call: "receive(request)"
     ) { check in
       try check.runOnce { _ in
@@ -133,10 +136,12 @@ extension CounterChecks {
     Check("2.7.single-server", "An exchange ticks even if the server has no peers.") { check in
       try check.runOnce { _ in
         let state = makeState(id: 1)
+        let before = await state.counts
         await state.exchange()
         let ownCount = await state.counts[1] ?? 0
         try check.expect(
-          "S1 has no peers, and its first exchange didn't tick exactly once.",
+          "S1 has no peers, and its first exchange didn't take its count from 0 to 1.",
+          [Fact("S1 before", list(before))],
           equal: ComparedValue("own count", expected: 1, actual: ownCount))
       }
     }
@@ -179,7 +184,8 @@ extension CounterChecks {
     }
 
     Check(
-      "2.7.own-count", "Each exchange sends the count that its own call to tick() returned.",
+      "2.7.own-count",
+      "Each exchange immediately sends the count that its own call to tick() returned.",
       call: "exchange(), called twice concurrently,"
     ) { check in
       try check.runSeeds(50) { simulation in
@@ -203,6 +209,42 @@ extension CounterChecks {
     }
 
     peerCounterFaultChecks
+  }
+
+  /// These run first, because the other checks use the handlers to set up their scenarios.
+  @Checks private static var firstMessageChecks: [Check] {
+    Check(
+      "2.7.first-request", "A server records a request's count, even if it's the peer's first.",
+      call: "receive(request)"
+    ) { check in
+      try expectFirstCount(check, from: "Count(7 from S2)") {
+        _ = await $0.receive(Count(sender: 2, value: 7))
+      }
+    }
+
+    Check(
+      "2.7.first-reply", "A server records a reply's count, even if it's the peer's first.",
+      call: replyHandler
+    ) { check in
+      try expectFirstCount(check, from: "Count.Reply(7) from S2") {
+        await $0.receive(Count.Reply(value: 7), from: 2)
+      }
+    }
+  }
+
+  /// Checks that a new server has a count of 7 for S2 after `deliver` runs.
+  private static func expectFirstCount(
+    _ check: CheckContext, from message: String, deliver: @escaping @Sendable (State) async -> Void
+  ) throws {
+    try check.runOnce { _ in
+      let state = makeState(id: 1, peers: [2, 3])
+      await deliver(state)
+      let counts = await state.counts
+      try check.expect(
+        "S1 didn't record the first count that it received from S2.",
+        [Fact("received", message), Fact("S1 after", list(counts))],
+        equal: ComparedValue("count for S2:", expected: 7, actual: counts[2] ?? 0))
+    }
   }
 
   static func list(_ counters: [ServerID: Int]) -> String {

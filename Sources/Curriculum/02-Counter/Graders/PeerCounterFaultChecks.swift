@@ -8,7 +8,7 @@ extension CounterChecks {
   @Checks static var peerCounterFaultChecks: [Check] {
     Checks.defaults(call: "exchange()", section: "chapter 2, A counter per peer")
 
-    Check("2.7.lost", "A lost message doesn't affect any other message.") { check in
+    Check("2.7.lost", "A lost message isn't retried, and doesn't affect any other.") { check in
       try check.runSeeds(20) { simulation in
         let scripts: [ServerID: ScriptedNetwork.PeerScript] = [
           2: .init(delay: .milliseconds(250), reply: nil), 3: .init(delay: .seconds(1), reply: 8),
@@ -32,7 +32,8 @@ extension CounterChecks {
 
     Check(
       "2.7.cluster",
-      "A server's count for a peer never decreases and never exceeds the peer's own count."
+      "A server's count for a peer never decreases and never exceeds the peer's own count. "
+        + "After a round without faults, the two are equal."
     ) { check in
       try check.runSeeds(60, replay: simulateCommand) { simulation in
         let cluster = await CounterCluster<State>(servers: 3, simulation: simulation)

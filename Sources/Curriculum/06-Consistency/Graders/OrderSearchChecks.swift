@@ -31,25 +31,30 @@ extension ConsistencyChecks {
   /// Creates a check that the search returns a valid order exactly when one exists.
   private static func searchCheck(
     _ id: String, _ statement: String, search: Search = .linearization, steps: Int = maxSteps,
-    mayGiveUp: Bool = false, histories: @escaping @Sendable () -> [History]
+    mayGiveUp: Bool = false, isReversed: Bool = false,
+    histories: @escaping @Sendable () -> [History]
   ) -> Check {
     makeCheck(
       id, statement, calling: "\(search)(of: history)", steps: steps, mayGiveUp: mayGiveUp,
       cases: histories, history: \.self, shrinking: History.removingOperation
     ) { check, checker, history in
-      guard let actual = try search.order(of: history, checker: checker) else {
+      let input = isReversed ? history.reversed() : history
+      let context = isReversed ? "The array listed these operations in reverse. " : ""
+      guard let actual = try search.order(of: input, checker: checker) else {
         guard search.hasOrder(for: history) else { return }
         let expected =
           history.count > 6 ? nil : ConsistencyOracle.order(of: history, where: search.mustPrecede)
         throw check.violation(
-          "Your checker found no order, but a valid order exists.", history, actual: "nil",
+          "\(context)Your checker found no order, but a valid order exists.", history,
+          actual: "nil",
           expected: expected?.summary ?? "a valid order")
       }
       guard let flaw = flaw(in: actual, history: history, mustPrecede: search.mustPrecede) else {
         return
       }
       throw check.violation(
-        "Your checker returned an invalid order: \(flaw).", history, actual: actual.summary,
+        "\(context)Your checker returned an invalid order: \(flaw).", history,
+        actual: actual.summary,
         expected: search.hasOrder(for: history) ? "a valid order" : "nil (no valid order exists)")
     }
   }
@@ -124,6 +129,11 @@ extension ConsistencyChecks {
         + "It must not return nil or an incomplete order.",
       steps: 2_000, mayGiveUp: true
     ) { [StressHistories.rounds(1, isConsistent: true)] + StressHistories.highlyConcurrent }
+
+    searchCheck(
+      "6.3.unsorted", "A history can list its operations in any order.", isReversed: true
+    ) { HistoryEnumerator.overlapping(upTo: 2) + [[].then([.put(1, "x", 1), .get(1, "x", 1)])] }
+    .asNote(ifLegacy: State.self, "Your search assumes that the history is sorted by call time.")
   }
 
   @Checks static var firstViolationChecks: [Check] {
