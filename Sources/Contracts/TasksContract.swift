@@ -42,8 +42,8 @@ public protocol TasksContract: Actor {
 
   /// Returns a stream that counts down from `start` to 0, one number per `interval` (step 1.7).
   ///
-  /// The first number arrives immediately, and the stream finishes after 0. If `start` is negative,
-  /// the stream is empty.
+  /// The first number arrives immediately, and the stream finishes right after 0. If `start` is
+  /// negative, the stream is empty.
   func countdown(from start: Int, every interval: Duration) -> AsyncStream<Int>
 
   // MARK: - Timeouts and timers
@@ -63,8 +63,7 @@ public protocol TasksContract: Actor {
 
   /// Restarts the countdown, so the action doesn't run until a full timeout has passed (step 1.9).
   ///
-  /// It also starts a timer that has stopped or already fired, although the grader doesn't
-  /// require that.
+  /// It also starts a timer that has stopped or already fired.
   func restartTimer()
 
   /// Stops the timer (step 1.9). After this method returns, the action can't run unless the timer
