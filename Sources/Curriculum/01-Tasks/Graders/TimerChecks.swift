@@ -203,6 +203,8 @@ extension TasksChecks {
       "1.9.restart-when-idle", "restartTimer() also starts a timer that has stopped or fired.",
       call: "restartTimer()"
     ) { check in
+      // The legacy contract said that this isn't graded, so a legacy answer may even crash here.
+      guard !(State.self is any LegacyContract.Type) else { return }
       for isStopped in [true, false] {
         try runScenario(seeds: 3) { state, env in
           let recorder = ActionRecorder(env)
@@ -217,8 +219,7 @@ extension TasksChecks {
             "A 3 s timer \(isStopped ? "was stopped" : "fired"), and was then restarted at 5 s.")
         }
       }
-    }.asNote(
-      ifLegacy: State.self, "resetTimer() should also start a timer that has stopped or fired.")
+    }
   }
 
   /// Starts a 3 s timer, runs `call` just as the timer is about to fire, and waits another 10 s.
