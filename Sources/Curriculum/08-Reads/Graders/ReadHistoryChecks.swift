@@ -35,12 +35,14 @@ enum ReadStage: Comparable {
 }
 
 extension ReadsChecks {
+  static var historyStatement: String {
+    "The rules so far hold after any sequence of reads, writes, replies, and elections."
+  }
+
   /// Creates a check that runs S1 through random histories, using the code up to `step`.
   static func histories(_ step: StepID, _ stage: ReadStage, count: Int) -> Check {
     .randomHistories(
-      step: step,
-      "The rules so far hold after any sequence of reads, writes, replies, and elections.",
-      call: Check.wholeServer, count: count, length: stage.length,
+      step: step, historyStatement, call: Check.wholeServer, count: count, length: stage.length,
       properties: RandomHistory.Property.all
     ) { history in
       try await ReadHistory<State>(history, step: step.position, stage: stage).run()
@@ -160,7 +162,8 @@ extension ReadHistory {
     let recipients = Set(network.inFlight.filter { $0.number >= sentCount }.map(\.peer))
     try history.expect(
       .rounds, "S1, \(wasLeader ? "the leader" : "not the leader"), sent the wrong heartbeats.",
-      equal: ComparedValue("recipients", expected: wasLeader ? Set(peers) : [], actual: recipients))
+      equal: ComparedValue("recipients", expected: wasLeader ? Set(peers) : [], actual: recipients)
+      { $0.listed })
     try history.expect(
       !wasLeader || timers.heartbeat.isRunning, .rounds, "S1 didn't schedule its next round.",
       expected: "heartbeat timer running", actual: "heartbeat timer stopped")
@@ -179,7 +182,9 @@ extension ReadHistory {
     try history.expect(
       .keepsState, "A timeout changed S1's state in the wrong way.",
       equal: ComparedValue("role", expected: isLeader ? .leader : .follower, actual: report.role),
-      ComparedValue("votedFor", expected: before.votedFor, actual: report.votedFor),
+      ComparedValue("votedFor", expected: before.votedFor, actual: report.votedFor) {
+        $0.shortDescription
+      },
       ComparedValue("last index", expected: log.lastIndex, actual: report.log.lastIndex))
   }
 

@@ -20,14 +20,14 @@ enum ReadsChecks<State: ReadsContract>: ClusterGrader {
       heartbeatRoundChecks + [
         histories(step, .nonLeader, count: 15), histories(step, .stableLeader, count: 80),
         histories(step, .longTerm, count: 3), histories(step, .oneCallAtATime, count: 60),
-        histories(step, .anything, count: 120),
+        histories(step, .anything, count: 120), confirmationBoundaries(step),
       ]
     case "8.4":
       [histories(step, .nonLeader, count: 15)] + staleLeaderChecks + [
         histories(step, .oneCallAtATime, count: 60), histories(step, .turnover, count: 150),
-        histories(step, .anything, count: 100),
+        histories(step, .anything, count: 100), idleLogCheck,
       ]
-    case "8.5": checkQuorumChecks + [histories(step, .anything, count: 120)]
+    case "8.5": checkQuorumChecks + [histories(step, .anything, count: 120), checkQuorumBoundaries]
     case "8.6":
       [
         histories(step, .follower, count: 100), histories(step, .nonLeader, count: 30),

@@ -41,7 +41,8 @@ extension RandomHistory.Property {
     section: checkQuorum, ids: ["8.5.keeps-state"], in: "checkQuorum")
   static let keepsTimer: Self = Self(
     "Reads don't restart the election timer, or a busy server would never time out.",
-    section: checkQuorum, ids: ["8.5.timer", "8.6.timer"])
+    section: checkQuorum, ids: ["8.5.timer", "8.6.timer"], in: "confirmLeadership",
+    "readAsFollower", "receive(_: ReadIndex)", "read")
   static let adoptsTerm: Self = Self(
     "A server adopts a higher term from any request or reply.", section: "§5.1",
     ids: ["8.6.higher-term"])
@@ -134,10 +135,12 @@ enum CallRule: CaseIterable {
   func property(for kind: ReadCall.Kind) -> RandomHistory.Property {
     let ((ids, statement), section) = (definition, "§8; dissertation, §6.4")
     return switch kind {
+    case .confirmLeadership where self == .countsEveryReply:
+      .init(statement, section: section, ids: ids, in: "recordAck", "heartbeatIntervalElapsed")
     case .confirmLeadership:
       .init(
         statement, section: section, ids: ids, in: "confirmLeadership", "heartbeatIntervalElapsed",
-        "recordAck")
+        "recordAck", "appendNoOp")
     case .read: .init(statement, section: section, ids: ids, in: "read")
     case .readIndex: .init(statement, section: section, ids: ids, in: "receive(_: ReadIndex)")
     case .followerRead: .init(statement, section: section, ids: ids, in: "readAsFollower")

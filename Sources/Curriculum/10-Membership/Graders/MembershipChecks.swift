@@ -18,10 +18,29 @@ enum MembershipChecks<State: MembershipContract>: ClusterGrader {
   static func checks(for step: StepID, extraRuns runs: Int) -> [Check] {
     let scripted = scriptedChecks(for: step, extraRuns: runs)
     let generated = membershipHistories(for: step, extraRuns: runs)
+    if step == "10.11" {
+      return [generated[0]] + scripted + [
+        boundaries(step, .read), jointReadsPreparation, generated[1],
+        boundaries(step, .read, isJoint: true),
+      ]
+    }
     // Step 10.4's scripts explain its most common bugs better.
-    if step == "10.11" { return [generated[0]] + scripted + [jointReadsPreparation, generated[1]] }
     let own = step == "10.4" ? scripted + generated : generated + scripted
-    return (own + histories(for: step, extraRuns: runs)).withPreparationsLast
+    let checks = own + histories(for: step, extraRuns: runs) + boundaryChecks(for: step)
+    // The boundaries of a commit need steps 10.3 and 10.4, so they follow the preparations.
+    return checks.withPreparationsLast + (step == "10.2" ? [boundaries(step, .commit)] : [])
+  }
+
+  static var historyStatement: String { "The rules so far hold in any sequence of configurations." }
+
+  private static func boundaryChecks(for step: StepID) -> [Check] {
+    switch step {
+    case "10.2": [boundaries(step, .election)]
+    case "10.7": [boundaries(step, .preVote)]
+    case "10.8": [boundaries(step, .checkQuorum)]
+    case "10.10": [boundaries(step, .election, .preVote, .commit, .checkQuorum, isJoint: true)]
+    default: []
+    }
   }
 
   private static func membershipHistories(for step: StepID, extraRuns: Int) -> [Check] {
@@ -29,8 +48,7 @@ enum MembershipChecks<State: MembershipContract>: ClusterGrader {
     let number = step.position
     func check(count: Int, isBasic: Bool, hasLulls: Bool = false) -> Check {
       .randomHistories(
-        step: step, "The rules so far hold in any sequence of configurations.",
-        call: Check.wholeServer, count: count, length: 32,
+        step: step, historyStatement, call: Check.wholeServer, count: count, length: 32,
         properties: isBasic ? [] : RandomHistory.Property.withRuleIDs
       ) { history in
         if number == 11, !isBasic, await !hasJointQuorums(history.simulation) { return }
@@ -52,7 +70,7 @@ enum MembershipChecks<State: MembershipContract>: ClusterGrader {
   }
 
   /// Returns whether the learner has started step 10.10, which step 10.11 doesn't require.
-  private static func hasJointQuorums(_ simulation: Simulation) async -> Bool {
+  static func hasJointQuorums(_ simulation: Simulation) async -> Bool {
     let harness = ServerHarness<State>(simulation, servers: 3) { _, _ in .unreachable() }
     await harness.replicate(["servers 1 2 3 then 4"])
     return await !harness.server.isQuorum([1, 2, 3])

@@ -51,7 +51,8 @@ extension MembershipHistory {
 
   private func sendHeartbeats(_ delays: [ServerID: Int], mayReject: Bool) async throws {
     history.record(
-      "S1 calls `persist` and sends heartbeats; replies come from \(Set(delays.keys).listed)")
+      "S1 calls `persist` and sends heartbeats; replies come from \(Set(delays.keys).listed)"
+        + (mayReject && !delays.isEmpty ? " (a rejection, if the peer is behind)" : ""))
     try await save()
     let (old, wasMember, count) = (latest, isMember, harness.network.sentRPCs.count)
     let mustLeaveJoint = old.isJoint && old.index <= commitIndex && hasCommittedOwnEntry
@@ -85,14 +86,21 @@ extension MembershipHistory {
       await harness.wait(for: .milliseconds(1))
       report = await server.report
     }
-    let timer = harness.timers.election.isRunning ? "running" : "stopped"
+    let summary = "S1's state is wrong after it heard from \(hasQuorum ? "a" : "no") quorum."
     try history.expect(
-      hasQuorum ? .leadsOn : old.isJoint ? .jointCheckQuorum : .stepsDown,
-      "S1's state is wrong after it heard from \(hasQuorum ? "a" : "no") quorum.", facts,
-      equal: ComparedValue("role", expected: hasQuorum ? .leader : .follower, actual: report.role),
-      ComparedValue("currentTerm", expected: before.currentTerm, actual: report.currentTerm),
-      ComparedValue("votedFor", expected: 1, server: report.votedFor),
-      ComparedValue("election timer", expected: "running", actual: timer))
+      hasQuorum ? .leadsOn : old.isJoint ? .jointCheckQuorum : .stepsDown, summary, facts,
+      equal: ComparedValue("role", expected: hasQuorum ? .leader : .follower, actual: report.role))
+    try history.expect(
+      .keepsVote, summary, facts,
+      equal: ComparedValue("currentTerm", expected: before.currentTerm, actual: report.currentTerm),
+      ComparedValue("votedFor", expected: 1, server: report.votedFor))
+    try expectRunningTimer()
+  }
+
+  func expectRunningTimer() throws {
+    try history.expect(
+      harness.timers.election.isRunning, .timerRuns, "S1 didn't restart its election timer.", facts,
+      expected: "timer running", actual: "timer stopped")
   }
 
   func read(using rng: inout SeededGenerator) async throws {

@@ -137,7 +137,7 @@ extension MembershipHistory {
     }
     let expected = min(max(commitIndex, allowed.lowerBound), allowed.upperBound)
     try history.expect(
-      commitProperty(expected: expected),
+      commitIndex == expected ? .applies : commitProperty(expected: expected),
       "S1's commitIndex or lastApplied isn't the last index that it can commit.",
       [
         facts[0],
@@ -162,8 +162,7 @@ extension MembershipHistory {
     if !isLeader || commitIndex > expected && !hasCommittedOwnEntry { return .ownTerm }
     if latest.isJoint { return .jointCommit }
     if !latest.old.contains(1) { return .removedLeader }
-    return commitIndex != expected && durableCount < max(commitIndex, expected)
-      ? .ownDisk : .commits
+    return durableCount < max(commitIndex, expected) ? .ownDisk : .commits
   }
 
   private func checkExit(from joint: Configuration, committedCount: Int) throws {

@@ -16,6 +16,8 @@ extension MembershipHistory {
     var ahead: (peer: ServerID, term: Term)?
     /// Whether the peers that grant the pre-vote then grant their real votes.
     var votesArrive: Bool = false
+    /// Describes what every peer does.
+    var describe: @Sendable () -> [String] = { [] }
   }
 
   private func makePoll(using rng: inout SeededGenerator) -> Poll {
@@ -41,6 +43,18 @@ extension MembershipHistory {
     let delay = rng.pick(6, 60)
     // A pre-vote doesn't raise the peer's term, so a grant can carry a lower one.
     let grantTerm = Term(max(0, report.currentTerm.number - rng.pick(0, 0, 1)))
+    poll.describe = { [poll, peers] in
+      peers.map { peer in
+        if let time = poll.grants[peer] {
+          return "\(peer), in term \(grantTerm), grants the pre-vote after \(time) ms"
+        }
+        if let ahead = poll.ahead, ahead.peer == peer {
+          return "\(peer) replies first, with term \(ahead.term)"
+        }
+        return silent.contains(peer)
+          ? "\(peer) is unreachable" : "\(peer) rejects S1 after \(delay) ms"
+      }
+    }
     script.value = { [poll] message, peer in
       let isGranted = poll.grants[peer] != nil
       if silent.contains(peer) || !(message.base is PreVote || poll.votesArrive) {
@@ -64,12 +78,8 @@ extension MembershipHistory {
       history.record("S1 starts an election in term \(report.currentTerm), but gets no reply yet")
     }
     let (poll, before, count) = (makePoll(using: &rng), report, harness.network.sentRPCs.count)
-    let grants = poll.grants.sorted { $0.key < $1.key }.map { "\($0) after \($1) ms" }
-    history.record(
-      (isTimeout ? "S1's election timer fires" : "S1 calls `requestPreVotes()`")
-        + "; pre-votes granted: "
-        + (grants.isEmpty ? "none" : grants.joined(separator: ", "))
-        + (poll.ahead.map { "; \($0.peer) replies with term \($0.term)" } ?? ""))
+    let trigger = isTimeout ? "S1's election timer fires" : "S1 calls `requestPreVotes()`"
+    history.record(([trigger] + poll.describe()).joined(separator: "; "))
     let (start, result) = (now, TaskResults<(wins: Bool, time: Duration)>())
     if isTimeout {
       harness.fireElectionTimer()
@@ -142,7 +152,7 @@ extension MembershipHistory {
         expected: AnyMessage(expected).shortDescription, actual: rpc.message.shortDescription)
     }
     try history.expect(
-      latest.isJoint ? .jointElection : .question,
+      latest.isJoint ? .jointPreVote : .question,
       "S1 asked the wrong servers for pre-votes, or didn't ask them all concurrently.", facts,
       equal: ComparedValue("asked", expected: Set(peers), actual: Set(sent.map(\.peer))) {
         $0.listed
@@ -156,7 +166,7 @@ extension MembershipHistory {
     var property: RandomHistory.Property = isFirst || wins ? .preVoteQuorum : .fromScratch
     if !wins, 2 * poll.grants.count + 2 > latest.voters.count { property = .preVoteList }
     try history.expect(
-      result?.wins == wins, latest.isJoint ? .jointElection : property,
+      result?.wins == wins, latest.isJoint ? .jointPreVote : property,
       "`requestPreVotes()` didn't return \(wins).", facts, expected: "\(wins)",
       actual: result?.wins.description ?? "still waiting")
     guard let winTime = poll.winTime, let time = result?.time else { return }
@@ -175,14 +185,13 @@ extension MembershipHistory {
     var role: Role = report.role == .follower ? .follower : before.role
     if starts { role = poll.votesArrive || latest.isQuorum([1]) ? .leader : .candidate }
     let term = starts ? before.currentTerm.next : before.currentTerm
-    let timer = harness.timers.election.isRunning || !isMember ? "running" : "stopped"
     try history.expect(
       latest.isJoint ? .jointElection : property,
       "S1 should \(starts ? "have started an election" : "only have restarted its timer").", facts,
       equal: ComparedValue("currentTerm", expected: term, actual: report.currentTerm),
       ComparedValue("role", expected: role, actual: report.role),
-      ComparedValue("votedFor", expected: starts ? 1 : before.votedFor, server: report.votedFor),
-      ComparedValue("election timer", expected: "running", actual: timer))
+      ComparedValue("votedFor", expected: starts ? 1 : before.votedFor, server: report.votedFor))
+    if isMember { try expectRunningTimer() }
     if starts {
       candidacy = RequestVote(
         term: term, candidateID: 1, lastLogIndex: before.log.lastIndex,

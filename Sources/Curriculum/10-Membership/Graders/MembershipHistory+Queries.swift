@@ -16,7 +16,7 @@ extension MembershipHistory {
     if [5, 10].contains(step) {
       let property: RandomHistory.Property =
         latest.isJoint
-        ? .jointElection : !isMember ? .notMember : latest.old.contains(1) ? .member : .leaving
+        ? .jointMember : !isMember ? .notMember : latest.old.contains(1) ? .member : .leaving
       try expect(
         property, "canCampaign()", returned: await server.canCampaign(), expected: isMember)
     }
@@ -37,7 +37,7 @@ extension MembershipHistory {
       if Set(actual) == overwritten?.old { property = .overwritten }
       if first > 0 { property = first == installedCount ? .installed : .compacted }
       try history.expect(
-        false, expected.isJoint ? .jointQuorum : property,
+        false, expected.isJoint ? .jointKeepsOld : property,
         "`configuration(at: \(index))` didn't return the configuration in effect at that index.",
         expected: expected.old.listed, actual: actual.listed)
     }
@@ -95,7 +95,7 @@ extension MembershipHistory {
         isGranted ? .loyal : .undisturbed, "hasActiveLeader()", returned: false, expected: true)
     }
     try expect(
-      step < 8 ? .grants : .forgets, "hasActiveLeader()", returned: hasActiveLeader,
+      step < 8 ? .noActiveLeader : .forgets, "hasActiveLeader()", returned: hasActiveLeader,
       expected: expected)
     return hasActiveLeader
   }
@@ -125,8 +125,9 @@ extension MembershipHistory {
     if hasActiveLeader { objection = .loyal }
     let isOutsider = !latest.voters.isSuperset(of: [1, request.candidateID])
     if isOutsider, isBasic { return }
+    let voteProperty = objection ?? (isOutsider && !reply.voteGranted ? .anybody : .grants)
     try history.expect(
-      objection ?? (isOutsider && !reply.voteGranted ? .anybody : .grants),
+      reply.voteGranted == (objection == nil) ? .repliesWithTerm : voteProperty,
       "S1 replied incorrectly to \(request.shortDescription).",
       facts + [Fact("S1", "\(before.shortDescription); its last entry is from term \(ownTerm)")],
       equal: ComparedValue("voteGranted", expected: objection == nil, actual: reply.voteGranted),

@@ -139,7 +139,7 @@ final class MembershipHistory<State: MembershipContract>: @unchecked Sendable {
       report = await server.report
       let covered = configuration(at: report.persistent.snapshot?.lastIncludedIndex.number ?? 0)
       try history.expect(
-        !covered.isJoint, .jointQuorum,
+        !covered.isJoint, .jointSnapshot,
         "S1 compacted a joint entry, which a snapshot can't record.",
         expected: "no snapshot yet", actual: "a snapshot that covers “\(covered.command)”")
     case .save:

@@ -4,7 +4,7 @@ internal import Grading
 extension RandomHistory.Property {
   static let initialConfiguration: Self = Self(
     "If the log has no configuration entry, the initial configuration applies.",
-    section: "dissertation, §4.1", ids: ["10.1.initial"], in: "configuration")
+    section: "dissertation, §4.1", ids: ["10.1.initial"], in: "configuration", "init")
   static let latest: Self = Self(
     "A server uses the latest configuration in its log, whether or not it's committed.",
     section: "dissertation, §4.1", ids: ["10.1.latest"], in: "configuration")
@@ -16,7 +16,7 @@ extension RandomHistory.Property {
     ids: ["10.1.overwritten"], in: "configuration")
   static let compacted: Self = Self(
     "After compaction, a server gets its configuration from the snapshot.",
-    section: "dissertation, §4.1", ids: ["10.1.snapshot"], in: "configuration")
+    section: "dissertation, §4.1", ids: ["10.1.snapshot"], in: "configuration", "takeSnapshot")
   static let installed: Self = Self(
     "An installed snapshot replaces every earlier configuration.", section: "dissertation, §4.1",
     ids: ["10.1.installed-snapshot"], in: "configuration")
@@ -28,7 +28,8 @@ extension RandomHistory.Property {
     ids: ["10.2.voters-only"], in: "isQuorum")
   static let votes: Self = Self(
     "A candidate needs a quorum, and its own vote counts only if it's a voter.",
-    section: "dissertation, §4.1", ids: ["10.2.votes"], in: "isQuorum")
+    section: "dissertation, §4.1", ids: ["10.2.votes"], in: "isQuorum",
+    "receive(_: RequestVote.Reply)")
   static let commits: Self = Self(
     "An entry is committed once a quorum has persisted it.", section: "dissertation, §4.1",
     ids: ["10.2.commits"], in: "advanceCommitIndex")
@@ -56,7 +57,7 @@ extension RandomHistory.Property {
     section: "dissertation, §4.1", ids: ["10.3.one-at-a-time"], in: "canChangeConfiguration")
   static let refused: Self = Self(
     "If a change can't start yet, the leader rejects it.", section: "dissertation, §4.1",
-    ids: ["10.3.rejected"], in: "canChangeConfiguration")
+    ids: ["10.3.rejected"], in: "canChangeConfiguration", "propose", "submit")
   static let ownEntryFirst: Self = Self(
     "A leader commits an entry from its own term before it starts a change.",
     section: "chapter 10, Single-server changes", ids: ["10.3.own-term"],
@@ -76,7 +77,7 @@ extension RandomHistory.Property {
   static let handsOver: Self = Self(
     "A leader that removes itself keeps leading until the change is committed. Then it announces "
       + "the commit and steps down.", section: "dissertation, §4.2.2", ids: ["10.5.removed-leader"],
-    in: "canCampaign")
+    in: "canCampaign", "heartbeatIntervalElapsed")
   static let readOnly: Self = Self(
     "Handling a pre-vote never changes the receiver's state or timers.",
     section: "dissertation, §9.6", ids: ["10.6.changes-nothing"], in: "receive(_: PreVote)")
@@ -94,7 +95,8 @@ extension RandomHistory.Property {
     section: "dissertation, §9.6", ids: ["10.6.any-candidate"], in: "receive(_: PreVote)")
   static let loyal: Self = Self(
     "A server rejects every pre-vote if it's the leader or has a current leader.",
-    section: "dissertation, §4.2.3", ids: ["10.6.leader"], in: "hasActiveLeader")
+    section: "dissertation, §4.2.3", ids: ["10.6.leader"], in: "hasActiveLeader",
+    "receive(_: PreVote)")
   static let undisturbed: Self = Self(
     "A server with a current leader ignores a candidate's higher term.",
     section: "dissertation, §4.2.3", ids: ["10.6.no-disruption"], in: "hasActiveLeader")
@@ -160,7 +162,7 @@ extension RandomHistory.Property {
     ids: ["10.10.joint-quorum"], in: "isQuorum")
   static let jointCommit: Self = Self(
     "During joint consensus, a commit needs a majority of each configuration.", section: "§6",
-    ids: ["10.10.commits"], in: "isQuorum")
+    ids: ["10.10.commits"], in: "advanceCommitIndex", "isQuorum")
   static let jointElection: Self = Self(
     "A server in either configuration can be elected, with votes from both.", section: "§6",
     ids: ["10.10.elects"], in: "isQuorum")
@@ -188,6 +190,34 @@ extension RandomHistory.Property {
   static let keepsProgress: Self = Self(
     "Repeated calls to `catchUp` don't erase a new server's progress, however slow it is.",
     section: "dissertation, §4.2.1", in: "catchUp")
+  static let applies: Self = Self(
+    "Newly committed entries are applied.", section: "§5.3", ids: ["10.2.commits"],
+    in: "advanceCommitIndex", "applyCommitted")
+  static let noActiveLeader: Self = Self(
+    "A server has no active leader until it wins or hears from the leader of its term.",
+    section: "dissertation, §4.2.3", ids: ["10.6.grants"], in: "hasActiveLeader")
+  static let repliesWithTerm: Self = Self(
+    "A pre-vote reply carries the receiver's current term.", section: "dissertation, §9.6",
+    in: "receive(_: PreVote)")
+  static let keepsVote: Self = Self(
+    "A leader keeps its term and vote when its election timer fires, even if it steps down.",
+    section: "dissertation, §6.2", ids: ["10.8.steps-down"], in: "electionTimeoutElapsed")
+  static let timerRuns: Self = Self(
+    "Whatever a server decides at an election timeout, its timer must fire again.",
+    section: "dissertation, §6.2 and §9.6", ids: ["10.8.timer-running"],
+    in: "electionTimeoutElapsed")
+  static let jointMember: Self = Self(
+    "During joint consensus, a server in either configuration can campaign.", section: "§6",
+    ids: ["10.10.elects"], in: "canCampaign")
+  static let jointPreVote: Self = Self(
+    "During joint consensus, a pre-vote goes to both configurations and needs a majority of each.",
+    section: "§6", ids: ["10.10.elects"], in: "requestPreVotes", "isQuorum")
+  static let jointKeepsOld: Self = Self(
+    "At a joint entry, `configuration(at:)` still returns the old servers.", section: "§6",
+    ids: ["10.10.joint-quorum"], in: "configuration")
+  static let jointSnapshot: Self = Self(
+    "A server takes no snapshot while its last applied configuration is joint.", section: "§6",
+    ids: ["10.10.joint-quorum"], in: "takeSnapshot")
   static let follower: Self = Self(
     "A follower stores and commits what its leader sends.", section: "§5.3", in: "appendEntries")
 
@@ -201,6 +231,6 @@ extension RandomHistory.Property {
     .stays, .forgets, .abandons, .alreadyLeader, .onlyMembers, .stepsDown, .leadsOn,
     .jointCheckQuorum, .jointEnds, .jointFirst, .jointInherited, .jointQuorum, .jointCommit,
     .jointElection, .readAnswered, .readVoters, .formerVoters, .lateReply, .jointUnderLoad,
-    .noEntry,
+    .noEntry, .timerRuns,
   ]
 }

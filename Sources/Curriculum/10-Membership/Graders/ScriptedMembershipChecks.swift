@@ -156,6 +156,41 @@ extension MembershipChecks {
     check(.reads, [.reads], servers: 2...6, seeds: 3).reportingUnderOwnRule()
     check(.reads, [.soleLeader], servers: 3...3, seeds: 2).reportingUnderOwnRule()
     swarm(seeds: 41...80, strictRule: .reads)
+    followerReadIndex
+  }
+
+  private static var followerReadIndex: Check {
+    Check(
+      "10.11.read-index", "The read index that a follower gets covers every committed entry.",
+      call: "receive(ReadIndex(…))"
+    ) { check in
+      try check.withServer(State.self, disk: DiskContents(), seeds: 4) { _, _ in
+        .heartbeat(success: true, after: .milliseconds(5))
+      } _: { harness in
+        await harness.becomeLeader([1, 2, 3])
+        let report = await harness.server.report
+        let request = AnyMessage(ReadIndex(term: report.currentTerm, followerID: 2))
+        let indexes = try await withThrowingTaskGroup(of: AnyMessage?.self) { group in
+          for _ in 1...12 {
+            group.addTask { try await harness.server.route(request) }
+            await harness.run(for: .milliseconds(2))
+          }
+          await harness.run(for: .milliseconds(200))
+          var indexes: [LogIndex] = []
+          for try await reply in group {
+            if let index = (reply?.base as? ReadIndex.Reply)?.index { indexes.append(index) }
+          }
+          return indexes
+        }
+        guard let lowest = indexes.min(), lowest < report.commitIndex else { return }
+        var violation = check.violation(
+          "S1 gave S2 a read index below its commit index.",
+          [Fact("history", "S2 sent a request every 2 ms, and each round of heartbeats took 5 ms")],
+          expected: "at least \(report.commitIndex)", actual: "\(lowest)")
+        violation.functions = ["receive(_: ReadIndex)", "readIndex"]
+        throw violation
+      }
+    }
   }
 }
 
