@@ -3,6 +3,7 @@ internal import Grading
 internal import Raft
 internal import RaftTesting
 internal import Simulator
+internal import Tracing
 
 /// A kind of history. The simple kinds come first, so that basic bugs get simple messages.
 enum ReadStage: Comparable {
