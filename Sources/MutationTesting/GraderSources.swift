@@ -49,7 +49,7 @@ struct GraderSources {
       Self.sharedModules
       + (code.contains("import RaftTesting\n") ? ["RaftTesting", "Linearizability"] : [])
       + (code.contains("import ServerHistories\n") ? ["ServerHistories"] : [])
-    let peers = code.contains("mixedCluster(") ? ["Solutions/\(chapter.folder)"] : []
+    let peers = code.contains("ClusterGrader") ? ["Solutions/\(chapter.folder)"] : []
     return ["Package.swift", "Sources/Curriculum/Curriculum.swift", folder] + peers
       + imported.map { "Sources/Curriculum/\($0.folder)" } + modules.map { "Sources/\($0)" }
   }

@@ -241,9 +241,15 @@ private final class Storage: Sendable {
     self.baseTerm = baseTerm
   }
 
-  func entry(_ offset: Int) -> LogEntry { entries.withLock { $0[offset] } }
+  func entry(_ offset: Int) -> LogEntry {
+    LogReads.record(1)
+    return entries.withLock { $0[offset] }
+  }
 
-  func slice(_ range: Range<Int>) -> [LogEntry] { entries.withLock { Array($0[range]) } }
+  func slice(_ range: Range<Int>) -> [LogEntry] {
+    LogReads.record(range.count)
+    return entries.withLock { Array($0[range]) }
+  }
 
   /// Stores `entry` at offset `count`, or returns false if a different entry is already there.
   func append(_ entry: LogEntry, after count: Int) -> Bool {

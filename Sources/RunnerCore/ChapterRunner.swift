@@ -96,8 +96,8 @@ extension ChapterRunner {
   {
     let options = request.options
     guard let step = request.step, let report = options[.report] else { fail(usage, code: 64) }
-    let reference = chapter.state(.solution) as? any ServerContract.Type
-    var checks = ReferenceServer.$type.withValue(reference) {
+    let reference = chapter.state(.solution) as? Any.Type
+    var checks = ReferenceServer.$state.withValue(reference) {
       grader.checks(for: step, extraRuns: options.number(.runs, default: 0))
     }
     if checks.isEmpty { fail("This runner has no step \(step).", code: 64) }

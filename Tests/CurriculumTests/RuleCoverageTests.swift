@@ -55,11 +55,22 @@ import Tracing
   }
 
   @Test func `every rule has a mutant`() {
-    let expected = rules.subtracting(Self.exemptRules.keys)
+    // A cost comparison only gives notes, so it has variants instead.
+    let expected = rules.subtracting(Self.exemptRules.keys).filter { !$0.hasSuffix(".cost") }
     // A chapter's random histories are one check that runs again at each step.
     func family(_ rule: String) -> String { rule.replacing(/\.\d+\.history$/, with: ".history") }
     for rule in Set(expected.map(family)).subtracting(mutants.map { family($0.rule) }).sorted() {
       Issue.record("Rule \(rule) has no mutant. Add one to its chapter's catalog in Tests/Mutants.")
+    }
+  }
+
+  @Test func `every cost comparison has a variant with a note`() throws {
+    for chapter in Curriculum.chapters
+    where chapter.steps.contains(where: { rules.contains("\($0.id).cost") }) {
+      let file = StepRunner.root.appending(path: "Tests/Mutants/\(chapter.folder).md")
+      let catalog = try String(contentsOf: file, encoding: .utf8)
+      let hasVariant = catalog.contains("- note: more work than the solution")
+      #expect(hasVariant, "Add a wasteful variant to chapter \(chapter.number)'s catalog.")
     }
   }
 

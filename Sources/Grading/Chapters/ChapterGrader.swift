@@ -9,8 +9,11 @@ package protocol ChapterGrader {
 
 /// The solution's server, which a runner supplies because the graders don't link the solutions.
 package enum ReferenceServer {
-  /// The server's type while a runner creates a step's checks, and otherwise nil.
-  @TaskLocal package static var type: (any ServerContract.Type)?
+  /// The solution's `State` while a runner creates a step's checks, and otherwise nil.
+  @TaskLocal package static var state: Any.Type?
+
+  /// The same type, if it's a server. In chapter 7, it's a client.
+  package static var type: (any ServerContract.Type)? { state as? any ServerContract.Type }
 }
 
 package protocol SimulationProvider: ChapterGrader {

@@ -16,15 +16,17 @@ package enum GraderCache {
   /// Returns the cached value called `name`, computing and storing it if necessary.
   ///
   /// `compute` must be deterministic and must not call the code under test.
-  package static func value<Value: Codable>(named name: String, _ compute: () -> Value) -> Value {
-    guard let path = executable.withLock({ $0 }) else { return compute() }
-    return value(named: name, besideExecutable: path, compute)
+  package static func value<Value: Codable>(named name: String, _ compute: () throws -> Value)
+    rethrows -> Value
+  {
+    guard let path = executable.withLock({ $0 }) else { return try compute() }
+    return try value(named: name, besideExecutable: path, compute)
   }
 
   static func value<Value: Codable>(
-    named name: String, besideExecutable path: String, _ compute: () -> Value
-  ) -> Value {
-    guard let stamp = FileStamp.stamp(forFile: path) else { return compute() }
+    named name: String, besideExecutable path: String, _ compute: () throws -> Value
+  ) rethrows -> Value {
+    guard let stamp = FileStamp.stamp(forFile: path) else { return try compute() }
     let header = Data("\(stamp)\n".utf8)
     let file = URL(fileURLWithPath: "\(path).cache/\(name)")
     if let data = try? Data(contentsOf: file), data.starts(with: header),
@@ -32,7 +34,7 @@ package enum GraderCache {
     {
       return value
     }
-    let value = compute()
+    let value = try compute()
     try? FileManager.default.createDirectory(
       at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
     try? (header + JSONEncoder().encode(value)).write(to: file, options: .atomic)

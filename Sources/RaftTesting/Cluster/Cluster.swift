@@ -32,6 +32,8 @@ public final class Cluster: @unchecked Sendable {
   var submissionCount = 0
   let crashedTasks = CrashedTasks()
   var powerFailureCount = 0
+  /// The resources used so far, or nil unless a cost comparison is counting them.
+  var cost: Cost?
   var onRoleChange: ((ServerID) -> Void)?
   var onSyncStart: ((ServerID) -> Void)?
 

@@ -180,6 +180,7 @@ extension SimulatedMachine {
     folder.onOperation = { [weak cluster, id] operation, isDone in
       if !isDone, operation.isFsync { cluster?.onSyncStart?(id) }
     }
+    folder.onUse = { [weak cluster] resource, amount in cluster?.cost?[resource] += amount }
     folder.onSync = { [unowned self] in updateDurableState(of: owner) }
     folder.onFault = { [unowned self] fault in
       switch fault {

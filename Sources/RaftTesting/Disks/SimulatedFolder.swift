@@ -30,6 +30,8 @@ public final class SimulatedFolder: DataDirectory, @unchecked Sendable {
   public var onFault: (OperationFault) -> Void = { _ in }
   /// Called when a write or sync starts, and again when it succeeds.
   public var onOperation: (_ operation: DiskOperation, _ isDone: Bool) -> Void = { _, _ in }
+  /// Called with the resources that each operation uses.
+  var onUse: (Resource, _ amount: Int) -> Void = { _, _ in }
   /// Returns false to make `read` throw for the given file.
   public var isReadable: (_ file: String) -> Bool = { _ in true }
   /// The range of sync latencies, in microseconds.
@@ -75,12 +77,14 @@ public final class SimulatedFolder: DataDirectory, @unchecked Sendable {
 
   nonisolated(nonsending) public func read(_ file: String) async throws -> [UInt8]? {
     let bytes = contents[file]
+    onUse(.bytesRead, bytes?.count ?? 0)
     try await wait(20...200)
     if !isReadable(file) { throw Failure(operation: "reading \(file)") }
     return bytes
   }
 
   nonisolated(nonsending) public func append(_ bytes: [UInt8], to file: String) async throws {
+    onUse(.bytesWritten, bytes.count)
     switch beginOperation() {
     case nil: contents.append(bytes, to: file)
     case .ioError:
@@ -141,6 +145,7 @@ public final class SimulatedFolder: DataDirectory, @unchecked Sendable {
   ) async throws {
     let fault = currentFault
     currentFault = nil
+    if operation.isFsync { onUse(.fsyncs, 1) }
     onOperation(operation, false)
     if let fault { onFault(fault) }
     try await wait(microseconds)

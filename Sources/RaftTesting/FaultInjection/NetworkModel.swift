@@ -73,6 +73,7 @@ extension Incarnation {
       number: cluster.network.nextMessageNumber(), from: id, to: peer, message: message,
       requestNumber: request?.number, request: request?.message)
     cluster.liveness.recordMessage(at: cluster.simulation.nanoseconds)
+    cluster.cost?.record(message)
     cluster.record(.sent(envelope))
     guard peer != id, machine.peers.contains(peer) else {
       cluster.recordMisuse(peer == id ? .sentToItself : .sentToNonPeer(peer), by: id)

@@ -59,6 +59,7 @@ extension Cluster {
   ) {
     if recordsChange { record(.changed(incarnation.id, from: before.report, to: after.report)) }
     record(.roleChange(incarnation.id, from: before.report, to: after.report))
+    cost?.recordChange(from: before, to: after)
     liveness.recordTerm(after.currentTerm, at: now)
     incarnation.consumer.recordSnapshot(after.persistent.snapshot, lastApplied: before.lastApplied)
     checkInvariants { $0.checkChange(incarnation.id, from: before, to: after) }

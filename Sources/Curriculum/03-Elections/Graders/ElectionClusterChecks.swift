@@ -18,6 +18,7 @@ extension ElectionsChecks {
     check(.safety, [.random], servers: 2...5, seeds: 25)
     mixedCluster([(.leaderIsolated, servers: 3...5), (.random, servers: 2...5)])
     swarm(seeds: 1...50)
+    costComparison([.idle, .laggingFollower, .leaderChanges])
   }
 }
 

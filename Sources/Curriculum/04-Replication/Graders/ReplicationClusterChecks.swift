@@ -31,6 +31,7 @@ extension ReplicationChecks {
     check(.safety, [.random], servers: 1...5, seeds: 20)
     mixedCluster([(.leaderCrashes, servers: 3...3), (.random, servers: 2...4)])
     swarm(seeds: 1...40)
+    costComparison(Load.replication)
   }
 }
 

@@ -45,29 +45,37 @@ extension ReplicationChecks {
     }
   }
 
-  /// Catches a server that copies or scans the log for each entry, which is reported as a hang.
+  /// Catches a server that copies or scans the log to apply an entry, or that stops applying early.
   static var thousandsCheck: Check {
     Check(
       "4.7.long-log", "The cost of applying an entry doesn't depend on the log's length.",
-      call: "receive(request)"
+      section: "chapter 4, Applying entries", call: "receive(request)"
     ) { check in
       try check.withServer(State.self) { harness in
-        let count = 40_000
-        let entry = LogEntry(term: 1, command: "x")
-        for start in stride(from: 0, through: count, by: 1_000) {
-          let entries = Array(repeating: entry, count: min(1_000, count - start))
-          // The last request has no entries, and commits all the earlier entries.
-          _ = await harness.server.receive(
-            AppendEntries(
-              term: 1, leaderID: 2, prevLogIndex: LogIndex(start), prevLogTerm: start == 0 ? 0 : 1,
-              entries: entries, leaderCommit: start == count ? LogIndex(count) : 0))
-        }
-        await harness.wait(until: .milliseconds(1))
+        await harness.receiveEntries(thousands: 2)
+        // Discount the reads of a heartbeat that has nothing to apply.
+        let overhead = await harness.countReads(committing: 0)
+        _ = await harness.countReads(committing: 1_000)
+        guard await harness.server.report.lastApplied == 1_000 else { return }
+        let reads = await harness.countReads(committing: 1_001) - overhead
+        guard reads > 100 else { return }
+        var violation = check.violation(
+          "S1 scanned or copied much of its log to apply one entry.",
+          [
+            Fact("S1's log", "2000 entries, of which 1000 were already applied"),
+            Fact("received", "a heartbeat with leaderCommit 1001"),
+          ], expected: "at most 100 entries read", actual: "\(reads) entries read")
+        violation.functions = ["applyCommitted", "appendEntries"]
+        throw violation
+      }
+      try check.withServer(State.self) { harness in
+        await harness.receiveEntries(thousands: 40)
+        _ = await harness.countReads(committing: 40_000)
         let lastApplied = await harness.server.report.lastApplied
         try check.expect(
-          lastApplied.number == count,
-          "The leader committed \(count) entries at once, but S1 didn't apply them all.",
-          expected: "lastApplied \(count)", actual: "lastApplied \(lastApplied)")
+          lastApplied == 40_000,
+          "The leader committed 40000 entries at once, but S1 didn't apply them all.",
+          expected: "lastApplied 40000", actual: "lastApplied \(lastApplied)")
       }
     }
   }
@@ -144,6 +152,27 @@ extension ReplicationChecks {
 }
 
 extension ServerHarness where State: ReplicationContract {
+  /// Fills S1's empty log with uncommitted entries from term 1.
+  fileprivate func receiveEntries(thousands: Int) async {
+    let entries = Array(repeating: LogEntry(term: 1, command: "x"), count: 1_000)
+    for batch in 0..<thousands {
+      _ = await server.receive(
+        AppendEntries(
+          term: 1, leaderID: 2, prevLogIndex: LogIndex(batch * 1_000),
+          prevLogTerm: batch == 0 ? 0 : 1, entries: entries))
+    }
+  }
+
+  /// Sends S1 a heartbeat that commits up to `index`, and returns how many entries S1 read.
+  fileprivate func countReads(committing index: LogIndex) async -> Int {
+    let request = await AppendEntries(
+      term: 1, leaderID: 2, prevLogIndex: log.lastIndex, prevLogTerm: 1, leaderCommit: index)
+    return await LogReads.count {
+      _ = await server.receive(request)
+      await wait(for: .milliseconds(1))
+    }
+  }
+
   /// Makes `peer` the leader of the next term, and has it send S1 an entry.
   fileprivate func depose(by peer: ServerID, followers: ModelFollowers) async {
     let term = await server.report.currentTerm.next

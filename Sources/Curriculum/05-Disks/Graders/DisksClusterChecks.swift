@@ -15,6 +15,8 @@ extension DisksChecks {
     check(.durability, [.diskFails], servers: 3...3, seeds: 6)
     check(.safety, [.random], servers: 1...5, seeds: 8)
     swarm(seeds: 1...50)
+    costComparison(
+      Load.replication, hints: [.fsyncs: "The optional step 5.11 is about saving fsyncs."])
   }
 }
 

@@ -13,6 +13,19 @@ extension ClientsChecks {
     check(.atMostOnce, [.leaderCrashes], servers: 3...5, seeds: 3)
     check(.linearizability, [.random], servers: 1...5, seeds: 6)
     check(.availability, [.clientSwarm], servers: 3...5, seeds: 4).asEngine()
+    costComparison(
+      Load.replication, answer: State.costSubject,
+      reference: (ReferenceServer.state as? any ClientsContract.Type)?.costSubject)
+  }
+}
+
+extension ClientsContract {
+  fileprivate static var costSubject: CostSubject {
+    CostSubject(server: VariantNode<SessionVariant<Self>>.self) { cluster in
+      Self(
+        servers: cluster.servers, network: SimulatedClientNetwork(cluster: cluster), maxAttempts: 20
+      )
+    }
   }
 }
 

@@ -19,6 +19,9 @@ extension ReadsChecks {
     check(.clients, [.none], servers: 1...5, seeds: 1)
     check(.clients, [.random], servers: 1...5, seeds: 12)
     swarm(seeds: 1...50)
+    costComparison([.reads] + Load.replication)
+    // Leases are optional and make reads cheaper, so this run has no reads.
+    costComparison([.lossyIdle], usesLeases: true)
   }
 }
 

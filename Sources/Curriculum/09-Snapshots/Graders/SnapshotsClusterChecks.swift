@@ -13,6 +13,7 @@ extension SnapshotsChecks {
     check(.durability, [.diskFails], servers: 3...3, seeds: 6)
     check(.safety, [.random], servers: 1...5, seeds: 8)
     swarm(seeds: 1...50)
+    costComparison(Load.replication + [.slowDisk])
   }
 }
 

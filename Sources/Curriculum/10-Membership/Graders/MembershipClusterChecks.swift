@@ -21,6 +21,7 @@ extension MembershipChecks {
       "a server that wins alone sends entries before its term is on disk, which can lose a write. "
         + "Compare your `PersistingNetwork` with the one in Solutions/10-Membership/Changed.swift.")
     swarm(seeds: 1...40, usesReadIndex: false)
+    costComparison(Load.replication + [.reconfiguration])
   }
 }
 
@@ -172,6 +173,22 @@ extension MembershipScenario: ClusterScenario {
         await harness.cluster.run(for: .milliseconds(20))
       }
       await harness.cluster.run(for: .milliseconds(50 + rng.nextIndex(below: 200)))
+    }
+  }
+}
+
+extension Load {
+  fileprivate static let reconfiguration: Load = Load("while a server left and rejoined") { run in
+    let cluster = run.cluster
+    guard let leader = await run.leader() else { return }
+    let removed = cluster.servers.first { $0 != leader }
+    for members in [cluster.servers.filter { $0 != removed }, cluster.servers] {
+      for _ in 1...30 {
+        if cluster.members(of: leader).sorted() != members {
+          await cluster.propose(Command(configuration: members), to: leader)
+        }
+        await cluster.run(for: .milliseconds(50))
+      }
     }
   }
 }
