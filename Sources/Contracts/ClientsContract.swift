@@ -27,7 +27,7 @@ public protocol SessionStateMachine: StateMachine {
   /// Creates a state machine that keeps sessions for up to `maxSessions` clients.
   init(maxSessions: Int)
 
-  /// Registers a new client and returns an ID that has never been used before (step 7.1).
+  /// Registers a new client and returns a nonnegative ID that has never been used (step 7.1).
   mutating func register() -> Int
 
   /// Applies a command unless it's a duplicate, and returns its response (step 7.1).

@@ -60,8 +60,10 @@ extension ServerHistory {
       termProperty ?? .terms, "S1 handled the request's term incorrectly.",
       equal: ComparedValue("currentTerm", expected: term, actual: report.currentTerm),
       ComparedValue("role", expected: isStale ? before.role : .follower, actual: report.role),
-      ComparedValue("reply term", expected: term, actual: reply?.term) { $0.shortDescription },
-      ComparedValue(
+      ComparedValue("reply term", expected: term, actual: reply?.term) { $0.shortDescription })
+    try history.expect(
+      .keepsVote.during(termProperty), "S1 has the wrong vote after the request.",
+      equal: ComparedValue(
         "votedFor", expected: term == before.currentTerm ? before.votedFor : nil,
         actual: report.votedFor
       ) { $0.shortDescription })
@@ -95,7 +97,8 @@ extension ServerHistory {
     let sent = oldLog.prefix(start) + request.entries
     let merged = oldLog.starts(with: sent) ? oldLog : Array(sent)
     try expectLog(merged, suspect ?? .merge, "S1 has the wrong log after accepting the request.")
-    try expectCommitted(min(request.leaderCommit.number, sent.count), suspect ?? .followerCommit)
+    try expectCommitted(
+      min(request.leaderCommit.number, sent.count), .followerCommit.during(suspect))
   }
 
   func expectCommitted(_ index: Int, _ property: RandomHistory.Property) throws {
@@ -144,10 +147,13 @@ extension ServerHistory {
     // A server may repeat a vote without comparing the logs again.
     if vote == request.candidateID, !grants { return }
     try history.expect(
-      .voting, "S1 answered the candidate incorrectly.",
+      .candidateTerm, "S1 handled the candidate's term incorrectly.",
+      isLoyal ? [Fact("S1", "has an active leader, so it must ignore the request")] : [],
+      equal: ComparedValue("currentTerm", expected: newTerm, actual: report.currentTerm))
+    try history.expect(
+      .voting.suspecting(["receive(_: RequestVote)"]), "S1 answered the candidate incorrectly.",
       [Fact("S1's log", oldLog.shortDescription)],
       equal: ComparedValue("voteGranted", expected: grants, actual: reply?.voteGranted == true),
-      ComparedValue("currentTerm", expected: newTerm, actual: report.currentTerm),
       ComparedValue(
         "votedFor", expected: grants ? request.candidateID : vote, actual: report.votedFor
       ) {

@@ -55,6 +55,7 @@ extension ServerHistory {
       ComparedValue("lastLogTerm", expected: oldLog.lastTerm, actual: request.lastLogTerm))
     guard wins else { return }
     // The request can't leave until the term and vote are durable.
+    if folder != nil { history.record("S1 persists its state before it asks for those votes") }
     try await save()
     leadership = Leadership(maxCommitIndex: commitIndex)
     var voters: [ServerID] = [1]

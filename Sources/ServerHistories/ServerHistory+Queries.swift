@@ -57,8 +57,9 @@ extension ServerHistory {
   }
 
   private func checkIndexes(since before: ServerReport) throws {
+    let commitProperty: RandomHistory.Property = isLeader ? .commitRule : .followerCommit
     try history.expect(
-      report.commitIndex >= before.commitIndex, suspect ?? .followerCommit,
+      report.commitIndex >= before.commitIndex, .monotonicCommit.during(suspect ?? commitProperty),
       "S1's commitIndex decreased.",
       expected: "commitIndex at least \(before.commitIndex)", actual: "commitIndex \(commitIndex)")
     var limit = min(cluster.committedCount, log.commonPrefixLength(with: cluster.log))
@@ -67,7 +68,7 @@ extension ServerHistory {
       limit = leadership.maxCommitIndex
     }
     try history.expect(
-      commitIndex <= limit, suspect ?? (isLeader ? .commitRule : .followerCommit),
+      commitIndex <= limit, commitProperty.during(suspect),
       "S1 committed an entry that could still be overwritten.", stateFacts,
       expected: "commitIndex at most \(limit)", actual: "commitIndex \(commitIndex)")
     for peer in peers where isLeader {
@@ -222,7 +223,7 @@ extension ServerHistory {
       lastLogIndex: vote.lastLogIndex,
       lastLogTerm: vote.lastLogTerm)
     try expectAnswer(
-      "receive(\(request.shortDescription))", .preVote,
+      "receive(\(request.shortDescription))", .preVote.suspecting(["receive(_: PreVote)"]),
       expected: PreVote.Reply(
         term: report.currentTerm, voteGranted: isUpToDate && !hasActiveLeader),
       actual: await server.receive(request))

@@ -20,9 +20,17 @@ struct UnsavedState: Equatable {
 
 /// The events in which S1 saves, compacts, crashes and restarts.
 extension ServerHistory {
-  private var recovery: RandomHistory.Property { hasInstalled ? .continuesAfterInstall : .recovery }
+  private var recovery: RandomHistory.Property {
+    restart.during(hasInstalled ? .continuesAfterInstall : nil)
+  }
+
+  /// The rule for a restart, blamed on the code that restores the server at this step.
+  private var restart: RandomHistory.Property {
+    .recovery.suspecting(folder == nil ? ["init"] : newest == [.rewriting] ? ["compactWAL"] : [])
+  }
 
   func open() async throws {
+    suspect = restart
     if folder != nil { try await open(server) }
     (commits, clients, lastContact) = (SharedVariable([]), [], nil)
     if features.contains(.applying) {
@@ -55,7 +63,7 @@ extension ServerHistory {
       }
     }
     try await observe()
-    try expectLog(oldLog, .recovery, "persist() changed S1's log.")
+    try expectLog(oldLog, .recovery.suspecting(["persist"]), "persist() changed S1's log.")
     for (operation, disk) in fsyncs.dropLast() {
       try await probeRecovery(
         from: disk.afterPowerFailure(), "during persist(), after \(operation)")
@@ -151,6 +159,11 @@ extension ServerHistory {
     throws
   {
     let log: [LogEntry] = cluster.log.prefix(report.log.baseIndex.number) + report.log.entries
+    try history.expect(
+      .logBase, "S1 recovered a log with the wrong term at its base.", facts,
+      equal: ComparedValue(
+        "baseTerm", expected: log.term(at: report.log.baseIndex.number) ?? 0,
+        actual: report.log.baseTerm))
     let (saved, term, vote) = (states[0], report.currentTerm, report.votedFor)
     // The new term can reach the disk before the vote does.
     let isPossibleVote = states.contains {
@@ -159,7 +172,7 @@ extension ServerHistory {
     // A snapshot can reach the disk before the term does, and then S1 should enter its term.
     let isSnapshotTerm = term == report.log.baseTerm && term > saved.term && vote == nil
     try history.expect(
-      isPossibleVote || isSnapshotTerm, .recovery, "S1 recovered the wrong term or vote.", facts,
+      isPossibleVote || isSnapshotTerm, restart, "S1 recovered the wrong term or vote.", facts,
       expected: "term \(saved.term), votedFor \(saved.votedFor.shortDescription)",
       actual: "term \(term), votedFor \(vote.shortDescription)")
     let keptCount = states.map { $0.log.commonPrefixLength(with: saved.log) }.min() ?? 0
@@ -178,7 +191,7 @@ extension ServerHistory {
       expected: "lastIncludedIndex \(saved.snapshotIndex)",
       actual: "lastIncludedIndex \(snapshotIndex)")
     try history.expect(
-      .recovery, "S1 restarted in the wrong state.", facts,
+      .volatileState.during(restart), "S1 restarted in the wrong state.", facts,
       equal: ComparedValue("role", expected: .follower, actual: report.role),
       ComparedValue("commitIndex", expected: snapshotIndex, actual: report.commitIndex))
   }

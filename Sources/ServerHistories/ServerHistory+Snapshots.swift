@@ -95,7 +95,8 @@ extension ServerHistory {
       lastIncludedIndex: index, lastIncludedTerm: intact.lastIncludedTerm,
       configuration: intact.configuration,
       data: [UInt8](repeating: 0xFF, count: 50))
-    history.record("S1 receives a snapshot with invalid contents that ends at index \(index)")
+    history.record(
+      "S1 receives an invalid snapshot in term \(cluster.term) that ends at index \(index)")
     let reply = await server.deliver(
       AnyMessage(InstallSnapshot(term: cluster.term, leaderID: cluster.leader, snapshot: snapshot)))
     let after = await server.report

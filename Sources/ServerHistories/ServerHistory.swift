@@ -231,7 +231,8 @@ final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
       expected: "baseIndex at most \(cluster.committedCount)", actual: "baseIndex \(base)")
     log = cluster.log.prefix(base) + report.log.entries
     try history.expect(
-      suspect ?? .compaction, "S1's log has the wrong term at its base.",
+      .logBase.during(suspect ?? .compaction),
+      "S1's log has the wrong term at its base, index \(base).",
       equal: ComparedValue(
         "baseTerm", expected: log.term(at: base) ?? 0, actual: report.log.baseTerm))
     unsavedStates.append(UnsavedState(report, log))

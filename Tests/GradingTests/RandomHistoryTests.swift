@@ -47,6 +47,32 @@ import Testing
     #expect(violation.facts.last?.label == "event \(capacity + 2)")
   }
 
+  @Test func `an unexpected error is shown with only the probes that cause it`() throws {
+    struct Overflow: Error {}
+    let check = Check.randomHistories(step: "1.1", "It works.", call: "pop()", count: 1, length: 1)
+    {
+      history in
+      var probed: Set<Int> = []
+      for number in 1...20 where history.shouldProbe() {
+        history.record("probe \(number)")
+        probed.insert(number)
+        if probed.isSuperset(of: [3, 11]) { throw Overflow() }
+      }
+    }
+    let error = try #require(throws: ShrinkableViolation.self) { try check.run() }
+    let violation = try #require(try error.shrink())
+    #expect(violation.facts.map(\.value) == ["probe 3", "probe 11"])
+    #expect(violation.mismatch?.actual == "Overflow()")
+  }
+
+  @Test func `a property keeps its statement when it's blamed on an event`() {
+    let event = RandomHistory.Property("It grows.", section: "", ids: ["1.1.grows"], in: "push")
+    let violation = Self.order.during(event).violation(
+      at: "1.1", "", [], expected: "1", actual: "2")
+    #expect(violation.rule == Rule("1.1.grows", Self.order.statement, section: "stacks"))
+    #expect(violation.functions == ["push", "pop"])
+  }
+
   @Test func `a failure cites the property, and is the same on every run`() throws {
     let violation = try shrunkViolation(capacity: 2)
     #expect(

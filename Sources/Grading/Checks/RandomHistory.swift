@@ -14,6 +14,16 @@ package struct RandomHistory: Sendable {
   fileprivate let step: StepID
   /// The descriptions of the events so far, or nil unless this run is the one that's reported.
   fileprivate let narration: SharedVariable<[Fact]>?
+  fileprivate let probes: SharedVariable<Probes>
+
+  /// Returns whether to make the next probe: a call, after the last event, that reveals state.
+  ///
+  /// A probe can also cause a failure, so record it like any event. Shrinking then skips the ones
+  /// that the failure doesn't need.
+  package func shouldProbe() -> Bool {
+    defer { probes.value.count += 1 }
+    return probes.value.selected?.contains(probes.value.count) ?? true
+  }
 
   /// Describes the initial state, in case the history fails.
   package func recordSetup(_ label: String, _ text: @autoclosure () -> String) {
@@ -37,10 +47,7 @@ package struct RandomHistory: Sendable {
     actual: @autoclosure () -> String
   ) throws {
     if condition { return }
-    var violation = property.rule(at: step)
-      .violation(summary(), facts(), expected: expected(), actual: actual())
-    violation.functions = property.functions
-    throw violation
+    throw property.violation(at: step, summary(), facts(), expected: expected(), actual: actual())
   }
 
   /// Throws a violation of `property` if any expected and actual values differ.
@@ -60,15 +67,40 @@ extension RandomHistory {
     let statement: String
     let section: String
     /// The learner's functions that are responsible for it, most likely first.
-    let functions: [String]
+    private var functions: [String]
     /// Its rule IDs, at most one per step. Any other step reports it as `N.k.history`.
-    let ids: [String]
+    private var ids: [String]
 
     package init(_ statement: String, section: String, ids: [String] = [], in functions: String...)
     {
       (self.statement, self.section, self.ids, self.functions) = (
         statement, section, ids, functions
       )
+    }
+
+    /// Returns this property with `functions` as its most likely causes.
+    package func suspecting(_ functions: [String]) -> Self {
+      var copy = self
+      copy.functions = functions + self.functions.filter { !functions.contains($0) }
+      return copy
+    }
+
+    /// Returns this property with the rule IDs and likely causes of the one that an event tests.
+    ///
+    /// The event tells which code ran, but the statement has to be about the value that's wrong.
+    package func during(_ event: Self?) -> Self {
+      guard let event else { return self }
+      var copy = suspecting(event.functions)
+      copy.ids = event.ids
+      return copy
+    }
+
+    package func violation(
+      at step: StepID, _ summary: String, _ facts: [Fact], expected: String, actual: String
+    ) -> RuleViolation {
+      var violation = rule(at: step).violation(summary, facts, expected: expected, actual: actual)
+      violation.functions = functions
+      return violation
     }
 
     func id(at step: StepID) -> String? { ids.first { $0.hasPrefix("\(step).") } }
@@ -116,14 +148,20 @@ extension Check {
             guard (try? run.violation())?.rule == violation.rule else { continue }
             shrunk.append(run.shrunk(violating: violation.rule))
           }
-          return try shrunk.min { $0.eventSeeds.count < $1.eventSeeds.count }?.violation(
-            isNarrated: true)
+          return try shrunk.min { $0.length < $1.length }?.violation(isNarrated: true)
         }
       }
       return nil
     }.asEngine(
       alsoChecking: properties.filter { $0.id(at: step) != nil }.map { $0.rule(at: step) })
   }
+}
+
+/// The probes of one run, which are numbered from 0.
+private struct Probes: Sendable {
+  /// The ones to make, or nil for all of them.
+  var selected: [Int]?
+  var count: Int = 0
 }
 
 /// The seeds of one history, and the check to run on it.
@@ -135,8 +173,14 @@ private struct HistoryRun: Sendable {
   let body: @Sendable (RandomHistory) async throws -> Void
   let seed: UInt64
   var eventSeeds: [UInt64]
+  var selectedProbes: [Int]?
 
-  func violation(isNarrated: Bool = false) throws -> RuleViolation? {
+  var length: Int { eventSeeds.count + (selectedProbes?.count ?? 0) }
+
+  func violation(
+    isNarrated: Bool = false, probes: SharedVariable<Probes> = SharedVariable(Probes())
+  ) throws -> RuleViolation? {
+    probes.value.selected = selectedProbes
     let narration = SharedVariable<[Fact]>([])
     let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
     var violation: RuleViolation?
@@ -146,37 +190,55 @@ private struct HistoryRun: Sendable {
           RandomHistory(
             simulation: simulation, setup: SeededGenerator(seed: seed),
             events: eventSeeds.map(SeededGenerator.init), step: step,
-            narration: isNarrated || RunLog.isNarrating ? narration : nil))
+            narration: isNarrated || RunLog.isNarrating ? narration : nil, probes: probes))
       }
     } catch let thrown as RuleViolation {
       violation = thrown
     } catch SimulationError.deadlock(let time) {
       violation = .deadlock(in: context.call, violating: context.rule, at: time)
+    } catch let error
+      where !(error is SimulationError || error is SimulationLeak || error is Advice)
+    {
+      violation = context.violation(
+        "\(context.call) threw an unexpected error.", expected: "no error", actual: "\(error)")
     }
     if let leak = simulation.leaks.first { throw leak }
     violation?.facts.insert(contentsOf: narration.value, at: 0)
     return violation
   }
 
-  /// Deletes ever smaller runs of events, until every remaining event is needed for the failure.
+  /// Returns a run with only the events and probes that the failure needs.
   func shrunk(violating rule: Rule) -> HistoryRun {
-    var best = self
+    let run = shrinking(eventSeeds, violating: rule) { $0.eventSeeds = $1 }
+    let probes = SharedVariable(Probes())
+    guard (try? run.violation(probes: probes)) != nil else { return run }
+    return run.shrinking(Array(0..<probes.value.count), violating: rule) { $0.selectedProbes = $1 }
+  }
+
+  /// Deletes ever smaller runs of elements, until every remaining one is needed for the failure.
+  private func shrinking<Element>(
+    _ elements: [Element], violating rule: Rule, assign: (inout HistoryRun, [Element]) -> Void
+  ) -> HistoryRun {
+    var run = self
+    var best = elements
     var attempts = 0
-    var size = max(1, eventSeeds.count / 2)
+    var size = max(1, elements.count / 2)
     while size > 0 {
-      let previousCount = best.eventSeeds.count
+      let previousCount = best.count
       var end = previousCount
       while end >= size, attempts < Self.maxShrinkAttempts {
         var candidate = best
-        candidate.eventSeeds.removeSubrange(end - size..<end)
+        candidate.removeSubrange(end - size..<end)
+        assign(&run, candidate)
         attempts += 1
-        let stillFails = (try? candidate.violation())?.rule == rule
+        let stillFails = (try? run.violation())?.rule == rule
         if stillFails { best = candidate }
         end -= stillFails || size > 3 ? size : 1
       }
       // One deletion can make another possible, so repeat the last pass until nothing changes.
-      if size > 1 || best.eventSeeds.count == previousCount { size = size == 3 ? 2 : size / 2 }
+      if size > 1 || best.count == previousCount { size = size == 3 ? 2 : size / 2 }
     }
-    return best
+    assign(&run, best)
+    return run
   }
 }

@@ -43,7 +43,7 @@ final class DiskHarness<State: DisksContract>: Sendable {
   func save(number: Int = 1) async throws {
     simulation.record("S1", "starts persist() call \(number)")
     do { try await server.persist() } catch {
-      simulation.record("S1", "persist() call \(number) throws")
+      simulation.record("S1", "persist() call \(number) throws: \(error)")
       throw error
     }
     simulation.record("S1", "persist() call \(number) returns")
@@ -53,7 +53,7 @@ final class DiskHarness<State: DisksContract>: Sendable {
   private func traceDurableState() {
     let contents = folder.contents
     simulation.spawn { [self] in
-      guard let diskState = await recoverState(from: contents) else { return }
+      guard let diskState = await recoverState(from: contents).state else { return }
       let previousState = lastTracedState.withLock { lastTraced in
         defer { lastTraced = diskState }
         return lastTraced
@@ -80,25 +80,26 @@ final class DiskHarness<State: DisksContract>: Sendable {
     }
   }
 
-  /// Returns the state that would survive a power failure, or nil if the learner's `decodeRecords`
-  /// and `replay` can't read it.
+  /// Returns the state that would survive a power failure, as read by the learner's code.
   ///
   /// Directory entries count as durable here, because `recover` is responsible for syncing them.
   func durableState(
     survivingWrites: DiskContents.SurvivingWrites = .nothing
-  ) async -> PersistentState? {
+  ) async -> DiskReading {
     await recoverState(from: folder.contents, survivingWrites: survivingWrites)
   }
 
   /// Returns the state that `contents` would hold after a power failure, like `durableState`.
   func recoverState(
     from contents: DiskContents, survivingWrites: DiskContents.SurvivingWrites = .nothing
-  ) async -> PersistentState? {
+  ) async -> DiskReading {
     let files = contents.withSyncedDirectory.afterPowerFailure(survivingWrites: survivingWrites)
       .files
     return await reader.withIsolation { reader in
       RunLog.withSideRun {
-        try? reader.replay(files.flatMap { try reader.decodeRecords($0.bytes).changes })
+        DiskReading {
+          try reader.replay(files.flatMap { try reader.decodeRecords($0.bytes).changes })
+        }
       }
     }
   }
@@ -109,8 +110,9 @@ final class DiskHarness<State: DisksContract>: Sendable {
   ) async throws {
     let diskState = await durableState()
     try check.expect(
-      diskState?.covers(stateAt: index, in: states) == true, summary,
+      diskState.state?.covers(stateAt: index, in: states) == true, summary,
       history.map { [Fact("history", $0)] } ?? [],
-      expected: Optional(states[index]).diskDescription, actual: diskState.diskDescription)
+      expected: DiskReading.success(states[index]).diskDescription,
+      actual: diskState.diskDescription)
   }
 }

@@ -61,9 +61,18 @@ extension PersistentState: Describable {
   }
 }
 
-extension PersistentState? {
-  /// A description of the state read from disk, where nil means that the file is unreadable.
-  var diskDescription: String { (self?.shortDescription ?? "an unreadable file") + " on disk" }
+/// The state that the learner's code read from a disk, or the error that it threw.
+typealias DiskReading = Result<PersistentState, any Error>
+
+extension DiskReading {
+  var state: PersistentState? { try? get() }
+
+  var diskDescription: String {
+    switch self {
+    case .success(let state): "\(state.shortDescription) on disk"
+    case .failure(let error): "an unreadable file on disk (\(error))"
+    }
+  }
 }
 
 extension LogEntry {
@@ -115,5 +124,7 @@ extension Result where Failure == any Error {
     do { return .success(try await body()) } catch { return .failure(error) }
   }
 
-  var isFailure: Bool { if case .failure = self { true } else { false } }
+  var error: (any Error)? { if case .failure(let error) = self { error } else { nil } }
+
+  var isFailure: Bool { error != nil }
 }

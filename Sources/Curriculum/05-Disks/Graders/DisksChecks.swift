@@ -27,14 +27,14 @@ enum DisksChecks<State: DisksContract>: ClusterGrader {
 
   private static func ownChecks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
-    case "5.1": [encodingHistories]
+    case "5.1": encodingHistories
     case "5.2": decodingHistories
     case "5.3": [changeHistories]
     case "5.4": [replayHistories]
     case "5.5": persistHistories
     case "5.6": recoveryHistories
     case "5.7": messageHistories
-    case "5.8": leaderDiskChecks
+    case "5.8": leaderDiskChecks + [quorumCheck]
     case "5.9": rewriteHistories
     case "5.10":
       clusterChecks

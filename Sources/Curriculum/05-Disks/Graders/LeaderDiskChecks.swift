@@ -13,14 +13,14 @@ extension DisksChecks {
     Check(
       "5.8.own-disk",
       "A leader counts itself toward a quorum only for entries that are on its disk.",
-      section: "§5.3; dissertation, §10.2.1"
+      section: "§5.3; dissertation, §10.2.1", call: "advanceCommitIndex()"
     ) { check in
       // Try clusters of one to four servers, with every possible number of responsive peers.
       let clusters = (1...4).flatMap { count in (0..<count).map { (count, $0) } }
       for (servers, responsivePeers) in clusters {
         for wasLeaderBefore in [false, true] where !wasLeaderBefore || servers > 1 {
           try check.runSeeds(1) { simulation in
-            let harness = await makeLeader(
+            let harness = try await makeLeader(
               servers: servers, responsivePeers: responsivePeers, in: simulation)
             if wasLeaderBefore { try await harness.reelectWithShorterLog() }
             let history = "S1's disk is slow" + (wasLeaderBefore ? "; its log was truncated" : "")
@@ -31,7 +31,7 @@ extension DisksChecks {
               let report = await harness.server.report
               let index = report.commitIndex
               let diskState = await harness.durableState()
-              let isSaved = diskState?.log.term(at: index) == report.log.term(at: index)
+              let isSaved = diskState.state?.log.term(at: index) == report.log.term(at: index)
               let replicaCount =
                 (isSaved ? 1 : 0) + harness.base.peers.count { report.matchIndex[$0] ?? 0 >= index }
               try check.expect(
@@ -55,7 +55,7 @@ extension DisksChecks {
     ) { check in
       for servers in 1...3 {
         try check.runSeeds(15, onDeadlock: .ignored) { simulation in
-          let harness = await makeLeader(
+          let harness = try await makeLeader(
             servers: servers, responsivePeers: servers / 2, in: simulation)
           let outcomes = TaskResults<Contracts.Outcome>()
           for number in 1...4 {
@@ -105,7 +105,8 @@ extension DisksChecks {
 
     Check(
       "5.8.leader-only",
-      "Only a leader accepts commands, and it answers its clients if it steps down.",
+      "A server rejects a command if and only if it isn't the leader. A leader that steps down "
+        + "reports an unknown outcome.",
       section: "§8"
     ) { check in
       try check.runOnce(onDeadlock: .violatesRuleBecause("S1 never responded to a client.")) {
@@ -128,7 +129,7 @@ extension DisksChecks {
           expected: "unknown", actual: outcome.shortDescription)
       }
       try check.runOnce(onDeadlock: .ignored) { simulation in
-        let harness = await makeLeader(servers: 3, responsivePeers: 2, in: simulation)
+        let harness = try await makeLeader(servers: 3, responsivePeers: 2, in: simulation)
         for operation in 1...9 {
           harness.folder.faults[harness.folder.operationCount + operation] = .ioError
         }
@@ -141,10 +142,67 @@ extension DisksChecks {
     }
   }
 
+  /// Tries every set of acknowledging peers, with the others' rejections first and last.
+  static var quorumCheck: Check {
+    Check(
+      "5.8.quorum", "An entry commits once it's durable on any quorum, and no sooner.",
+      section: "§5.3", call: "advanceCommitIndex()"
+    ) { check in
+      for servers in 2...5 {
+        for subset in 0..<1 << (servers - 1) {
+          let replies = (2...servers).map {
+            (peer: ServerID($0), success: subset >> ($0 - 2) & 1 == 1)
+          }
+          let ordered = replies.filter(\.success) + replies.filter { !$0.success }
+          try checkQuorum(after: ordered, check)
+          try checkQuorum(after: ordered.reversed(), check)
+        }
+      }
+    }
+  }
+
+  private static func checkQuorum(
+    after replies: [(peer: ServerID, success: Bool)], _ check: CheckContext
+  ) throws {
+    let servers = replies.count + 1
+    try check.runOnce { simulation in
+      let harness = DiskHarness<State>(simulation, servers: servers)
+      await harness.deliver(AppendEntries(term: 1, leaderID: 2, entries: [LogEntry(1, "no-op")]))
+      await harness.base.makeLeader()
+      try await harness.server.persist()
+      _ = await harness.server.propose("put x 1")
+      let log = await harness.server.report.log
+      let request = AppendEntries(
+        term: log.lastTerm, leaderID: 1, prevLogIndex: 1, prevLogTerm: 1,
+        entries: log.suffix(from: 2))
+      for (peer, success) in replies {
+        await harness.server.receive(
+          AppendEntries.Reply(term: request.term, success: success), from: peer, to: request)
+      }
+      for isDurable in [false, true] {
+        if isDurable {
+          try await harness.server.persist()
+          await harness.base.run(for: .milliseconds(1))
+        }
+        let copies = replies.count(where: \.success) + (isDurable ? 1 : 0)
+        let hasQuorum = Quorum(of: servers).isReached(by: copies)
+        // A leader may wait for its own disk, even if its peers are a quorum without it.
+        if hasQuorum, !isDurable { continue }
+        let isCommitted = await harness.server.report.commitIndex >= log.lastIndex
+        try check.expect(
+          "S1 is the leader, and its new entry is durable on \(copies) of \(servers) servers.",
+          replies.map { Fact("\($0.peer)", $0.success ? "acknowledges it" : "rejects it") }
+            + [Fact("S1", isDurable ? "persists it" : "hasn't persisted it")],
+          equal: ComparedValue("committed", expected: hasQuorum, actual: isCommitted))
+      }
+    }
+  }
+
   /// Checks that no commit waits for a later event, while commands arrive at random times.
   private static func checkCommitsPromptly(servers: Int, _ check: CheckContext) throws {
     try check.runSeeds(4, onDeadlock: .ignored) { simulation in
-      let harness = await makeLeader(servers: servers, responsivePeers: servers / 2, in: simulation)
+      let harness = try await makeLeader(
+        servers: servers, responsivePeers: servers / 2, in: simulation)
       harness.folder.syncLatency = 5_000...20_000
       let savedIndex = SharedVariable<LogIndex>(0)
       for number in 1...60 {
@@ -174,13 +232,13 @@ extension DisksChecks {
   /// Returns a harness in which S1 is leader and `responsivePeers` peers accept every request.
   private static func makeLeader(
     servers: Int, responsivePeers: Int, in simulation: Simulation
-  ) async -> DiskHarness<State> {
+  ) async throws -> DiskHarness<State> {
     let harness = DiskHarness<State>(simulation, servers: servers) { message, peer in
       if peer.number > responsivePeers + 1 { return .unreachable() }
       return message.base is RequestVote ? .vote(granted: true) : .heartbeat(success: true)
     }
     await harness.base.makeLeader()
-    try? await harness.server.persist()
+    try await harness.server.persist()
     await harness.base.run(for: .milliseconds(5))
     return harness
   }

@@ -107,12 +107,14 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
       await harness.base.run(for: .milliseconds(3))
       let report = await harness.server.report
       guard report.role == .leader else { continue }
-      let state = await harness.recoverState(from: harness.folder.contents)
+      let reading = await harness.recoverState(from: harness.folder.contents)
+      let state = reading.state
       try history.expect(
         state?.currentTerm == report.currentTerm && state?.votedFor == 1,
         harness.folder.hasFailed ? .silentAfterFailure : .durableCandidacy,
         "S1 won an election before its own vote was durable.",
-        expected: "term \(report.currentTerm), votedFor S1 on disk", actual: state.diskDescription)
+        expected: "term \(report.currentTerm), votedFor S1 on disk", actual: reading.diskDescription
+      )
     }
     for departure in departures { try await check(departure) }
     try history.expect(
@@ -163,7 +165,8 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
     guard let reply = try? outcome.get() else {
       return try history.expect(
         departure.hasDiskFailed, .handlersReply, "S1 didn't reply, although its disk works.", facts,
-        expected: "a reply", actual: outcome.isFailure ? "handleRequest(_:) throws" : "no reply")
+        expected: "a reply",
+        actual: outcome.error.map { "handleRequest(_:) throws: \($0)" } ?? "no reply")
     }
     let vote = reply.base as? RequestVote.Reply
     let isAccepted = vote?.voteGranted ?? ((reply.base as? AppendEntries.Reply)?.success == true)
@@ -189,7 +192,8 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
     _ departure: Departure, _ property: RandomHistory.Property, term: Term, vote: ServerID?,
     entries: AppendEntries? = nil, _ action: String
   ) async throws {
-    let state = await harness.recoverState(from: departure.disk)
+    let reading = await harness.recoverState(from: departure.disk)
+    let state = reading.state
     let hasEntries =
       entries.map { state?.log.term(at: $0.lastIndex) == $0.entries.last?.term ?? $0.prevLogTerm }
       ?? true
@@ -202,7 +206,7 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
       [Fact("request", departure.request.shortDescription)],
       expected: "term \(term)" + (vote.map { ", votedFor \($0)" } ?? "")
         + (entries.map { ", the leader's log through index \($0.lastIndex)" } ?? "") + " on disk",
-      actual: state.diskDescription)
+      actual: reading.diskDescription)
   }
 }
 

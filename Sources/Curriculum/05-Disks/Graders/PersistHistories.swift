@@ -197,14 +197,15 @@ private final class PersistHistory<State: DisksContract>: @unchecked Sendable {
       // A failed fsync leaves garbage in the unsynced part of the file, whatever the server does.
       let tornWrites = DiskContents.SurvivingWrites.partial(UInt64(harness.folder.operationCount))
       for writes in moment.hasDiskFailed ? [.nothing] : [.nothing, tornWrites] {
-        let state = await harness.recoverState(from: moment.disk, survivingWrites: writes)
+        let reading = await harness.recoverState(from: moment.disk, survivingWrites: writes)
+        let state = reading.state
         let isDurable =
           moment.isLatestState && writes == .nothing
           ? state == required
           : state?.covers(stateAt: moment.stateIndex, in: harness.states) == true
         try history.expect(
           isDurable, moment.hasDiskFailed ? .failsForGood : moment.property, moment.summary,
-          expected: Optional(required).diskDescription, actual: state.diskDescription)
+          expected: DiskReading.success(required).diskDescription, actual: reading.diskDescription)
       }
     }
     if let violation { throw violation }

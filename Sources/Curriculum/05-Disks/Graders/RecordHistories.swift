@@ -6,29 +6,47 @@ internal import Simulator
 
 /// Steps 5.1 and 5.2: random changes that are encoded, torn, and corrupted, in any record format.
 extension DisksChecks {
-  static var encodingHistories: Check {
-    .randomHistories(
-      step: "5.1", "Every part of every change is encoded and protected by a checksum.",
-      call: "encodeRecord(change)", count: 100, length: 12, properties: [.encodesAll, .hasChecksum]
-    ) { history in
+  @Checks static var encodingHistories: [Check] {
+    encodingHistories(count: 100) { history in
       let server = State.offline()
       try await forEachSave(in: history, maxBatch: 300) { earlier, later, rng in
         for change in later.changes(since: earlier, using: &rng) {
-          let other = change.slightlyAltered(using: &rng)
-          let (first, second) = (
-            await server.encodeRecord(change), await server.encodeRecord(other)
-          )
-          let isSame = first == second
-          try history.expect(
-            first.count != second.count || zip(first, second).count { $0 != $1 } > 1,
-            isSame ? .encodesAll : .hasChecksum,
-            "Two different changes have the same \(isSame ? "record" : "checksum, or none").",
-            [change, other].map { Fact("change", $0.shortDescription) },
-            expected: "records that differ in the payload and in the checksum",
-            actual: isSame ? "identical records" : "records that differ in only one byte")
+          try await expectDistinct(change, change.slightlyAltered(using: &rng), server, history)
         }
       }
     }
+    encodingHistories(count: 1) { history in
+      history.recordSetup("commands", "70,000 bytes each, and only the last byte differs")
+      let changes: [WALChange] = ["a", "b"].map {
+        .entries([LogEntry(1, String(repeating: "x", count: 69_999) + $0)], after: 0)
+      }
+      try await expectDistinct(changes[0], changes[1], .offline(), history)
+    }
+  }
+
+  private static func encodingHistories(
+    count: Int, _ body: @escaping @Sendable (RandomHistory) async throws -> Void
+  ) -> Check {
+    .randomHistories(
+      step: "5.1", "Every part of every change is encoded and protected by a checksum.",
+      call: "encodeRecord(change)", count: count, length: 12,
+      properties: [.encodesAll, .hasChecksum], body)
+  }
+
+  private static func expectDistinct(
+    _ change: WALChange, _ other: WALChange, _ server: State, _ history: RandomHistory
+  ) async throws {
+    let first = await server.encodeRecord(change)
+    if first.count > 65_536 { try await history.resetWatchdog() }
+    let second = await server.encodeRecord(other)
+    let isSame = first == second
+    try history.expect(
+      first.count != second.count || zip(first, second).count { $0 != $1 } > 1,
+      isSame ? .encodesAll : .hasChecksum,
+      "Two different changes have the same \(isSame ? "record" : "checksum, or none").",
+      [change, other].map { Fact("change", $0.shortDescription) },
+      expected: "records that differ in the payload and in the checksum",
+      actual: isSame ? "identical records" : "records that differ in only one byte")
   }
 
   @Checks static var decodingHistories: [Check] {
@@ -182,7 +200,7 @@ extension DisksChecks {
       return describeRead(count: read.changes.count, validLength: read.validLength)
         + (mismatch.map { ", with “\($0.shortDescription)”, not “\($1.shortDescription)”" } ?? "")
     case .failure(let error as CorruptionError):
-      return "throws CorruptionError(at: \(error.offset), …)"
+      return "throws CorruptionError(at: \(error.offset), “\(error.reason)”)"
     case .failure(let error): return "throws \(error)"
     }
   }

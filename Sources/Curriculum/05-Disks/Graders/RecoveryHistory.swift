@@ -24,6 +24,10 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
   private var property: RandomHistory.Property
   /// Whether an fsync has failed, which leaves garbage in the unsynced part of the file.
   private var hasLostWrites: Bool = false
+  /// Whether the running server has called `compactWAL`.
+  private var hasRewritten: Bool = false
+  /// The violation to report instead of any later one, because a call ignored a disk error.
+  private var ignoredError: RuleViolation?
 
   init(_ history: RandomHistory, _ kind: Kind, rewrites: Bool) {
     (self.history, self.kind, self.rewrites) = (history, kind, rewrites)
@@ -42,6 +46,12 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
 
   func run() async throws {
     defer { folder.release() }
+    do { try await performEvents() } catch let violation as RuleViolation {
+      throw ignoredError ?? violation
+    }
+  }
+
+  private func performEvents() async throws {
     var setup = history.setup
     history.recordSetup("disk", "S1 starts with an empty data directory")
     if try await !start(faultOdds: kind == .withFaults ? 6 : 0, using: &setup) {
@@ -119,6 +129,15 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
     history.record(
       "S1 calls \(name)"
         + (fault.value.map { ", and \($0)" + (didReturn ? "; the call returns" : "") } ?? ""))
+    if didReturn, folder.hasFailed, let fault = fault.value, name != "persist()" {
+      let violation = RandomHistory.Property.propagatesError.suspecting([String(name.dropLast(2))])
+        .violation(
+          at: rewrites ? "5.9" : "5.6", "\(name) ignored a disk error.", [Fact("error", fault)],
+          expected: "\(name) throws", actual: "\(name) returns")
+      // The releases accepted this, as long as nothing was lost.
+      guard server is any LegacyContract else { throw violation }
+      ignoredError = violation
+    }
     if fault.value != nil, name == "compactWAL()" { property = .atomicRewrite }
     try history.expect(
       didReturn || fault.value != nil, property, "\(name) failed, although the disk works.",
@@ -173,7 +192,8 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
       ComparedValue("commitIndex", expected: 0, actual: report.commitIndex))
     model.restart(with: state)
     states.append(state)
-    if rewrites, kind == .longLog || !rng.oneIn(3) {
+    hasRewritten = rewrites && (kind == .longLog || !rng.oneIn(3))
+    if hasRewritten {
       states = [state]
       guard
         try await call(
@@ -232,11 +252,13 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
     let isOnlyNameLost =
       (try? await recover(from: folder.contents.withSyncedDirectory).get()) == states[0]
     try history.expect(
-      false, isOnlyNameLost && !rewrites ? .fileName : property,
+      false, isOnlyNameLost && !hasRewritten ? .fileName : property,
       result.isFailure
         ? "S1 couldn't start because recover() threw an error."
         : "S1 recovered the wrong state from its disk.",
-      [Fact("then", "the power fails, and S1 restarts")], expected: states[0].shortDescription,
+      [Fact("then", "the power fails, and S1 restarts")]
+        + (isOnlyNameLost ? [Fact("cause", "the directory wasn't fsynced")] : []),
+      expected: states[0].shortDescription,
       actual: (try? result.get().shortDescription)
         ?? Self.describe(result.map { _ in }, of: "recover()"))
   }

@@ -6,14 +6,17 @@ extension DisksChecks {
   static var recoveryHistories: [Check] {
     recoveryHistories(
       step: "5.6", "However a server is interrupted, it recovers everything that it has persisted.",
-      [.startsEmpty, .remembers, .tornWrite, .corruption, .fileName, .secondFailure, .pageCache])
+      [
+        .startsEmpty, .remembers, .tornWrite, .corruption, .fileName, .secondFailure, .pageCache,
+        .propagatesError,
+      ])
   }
 
   static var rewriteHistories: [Check] {
     recoveryHistories(
       step: "5.9",
       "However a rewrite is interrupted, the file keeps everything that was persisted.",
-      [.rewritesEverything, .shorterFile, .atomicRewrite])
+      [.rewritesEverything, .shorterFile, .atomicRewrite, .propagatesError])
   }
 
   private static func recoveryHistories(
@@ -34,10 +37,10 @@ extension DisksChecks {
 extension RandomHistory.Property {
   static let startsEmpty: Self = Self(
     "A server with no files starts with an empty state.", section: "§5.2", ids: ["5.6.no-files"],
-    in: "recover")
+    in: "recover", "init")
   static let remembers: Self = Self(
     "A server restarts as a follower, with everything that it had persisted.", section: "Figure 2",
-    ids: ["5.6.restores-state"], in: "recover")
+    ids: ["5.6.restores-state"], in: "recover", "init")
   static let tornWrite: Self = Self(
     "A server recovers from a torn write, and its later records are readable.", section: "§5.2",
     ids: ["5.6.torn-write"], in: "recover")
@@ -45,9 +48,12 @@ extension RandomHistory.Property {
     "A server won't start from a corrupt file, and leaves the file for an operator to repair.",
     section: "§5.2", ids: ["5.6.corruption"], in: "recover")
   static let fileName: Self = Self(
-    "The directory entry of a new log file must be durable.", section: "§5.2",
-    ids: ["5.6.directory-fsync"],
-    in: "recover")
+    "Recovery makes the log file's directory entry durable, whether or not the file is new.",
+    section: "§5.2",
+    ids: ["5.6.directory-fsync"], in: "recover")
+  static let propagatesError: Self = Self(
+    "If a disk operation fails, the call propagates the error.", section: "chapter 5",
+    ids: ["5.6.disk-error", "5.9.disk-error"])
   static let secondFailure: Self = Self(
     "A server loses nothing if the power fails again during recovery.", section: "§5.2",
     ids: ["5.6.interrupted"], in: "recover")

@@ -15,7 +15,8 @@ enum ClientsChecks<State: ClientsContract>: ClusterGrader, ExplorationProvider {
   /// Returns a step's checks, adding `runs` extra cluster runs to step 7.6.
   static func checks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
-    case "7.1", "7.2", "7.3": sessionHistories(step: step)
+    case "7.1": sessionHistories(step: step) + [nonnegativeIDCheck]
+    case "7.2", "7.3": sessionHistories(step: step)
     case "7.4": retryHistories
     case "7.5": callHistories + [identicalCallsCheck]
     case "7.6":

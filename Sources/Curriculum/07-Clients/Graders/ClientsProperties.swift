@@ -2,37 +2,44 @@ internal import Grading
 
 /// The rules of steps 7.1 to 7.3.
 extension RandomHistory.Property {
+  private static let applyCommand: String = "apply(_: SessionCommand)"
+
   static let uniqueID: Self = Self(
     "Every client gets a unique ID. An ID is never reused, even after its session is evicted.",
-    section: "§8", ids: ["7.1.unique-id", "7.3.unique-id"], in: "register")
+    section: "§8", ids: ["7.1.unique-id", "7.3.unique-id"], in: "register", "evictSession")
   static let newCommand: Self = Self(
-    "A new command is applied, and its client gets the store's response.", "7.1.applies")
+    "A new command is applied, and its client gets the store's response.", "7.1.applies",
+    in: [applyCommand, "register"])
   static let duplicate: Self = Self(
-    "A duplicate command changes nothing and gets the original response.", "7.1.once")
+    "A duplicate changes nothing and gets the original response, although a get may run again.",
+    "7.1.once", in: [applyCommand])
   static let anyOrder: Self = Self(
     "A client can have several commands in flight, and they can arrive in any order.",
-    "7.1.any-order")
+    "7.1.any-order", in: [applyCommand])
   static let unknownClient: Self = Self(
     "A command from an unknown client isn't applied, and gets the response `expired`.",
-    "7.1.unknown-client")
+    "7.1.unknown-client", in: [applyCommand])
   static let keepsAwaited: Self = Self(
     "Responses that a client still awaits are kept, and so are other clients' responses.",
-    "7.2.in-flight")
+    "7.2.in-flight", in: ["discardResponses", applyCommand])
   static let lateCopy: Self = Self(
     "A duplicate isn't applied again, even if the original response has been discarded.",
-    "7.2.late-duplicate")
+    "7.2.late-duplicate", in: ["discardResponses", applyCommand])
   static let longWait: Self = Self(
-    "An awaited response is kept, no matter how many requests arrive.", "7.2.slow-client")
+    "An awaited response is kept, no matter how many requests arrive.", "7.2.slow-client",
+    in: ["discardResponses", applyCommand])
   static let memory: Self = Self(
     "Responses below the client's `lowestInFlight` and evicted sessions use no memory.",
-    "7.2.memory", "7.3.memory")
+    "7.2.memory", "7.3.memory", in: ["discardResponses", applyCommand])
   static let leastRecent: Self = Self(
     "The least recently used session is evicted. Registrations, commands, and duplicates all count "
-      + "as use.", "7.3.least-recent")
+      + "as use.", "7.3.least-recent", in: ["evictSession", applyCommand, "register"])
   static let evicted: Self = Self(
-    "An evicted client's commands get the response `expired`.", "7.3.expired")
+    "An evicted client's commands get the response `expired`.", "7.3.expired",
+    in: ["evictSession", applyCommand])
   static let deterministic: Self = Self(
-    "Servers that apply the same log reach the same state.", "7.3.deterministic")
+    "Servers that apply the same log reach the same state.", "7.3.deterministic",
+    in: ["evictSession", "register", applyCommand])
   static let exactlyOnce: Self = Self(
     "The store applies each new command once, and a duplicate gets the original response.")
 }
@@ -60,7 +67,8 @@ extension RandomHistory.Property {
   static let givesUp: Self = Self(
     "After its last attempt, the client returns nil: the outcome is unknown.", "7.4.gives-up")
   static let backsOff: Self = Self(
-    "After a rejection, the client backs off before it retries.", "7.4.backs-off")
+    "While no server knows of a leader, the client backs off at least once per pass.",
+    "7.4.backs-off")
   static let remembersLeader: Self = Self(
     "A request goes first to the server that handled the last request.", "7.4.caches-leader")
   static let concurrentRequests: Self = Self(
@@ -105,7 +113,7 @@ extension RandomHistory.Property {
     .registers, .numbering, .ownResponse, .stillAwaited, .movesOn, .expiredSession, .survivesFaults,
   ]
 
-  private init(_ statement: String, _ ids: String...) {
-    self.init(statement, section: "§8", ids: ids)
+  private init(_ statement: String, _ ids: String..., in functions: [String] = []) {
+    self = Self(statement, section: "§8", ids: ids).suspecting(functions)
   }
 }

@@ -30,6 +30,23 @@ extension ClientsChecks {
       }
     }
   }
+
+  static var nonnegativeIDCheck: Check {
+    Check(
+      "7.1.nonnegative-id", "A client ID is nonnegative, as chapter 9's snapshots require.",
+      section: "chapter 7", call: "register()"
+    ) { check in
+      try check.runOnce { _ in
+        var machine = State.Machine(maxSessions: 20)
+        for number in 1...20 {
+          guard case .registered(let id) = machine.apply(ClientRequest.register) else { continue }
+          try check.expect(
+            id >= 0, "Registration \(number) returned a negative ID.", expected: "at least 0",
+            actual: "\(id)")
+        }
+      }
+    }.asNote(ifLegacy: State.self, "your client IDs can be negative, which chapter 9 can't parse.")
+  }
 }
 
 /// A kind of history. Each stage adds one feature, so a wrong response can be blamed on that one.
@@ -105,10 +122,10 @@ private struct SessionTraffic<Machine: SessionStateMachine> {
   mutating func start() throws {
     let isFull = model.step == "7.3" || model.stage.isLong || setup.oneIn(2)
     let count = model.limit > 4 && isFull ? model.limit : 1
-    model.isNarrating = count == 1
+    model.isAbridged = count > 1
     if count > 1 { model.history.record("\(count) clients register") }
     for _ in 1...count { try model.register() }
-    model.isNarrating = true
+    model.isAbridged = false
   }
 
   mutating func step(using rng: inout SeededGenerator) throws {
@@ -157,8 +174,8 @@ private struct SessionTraffic<Machine: SessionStateMachine> {
   /// Continues for long enough to reach any size threshold, and for a leak to stand out.
   mutating func runLong() async throws {
     let count = model.stage == .churn ? 5_000 : model.stage == .manyClients ? 1_200 : 2_400
-    model.history.record("many more requests arrive, including duplicates")
-    model.isNarrating = false
+    model.history.record("many more requests arrive, including duplicates; the replay has them all")
+    model.isAbridged = true
     var rng = setup
     for number in 1...count {
       try step(using: &rng)
@@ -183,15 +200,16 @@ private struct SessionTraffic<Machine: SessionStateMachine> {
 
   /// Reveals the state that the history left behind: every session, response and value.
   mutating func audit() throws {
-    model.isNarrating = false
+    // A long history takes too long to shrink.
+    func shouldProbe() -> Bool { model.stage.isLong || model.history.shouldProbe() }
     for index in model.clients.indices.suffix(300) {
       let sent = model.clients[index].sent
       for command in sent.filter({ model.clients[index].responses[$0.sequenceNumber] != nil })
         .suffix(40)
       where model.stage >= .duplicates && command.sequenceNumber >= model.clients[index].cutoff {
-        try model.deliver(command, from: index)
+        if shouldProbe() { try model.deliver(command, from: index) }
       }
-      for key in index == model.sessions.first ? ["x", "y"] : ["x"] {
+      for key in index == model.sessions.first ? ["x", "y"] : ["x"] where shouldProbe() {
         try model.deliver(model.makeCommand(.get(key: key), from: index), from: index)
       }
     }

@@ -28,10 +28,12 @@ struct SessionModel<Machine: SessionStateMachine> {
   let step: StepID
   let stage: SessionStage
   let limit: Int
+  private let hasCutoffs: Bool
   /// The difference between a client's consecutive sequence numbers.
   var increment: Int = 1
-  /// Whether each request is recorded as an event of its own.
-  var isNarrating: Bool = true
+  /// Whether there are too many requests to list. A failure then shows only the related ones.
+  var isAbridged: Bool = false
+  private var unlisted: [SessionExchange] = []
   var clients: [Client] = []
   private var machine: Machine
   /// A second server's state machine, which gets the same requests.
@@ -46,6 +48,7 @@ struct SessionModel<Machine: SessionStateMachine> {
 
   init(_ history: RandomHistory, step: StepID, stage: SessionStage, limit: Int) {
     (self.history, self.step, self.stage, self.limit) = (history, step, stage, limit)
+    hasCutoffs = step != "7.1"
     machine = Machine(maxSessions: limit)
     if stage == .twoServers { replica = Machine(maxSessions: limit) }
     history.recordSetup("session limit", "\(limit)")
@@ -66,14 +69,11 @@ struct SessionModel<Machine: SessionStateMachine> {
         evictedID = clients[oldest].id
       }
     }
-    let response = try apply(.register)
-    record(
-      "register → \(response.shortDescription)"
-        + (evictedID.map { ", which should evict client \($0)" } ?? ""))
+    let response = try apply(.register, evicting: evictedID)
     var id: Int?
     if case .registered(let new) = response, ids.insert(new).inserted { id = new }
     try history.expect(
-      id != nil, .uniqueID, "A new client didn't get a fresh ID.",
+      id != nil, .uniqueID, "A new client didn't get a fresh ID.", relatedFacts,
       expected: "an ID that hasn't been used", actual: response.shortDescription)
     unassignedID = max(unassignedID, (id ?? 0) &+ 1)
     sessions.append(clients.count)
@@ -85,7 +85,7 @@ struct SessionModel<Machine: SessionStateMachine> {
     let number = clients[index].nextNumber
     let command = SessionCommand(
       clientID: clients[index].id, sequenceNumber: number,
-      lowestInFlight: step == "7.1" ? 1 : clients[index].awaited.first?.sequenceNumber ?? number,
+      lowestInFlight: hasCutoffs ? clients[index].awaited.first?.sequenceNumber ?? number : 1,
       operation)
     clients[index].nextNumber += increment
     clients[index].sent.append(command)
@@ -101,28 +101,25 @@ struct SessionModel<Machine: SessionStateMachine> {
       if command.sequenceNumber < clients[index].cutoff, stage == .cutoffs || isUnapplied { return }
       if stage == .eviction, clients[index].isEvicted { return }
     }
-    let response = try apply(.command(command))
+    let response = try apply(.command(command), remark: remark(on: command, from: index))
     func expect(
-      _ expected: KeyValue.Response, _ property: RandomHistory.Property, _ remark: String = "",
+      _ expected: KeyValue.Response, _ property: RandomHistory.Property,
       _ summary: @autoclosure () -> String
     ) throws {
-      if isNarrating || response != expected {
-        history.record("\(describe(command))\(remark) → \(response.shortDescription)")
-      }
       try history.expect(
-        response == expected, property, summary(), expected: expected.shortDescription,
-        actual: response.shortDescription)
+        response == expected, property, summary(), relatedFacts,
+        expected: expected.shortDescription, actual: response.shortDescription)
     }
     guard let index, !clients[index].isEvicted else {
       let status = index == nil ? "never registered" : "should have been evicted"
       return try expect(
-        .expired, index == nil ? .unknownClient : .evicted, "",
+        .expired, index == nil ? .unknownClient : .evicted,
         "Client \(command.clientID) \(status), but the response to its command wasn't `expired`.")
     }
     clients[index].cutoff = max(clients[index].cutoff, command.lowestInFlight)
     clients[index].isLastUseAmbiguous = command.sequenceNumber < clients[index].cutoff
     // No client is waiting for this response, so any value is acceptable.
-    if clients[index].isLastUseAmbiguous { return record("\(describe(command)) (late copy)") }
+    if clients[index].isLastUseAmbiguous { return }
     clients[index].lastUse = requestCount
     let cached = clients[index].responses[command.sequenceNumber]
     var expected = cached ?? store.apply(command.operation)
@@ -133,25 +130,46 @@ struct SessionModel<Machine: SessionStateMachine> {
     }
     if response == .expired, clients.count > limit {
       try expect(
-        expected, .leastRecent, "",
+        expected, .leastRecent,
         "Client \(command.clientID) should still have its session, but its command got `expired`.")
     } else if cached != nil {
       try expect(
-        expected, stage.property, " (duplicate)",
+        expected, stage.property,
         "The last command below is a retry, so it should get the same response as before.")
     } else {
       try expect(
-        expected, stage.property, "",
+        expected, stage.property,
         "The last command below is new, but its response doesn't match a correct store's."
           + (stage == .lateCopies ? " A late copy may have been applied again." : ""))
     }
   }
 
-  private mutating func apply(_ request: ClientRequest) throws -> KeyValue.Response {
+  private func remark(on command: SessionCommand, from index: Int?) -> String {
+    guard let index, clients[index].responses[command.sequenceNumber] != nil else { return "" }
+    return command.sequenceNumber < clients[index].cutoff ? " (late copy)" : " (duplicate)"
+  }
+
+  /// Passes a request to the learner's code and records it, so that no request can go unreported.
+  private mutating func apply(
+    _ request: ClientRequest, remark: String = "", evicting evictedID: Int? = nil
+  ) throws -> KeyValue.Response {
     requestCount += 1
+    let response: KeyValue.Response
     // A request also goes through `discardResponses`, which belongs to step 7.2.
-    if step == "7.1", case .command(let command) = request { return machine.apply(command) }
-    let response = machine.apply(request)
+    if !hasCutoffs, case .command(let command) = request {
+      response = machine.apply(command)
+    } else {
+      response = machine.apply(request)
+    }
+    let exchange = SessionExchange(
+      number: requestCount, request: request, response: response, remark: remark,
+      evictedID: evictedID, showsCutoff: hasCutoffs)
+    if isAbridged {
+      unlisted.append(exchange)
+      RunLog.narrate(exchange.fact.label, exchange.fact.value)
+    } else {
+      history.record(exchange.fact.value)
+    }
     guard let other = replica?.apply(request) else { return response }
     try history.expect(
       other == response, .deterministic,
@@ -161,16 +179,7 @@ struct SessionModel<Machine: SessionStateMachine> {
     return response
   }
 
-  private func record(_ text: @autoclosure () -> String) {
-    if isNarrating { history.record(text()) }
-  }
-
-  private func describe(_ command: SessionCommand) -> String {
-    guard step == "7.1" else { return command.text }
-    return
-      "client \(command.clientID), command \(command.sequenceNumber): "
-      + command.operation.command.text
-  }
+  private var relatedFacts: [Fact] { isAbridged ? unlisted.relatedToLast.map(\.fact) : [] }
 }
 
 // MARK: - Stored values
@@ -185,7 +194,8 @@ extension SessionModel {
     let maximum = 1_000 + 20 * (sessions.count + responseCount)
     let size = storedValues(in: machine).count
     try history.expect(
-      size <= maximum, .memory, "Your AtMostOnce keeps growing as it handles more requests.",
+      size <= maximum, .memory.suspecting(step == "7.3" ? ["evictSession"] : []),
+      "Your AtMostOnce keeps growing as it handles more requests.",
       [Fact("still needed", "sessions: \(sessions.count), responses: \(responseCount)")],
       expected: "at most \(maximum) stored values", actual: "\(size) stored values")
   }

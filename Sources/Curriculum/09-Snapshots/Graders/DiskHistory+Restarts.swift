@@ -2,6 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
+internal import ServerHistories
 internal import Simulator
 
 /// Step 9.6: starting another server on a copy of the disk, which may be damaged.
@@ -16,7 +17,8 @@ extension DiskHistory {
     let writes: DiskContents.SurvivingWrites = rng.pick(.nothing, .everything, .partial(rng.next()))
     let (losesPower, term) = (rng.oneIn(2), saved.currentTerm)
     history.record(
-      "S1 \(losesPower ? "loses power" : "crashes") during that persist() call, after \(operation)")
+      "S1 \(losesPower ? "loses power" : "crashes") during that persist() call, after \(operation), "
+        + "and restarts")
     let remains = rng.pick(disk, disk.withSyncedDirectory).afterPowerFailure(
       survivingWrites: writes)
     let startup = try await start(on: losesPower ? remains : disk, needing: needed, .everyMoment)
@@ -30,6 +32,7 @@ extension DiskHistory {
     }
     try await probe(harness.disk(), saved, .synced, "right after startup")
     // S1's next leader is in a term at least as high as any that S1 has seen.
+    history.record("S1 learns of term \(term.next)")
     await harness.server.observe(term.next)
   }
 
@@ -39,10 +42,9 @@ extension DiskHistory {
   ) async throws -> [SimulatedFolder.CrashPoint] {
     folder = SimulatedFolder(disk, simulation: history.simulation)
     var restarted: ServerHarness<State>?
-    let startup = await folder.crashPoints {
-      restarted = try? await harness.restarted(folder: folder)
+    let startup = try await folder.crashPoints {
+      restarted = try await recover(from: folder, needing: needed, property, [])
     }
-    try await expect(restarted?.persistentState, includes: needed, property, [])
     (harness, hasRestarted) = (restarted ?? harness, true)
     let report = await harness.server.report
     let base = report.persistent.snapshot?.lastIncludedIndex ?? 0
@@ -63,18 +65,34 @@ extension DiskHistory {
     _ disk: DiskContents, _ needed: PersistentState, _ property: RandomHistory.Property,
     _ moment: String
   ) async throws {
-    let recovered = try? await harness.restarted(disk: disk).persistentState
-    try expect(recovered, includes: needed, property, [Fact("then", "S1 loses power \(moment)")])
+    _ = try await recover(
+      from: SimulatedFolder(disk, simulation: history.simulation, seed: 7), needing: needed,
+      property, [Fact("then", "S1 loses power \(moment)")])
   }
 
-  private func expect(
-    _ recovered: PersistentState?, includes needed: PersistentState,
+  /// Returns a server that has recovered at least `needed`. A failure shows the files that it read.
+  private func recover(
+    from folder: SimulatedFolder, needing needed: PersistentState,
     _ property: RandomHistory.Property, _ facts: [Fact]
-  ) throws {
-    try history.expect(
-      recovered?.includes(needed) == true, property, "S1 lost state when it restarted.", facts,
-      expected: needed.durableSummary,
-      actual: recovered?.summary(comparedWith: needed) ?? "`recover` threw")
+  ) async throws -> ServerHarness<State> {
+    let disk = folder.contents
+    let restarted: ServerHarness<State>
+    do { restarted = try await harness.restarted(folder: folder) } catch {
+      // Only missing data can be explained by a missing or misplaced fsync.
+      let isDataMissing = error is LogGapError || error is MissingWALError
+      throw (isDataMissing ? property : .everyMoment.during(property)).violation(
+        at: "9.6", "S1 couldn't restart.", await facts + harness.server.fileFacts(of: disk),
+        expected: needed.durableSummary, actual: "`recover` throws \(type(of: error)): \(error)")
+    }
+    let state = await restarted.persistentState
+    guard state.includes(needed) else {
+      throw property.violation(
+        at: "9.6", "S1 lost state when it restarted.",
+        await facts + harness.server.fileFacts(of: disk),
+        expected: needed.durableSummary, actual: state.summary(comparedWith: needed))
+    }
+    try state.expectBaseTerm(facts)
+    return restarted
   }
 
   mutating func restart(using rng: inout SeededGenerator) async throws {
@@ -93,8 +111,11 @@ extension DiskHistory {
       let copy = SimulatedFolder(harness.disk(), simulation: history.simulation)
       let operation = rng.pick(1, rng.int(in: 1...7))
       copy.faults[operation] = .ioError
+      let operations = SharedVariable<[DiskOperation]>([])
+      copy.onOperation = { operation, isDone in if !isDone { operations.value.append(operation) } }
       let didStart = (try? await harness.restarted(folder: copy)) != nil
-      try expectError(if: didStart && copy.hasFailed, .openFails, "operation \(operation) failed")
+      guard copy.hasFailed, let failed = operations.value.prefix(operation).last else { return }
+      try expectError(if: didStart, .openFails, "the disk failed while \(failed)")
     case 4: try await replayGap(using: &rng)
     default: try await corruptFile(using: &rng)
     }

@@ -2,6 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
+internal import ServerHistories
 internal import Simulator
 
 /// Histories in which a follower persists and compacts while its disk fails or corrupts its files.
@@ -133,7 +134,10 @@ struct DiskHistory<State: SnapshotsContract> {
 
   private func failPersist(using rng: inout SeededGenerator) async throws {
     let operation = rng.pick(rng.int(in: 1...2), rng.int(in: 1...10), rng.int(in: 1...10))
-    history.record("S1 calls `persist` twice, and disk operation \(operation) fails")
+    history.record("S1 calls `persist` twice")
+    let latest = SharedVariable("")
+    folder.onOperation = { operation, _ in latest.value = operation.description }
+    folder.onFault = { [history] _ in history.record("the disk fails while \(latest.value)") }
     folder.faults[folder.operationCount + operation] = .ioError
     // An I/O error can drop unsynced data for good, so later `persist` calls must fail too.
     for call in ["first", "second"] {
@@ -195,7 +199,7 @@ extension RandomHistory.Property {
     "A snapshot's rename must be durable before the log file is compacted, even during startup.",
     section: "dissertation, §5.1", ids: ["9.6.snapshot-first"], in: "recover")
   static let damage: Self = Self(
-    "A server doesn't start if its snapshot is missing or a file is corrupt.",
+    "A server doesn't start if its snapshot is missing or a file is corrupt or unreadable.",
     section: "dissertation, §5.1", ids: ["9.6.corruption"], in: "recover")
   static let openFails: Self = Self(
     "If the disk fails during startup, `recover` throws.", section: "dissertation, §5.1",
@@ -206,6 +210,6 @@ extension RandomHistory.Property {
 
   fileprivate static let diskRules: [Self] = [
     .durable, .order, .failed, .writesOnce, .recovers, .everyMoment, .synced, .snapshotFirst,
-    .damage, .openFails, .gap,
+    .damage, .openFails, .gap, .logBase,
   ]
 }

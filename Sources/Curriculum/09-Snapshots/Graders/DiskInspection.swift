@@ -2,6 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
+internal import ServerHistories
 internal import Simulator
 
 extension SnapshotsContract {
@@ -31,9 +32,11 @@ extension SnapshotsContract {
     if let snapshot = try? decodeSnapshot(bytes) {
       return "a snapshot through index \(snapshot.lastIncludedIndex)"
     }
-    guard let changes = try? decodeRecords(bytes).changes, !changes.isEmpty else {
-      return "neither a snapshot nor a log"
+    let changes: [WALChange]
+    do { changes = try decodeRecords(bytes).changes } catch {
+      return "neither a snapshot nor a log (\(error))"
     }
+    if changes.isEmpty { return "neither a snapshot nor a complete record" }
     var metadata = "no term or vote"
     var indexes = 0..<0
     for change in changes {
@@ -66,6 +69,17 @@ extension PersistentState {
   /// Returns whether two states have the same term, vote and entries. Their snapshots may differ.
   func isEquivalent(to other: PersistentState) -> Bool {
     durableSummary == other.durableSummary && log.lastCommonIndex(with: other.log) == log.lastIndex
+  }
+
+  /// Verifies that a recovered log has the term of the snapshot's last entry.
+  func expectBaseTerm(_ facts: [Fact]) throws {
+    guard let snapshot, log.baseIndex == snapshot.lastIncludedIndex,
+      log.baseTerm != snapshot.lastIncludedTerm
+    else { return }
+    throw RandomHistory.Property.logBase.violation(
+      at: "9.6", "S1 recovered a log with the wrong term at its base, index \(log.baseIndex).",
+      facts,
+      expected: "baseTerm \(snapshot.lastIncludedTerm)", actual: "baseTerm \(log.baseTerm)")
   }
 
   var durableSummary: String {

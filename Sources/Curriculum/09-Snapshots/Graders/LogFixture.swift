@@ -85,24 +85,20 @@ extension ComparedValue {
 }
 
 extension CheckContext {
-  /// Expects a store that has applied each entry up to `last` exactly once.
-  func expectStore<Store: StateMachine>(
-    _ store: Store?, upTo last: LogIndex, named name: String = "S1's store", history: String
-  ) throws {
-    let actual = store?.storeDescription ?? "contents that can't be decoded"
-    let expected = LogFixture.store(upTo: last.number, type: Store.self).storeDescription
-    try expect(
-      actual == expected, "\(name) isn't the result of applying the log through index \(last).",
-      [Fact("history", history)], expected: expected, actual: actual)
-  }
-
   /// Expects a snapshot's contents to reflect exactly the entries that it claims to cover.
   func expectStore<Store: SnapshottableStateMachine>(
     in snapshot: Snapshot, storeType _: Store.Type, history: String
   ) throws {
-    try expectStore(
-      try? Store(serialized: snapshot.data), upTo: snapshot.lastIncludedIndex,
-      named: "The store in the snapshot", history: history)
+    let actual: String
+    do { actual = try Store(serialized: snapshot.data).storeDescription } catch {
+      actual = "contents that can't be decoded: \(error)"
+    }
+    let last = snapshot.lastIncludedIndex
+    let expected = LogFixture.store(upTo: last.number, type: Store.self).storeDescription
+    try expect(
+      actual == expected,
+      "The store in the snapshot isn't the result of applying the log through index \(last).",
+      [Fact("history", history)], expected: expected, actual: actual)
   }
 }
 

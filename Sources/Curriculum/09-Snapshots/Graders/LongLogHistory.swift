@@ -62,10 +62,11 @@ struct LongLogHistory<State: SnapshotsContract> {
     }
   }
 
-  private func expectEntries(after index: Int, _ summary: String) async throws {
+  private func expectEntries(after index: Int, in function: String, _ summary: String) async throws
+  {
     let report = await harness.server.report
     try history.expect(
-      .keepsLongLog, summary, [report.stateFact],
+      .keepsLongLog.suspecting([function]), summary, [report.stateFact],
       equal: report.comparedLastIndex(expected: lastIndex),
       report.comparedEntries(after: LogIndex(index), upTo: lastIndex))
   }
@@ -74,7 +75,8 @@ struct LongLogHistory<State: SnapshotsContract> {
     await receive(rng.int(in: 1_200...2_400), uncommitted: rng.pick(0, 1_100))
     history.record("S1 takes a snapshot")
     await harness.takeSnapshot()
-    try await expectEntries(after: applied, "Taking a snapshot changed the entries after it.")
+    try await expectEntries(
+      after: applied, in: "takeSnapshot", "Taking a snapshot changed the entries after it.")
     // A server may keep some entries for peers that are slightly behind.
     let kept = await applied - harness.log.baseIndex.number
     try history.expect(
@@ -89,7 +91,9 @@ struct LongLogHistory<State: SnapshotsContract> {
     let snapshot = LogFixture.snapshot(upTo: applied, storeType: State.Store.self)
     await harness.deliver(
       InstallSnapshot(term: LogFixture.currentTerm, leaderID: 2, snapshot: snapshot))
-    try await expectEntries(after: applied, "S1 lost entries that continue the snapshot.")
+    try await expectEntries(
+      after: applied, in: "receive(_: InstallSnapshot)",
+      "S1 lost entries that continue the snapshot.")
   }
 
   private mutating func installOverSavedLog() async throws {
@@ -127,7 +131,8 @@ struct LongLogHistory<State: SnapshotsContract> {
     history.record(
       "S1 calls `persist`, takes a snapshot, loses power while persisting it, and restarts")
     harness = try await harness.restarted(disk: disk?.afterPowerFailure() ?? harness.disk())
-    try await expectEntries(after: applied, "S1 lost entries that continue the snapshot.")
+    try await expectEntries(
+      after: applied, in: "replay", "S1 lost entries that continue the snapshot.")
   }
 
   // MARK: - The compaction policy
@@ -150,7 +155,7 @@ struct LongLogHistory<State: SnapshotsContract> {
     history.record("S1 takes a snapshot if one is due")
     _ = await takeSnapshotIfDue()
     try await expectBoundedLog()
-    // S2 takes over again.
+    history.record("S2 takes over in a higher term")
     await harness.server.observe(harness.server.report.currentTerm.next)
   }
 
@@ -235,8 +240,7 @@ extension RandomHistory.Property {
     "Taking a snapshot removes the entries it covers from the log.", section: "§7",
     ids: ["9.2.compacts"], in: "takeSnapshot")
   fileprivate static let keepsLongLog: Self = Self(
-    "The entries that follow a snapshot stay, however many there are.", section: "§7",
-    in: "takeSnapshot", "replay", "receive(_: InstallSnapshot)")
+    "The entries that follow a snapshot stay, however many there are.", section: "§7")
   fileprivate static let shrinksFile: Self = Self(
     "When `persist` returns, the entries that the snapshot covers are gone from the log file.",
     section: "dissertation, §5.1", in: "persist")

@@ -30,15 +30,20 @@ extension SnapshotsChecks {
       try check.withServer(State.self, disk: DiskContents(), seeds: 60) { harness in
         let simulation = harness.simulation
         let savedStates = TaskResults<PersistentState>()
+        let errors = TaskResults<any Error>()
         for number in 1...8 {
           await harness.replicate(through: 3 * number + 2, commitIndex: 3 * number)
           if simulation.randomInt(below: 2) == 0 { await harness.takeSnapshot() }
           let state = await harness.persistentState
           simulation.spawn {
-            if (try? await harness.server.persist()) != nil { savedStates[number] = state }
+            do {
+              try await harness.server.persist()
+              savedStates[number] = state
+            } catch { errors[number] = error }
           }
           await harness.wait(
             until: simulation.now + .microseconds(simulation.randomInt(below: 6_000)))
+          if let error = errors.inOrder.first { throw error }
           guard let saved = savedStates.inOrder.last else { continue }
           let writes = powerFailureOutcomes[simulation.randomInt(below: 4)]
           guard await !harness.isDurable(saved, survivingWrites: writes) else { continue }

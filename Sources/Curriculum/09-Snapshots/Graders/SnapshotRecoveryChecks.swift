@@ -8,7 +8,8 @@ extension SnapshotsChecks {
   @Checks static var recovery: [Check] {
     Checks.defaults(call: "recover()", section: "§7; dissertation, §5.1")
 
-    Check("9.6.no-files", "A server with no files starts with empty state.") { check in
+    Check("9.6.no-files", "A server with no files starts empty, and creates a durable log file.") {
+      check in
       try withOpenServer(check) { harness in
         let report = await harness.server.report
         try check.expect(
@@ -62,19 +63,9 @@ extension SnapshotsChecks {
           let report = await restarted.server.report
           // S1 never acknowledged the snapshot, so recovering only the old log is also correct.
           if report.persistent.snapshot == nil, report.log.entries == conflicting { return }
-          // A higher term is fine: the copied files may include the second server's log file.
-          let keepsVote = report.currentTerm == 5 && report.votedFor == 3 || report.currentTerm > 5
           let diskFact = Fact(
             "on disk", "\(count) entries from term \(term), and a snapshot at index 6, term 2")
-          try check.expect(
-            "S1 recovered incorrectly from a log file that conflicts with its snapshot.",
-            [diskFact, report.stateFact],
-            equal: ComparedValue(
-              "lastIndex", isValid: report.log.lastIndex <= 6, expected: "6",
-              actual: "\(report.log.lastIndex)"),
-            ComparedValue(
-              "term", isValid: keepsVote, expected: "5, votedFor S3",
-              actual: "\(report.currentTerm), votedFor \(report.votedFor.shortDescription)"))
+          try expectReconciled(report, [diskFact, report.stateFact], check)
           // If S1 left the conflicting entries in the file, a restart would drop the new ones too.
           await restarted.replicate(through: 8, commitIndex: 6)
           try await restarted.server.persist()
@@ -107,7 +98,8 @@ extension SnapshotsChecks {
         + "vote. It should throw `MissingWALError`.")
 
     Check(
-      "9.6.snapshot-term", "A server never restarts in a term below its snapshot's.",
+      "9.6.snapshot-term",
+      "A server whose term is below its snapshot's restarts in the snapshot's term, with no vote.",
       call: "replay(changes)"
     ) {
       check in
@@ -124,11 +116,36 @@ extension SnapshotsChecks {
           state.currentTerm >= state.log.baseTerm, "S1 restarted in a term below its snapshot's.",
           [Fact("history", "the power failed after the snapshot was written, but before the log")],
           expected: "at least term \(state.log.baseTerm)", actual: "term \(state.currentTerm)")
+        try check.expect(
+          state.currentTerm == 1 || state.votedFor == nil,
+          "S1 restarted in its snapshot's term, but kept its vote from term 1.",
+          expected: "votedFor none", actual: "votedFor \(state.votedFor.shortDescription)")
       }
     }.asNote(
       ifLegacy: State.self,
       "after a power failure between its two files, your server can restart in a term below its "
         + "snapshot's. It should move up to the snapshot's term, with no vote.")
+  }
+
+  /// Verifies the state that S1 recovered from a snapshot at index 6 and a conflicting log file.
+  private static func expectReconciled(
+    _ report: ServerReport, _ facts: [Fact], _ check: CheckContext
+  ) throws {
+    guard report.log.lastIndex <= 6 else {
+      var violation = check.violation(
+        "S1 kept entries from a log file that conflicts with its snapshot.", facts,
+        expected: "lastIndex 6", actual: "lastIndex \(report.log.lastIndex)")
+      violation.functions = ["replay", "recover"]
+      throw violation
+    }
+    // A higher term is fine: the copied files may include the second server's log file.
+    guard report.currentTerm == 5 && report.votedFor == 3 || report.currentTerm > 5 else {
+      throw RandomHistory.Property.recovers.violation(
+        at: "9.6", "S1 didn't recover the term and vote in its log file.", facts,
+        expected: "term 5, votedFor S3",
+        actual: "term \(report.currentTerm), votedFor \(report.votedFor.shortDescription)")
+    }
+    try report.persistent.expectBaseTerm(facts)
   }
 
   /// Runs `body` with a new S1 that has opened an empty disk.
