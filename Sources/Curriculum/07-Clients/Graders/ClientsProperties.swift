@@ -11,7 +11,7 @@ extension RandomHistory.Property {
     "A new command is applied, and its client gets the store's response.", "7.1.applies",
     in: [applyCommand, "register"])
   static let duplicate: Self = Self(
-    "A duplicate changes nothing and gets the original response, although a get may run again.",
+    "A duplicate command changes nothing and gets the original response. A get may run again.",
     "7.1.once", in: [applyCommand])
   static let anyOrder: Self = Self(
     "A client can have several commands in flight, and they can arrive in any order.",
