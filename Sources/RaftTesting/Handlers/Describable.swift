@@ -14,6 +14,13 @@ package protocol Describable {
 extension Describable {
   package var fullDescription: String { shortDescription }
   package static var nilDescription: String { "none" }
+
+  /// Returns `shortDescription`, without the fields that are always zero if servers have no log.
+  func description(hasLog: Bool) -> String {
+    if hasLog { return shortDescription }
+    return shortDescription.replacing(", lastLogIndex 0, lastLogTerm 0", with: "")
+      .replacing(", prevLogIndex 0, prevLogTerm 0, entries [], leaderCommit 0", with: "")
+  }
 }
 
 extension Describable where Self: CustomStringConvertible {
@@ -74,20 +81,27 @@ extension RecordedTimer.Effect: Describable {
 // MARK: - Servers and logs
 
 extension ServerReport: Describable {
-  package var shortDescription: String { fieldDescriptions.joined(separator: ", ") }
-
-  func describeChanges(since before: ServerReport) -> String {
-    fieldDescriptions.filter { !before.fieldDescriptions.contains($0) }.joined(separator: ", ")
+  package var shortDescription: String {
+    fieldDescriptions(includingLog: usesLog).joined(separator: ", ")
   }
 
+  func describeChanges(since before: ServerReport) -> String {
+    let includesLog = usesLog || before.usesLog
+    let oldFields = before.fieldDescriptions(includingLog: includesLog)
+    let fields = fieldDescriptions(includingLog: includesLog)
+    return fields.filter { !oldFields.contains($0) }.joined(separator: ", ")
+  }
+
+  /// Whether there's anything to say about the log. In chapter 3, there never is.
+  private var usesLog: Bool { !log.isEmpty || commitIndex > 0 }
+
   /// The fields that are relevant to the server's role.
-  private var fieldDescriptions: [String] {
+  private func fieldDescriptions(includingLog: Bool) -> [String] {
     var parts = [
       role.rawValue + (role == .candidate ? " with votes from " + votes.listed : ""),
       "term \(currentTerm)", "votedFor \(votedFor.shortDescription)",
     ]
-    // Servers in chapter 3 have no log, so don't mention it.
-    guard !log.isEmpty || commitIndex > 0 else { return parts }
+    guard includingLog else { return parts }
     parts += ["log \(log.shortDescription)", "commitIndex \(commitIndex)"]
     if lastApplied != commitIndex { parts.append("lastApplied \(lastApplied)") }
     guard role == .leader, !nextIndex.isEmpty else { return parts }
@@ -138,16 +152,15 @@ extension [LogEntry] {
 
 // MARK: - Messages
 
-extension AnyMessage {
+extension AnyMessage: Describable {
   /// A description that includes the command of each entry.
   package var shortDescription: String { (base as? any Describable)?.fullDescription ?? "\(base)" }
 }
 
 extension RequestVote: Describable {
   package var shortDescription: String {
-    let omitsLogFields = lastLogIndex == 0 && lastLogTerm == 0
-    let log = omitsLogFields ? "" : ", lastLogIndex \(lastLogIndex), lastLogTerm \(lastLogTerm)"
-    return "RequestVote(term \(term), candidate \(candidateID)\(log))"
+    "RequestVote(term \(term), candidate \(candidateID), lastLogIndex \(lastLogIndex), "
+      + "lastLogTerm \(lastLogTerm))"
   }
 }
 
@@ -177,11 +190,8 @@ extension AppendEntries: Describable {
   package var fullDescription: String { describe(entries: entries.fullDescription) }
 
   private func describe(entries: String) -> String {
-    let omitsLogFields = prevLogIndex == 0 && self.entries.isEmpty && leaderCommit == 0
-    let log =
-      ", prevLogIndex \(prevLogIndex), prevLogTerm \(prevLogTerm), entries \(entries), "
-      + "leaderCommit \(leaderCommit)"
-    return "AppendEntries(term \(term), leader \(leaderID)\(omitsLogFields ? "" : log))"
+    "AppendEntries(term \(term), leader \(leaderID), prevLogIndex \(prevLogIndex), "
+      + "prevLogTerm \(prevLogTerm), entries \(entries), leaderCommit \(leaderCommit))"
   }
 }
 

@@ -7,6 +7,8 @@ struct Divergence: Sendable {
   let path: EventPath
   let transitions: [AnyTransition]
   let failure: RuleFailure
+  /// Whether the chapter's servers have a log.
+  let hasLog: Bool
   /// The run in which the transition happened. Shrinking goes on to try others.
   let run: Int? = RunLog.currentRun
 
@@ -14,7 +16,7 @@ struct Divergence: Sendable {
     var violation = RuleViolation(
       failure.rule, summary, facts: historyFacts + transitionFacts,
       expected: labeled(failure.expected), actual: labeled(failure.actual))
-    violation.functions = lastTransition.functions
+    violation.functions = lastTransition.suspects(for: failure)
     violation.run = run
     return violation
   }
@@ -52,7 +54,7 @@ struct Divergence: Sendable {
     for transition in transitions.dropLast() {
       let changes = transition.after.describeChanges(since: transition.before)
       let outcome = changes.isEmpty ? transition.outputDescription ?? "no change" : changes
-      facts.append(Fact("then", "\(transition.call.shortDescription) → \(outcome)"))
+      facts.append(Fact("then", "\(transition.call.description(hasLog: hasLog)) → \(outcome)"))
     }
     return facts
   }
@@ -62,7 +64,7 @@ struct Divergence: Sendable {
     let isMessage = call is any RaftRequest || call is VoteReplyCall || call is AppendReplyCall
     var facts = [
       Fact("\(server) before", lastTransition.before.shortDescription),
-      Fact(isMessage ? "received" : "call", call.shortDescription),
+      Fact(isMessage ? "received" : "call", call.description(hasLog: hasLog)),
     ]
     if failure.source == nil, lastTransition.outputDescription != nil {
       facts.append(Fact("\(server) after", lastTransition.after.shortDescription))

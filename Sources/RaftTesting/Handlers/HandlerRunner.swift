@@ -23,7 +23,7 @@ struct HandlerRunner<Server: ServerContract>: Sendable {
     let server = makeServer(for: prefix, timers)
     let execution: ExecutionPrefix? = await server.withIsolation { [extended] server in
       for transition in prefix.transitions {
-        prefix.narrate(transition.call)
+        prefix.narrate(transition.call, hasLog: specification.hasLog)
         replay(transition.call, on: server)
       }
       var execution = extended
@@ -87,7 +87,7 @@ struct HandlerRunner<Server: ServerContract>: Sendable {
   ) -> Bool {
     guard let handler = specification.handler(for: call) else { return false }
     timers.clearEffects()
-    execution.narrate(call)
+    execution.narrate(call, hasLog: specification.hasLog)
     let output = handler.invoke(call, server)
     execution.record(
       call, handler: handler, output: output, after: server.report,
@@ -107,7 +107,8 @@ struct HandlerRunner<Server: ServerContract>: Sendable {
       let path = EventPath(
         start: execution.path.start, events: Array(execution.path.events[...index]))
       return Divergence(
-        path: path, transitions: Array(execution.transitions[...index]), failure: failure)
+        path: path, transitions: Array(execution.transitions[...index]), failure: failure,
+        hasLog: specification.hasLog)
     }
     return nil
   }
@@ -158,7 +159,7 @@ extension HandlerRunner {
   ) async {
     guard let handler = specification.handler(for: call) else { return }
     timers.clearEffects()
-    execution.narrate(call)
+    execution.narrate(call, hasLog: specification.hasLog)
     let output = await server.withIsolation { handler.invoke(call, $0) }
     // A task may start another task and wait for it.
     for _ in 1...10 { await Task.yield() }
@@ -180,8 +181,8 @@ extension HandlerRunner {
 }
 
 extension ExecutionPrefix {
-  fileprivate func narrate(_ call: some HandlerCall) {
-    RunLog.narrate("\(history.serverID)", "handles \(call.shortDescription)")
+  fileprivate func narrate(_ call: some HandlerCall, hasLog: Bool) {
+    RunLog.narrate("\(history.serverID)", "handles \(call.description(hasLog: hasLog))")
   }
 
   fileprivate func narrateLastOutcome() {

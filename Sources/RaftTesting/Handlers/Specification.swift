@@ -10,6 +10,8 @@ package struct Specification<Server: ServerContract>: Sendable {
     let step: @Sendable (Transition<Call>) -> Int
     /// The functions to name in a failure report. If empty, the step's first function is used.
     let functions: [String]
+    /// The functions from chapter 3 that the call runs.
+    let carried: [String]
     let invoke: @Sendable (Call, isolated Server) -> Call.Output
   }
 
@@ -18,23 +20,27 @@ package struct Specification<Server: ServerContract>: Sendable {
   /// Each step's rules, in the order they're checked.
   private(set) var rules: [Int: [Rule]] = [:]
 
+  var hasLog: Bool { chapter > 3 }
+
   package init(chapter: Int) { self.chapter = chapter }
 
   /// Returns this specification with a handler added or replaced.
   ///
   /// - Parameters:
   ///   - step: The step of this chapter that implements the handler.
-  ///   - functions: The functions to name in a failure report, instead of the step's first
-  ///     function. A step reports only the functions that it implements.
+  ///   - functions: The functions to name in a failure report, most likely first.
+  ///   - carried: The functions from chapter 3 that the call runs. They're named first if the
+  ///     term, vote, role, or a timer is wrong.
   package func withHandler<Call: HandlerCall>(
     _ transitionRules: [TransitionRule<Call>], step: @escaping @Sendable (Transition<Call>) -> Int,
-    functions: [String] = [],
+    functions: [String] = [], carried: [String] = [],
     _ invoke: @escaping @Sendable (Call, isolated Server) -> Call.Output
   ) -> Self {
     let transitionRules = transitionRules.map { $0.scoped(toChapter: chapter) }
     var copy = self
     copy.handlers[ObjectIdentifier(Call.self)] = Handler(
-      transitionRules: transitionRules, step: step, functions: functions, invoke: invoke)
+      transitionRules: transitionRules, step: step, functions: functions, carried: carried,
+      invoke: invoke)
     for newRule in transitionRules
     where !rules[newRule.step, default: []].contains(where: { $0.id == newRule.rule.id }) {
       copy.rules[newRule.step, default: []].append(newRule.rule)
@@ -44,9 +50,11 @@ package struct Specification<Server: ServerContract>: Sendable {
 
   package func withHandler<Call: HandlerCall>(
     _ transitionRules: [TransitionRule<Call>], step: Int, functions: [String] = [],
+    carried: [String] = [],
     _ invoke: @escaping @Sendable (Call, isolated Server) -> Call.Output
   ) -> Self {
-    withHandler(transitionRules, step: { _ in step }, functions: functions, invoke)
+    withHandler(
+      transitionRules, step: { _ in step }, functions: functions, carried: carried, invoke)
   }
 
   /// Returns the handler for a call, or nil if this chapter's servers don't have one.
@@ -62,7 +70,7 @@ final class AnyTransition: Sendable {
   private let output: any Sendable
   /// The step that implements the handler.
   let step: Int
-  let functions: [String]
+  private let functions, carried: [String]
   /// Returns the first failure among the rules up to and including `step`.
   let firstFailure: @Sendable (_ step: Int) -> RuleFailure?
   /// Returns the rules of `step` that apply to this transition.
@@ -73,6 +81,7 @@ final class AnyTransition: Sendable {
     (call, output) = (transition.call, transition.output)
     (before, after) = (transition.before, transition.after)
     (step, functions) = (handlerStep, handler.functions)
+    carried = handler.carried
     firstFailure = { step in
       // The handler ran, so it's implemented. Check its rules even if it belongs to a later step.
       var failure = handler.transitionRules.firstFailure(
@@ -86,6 +95,14 @@ final class AnyTransition: Sendable {
         all[$0].rule
       }
     }
+  }
+
+  /// Returns the functions that could have caused `failure`, most likely first.
+  func suspects(for failure: RuleFailure) -> [String] {
+    // A request from a stale term never gets past chapter 3's handler.
+    let isStale = (call as? any RaftRequest).map { $0.term < before.currentTerm } ?? false
+    let isCarriedFirst = failure.concernsElections || isStale
+    return failure.suspects + (isCarriedFirst ? carried + functions : functions + carried)
   }
 
   var outputDescription: String? { (output as? any Describable)?.shortDescription }

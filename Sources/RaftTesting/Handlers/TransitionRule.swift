@@ -16,6 +16,9 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
   fileprivate var outcomeFilter: Condition?
   fileprivate var requirements: [@Sendable (Transition<Call>) -> RuleFailure?] = []
   fileprivate var makeSummary: (@Sendable (Transition<Call>) -> String)?
+  /// The statement for the requirements that are added next, or nil to use the rule's own.
+  private var clause: String?
+  private var suspects: [String] = []
 
   package init(_ id: String, _ section: String, _ statement: String) {
     rule = Rule(id, statement, section: section)
@@ -56,6 +59,23 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
     return copy
   }
 
+  /// Names a function that's more likely to be at fault than the handler that calls it.
+  package func blaming(_ function: String) -> Self {
+    var copy = self
+    copy.suspects.append(function)
+    return copy
+  }
+
+  /// Quotes `statement` instead of the rule's own if one of the following requirements fails.
+  ///
+  /// A failure must quote a statement about the value that's wrong, so call this before requiring
+  /// anything that the rule's statement doesn't mention.
+  package func stating(_ statement: String) -> Self {
+    var copy = self
+    copy.clause = statement
+    return copy
+  }
+
   /// Adds requirements that apply only when `condition` is true.
   package func then(where condition: @escaping Condition, _ addRequirements: (Self) -> Self) -> Self
   {
@@ -66,18 +86,29 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
     }
   }
 
-  private func adding(_ requirement: @escaping @Sendable (Transition<Call>) -> RuleFailure?) -> Self
-  {
+  private func adding(
+    stating statement: String? = nil,
+    _ requirement: @escaping @Sendable (Transition<Call>) -> RuleFailure?
+  ) -> Self {
     var copy = self
-    copy.requirements.append(requirement)
+    copy.requirements.append { [clause] transition in
+      guard var failure = requirement(transition) else { return nil }
+      failure.statement = failure.statement ?? statement ?? clause
+      return failure
+    }
     return copy
   }
 
   fileprivate func firstFailure(in transition: Transition<Call>) -> RuleFailure? {
     for requirement in requirements {
       guard var failure = requirement(transition) else { continue }
-      (failure.rule, failure.step) = (rule, step)
-      failure.summary = makeSummary?(transition) ?? failure.summary
+      if failure.statement == nil { failure.summary = makeSummary?(transition) }
+      let statement = failure.statement ?? rule.statement
+      // An enclosing rule replaces the ID, but keeps this more specific statement.
+      failure.statement = statement
+      failure.rule = Rule(rule.id, statement, section: rule.section)
+      failure.step = step
+      failure.suspects += suspects
       return failure
     }
     return nil
@@ -168,7 +199,7 @@ extension TransitionRule {
 
   /// Requires the election timer to be running, unless the server is the leader.
   package func keepsElectionTimerRunning() -> Self {
-    adding {
+    adding(stating: "Every server except the leader keeps its election timer running.") {
       $0.keepsElectionTimerRunning ? nil : RuleFailure(electionTimerIn: $0, expected: "running")
     }
   }
@@ -183,7 +214,7 @@ extension TransitionRule {
 
   /// Requires that the handler neither trigger nor postpone a heartbeat.
   package func leavesHeartbeatTimerUnchanged() -> Self {
-    adding {
+    adding(stating: "Heartbeats start when a server wins, and then keep to their schedule.") {
       $0.leavesHeartbeatTimerUnchanged
         ? nil : TransitionField.heartbeatTimer.failure(in: $0, expected: "unchanged")
     }
@@ -192,7 +223,12 @@ extension TransitionRule {
   /// Requires the server to become a follower in a higher term, with no vote cast.
   package func becomesFollower(inTerm term: @escaping @Sendable (Transition<Call>) -> Term) -> Self
   {
-    then(.currentTerm, is: term).then(.role, is: .follower).then(.votedFor, is: nil)
+    stating("A server adopts a higher term as soon as it sees one, even in a reply.")
+      .then(.currentTerm, is: term)
+      .stating("A candidate or leader that sees a higher term immediately becomes a follower.")
+      .then(.role, is: .follower)
+      .stating("A vote lasts for one term, so adopting a higher term clears votedFor.")
+      .then(.votedFor, is: nil)
       .keepsElectionTimerRunning().leavesHeartbeatTimerUnchanged()
   }
 
@@ -216,6 +252,15 @@ struct RuleFailure: Sendable {
   let name: String
   let expected, actual: String
   fileprivate(set) var summary: String?
+  /// The statement about the incorrect value, once a requirement or rule has supplied it.
+  fileprivate var statement: String?
+  /// The functions that the rule itself blames.
+  fileprivate(set) var suspects: [String] = []
+
+  /// Whether the incorrect value is one that chapter 3's handlers maintain.
+  var concernsElections: Bool {
+    source == .timer || ["currentTerm", "votedFor", "role", "votes"].contains(name)
+  }
 
   fileprivate init(
     source: Source?, name: String, expected: any Describable, actual: any Describable

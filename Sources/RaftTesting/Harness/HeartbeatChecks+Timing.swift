@@ -66,6 +66,34 @@ extension HeartbeatChecks {
     }
   }
 
+  /// Rejects CheckQuorum, for the chapters that come before it.
+  package var leadsWithoutReplies: Check {
+    makeCheck(
+      "missing-replies",
+      "A missing reply changes nothing. Until chapter 8, only a higher term deposes a leader.",
+      section: "chapter 3, Sending heartbeats"
+    ) { check in
+      try check.withServer(State.self) { harness in
+        await harness.makeLeader()
+        while harness.simulation.now < .seconds(3) {
+          await harness.run(for: .milliseconds(100))
+          let role = await harness.server.report.role
+          if role == .leader { continue }
+          let duration = ResultFormatter.describe(harness.simulation.now)
+          var violation = check.violation(
+            "S1 stepped down without seeing a higher term.",
+            [Fact("history", "S1 won term 1, and then got no replies for \(duration).")],
+            expected: "leader", actual: role.rawValue)
+          violation.functions = ["heartbeatIntervalElapsed"]
+          throw violation
+        }
+      }
+    }.asNote(
+      ifLegacy: State.self,
+      "Your leader steps down when no quorum replies. That's safe, but chapter 4 expects it to "
+        + "keep leading, so save CheckQuorum for step 8.5.")
+  }
+
   package var upToDatePeer: Check {
     makeCheck("up-to-date", "A peer that is up to date still gets heartbeats.") { check in
       let saved = PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")])
@@ -114,8 +142,11 @@ extension HeartbeatChecks {
       guard let gap = gaps.first(where: { $1 - $0 > .milliseconds(110) }) else { continue }
       if await harness.steppedDownWithoutQuorum { return }
       let (from, to) = (ResultFormatter.describe(gap.0), ResultFormatter.describe(gap.1))
+      let isLeader = await harness.server.report.role == .leader
       throw check.violation(
-        "S1 went too long without sending \(peer) a heartbeat \(circumstance).",
+        isLeader
+          ? "S1 went too long without sending \(peer) a heartbeat \(circumstance)."
+          : "S1 stepped down \(circumstance), without seeing a higher term.",
         expected: "a heartbeat every 50 ms", actual: "none from \(from) to \(to)")
     }
   }

@@ -183,7 +183,7 @@ package struct HeartbeatChecks<State: ServerContract> {
         expected: "no request, or one from S1 for term \(term) that matches its log",
         actual: sent.message.fullDescription)
       // A request from a higher term was built too late, after the leader had stepped down.
-      if sent.message.term > term { violation.culprit = "heartbeatIntervalElapsed()" }
+      if sent.message.term > term { violation.functions = ["heartbeatIntervalElapsed"] }
       throw violation
     }
   }

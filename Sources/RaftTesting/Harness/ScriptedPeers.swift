@@ -16,6 +16,8 @@ package struct SentRPC<Message: Sendable>: Sendable {
   package internal(set) var acknowledgedIndex: LogIndex?
   /// When the server canceled the task that was waiting for the reply.
   var cancellationTime: Duration?
+  /// When `send` threw because the request or its reply was lost.
+  package internal(set) var timeoutTime: Duration?
 }
 
 /// A network that records every RPC and replies according to a script.
@@ -77,11 +79,16 @@ package final class ScriptedPeers: Network {
   private let sender: ServerID
   private let simulation: Simulation
   private let script: Script
+  /// Whether the server has a log, so that the trace should show the requests' log fields.
+  let hasLog: Bool
   private let rpcLog = Mutex<[SentRPC<AnyMessage>]>([])
   private let messageCount = Atomic(0)
   private let states = Mutex<[ServerID: Trace.State]>([:])
 
-  package init(sender: ServerID, _ simulation: Simulation, _ script: @escaping Script) {
+  package init(
+    sender: ServerID, _ simulation: Simulation, hasLog: Bool = true, _ script: @escaping Script
+  ) {
+    self.hasLog = hasLog
     self.sender = sender
     self.simulation = simulation
     self.script = script
@@ -97,13 +104,14 @@ package final class ScriptedPeers: Network {
       $0.append(SentRPC(message: message, peer: peer, time: simulation.now))
       return $0.count - 1
     }
-    simulation.record("\(sender)", "sends \(message.shortDescription) to \(peer)")
+    simulation.record("\(sender)", "sends \(message.description(hasLog: hasLog)) to \(peer)")
     let number = recordSent(message, from: sender, to: peer)
     let scripted = await script(message, peer)
     guard let reply = scripted.makeReply(message) else {
       simulation.recordEvent(.lost(number, from: sender, to: peer, .cut))
       // `send` must throw only after a timeout. Otherwise, an immediate retry would busy-loop.
       try await wait(max(scripted.delay, .milliseconds(10)), rpcIndex: index)
+      rpcLog.withLock { $0[index].timeoutTime = simulation.now }
       simulation.recordEvent(Trace.Event(.unreachable, sender, peer: peer, number: number))
       simulation.record("\(peer)", "is unreachable")
       throw RPCTimeout(peer)

@@ -16,7 +16,8 @@ extension ServerHarness {
       (sent.message.base as? AppendEntries).map {
         SentRPC(
           message: $0, peer: sent.peer, time: sent.time, replyTime: sent.replyTime,
-          acknowledgedIndex: sent.acknowledgedIndex, cancellationTime: sent.cancellationTime)
+          acknowledgedIndex: sent.acknowledgedIndex, cancellationTime: sent.cancellationTime,
+          timeoutTime: sent.timeoutTime)
       }
     }
   }

@@ -71,7 +71,8 @@ package struct ServerHarness<State: ServerContract>: Sendable {
     logFragments = SharedVariable([saved.log])
     peers = RaftTesting.peers(of: id, clusterSize: servers)
     simulation.clearAttachments()
-    network = ScriptedPeers(sender: id, simulation, script)
+    network = ScriptedPeers(
+      sender: id, simulation, hasLog: State.self is any ReplicationContract.Type, script)
     RunLog.narrate("\(id)", "starts")
     let setup = ServerSetup(
       id: id, peers: peers, network: network, electionTimer: timers.election,
@@ -119,7 +120,8 @@ package struct ServerHarness<State: ServerContract>: Sendable {
     if let append = request as? AppendEntries {
       remember(append.entries, after: append.prevLogIndex)
     }
-    simulation.record("\(request.sender)", "sends \(message.shortDescription) to \(id)")
+    simulation.record(
+      "\(request.sender)", "sends \(message.description(hasLog: network.hasLog)) to \(id)")
     let number = network.recordSent(message, from: request.sender, to: id)
     simulation.recordEvent(Trace.Event(.delivered, id, peer: request.sender, number: number))
     let reply = await invoke(handler: message.kind.request) {

@@ -36,7 +36,7 @@ extension ElectionTransitions {
     given({ !$0.isSingleServer }) {
       TransitionRule(
         "3.4.request", "Figure 2",
-        "The request has the new term, the candidate's ID, and 0 as the last log index and term."
+        "The request has the new term, the candidate's ID, and its last log index and term, or 0."
       )
       .then(.output) {
         RequestVote(
@@ -82,6 +82,8 @@ extension ElectionTransitions {
         "3.5.same-election", "§5.2", "A vote counts only in the election that requested it."
       )
       .when { $0.call.request.term != $0.before.currentTerm }
+      .then(where: { $0.call.reply.voteGranted && $0.after.role != .follower }) { $0.keepsState() }
+      .stating("A reply from an old election changes nothing unless its term exceeds currentTerm.")
       .keepsState()
       TransitionRule(
         "3.5.wins-once", "§5.2",
@@ -123,6 +125,7 @@ extension ElectionTransitions {
       )
       .when(\.isValidVote)
       .then(.role) { $0.winsElection ? .leader : .candidate }
+      .stating("Counting a vote or winning doesn't change the server's own term or vote.")
       .then(.currentTerm, is: \.before.currentTerm)
       .then(.votedFor, is: \.before.votedFor)
       .summary {
@@ -142,6 +145,7 @@ extension ElectionTransitions {
         "A new leader fires the heartbeat timer, so that heartbeats go out immediately."
       )
       .when(\.winsElection)
+      .blaming("becomeLeader")
       .then(.heartbeatTimer, is: .fired)
       TransitionRule(
         "3.5.keeps-timer", "§5.2", "Counting a vote leaves the candidate's election timer alone."
@@ -159,7 +163,7 @@ extension ElectionTransitions {
       }
     TransitionRule(
       "3.5.heartbeat-reply", "§5.1",
-      "A heartbeat reply makes a leader step down if and only if the reply has a higher term."
+      "In any role, a heartbeat reply matters if and only if its term exceeds currentTerm."
     )
     .then(where: { $0.call.reply.term > $0.before.currentTerm }) {
       $0.becomesFollower(inTerm: \.call.reply.term)

@@ -81,6 +81,7 @@ package enum ElectionTransitions {
     TransitionRule("3.2.stale-term", "§5.1", "A server rejects a request from a lower term.")
       .when { $0.call.term < $0.before.currentTerm }
       .then(.voteGranted, is: false)
+      .stating("A request from a lower term changes nothing.")
       .keepsState()
     TransitionRule(
       "3.2.steps-down", "§5.1", "A candidate or leader steps down when a request has a higher term."
@@ -97,6 +98,7 @@ package enum ElectionTransitions {
     .when { $0.call.term > $0.before.currentTerm }
     .then(.currentTerm, is: \.call.term)
     .then(.voteGranted, is: true)
+    .stating("A server that adopts a higher term is a follower in that term.")
     .then(.role, is: .follower)
     TransitionRule(
       "3.2.remembers-vote", "Figure 2",
@@ -104,6 +106,7 @@ package enum ElectionTransitions {
     )
     .when(\.output.voteGranted)
     .then(.votedFor, is: \.call.candidateID)
+    .stating("A vote request changes the server's role only if it has a higher term.")
     .then(.role) { $0.call.term > $0.before.currentTerm ? .follower : $0.before.role }
     TransitionRule(
       "3.2.rejection-keeps-state", "§5.2",
@@ -147,25 +150,22 @@ package enum ElectionTransitions {
       "3.3.accepts", "§5.2", "A follower accepts a heartbeat from the leader of its current term."
     )
     .when { $0.call.term == $0.before.currentTerm && $0.before.role == .follower }
-    .then(.success, is: true)
-    .then(.role, is: .follower)
-    .then(.currentTerm, is: \.call.term)
+    .followsSender()
     TransitionRule(
       "3.3.candidate-steps-down", "§5.2",
       "A candidate becomes a follower when it hears from the leader of its term."
     )
     .when { $0.call.term == $0.before.currentTerm }
     .then(.role, is: .follower)
-    .then(.success, is: true)
-    .then(.currentTerm, is: \.call.term)
+    .followsSender()
     TransitionRule(
       "3.3.leader-steps-down", "§5.1",
-      "A leader steps down when it hears from the leader of a higher term."
+      "A candidate or leader steps down when it hears from the leader of a higher term."
     )
     .when { $0.call.term > $0.before.currentTerm && $0.before.role != .follower }
     .then(.role, is: .follower)
-    .then(.success, is: true)
-    higherTermRule("3.3").then(.role, is: .follower).then(.success, is: true)
+    .followsSender()
+    higherTermRule("3.3").followsSender()
   }
 }
 
@@ -207,7 +207,9 @@ extension ElectionTransitions {
   @ListBuilder<TransitionRule<AppendEntries>>
   package static func trailingHeartbeatRules(_ step: String) -> [TransitionRule<AppendEntries>] {
     // A follower is allowed to set `votedFor` to the leader's ID.
-    higherTermRule(step).then(.votedFor, isOneOf: { [nil, $0.call.leaderID] })
+    higherTermRule(step)
+      .stating("A vote lasts for one term, so adopting a higher term clears votedFor.")
+      .then(.votedFor, isOneOf: { [nil, $0.call.leaderID] })
     TransitionRule(
       "\(step).keeps-vote", "Figure 2",
       "A request from the leader doesn't change a vote cast in this term."
@@ -226,6 +228,17 @@ extension ElectionTransitions {
     .when { $0.call.term >= $0.before.currentTerm }
     .then(.electionTimer, is: .restarted)
     .leavesHeartbeatTimerUnchanged()
+  }
+}
+
+extension TransitionRule<AppendEntries> {
+  /// Requires the server to accept the heartbeat, as a follower in the sender's term.
+  fileprivate func followsSender() -> Self {
+    stating("After a heartbeat that isn't stale, the server is a follower in the sender's term.")
+      .then(.role, is: .follower)
+      .then(.currentTerm, is: \.call.term)
+      .stating("A server accepts every heartbeat from its current term or a higher one.")
+      .then(.success, is: true)
   }
 }
 

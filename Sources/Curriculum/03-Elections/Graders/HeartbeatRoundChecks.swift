@@ -119,5 +119,7 @@ extension ElectionsChecks {
           expected: "election timer unchanged", actual: "election timer \(effect)")
       }
     }
+
+    shared.leadsWithoutReplies
   }
 }

@@ -32,6 +32,7 @@ extension ElectionsChecks {
                 RequestVote(term: term.next.next, candidateID: harness.peers[1]))
               term = await harness.server.report.currentTerm
             }
+            let before = await harness.server.report
             await harness.runElection(until: .seconds(round))
             let report = await harness.server.report
             term = term.next
@@ -39,6 +40,10 @@ extension ElectionsChecks {
             try check.expect(
               report.currentTerm == term && report.role != .leader,
               "\(id)'s election timer fired, but it didn't start exactly one new election.",
+              [
+                Fact("\(id) before", before.shortDescription),
+                Fact("earlier timeouts", "\(round - 1)"),
+              ],
               expected: "candidate in term \(term)", actual: report.roleAndTerm)
           }
         }

@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Curriculum03
 internal import Grading
 internal import Raft
 internal import RaftTesting
@@ -53,6 +54,58 @@ extension ReplicationChecks {
     }
 
     commitHistories
+    boundaryQuorums
+    commitsOnlyAsLeader
+  }
+
+  private static var boundaryQuorums: Check {
+    Check("4.6.any-size", "In a cluster of any size, a quorum is more than half of the servers.") {
+      check in
+      let saved = PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")])
+      for quorum in BoundaryQuorum.all {
+        try check.withServer(State.self, servers: quorum.servers, saved: saved) { harness in
+          await harness.makeLeader()
+          guard let index = await harness.proposeAndGetIndex("x") else { return }
+          for (offset, reply) in quorum.replies.enumerated() {
+            if reply.isAccepted {
+              await harness.acknowledge(through: index, from: reply.peer)
+            } else {
+              await harness.rejectRequest(from: reply.peer)
+            }
+            let expected = offset == quorum.replies.count - 1 ? index : 0
+            let actual = await harness.server.report.commitIndex
+            try check.expect(
+              "S1 miscounted the copies of entry \(index) in a cluster of \(quorum.servers).",
+              [Fact("replies", quorum.description(through: offset))],
+              equal: ComparedValue("commitIndex", expected: expected, actual: actual))
+          }
+        }
+      }
+    }
+  }
+
+  private static var commitsOnlyAsLeader: Check {
+    Check(
+      "4.6.leader-only", "On any server but the leader, advanceCommitIndex changes nothing.",
+      section: "§5.3", call: "advanceCommitIndex()"
+    ) { check in
+      let saved = PersistentState(currentTerm: 3, log: Log(repeating: "a", count: 2))
+      try check.withServer(State.self, servers: 5, saved: saved) { harness in
+        await harness.makeLeader()
+        // These entries reach a quorum, but they're from an earlier term, so they can be replaced.
+        for peer: ServerID in [2, 3] { await harness.acknowledge(through: 2, from: peer) }
+        guard await harness.server.report.commitIndex == 0 else { return }
+        let entries = [LogEntry(term: 2, command: "y"), LogEntry(term: 5, command: "z")]
+        await harness.deliver(AppendEntries(term: 5, leaderID: 5, entries: entries))
+        await harness.invoke(handler: "advanceCommitIndex") { $0.advanceCommitIndex() }
+        let report = await harness.server.report
+        try check.expect(
+          "S1 had stepped down, but advanceCommitIndex still counted its old acknowledgments.",
+          [Fact("S1 after", report.shortDescription)],
+          equal: ComparedValue("commitIndex", expected: 0, actual: report.commitIndex))
+      }
+    }.asNote(
+      ifLegacy: State.self, "advanceCommitIndex should do nothing unless the server is the leader.")
   }
 
   /// Returns S1 as the leader of term 6 in a cluster of five. In term 1, S1 committed x0 and
@@ -97,6 +150,15 @@ extension ReplicationChecks {
 }
 
 extension ServerHarness where State: ReplicationContract {
+  /// Makes `peer` reject the next request, unless it starts at index 0, where all logs match.
+  fileprivate func rejectRequest(from peer: ServerID) async {
+    await invoke(handler: "makeAppendEntries(for:) and a rejection from \(peer)") { server in
+      let request = server.makeAppendEntries(for: peer)
+      guard request.prevLogIndex > 0 else { return }
+      server.receive(.init(term: request.term, success: false), from: peer, to: request)
+    }
+  }
+
   /// Makes `peer` receive and acknowledge every entry up to `index`.
   ///
   /// - Parameter advancingCommitIndex: Whether to call `advanceCommitIndex` afterward.
@@ -118,6 +180,7 @@ extension ServerHarness where State: ReplicationContract {
           continue
         }
         let request = server.makeAppendEntries(for: peer)
+        simulation.record("\(peer)", "accepts \(request.fullDescription)")
         let reply = AppendEntries.Reply(term: request.term, success: true)
         server.receive(reply, from: peer, to: request)
       }

@@ -22,6 +22,7 @@ extension ReplicationChecks {
     shared.slowPeer
     shared.unreachablePeer
     shared.waitsForSlowReplies
+    shared.leadsWithoutReplies
 
     Check(
       "4.3.latest-entries",
@@ -146,12 +147,18 @@ extension ReplicationChecks {
     }
     await harness.makeLeader()
     await harness.server.withIsolation { server in
+      simulation.record("S1", "is given the command x")
       _ = server.propose("x")
       for (peer, succeeds) in [(ServerID(2), true), (3, false)] {
         let request = server.makeAppendEntries(for: peer)
+        // All logs match at index 0, so no follower would reject that request.
+        guard succeeds || request.prevLogIndex > 0 else { continue }
+        simulation.record(
+          "\(peer)", "\(succeeds ? "accepts" : "rejects") \(request.fullDescription)")
         let reply = AppendEntries.Reply(term: request.term, success: succeeds)
         server.receive(reply, from: peer, to: request)
       }
+      simulation.record("S1", "is given the command y")
       _ = server.propose("y")
     }
     return harness

@@ -1,6 +1,8 @@
 internal import Contracts
 internal import Curriculum
+internal import Curriculum03
 internal import Grading
+internal import Raft
 internal import RaftTesting
 internal import ServerHistories
 
@@ -32,7 +34,9 @@ enum ReplicationChecks<State: ReplicationContract>: ClusterGrader {
   /// Returns a step's handler checks, followed by the checks for its `async` methods.
   private static func allChecks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
-    case "4.1": handlerChecks(forStep: 1, calling: "receive(request)") + [longLogCheck]
+    case "4.1":
+      [.initialState(of: State.self, step: step, log: Log(repeating: "a", count: 2))]
+        + handlerChecks(forStep: 1, calling: "receive(request)") + [longLogCheck]
     case "4.2": handlerChecks(forStep: 2, calling: "propose(command)")
     case "4.3":
       handlerChecks(forStep: 3, calling: "makeAppendEntries(for: peer)") + entrySendingChecks

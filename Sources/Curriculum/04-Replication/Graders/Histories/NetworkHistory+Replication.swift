@@ -15,8 +15,12 @@ struct CommitConsumerModel {
 extension NetworkHistory {
   func check() async throws {
     await observe()
+    let rpcs = harness.network.sentRPCs
+    try history.expect(
+      kind == .large || rpcs.count <= Self.maxRequestCount, .noFlood,
+      "S1 flooded its peers with requests.",
+      expected: "a few requests per heartbeat or command", actual: "\(rpcs.count) requests")
     if isLeader {
-      let rpcs = harness.network.sentRPCs
       try checkRequests(rpcs)
       var acknowledged: [ServerID: LogIndex] = [:]
       let (term, byPeer) = (report.currentTerm, Dictionary(grouping: rpcs, by: \.peer))
@@ -39,6 +43,23 @@ extension NetworkHistory {
   }
 
   // MARK: - Requests and replies
+
+  /// Describes the latest replies and timeouts from `peer`, which a history's events don't list.
+  private func outcomeFacts(for peer: ServerID, until end: Duration? = nil) -> [Fact] {
+    let outcomes = harness.appendEntries(to: peer).compactMap { rpc in
+      (rpc.replyTime ?? rpc.timeoutTime).map { (time: $0, rpc: rpc) }
+    }
+    let latest = outcomes.filter { $0.time <= end ?? $0.time }.sorted { $0.time < $1.time }.suffix(
+      5)
+    return latest.map { time, rpc in
+      let outcome =
+        rpc.replyTime == nil ? "timeout" : rpc.acknowledgedIndex == nil ? "rejection" : "success"
+      return Fact(
+        "at \(ResultFormatter.describe(time))",
+        "\(outcome) for the request sent to \(peer) at \(ResultFormatter.describe(rpc.time)): "
+          + rpc.message.shortDescription)
+    }
+  }
 
   private func checkRequests(_ rpcs: [SentRPC<AnyMessage>]) throws {
     for rpc in rpcs[checkedRequestCount...]
@@ -83,6 +104,7 @@ extension NetworkHistory {
     try history.expect(
       false, property,
       "S1's matchIndex covers entries that \(peer) hasn't acknowledged in this term.",
+      outcomeFacts(for: peer),
       expected: "matchIndex[\(peer)] at most \(limit)", actual: "matchIndex[\(peer)] \(match)")
   }
 
@@ -102,11 +124,17 @@ extension NetworkHistory {
       }.compactMap(\.acknowledgedIndex).max() ?? 0
     // If all peers are equally fast, the reply was probably credited to another one.
     let isMisattributed = kind == .calm && report.matchIndex.values.contains { $0 >= known }
+    let lastReply = rpcs.compactMap(\.replyTime).filter { $0 <= last.time }.max() ?? .zero
+    let followsTimeout = rpcs.compactMap(\.timeoutTime).contains {
+      (lastReply...last.time).contains($0)
+    }
+    let resending: RandomHistory.Property = followsTimeout ? .ignoresTimeouts : .nothingTwice
     try history.expect(
       request.prevLogIndex >= known,
       report.matchIndex[peer] ?? 0 >= known
-        ? .nothingTwice : isMisattributed ? .itsPeer : .promptReplies,
+        ? resending : isMisattributed ? .itsPeer : .promptReplies,
       "S1 sent \(peer) entries that it had already acknowledged.",
+      outcomeFacts(for: peer, until: last.time),
       expected: "the entries after index \(known)", actual: request.fullDescription)
   }
 
@@ -116,7 +144,7 @@ extension NetworkHistory {
       try history.expect(
         false, last != nil && last?.acknowledgedIndex == nil ? .backsUp : .getsEverything,
         "The network is reliable, but \(peer) still hasn't caught up.",
-        [Fact("last request", last?.message.fullDescription ?? "none")],
+        outcomeFacts(for: peer),
         expected: "log \(log.fullDescription)",
         actual: "log \(followers.log(of: peer).fullDescription)")
     }
@@ -135,6 +163,7 @@ extension NetworkHistory {
     }
     var facts: [Fact] {
       let indexes = harness.peers.map { "\($0) through \(acknowledged[$0] ?? 0)" }
+      if indexes.isEmpty { return [logFacts[0]] }
       return [logFacts[0], Fact("acknowledged", indexes.joined(separator: ", "))]
     }
     let (limit, due) = (
@@ -147,7 +176,7 @@ extension NetworkHistory {
         + "entry in term \(report.currentTerm).",
       facts, expected: "commitIndex \(limit)", actual: "commitIndex \(report.commitIndex)")
     try history.expect(
-      report.commitIndex >= due, .commitsPromptly,
+      report.commitIndex >= due || mayDeferCommit, .commitsPromptly,
       "S1's commitIndex isn't the highest index stored on a quorum.",
       facts, expected: "commitIndex \(due)", actual: "commitIndex \(report.commitIndex)")
   }

@@ -49,6 +49,10 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     case down = "is unreachable"
   }
 
+  /// The number of requests after which peers stop replying, so that a flood is reported with its
+  /// events before it reaches the simulator's step limit. Large histories are exempt.
+  static var maxRequestCount: Int { 20_000 }
+
   let history: RandomHistory
   let stage: NetworkStage
   let kind: NetworkHistoryKind
@@ -94,7 +98,12 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     let followers = ModelFollowers(peers, saved: Dictionary(uniqueKeysWithValues: states))
     let links = SharedVariable<[ServerID: Link]>([:])
     let (simulation, timeout) = (history.simulation, Duration.milliseconds(setup.pick(30, 30, 500)))
+    let requestCount = SharedVariable(0)
     harness = ServerHarness(simulation, servers: servers, saved: saved) { message, peer in
+      requestCount.value += 1
+      if kind != .large, requestCount.value > Self.maxRequestCount {
+        return .unreachable(after: .seconds(3_600))
+      }
       let link = links.value[peer] ?? .fast
       let loss = link == .lossy ? simulation.randomInt(below: 4) : link == .down ? 0 : 2
       if loss == 0 { return .unreachable(after: timeout) }
@@ -232,6 +241,10 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     let leaderCommits =
       kind != .calm && rng.oneIn(2)
       ? [min(storedIndex, otherCommitIndex), otherCommitIndex] : [otherCommitIndex]
+    if leaderCommits.count > 1 {
+      history.record(
+        "it arrives twice, with leaderCommit \(leaderCommits[0]) and \(leaderCommits[1])")
+    }
     let requests = leaderCommits.map { request(after: keptIndex, leaderCommit: $0) }
     await harness.server.withIsolation { server in
       for request in requests { _ = server.receive(request) }
@@ -242,6 +255,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   /// Repairs the network, and verifies that every peer, client, and consumer gets everything.
   private func finish() async throws {
     if !isLeader { await elect() }
+    let term = report.currentTerm
     if stage == .replies, kind == .stormy {
       // A new command can hide a mistake in `nextIndex`, so let late replies arrive without one.
       history.record("500 ms pass")
@@ -256,10 +270,14 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
       await observe()
       rounds += 1
     } while rounds < 30 + min(log.lastIndex.number, 1_100)
-      && (!followers.peers(differingFrom: log).isEmpty || isAwaitingCommit)
+      && !isCaughtUp
     history.record("\(100 * rounds) ms pass")
     if stage >= .applying, consumer.task == nil { startConsumer() }
     try await check()
+    try history.expect(
+      isCaughtUp || isLeader || report.currentTerm > term, .keepsLeading,
+      "S1 stepped down without seeing a higher term.", expected: "leader",
+      actual: report.role.rawValue)
     try checkCaughtUp()
   }
 
@@ -267,9 +285,16 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
 
   var isLeader: Bool { report.role == .leader }
 
+  private var isCaughtUp: Bool { followers.peers(differingFrom: log).isEmpty && !isAwaitingCommit }
+
   var isAwaitingCommit: Bool {
     stage >= .committing && log.lastTerm == report.currentTerm && report.commitIndex < log.lastIndex
+      && !mayDeferCommit
   }
+
+  /// Whether S1 has had no reason to call `advanceCommitIndex`. A server with no peers gets no
+  /// replies, so its no-op may stay uncommitted until the first command arrives.
+  var mayDeferCommit: Bool { harness.peers.isEmpty && clients.commandCount == 0 }
 
   /// The last index of S1's log that a quorum has stored, whether or not S1 knows it.
   var storedIndex: LogIndex { quorumIndex(storedIndex(on:)) }
@@ -290,7 +315,11 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   /// Lets the server's tasks finish what the event started, and then reads its state.
   func observe() async {
     await harness.wait(for: .nanoseconds(1))
+    let wasLeader = isLeader
     report = await harness.server.report
+    if wasLeader, !isLeader {
+      history.record("S1 has stepped down, and is in term \(report.currentTerm)")
+    }
     log = harness.uncompacted(report.log)
   }
 }

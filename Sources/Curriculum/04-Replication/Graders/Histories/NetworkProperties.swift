@@ -61,12 +61,15 @@ extension ReplicationChecks {
 }
 
 extension RandomHistory.Property {
+  private static let replyHandler: String =
+    "receive(_: AppendEntries.Reply, from: ServerID, to: AppendEntries)"
+
   static let sendsItsLog: Self = Self(
     "A request carries a slice of the leader's log.", section: "§5.3",
     in: "heartbeatIntervalElapsed", "makeAppendEntries")
   static let commitsPromptly: Self = Self(
     "A leader commits an entry from its own term as soon as a quorum has it.", section: "§5.3",
-    in: "receive", "advanceCommitIndex")
+    in: replyHandler, "advanceCommitIndex")
   static let commitRule: Self = Self(
     "A leader commits only entries from its own term that a quorum has acknowledged.",
     section: "§5.4.2", in: "advanceCommitIndex")
@@ -79,19 +82,29 @@ extension RandomHistory.Property {
     ids: ["4.5.prompt-replies"], in: "heartbeatIntervalElapsed")
   static let nothingTwice: Self = Self(
     "A leader sends only the entries that a peer is missing.", section: "§5.3",
-    ids: ["4.5.no-resending"], in: "makeAppendEntries", "receive")
+    ids: ["4.5.no-resending"], in: replyHandler, "makeAppendEntries")
+  static let ignoresTimeouts: Self = Self(
+    "A leader sends only the entries that a peer is missing. A timeout isn't a rejection.",
+    section: "§5.3", ids: ["4.5.no-resending"], in: "heartbeatIntervalElapsed", replyHandler)
+  static let keepsLeading: Self = Self(
+    "A missing reply changes nothing. Until chapter 8, only a higher term deposes a leader.",
+    section: "chapter 3, Sending heartbeats", ids: ["4.5.converges"], in: "heartbeatIntervalElapsed"
+  )
+  static let noFlood: Self = Self(
+    "A leader's requests mustn't multiply, as they do if each reply starts a whole round.",
+    section: "chapter 4, The cluster", in: replyHandler, "heartbeatIntervalElapsed")
   static let itsRequest: Self = Self(
     "Every reply is handled with its original request, even if it's late.", section: "§5.3",
     ids: ["4.5.original-request"], in: "heartbeatIntervalElapsed")
   static let earlierTerm: Self = Self(
     "A leader ignores acknowledgments from an earlier term.", section: "§5.3",
-    ids: ["4.5.stale-term"], in: "heartbeatIntervalElapsed", "receive")
+    ids: ["4.5.stale-term"], in: "heartbeatIntervalElapsed", replyHandler)
   static let backsUp: Self = Self(
     "After a rejection, the leader backtracks until the logs match, then sends the rest.",
-    section: "§5.3", ids: ["4.5.backtracks"], in: "receive", "heartbeatIntervalElapsed")
+    section: "§5.3", ids: ["4.5.backtracks"], in: replyHandler, "heartbeatIntervalElapsed")
   static let getsEverything: Self = Self(
     "Every reachable peer eventually has the leader's log.", section: "§5.3",
-    ids: ["4.5.converges"], in: "heartbeatIntervalElapsed", "receive")
+    ids: ["4.5.converges"], in: "heartbeatIntervalElapsed", replyHandler)
   static let anySize: Self = Self(
     "In a cluster of any size, a quorum is more than half of the servers.", section: "§5.3, §5.4.2",
     ids: ["4.6.any-size"], in: "advanceCommitIndex")

@@ -9,28 +9,42 @@ package enum ReplicationRules<Server: ReplicationContract>: HandlerChapter {
   package static var specification: Specification<Server> {
     // Test the commit rule in isolation before testing the handlers that call it.
     Specification(chapter: 4)
-      .withHandler(ReplicationTransitions.advancingCommitIndex, step: 6) { _, server in
+      .withHandler(
+        ReplicationTransitions.advancingCommitIndex, step: 6, functions: ["advanceCommitIndex"]
+      ) { _, server in
         server.advanceCommitIndex()
       }
       .withHandler(ReplicationTransitions.comparingLogs, step: 1) { $1.isUpToDate($0.request) }
-      .withHandler(ReplicationTransitions.voting, step: 1) { $1.receive($0) }
+      .withHandler(
+        ReplicationTransitions.voting, step: 1, functions: ["receive(_: RequestVote)", "observe"]
+      ) { $1.receive($0) }
       .withHandler(
         ReplicationTransitions.startingElection, step: { $0.isSingleServer ? 3 : 1 },
-        functions: ["makeRequestVote", "didBecomeLeader"]
+        functions: ["makeRequestVote", "didBecomeLeader"], carried: ["becomeCandidate"]
       ) { $1.becomeCandidate() }
-      .withHandler(ReplicationTransitions.proposing, step: 2) { $1.propose($0) }
+      .withHandler(ReplicationTransitions.proposing, step: 2, functions: ["propose"]) {
+        $1.propose($0)
+      }
       // Counting votes belongs to chapter 3, but a winning vote runs step 4.3's `didBecomeLeader`.
       .withHandler(
         ReplicationTransitions.countingVotes, step: { $0.winsElection ? 3 : 0 },
-        functions: ["didBecomeLeader"]
+        functions: ["didBecomeLeader"], carried: ["becomeLeader"]
       ) {
         $1.receive($0.reply, from: $0.peer, to: $0.request)
       }
-      .withHandler(ReplicationTransitions.buildingRequests, step: 3) {
+      .withHandler(
+        ReplicationTransitions.buildingRequests, step: 3, functions: ["makeAppendEntries"]
+      ) {
         $1.makeAppendEntries(for: $0.peer)
       }
-      .withHandler(ReplicationTransitions.receivingEntries, step: 4) { $1.receive($0) }
-      .withHandler(ReplicationTransitions.handlingReplies, step: 5) {
+      .withHandler(
+        ReplicationTransitions.receivingEntries, step: 4, functions: ["appendEntries"],
+        carried: ["receive(_: AppendEntries)"]
+      ) { $1.receive($0) }
+      .withHandler(
+        ReplicationTransitions.handlingReplies, step: 5,
+        functions: ["receive(_: AppendEntries.Reply, from: ServerID, to: AppendEntries)"]
+      ) {
         $1.receive($0.reply, from: $0.peer, to: $0.request)
       }
   }

@@ -12,7 +12,7 @@ extension ReplicationTransitions {
 
     TransitionRule(
       "4.6.nothing-else", "§5.3",
-      "Committing changes commitIndex, but not the log, role, or peer progress."
+      "Committing changes commitIndex, but not the log, role, timers, or peer progress."
     )
     .remainsLeader()
     .keepsProgress()
@@ -29,8 +29,9 @@ extension ReplicationTransitions {
       .when(\.canCommit)
       .whenOutcome { $0.after.commitIndex == $0.before.commitIndex }
       .then(.commitIndex, is: \.expectedCommitIndex)
-    commitSafety()
-    exactCommitIndex()
+    (commitSafety() + exactCommitIndex()).map { (rule: TransitionRule<Call>) in
+      rule.blaming("advanceCommitIndex")
+    }
   }
 
   @ListBuilder<TransitionRule<Call>>
@@ -98,6 +99,7 @@ extension ReplicationTransitions {
     .whenOutcome {
       $0.after.commitIndex == $0.before.commitIndex || $0.after.lastApplied > $0.after.commitIndex
     }
+    .blaming("applyCommitted")
     .then(.lastApplied) { min($0.before.lastApplied, $0.after.commitIndex)...$0.after.commitIndex }
     TransitionRule(
       "4.7.everything-committed", "Figure 2, All Servers",
@@ -105,6 +107,7 @@ extension ReplicationTransitions {
     )
     .when { $0.after.commitIndex > $0.before.commitIndex.next }
     .whenOutcome { $0.after.lastApplied > $0.before.lastApplied }
+    .blaming("applyCommitted")
     .then(.lastApplied, is: \.after.commitIndex)
     TransitionRule(id, "Figure 2, All Servers", statement)
       .when { $0.after.commitIndex > $0.before.commitIndex }

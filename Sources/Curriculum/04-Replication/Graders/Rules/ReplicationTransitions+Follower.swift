@@ -116,8 +116,9 @@ extension ReplicationTransitions {
 
   private static let followingLeaderCommit: [TransitionRule<AppendEntries>] = transitionRules {
     TransitionRule(
-      "4.4.commit-monotonic", "Figure 2, AppendEntries RPC 5",
-      "commitIndex never decreases, even if leaderCommit is lower."
+      "4.4.commit-monotonic", "chapter 4, The consistency check",
+      "commitIndex never decreases. Both leaderCommit and the end of a request can be below it, "
+        + "so the formula in the paper's Figure 2 needs a `max`."
     )
     .whenOutcome { $0.after.commitIndex < $0.before.commitIndex }
     .then(.commitIndex) {

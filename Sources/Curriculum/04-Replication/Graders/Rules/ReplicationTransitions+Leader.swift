@@ -93,6 +93,7 @@ extension ReplicationTransitions {
         "Winning an election works as in chapter 3, and also resets the peers' progress."
       )
       .then(electionRules)
+      .stating("A new leader may append one no-op, but otherwise leaves its log alone.")
       .then(where: { !$0.didAppendNoOp }) { $0.keeps(.log) }
     }
   }

@@ -23,6 +23,7 @@ extension ReplicationTransitions {
     TransitionRule("4.5.higher-term", "§5.1", "A leader steps down when a reply has a higher term.")
       .when { $0.call.reply.term > $0.before.currentTerm }
       .becomesFollower(inTerm: \.call.reply.term)
+      .stating("Stepping down doesn't change the log or commitIndex.")
       .keeps(.log)
       .keeps(.commitIndex)
     TransitionRule(

@@ -16,6 +16,7 @@ package import RaftTesting
 /// - `then(.log, is:)` and `keeps(.log)` assert a `TransitionField`'s value, which appears in the
 ///   failure message. The fields for any handler are `.currentTerm`, `.votedFor`, `.role`,
 ///   `.leader`, `.votes`, `.log`, `.commitIndex`, and `.lastApplied`.
+/// - `stating` supplies the statement to quote for the assertions that follow it.
 /// - `keepsState()` asserts that the state in Figure 2 is unchanged.
 /// - `then(expecting:)` asserts any other condition.
 /// - `TransitionRule.allow` permits something that a later rule would reject.
@@ -67,7 +68,9 @@ package enum ReplicationTransitions {
       "4.1.votes-as-before", "§5.2",
       "An up-to-date log isn't enough: the voting rules from chapter 3 still apply."
     )
+    .stating("A reply carries the current term, so that a stale candidate can adopt it.")
     .then(.replyTerm, is: \.after.currentTerm)
+    .stating("A vote request doesn't change the voter's log.")
     .keeps(.log)
     .leavesHeartbeatTimerUnchanged()
     .then(ElectionTransitions.voting) {
@@ -86,6 +89,7 @@ package enum ReplicationTransitions {
       rejectionAdoptsTerm
         .when { $0.call.term > $0.before.currentTerm && $0.before.role != .follower }
         .then(.currentTerm, is: \.call.term)
+        .stating("A higher term makes a server step down, even if it rejects the candidate.")
         .then(.role, is: .follower)
         .keepsElectionTimerRunning()
       TransitionRule(
@@ -130,6 +134,7 @@ package enum ReplicationTransitions {
         "Starting an election works as in chapter 3, except for the request's log fields."
       )
       .then(ElectionTransitions.startingElection)
+      .stating("Starting an election doesn't change the log or commitIndex.")
       .keeps(.log)
       .keeps(.commitIndex)
     }
