@@ -80,7 +80,7 @@ extension DiskHistory {
     do { restarted = try await harness.restarted(folder: folder) } catch {
       // Only missing data can be explained by a missing or misplaced fsync.
       let isDataMissing = error is LogGapError || error is MissingWALError
-      throw (isDataMissing ? property : .everyMoment.during(property)).violation(
+      throw (isDataMissing ? property : .everyMoment).violation(
         at: "9.6", "S1 couldn't restart.", await facts + harness.server.fileFacts(of: disk),
         expected: needed.durableSummary, actual: "`recover` throws \(type(of: error)): \(error)")
     }
