@@ -68,6 +68,8 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
 
   /// When S1 last won an election.
   var electionTime: Duration = .zero
+  /// How many commands clients had submitted by then.
+  private var commandsBeforeElection: Int = 0
   /// The leader that S1 has heard from in its current term.
   var otherLeader: ServerID?
   /// The highest index that another leader has committed.
@@ -195,6 +197,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
 
   private func elect() async {
     checkedCommitIndex = report.commitIndex
+    commandsBeforeElection = clients.commandCount
     await harness.makeLeader()
     await observe()
     history.record("S1 wins term \(report.currentTerm)")
@@ -294,7 +297,9 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
 
   /// Whether S1 has had no reason to call `advanceCommitIndex`. A server with no peers gets no
   /// replies, so its no-op may stay uncommitted until the first command arrives.
-  var mayDeferCommit: Bool { harness.peers.isEmpty && clients.commandCount == 0 }
+  var mayDeferCommit: Bool {
+    harness.peers.isEmpty && clients.commandCount == commandsBeforeElection
+  }
 
   /// The last index of S1's log that a quorum has stored, whether or not S1 knows it.
   var storedIndex: LogIndex { quorumIndex(storedIndex(on:)) }
