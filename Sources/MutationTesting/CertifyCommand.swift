@@ -42,7 +42,8 @@ package enum CertifyCommand {
       }
     }
     console.writeWrapped(results.summary, indent: 0)
-    console.writeWrapped(LocationCounts(results).summary, indent: 0)
+    let located = LocationCounts(results)
+    if located.total > 1 { console.writeWrapped(located.summary, indent: 0) }
     if selection?.step == nil, only == nil, sample == nil {
       try MutationReport(RecordedTable.mutationResults.lines(in: context))
         .rejectWorseLocations(in: results)

@@ -28,6 +28,7 @@ final class ChapterCertifier: Sendable {
 
   let maxConcurrency: Int
   private let context: CommandContext
+  private let solution: ReferenceSolution
   private let referenceFiles: [String: SourceFile]
   private let cache: ResultCache<Outcome>
   private let locationCache: ResultCache<LocationAccuracy>
@@ -67,6 +68,7 @@ final class ChapterCertifier: Sendable {
         toolchain, graderDigest, localizerDigest, solutionFiles.codeDigest,
       ]))
     executable = copy
+    solution = try context.solution(of: chapter)
     referenceFiles = solutionFiles.mapValues(SourceFile.init)
     let fastCompiler = SubmissionCompiler(
       runner: runner, copy: copy, cache: ("certify", 800), context: context)
@@ -129,8 +131,8 @@ final class ChapterCertifier: Sendable {
   {
     let (key, job) = (candidate.key(for: failure.step), candidate.job)
     if let cached = locationCache[key] { return cached }
-    let comparison = try SolutionComparison(
-      Submission(job.files, chapter: job.chapter), context: context)
+    let comparison = SolutionComparison(
+      Submission(job.files, chapter: job.chapter), solution: solution, solved: referenceFiles)
     var location = failure.location
     if let guess = location {
       let runner = StepRunner(

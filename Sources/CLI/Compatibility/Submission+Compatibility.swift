@@ -1,6 +1,5 @@
 internal import Foundation
 internal import Grading
-internal import Platform
 
 extension Chapter {
   /// The file that lets a legacy `State` compile beside current files, if the chapter has one.
@@ -12,17 +11,6 @@ extension Chapter {
 }
 
 extension Submission {
-  /// Returns a legacy answer with the current Given.swift, since a released one can't be renamed.
-  func updatingProvidedFiles(from solution: Submission) -> Submission {
-    let provided = solution.files.filter {
-      ["Given.swift", "StoreCompatibility.swift"].contains($0.key.fileName)
-    }
-    guard !provided.isEmpty, isLegacyEdition else { return self }
-    var updated = self
-    updated.files.merge(provided) { $1 }
-    return updated
-  }
-
   /// Returns the paths to compile, which include Compatibility.swift only if it can have an effect.
   ///
   /// In chapter 10, that file adds an eighth to the compile time.

@@ -1,6 +1,6 @@
 package import Grading
 internal import Platform
-internal import SwiftSource
+package import SwiftSource
 
 /// A submission's functions and properties, each paired with the solution's version.
 package struct SolutionComparison: Sendable {
@@ -12,10 +12,11 @@ package struct SolutionComparison: Sendable {
     let original: (declaration: Declaration, file: SourceFile)?
     /// Whether the learner has written code here that differs from the solution's.
     let isChanged: Bool
+    /// The words in the declaration, after its own name.
+    let words: Set<String>
 
     func uses(_ other: Member) -> Bool {
-      suspect != other.suspect
-        && declaration.tokens.dropFirst(2).contains { $0.text == other.declaration.name }
+      words.contains(other.declaration.name) && suspect != other.suspect
     }
   }
 
@@ -23,19 +24,34 @@ package struct SolutionComparison: Sendable {
   let submission: Submission
   private(set) var members: [Member] = []
 
-  package init(_ written: Submission, context: CommandContext) throws {
-    let solution = try context.solution(of: written.chapter)
-    let solved = Submission(
-      try written.chapter.solvedSources(in: context), chapter: written.chapter)
-    let written = written.updatingProvidedFiles(from: solved)
-    submission = written.renamed
-    let originals = solved.members
-    let asWritten = written.members
-    let all = asWritten.map(\.declaration)
-    for (old, new) in zip(asWritten, submission == written ? asWritten : submission.members) {
+  init(_ written: Submission, context: CommandContext) throws {
+    self.init(
+      written, solution: try context.solution(of: written.chapter),
+      solved: try written.chapter.solvedSources(in: context).mapValues(SourceFile.init))
+  }
+
+  /// - Parameter solved: All of the solution's files, keyed by their paths in `Chapters`.
+  package init(_ written: Submission, solution: ReferenceSolution, solved: [String: SourceFile]) {
+    var files = solved.filter { written.files[$0.key] != nil }
+    for (path, text) in written.sources where text != solved[path]?.text {
+      files[path] = SourceFile(text)
+    }
+    var renamedFiles = files
+    if files.values.contains(where: \.isLegacyEdition) {
+      // A released Given.swift doesn't compile once it's renamed, so use the current one.
+      let provided = ["Given.swift", "StoreCompatibility.swift"]
+      files.merge(solved.filter { provided.contains(String($0.key.fileName)) }) { $1 }
+      submission = Submission(files.mapValues(\.text), chapter: written.chapter).renamed
+      renamedFiles = submission.sourceFiles
+    } else {
+      submission = written
+    }
+    let originals = Dictionary(grouping: solved.members, by: \.declaration.title)
+    let all = Dictionary(grouping: files.members.map(\.declaration), by: \.name)
+    for (old, new) in zip(files.members, renamedFiles.members) {
       let declaration = new.declaration
-      let namesakes = originals.filter {
-        $0.declaration.title == declaration.title && $0.declaration.owner == declaration.owner
+      let namesakes = originals[declaration.title, default: []].filter {
+        $0.declaration.owner == declaration.owner
       }
       let original =
         namesakes.first { $0.declaration.key == declaration.key }
@@ -46,9 +62,11 @@ package struct SolutionComparison: Sendable {
         original?.declaration.codeWithoutAccessLevel == declaration.codeWithoutAccessLevel
       members.append(
         Member(
-          suspect: Suspect(old.declaration, path: old.path, among: all), declaration: declaration,
+          suspect: Suspect(old.declaration, path: old.path, among: all[old.declaration.name] ?? []),
+          declaration: declaration,
           original: original.map { ($0.declaration, $0.file) },
-          isChanged: !isUntouched && !isSame))
+          isChanged: !isUntouched && !isSame,
+          words: Set(declaration.tokens.dropFirst(2).map(\.text))))
     }
   }
 
@@ -68,18 +86,21 @@ package struct SolutionComparison: Sendable {
   func candidates(startingWith guesses: [Suspect]) -> [Member] {
     var order = guesses.compactMap { guess in members.firstIndex { $0.suspect.key == guess.key } }
     let guessed = order
+    let eligible = members.indices.filter {
+      members[$0].isChanged && (members[$0].original != nil || guessed.contains($0))
+    }
     let functions = members.indices.filter { !members[$0].declaration.isStoredProperty }
     var next = 0
-    while next < order.count {
+    while next < order.count, eligible.count(where: { !order.contains($0) }) > 1 {
       let member = members[order[next]]
       order += functions.filter {
         !order.contains($0) && (member.uses(members[$0]) || members[$0].uses(member))
       }
       next += 1
     }
-    return (order + functions + members.indices).unique.filter {
-      members[$0].isChanged && (members[$0].original != nil || guessed.contains($0))
-    }.map { members[$0] }
+    return (order + functions + members.indices).unique.filter(eligible.contains).map {
+      members[$0]
+    }
   }
 
   /// Returns the functions and computed properties that the learner added, and `member` uses.
@@ -88,10 +109,10 @@ package struct SolutionComparison: Sendable {
   }
 }
 
-extension Submission {
+extension [String: SourceFile] {
   /// The functions and properties outside the compatibility files.
   fileprivate var members: [(path: String, file: SourceFile, declaration: Declaration)] {
-    sourceFiles.filter { !$0.key.isCompatibilityFile }.sorted { $0.key < $1.key }
+    filter { !$0.key.isCompatibilityFile }.sorted { $0.key < $1.key }
       .flatMap { path, file in file.declarations.filter { !$0.isType }.map { (path, file, $0) } }
   }
 }

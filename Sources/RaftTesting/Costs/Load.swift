@@ -33,12 +33,12 @@ package struct Load: Sendable {
     await $0.sendCommands(60, fromEachOf: 2, areReads: true)
   }
 
-  package static let slowDisk: Load = Load("while 40 clients wrote to a leader with a slow disk") {
+  package static let slowDisk: Load = Load("while 12 clients wrote to a leader with a slow disk") {
     guard let leader = await $0.leader(), let disk = $0.cluster.machine(leader)?.incarnation?.folder
     else { return }
     let latency = disk.syncLatency
     disk.syncLatency = 10_000...20_000
-    await $0.sendCommands(12, fromEachOf: 40)
+    await $0.sendCommands(40, fromEachOf: 12)
     disk.syncLatency = latency
   }
 

@@ -135,6 +135,31 @@ extension ReplicationChecks {
       })
   }
 
+  /// Rejects a leader's first request. The model's followers accept one that starts at index 1.
+  static var firstRejectionCheck: Check {
+    Check(
+      "4.5.floor", "nextIndex never goes below 1.", section: "§5.3",
+      call: "receive(reply, from: peer, to: request)"
+    ) { check in
+      let saved = PersistentState(currentTerm: 1, log: [LogEntry(term: 1, command: "a")])
+      try check.withServer(
+        State.self, servers: 2, saved: saved, reply: .unreachable(after: .milliseconds(40))
+      ) { harness in
+        await harness.makeLeader()
+        let (request, next) = await harness.server.withIsolation { server in
+          let request = server.makeAppendEntries(for: 2)
+          let rejection = AppendEntries.Reply(term: request.term, success: false)
+          server.receive(rejection, from: 2, to: request)
+          return (request, server.report.nextIndex[2] ?? 1)
+        }
+        try check.expect(
+          next >= 1, "S1 moved S2's nextIndex to before the start of the log.",
+          [Fact("S2 rejected", request.fullDescription)], expected: "nextIndex at least 1",
+          actual: "nextIndex \(next)")
+      }
+    }
+  }
+
   /// Returns S1 as the leader. S2 lacks only the last command, S3 has rejected a request, and S4
   /// and S5 haven't replied.
   private static func makeLeaderWithUnevenPeers(

@@ -43,7 +43,7 @@ enum ReplicationChecks<State: ReplicationContract>: ClusterGrader {
     case "4.4": handlerChecks(forStep: 4, calling: "receive(request)") + [largeRequestCheck]
     case "4.5":
       handlerChecks(forStep: 5, calling: "receive(reply, from: peer, to: request)")
-        + appendReplyChecks
+        + appendReplyChecks + [firstRejectionCheck]
     case "4.6": handlerChecks(forStep: 6, calling: "advanceCommitIndex()") + commitQuorumChecks
     case "4.7": handlerChecks(forStep: 7, calling: "applyCommitted()") + commitStreamChecks
     case "4.8": keyValueStoreChecks
