@@ -54,7 +54,9 @@ package struct FaultLocalizer: Sendable {
     let cures = tried.filter { effects[$0.suspect] == .cured }
     guard cures.isEmpty else {
       let lasting = try await mostLasting(of: cures, in: program, from: step)
-      return blaming(lasting, isConfirmed: true, insteadOf: location)
+      // If the first guess couldn't be replaced, it hasn't been ruled out.
+      let untried = candidates.prefix(1).filter { !program.canReplace($0) }
+      return blaming(lasting + untried, isConfirmed: true, insteadOf: location)
     }
     func effect(_ member: Member) -> Effect { effects[member.suspect] ?? .inconclusive }
     candidates.sort { effect($0) > effect($1) }

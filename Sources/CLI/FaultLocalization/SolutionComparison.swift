@@ -57,7 +57,10 @@ package struct SolutionComparison: Sendable {
         namesakes.first { $0.declaration.key == declaration.key }
         ?? (namesakes.count == 1 && declaration.has("public") ? namesakes[0] : nil)
       let region = solution.regions.first { $0.declaration.key == declaration.key }
-      let isUntouched = declaration.function.flatMap { region?.isUntouched($0) } ?? false
+      let isUntouched =
+        declaration.function.map {
+          $0.tokens.code.starts(with: ["{", "todo"]) || region?.isPlaceholder($0) == true
+        } ?? false
       let isSame =
         original?.declaration.codeWithoutAccessLevel == declaration.codeWithoutAccessLevel
       members.append(
