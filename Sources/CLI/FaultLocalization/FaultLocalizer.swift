@@ -53,10 +53,10 @@ package struct FaultLocalizer: Sendable {
       .mapValues { Self.effect(of: $0, baseline: baseline) }
     let cures = tried.filter { effects[$0.suspect] == .cured }
     guard cures.isEmpty else {
-      let lasting = try await mostLasting(of: cures, in: program, from: step)
+      let ranked = try await ranked(cures, in: program, step)
       // If the first guess couldn't be replaced, it hasn't been ruled out.
       let untried = candidates.prefix(1).filter { !program.canReplace($0) }
-      return blaming(lasting + untried, isConfirmed: true, insteadOf: location)
+      return blaming(ranked + untried, isConfirmed: true, insteadOf: location)
     }
     func effect(_ member: Member) -> Effect { effects[member.suspect] ?? .inconclusive }
     candidates.sort { effect($0) > effect($1) }
@@ -91,20 +91,14 @@ package struct FaultLocalizer: Sendable {
     return outcome == baseline ? .unchanged : .inconclusive
   }
 
-  /// Returns the cures that hold up the longest in the rest of this step and the next two.
-  ///
-  /// A replacement can hide a bug from one check without fixing it.
-  private func mostLasting(of cures: [Member], in program: HybridProgram, from step: Step)
-    async throws -> [Member]
+  /// Puts the cures that pass the whole step first, since one can merely hide a bug from one check.
+  private func ranked(_ cures: [Member], in program: HybridProgram, _ step: Step) async throws
+    -> [Member]
   {
-    var cures = cures
-    let steps = comparison.submission.chapter.steps.drop { $0.id != step.id }.prefix(3)
-    for step in steps where cures.count > 1 {
-      let outcomes = try await outcomes(replacingEach: cures, in: program, step, nil)
-      let passing = cures.filter { outcomes[$0.suspect] == .passed }
-      if !passing.isEmpty { cures = passing }
-    }
-    return cures
+    guard cures.count > 1 else { return cures }
+    let outcomes = try await outcomes(replacingEach: cures, in: program, step, nil)
+    return cures.filter { outcomes[$0.suspect] == .passed }
+      + cures.filter { outcomes[$0.suspect] != .passed }
   }
 
   /// Runs one trial for each function, as many at once as there are cores.
