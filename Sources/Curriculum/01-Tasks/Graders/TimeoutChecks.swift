@@ -34,7 +34,7 @@ extension TasksChecks {
     }
 
     Check(
-      "1.8.own-error", "If the operation fails before the timeout, its own error propagates.",
+      "1.8.own-error", "If the operation fails before the timeout, its error propagates at once.",
       call: "withTimeout(.seconds(3)) { /* throws NoSuchFile after 1 s */ }"
     ) { check in
       // An operation can throw CancellationError on its own, with no cancellation or timeout.
@@ -47,9 +47,9 @@ extension TasksChecks {
             }
           }
           try check.expect(
-            outcome.error.map { "\($0)" } == "\(error)",
-            "The operation threw \(error) at 1 s, but the caller didn't get that error.",
-            expected: "throws \(error)", actual: outcome.summary)
+            outcome.error.map { "\($0)" } == "\(error)" && outcome.time == .seconds(1),
+            "The operation threw \(error) at 1 s, but the caller didn't get that error then.",
+            expected: "throws \(error) at 1 s", actual: outcome.timedSummary)
         }
       }
     }

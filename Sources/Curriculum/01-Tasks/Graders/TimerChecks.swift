@@ -220,6 +220,23 @@ extension TasksChecks {
         }
       }
     }
+
+    Check(
+      "1.9.cost", "A timer that leaves its old tasks sleeping passes with a note.",
+      call: "restartTimer()"
+    ) { _ in
+      try runScenario(seeds: 1) { state, env in
+        await state.startTimer(.seconds(3)) {}
+        for _ in 1...20 { await state.restartTimer() }
+        await env.waitUntilIdle()
+        let count = env.simulation.sleepingTaskCount
+        await state.stopTimer()
+        guard count > 3 else { return }
+        throw Advice(
+          note: "your timer does much more work than the solution. After 20 restarts, \(count) "
+            + "tasks were sleeping, although one is enough.")
+      }
+    }
   }
 
   /// Starts a 3 s timer, runs `call` just as the timer is about to fire, and waits another 10 s.

@@ -1,6 +1,7 @@
 internal import Contracts
 internal import Curriculum
 internal import Grading
+internal import Raft
 internal import RaftTesting
 
 /// Step 5.10: a cluster whose servers persist their own state and can lose power at any time.
@@ -16,7 +17,23 @@ extension DisksChecks {
     check(.safety, [.random], servers: 1...5, seeds: 8)
     swarm(seeds: 1...50)
     costComparison(
-      Load.replication, hints: [.fsyncs: "The optional step 5.11 is about saving fsyncs."])
+      Load.replication + [.conflicts],
+      hints: [.fsyncs: "The optional step 5.11 is about saving fsyncs."])
+  }
+}
+
+extension Load {
+  /// Each isolated leader accepts a command, and has to truncate its log after the partition heals.
+  fileprivate static let conflicts: Load = Load("while 4 leaders lost their last entry") { run in
+    for _ in 1...4 {
+      guard let old = await run.leader() else { return }
+      run.cluster.apply(.isolate(old))
+      _ = await run.cluster.submit("put x lost", to: old, timeout: .milliseconds(500))
+      guard let new = await run.leader() else { return }
+      _ = await run.cluster.submit("put x kept", to: new, timeout: .milliseconds(500))
+      run.cluster.apply(.heal)
+      await run.cluster.run(for: .milliseconds(300))
+    }
   }
 }
 
