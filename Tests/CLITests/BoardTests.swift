@@ -47,7 +47,7 @@ import Testing
     ]
   }
 
-  @Test func `each learner gets a row that shows their progress and first problem`() {
+  @Test func `each learner gets a row that shows their progress and problems`() {
     let board = WorkshopScoreboard(learners: learners, style: .plain)
     #expect(
       board.table == [
@@ -60,6 +60,10 @@ import Testing
           + "2, which had",
         "    waited longer for it.",
         "    swift run workbook diff 2.4 --of ../room/ben",
+        "  ✗ Chapters/03-Elections/State.swift is missing. Run `swift run workbook reset 3` to "
+          + "restore the",
+        "    skeleton.",
+        "    swift run workbook diff 3 --of ../room/ben",
         "",
         "cem          10 of 10     8 of 8       8 of 8       10 of 10",
         "  every chapter is done",

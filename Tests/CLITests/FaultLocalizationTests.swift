@@ -50,8 +50,8 @@ import Testing
 
   @Test(.fastPath) func `a bug in an earlier step sends the learner to that step`() async throws {
     let result = try await grade(
-      "3.2", edits: ["votedFor = setup.persistedState.votedFor": "votedFor = nil"])
-    #expect(ResultFormatter.lines(for: result).contains("         Look in init(_:):"))
+      "3.2", edits: ["    votedFor = nil\n": ""])
+    #expect(ResultFormatter.lines(for: result).contains("         Look in observe(_:):"))
     let scoreboard = ChapterScoreboard(
       chapter: Curriculum.chapters[2], result: .graded([result]), style: .plain, isSingleStep: true)
     #expect(scoreboard.nextSteps.first?.hasPrefix("Next: fix 3.1") == true)
@@ -61,7 +61,7 @@ import Testing
     let result = try await grade("3.2", edits: ["    votedFor = nil\n": "    fatalError(\"no\")\n"])
     #expect(result.violation?.summary == "observe(_:) crashed: no.")
     #expect(result.location?.evidence == .line)
-    #expect(result.violation?.facts.contains { $0.value.contains("RequestVote") } == true)
+    #expect(result.violation?.facts.contains { $0.value.contains("handles observe") } == true)
   }
 
   @Test(arguments: [false, true])

@@ -194,7 +194,7 @@ import Testing
       let stepResult = result("func receive() {\n  \(use)\n}")
       #expect(stepResult.status == .failed)
       #expect(stepResult.violation == violation)
-      #expect(stepResult.position == SourcePosition(file: file, line: 2))
+      #expect(stepResult.location?.suspects.map(\.name) == ["receive()"])
     }
     // A learner's own variable, a comment, a string, and the skeleton's parameter don't count.
     for unrelatedCode in ["let hint = 3", "let hint: Int = 3", "// reply.hint", "\"reply.hint\""] {

@@ -51,9 +51,9 @@ import Testing
       style: .plain)
     #expect(
       table == [
-        "  step    total  killed  by another step  stillborn  equivalent  unexplained",
-        "  1.5         5       2                1          1           1            1",
-        "  all         5       2                1          1           1            1",
+        "  step    total  killed  by another step  stillborn  explained  unexplained",
+        "  1.5         5       2                1          1          1            1",
+        "  all         5       2                1          1          1            1",
       ])
   }
 

@@ -48,7 +48,8 @@ enum ElectionsChecks<State: ElectionsContract>: ClusterGrader {
             let hasQuorum = offset == quorum.replies.count - 1
             try check.expect(
               (role == .leader) == hasQuorum,
-              "S1 \(hasQuorum ? "didn't win" : "won") with \(voteCount) of \(quorum.servers) votes.",
+              "S1 \(hasQuorum ? "didn't win" : "won") with \(voteCount) of "
+                + "\(quorum.servers) votes.",
               [Fact("replies", quorum.description(through: offset))],
               expected: hasQuorum ? "leader" : "candidate", actual: role.rawValue)
           }

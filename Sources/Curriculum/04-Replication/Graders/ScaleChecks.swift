@@ -55,15 +55,15 @@ extension ReplicationChecks {
         await harness.receiveEntries(thousands: 2)
         // Discount the reads of a heartbeat that has nothing to apply.
         let overhead = await harness.countReads(committing: 0)
-        _ = await harness.countReads(committing: 1_000)
-        guard await harness.server.report.lastApplied == 1_000 else { return }
-        let reads = await harness.countReads(committing: 1_001) - overhead
+        _ = await harness.countReads(committing: 1_999)
+        guard await harness.server.report.lastApplied == 1_999 else { return }
+        let reads = await harness.countReads(committing: 2_000) - overhead
         guard reads > 100 else { return }
         var violation = check.violation(
           "S1 scanned or copied much of its log to apply one entry.",
           [
-            Fact("S1's log", "2000 entries, of which 1000 were already applied"),
-            Fact("received", "a heartbeat with leaderCommit 1001"),
+            Fact("S1's log", "2000 entries, of which 1999 were already applied"),
+            Fact("received", "a heartbeat with leaderCommit 2000"),
           ], expected: "at most 100 entries read", actual: "\(reads) entries read")
         violation.functions = ["applyCommitted", "appendEntries"]
         throw violation

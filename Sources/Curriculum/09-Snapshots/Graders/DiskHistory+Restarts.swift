@@ -17,7 +17,8 @@ extension DiskHistory {
     let writes: DiskContents.SurvivingWrites = rng.pick(.nothing, .everything, .partial(rng.next()))
     let (losesPower, term) = (rng.oneIn(2), saved.currentTerm)
     history.record(
-      "S1 \(losesPower ? "loses power" : "crashes") during that persist() call, after \(operation), "
+      "S1 \(losesPower ? "loses power" : "crashes") during that persist() call, "
+        + "after \(operation), "
         + "and restarts")
     let remains = rng.pick(disk, disk.withSyncedDirectory).afterPowerFailure(
       survivingWrites: writes)

@@ -62,8 +62,7 @@ struct LongLogHistory<State: SnapshotsContract> {
     }
   }
 
-  private func expectEntries(after index: Int, in function: String, _ summary: String) async throws
-  {
+  private func expectEntries(after index: Int, in function: String, summary: String) async throws {
     let report = await harness.server.report
     try history.expect(
       .keepsLongLog.suspecting([function]), summary, [report.stateFact],
@@ -76,7 +75,8 @@ struct LongLogHistory<State: SnapshotsContract> {
     history.record("S1 takes a snapshot")
     await harness.takeSnapshot()
     try await expectEntries(
-      after: applied, in: "takeSnapshot", "Taking a snapshot changed the entries after it.")
+      after: applied, in: "takeSnapshot", summary: "Taking a snapshot changed the entries after it."
+    )
     // A server may keep some entries for peers that are slightly behind.
     let kept = await applied - harness.log.baseIndex.number
     try history.expect(
@@ -93,7 +93,7 @@ struct LongLogHistory<State: SnapshotsContract> {
       InstallSnapshot(term: LogFixture.currentTerm, leaderID: 2, snapshot: snapshot))
     try await expectEntries(
       after: applied, in: "receive(_: InstallSnapshot)",
-      "S1 lost entries that continue the snapshot.")
+      summary: "S1 lost entries that continue the snapshot.")
   }
 
   private mutating func installOverSavedLog() async throws {
@@ -132,7 +132,7 @@ struct LongLogHistory<State: SnapshotsContract> {
       "S1 calls `persist`, takes a snapshot, loses power while persisting it, and restarts")
     harness = try await harness.restarted(disk: disk?.afterPowerFailure() ?? harness.disk())
     try await expectEntries(
-      after: applied, in: "replay", "S1 lost entries that continue the snapshot.")
+      after: applied, in: "replay", summary: "S1 lost entries that continue the snapshot.")
   }
 
   // MARK: - The compaction policy

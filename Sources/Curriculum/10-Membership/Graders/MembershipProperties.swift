@@ -29,7 +29,7 @@ extension RandomHistory.Property {
   static let votes: Self = Self(
     "A candidate needs a quorum, and its own vote counts only if it's a voter.",
     section: "dissertation, §4.1", ids: ["10.2.votes"], in: "isQuorum",
-    "receive(_: RequestVote.Reply)")
+    "receive(_: RequestVote.Reply, from: ServerID, to: RequestVote)")
   static let commits: Self = Self(
     "An entry is committed once a quorum has persisted it.", section: "dissertation, §4.1",
     ids: ["10.2.commits"], in: "advanceCommitIndex")
