@@ -95,7 +95,8 @@ import Testing
   }
 
   private func imports(of file: Repository.File) -> [String] {
-    file.lines.compactMap { line in
+    // A multiline string can hold generated code, whose imports aren't the module's.
+    file.lines.prefix { !$0.hasSuffix("\"\"\"") }.compactMap { line in
       let words = line.split(separator: " ").drop { $0.hasPrefix("@") }
       guard let index = words.firstIndex(of: "import"), index <= words.startIndex + 1,
         index + 1 < words.endIndex

@@ -11,9 +11,6 @@ struct Toolchain: Sendable {
     private static let runtimePath: String? = nil
   #endif
 
-  /// The module that generated code imports to call C functions.
-  static let cLibraryModule: String = "Glibc"
-
   private let compiler: String
   private let linker: String
   /// The object file that registers a library's types with the runtime.

@@ -97,7 +97,7 @@ struct HybridProgram: Sendable {
   /// Returns the code that chooses a body. It records first calls on disk, to survive a crash.
   private static func switchSource(count: Int) -> String {
     """
-    import \(Toolchain.cLibraryModule)
+    import Glibc
 
     enum WorkbookHybrid {
       nonisolated(unsafe) static var choices = [Bool?](repeating: nil, count: \(count))

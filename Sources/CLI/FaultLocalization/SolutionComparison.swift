@@ -63,12 +63,14 @@ package struct SolutionComparison: Sendable {
         } ?? false
       let isSame =
         original?.declaration.codeWithoutAccessLevel == declaration.codeWithoutAccessLevel
+      // A constant that `init` sets has no code of its own.
+      let isBare = declaration.keyword == "let" && !declaration.code.contains("=")
       members.append(
         Member(
           suspect: Suspect(old.declaration, path: old.path, among: all[old.declaration.name] ?? []),
           declaration: declaration,
           original: original.map { ($0.declaration, $0.file) },
-          isChanged: !isUntouched && !isSame,
+          isChanged: !isUntouched && !isSame && !isBare,
           words: Set(declaration.tokens.dropFirst(2).map(\.text))))
     }
   }
