@@ -33,8 +33,9 @@ import Testing
     try verify(scenario, serverType: VariantNode<TakesSnapshots>.self, seeds: 0...1)
   }
 
-  /// Skips the optional step, 4.11, which the model doesn't implement.
-  @Test func `chapter 4's RPC checks accept a model that compacts after every entry`() {
+  /// Skips the optional step, 4.11, which the model doesn't implement. It runs alone because
+  /// step 4.7 counts the whole process's log reads.
+  @Test(.exclusive) func `chapter 4's RPC checks accept a model that compacts after every entry`() {
     typealias Checks = ReplicationChecks<VariantNode<TakesSnapshots>>
     let groups = [
       [Checks.longLogCheck, Checks.largeRequestCheck], Checks.entrySendingChecks,

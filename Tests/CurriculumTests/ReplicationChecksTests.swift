@@ -19,7 +19,8 @@ import Testing
     "4.9": Checks.clientResponseChecks,
   ]
 
-  @Test(arguments: ["4.3", "4.5", "4.7", "4.8", "4.9"])
+  /// Runs alone because step 4.7 counts the whole process's log reads.
+  @Test(.exclusive, arguments: ["4.3", "4.5", "4.7", "4.8", "4.9"])
   func `an independent, correct implementation passes the checks`(_ step: String) throws {
     let checks = try #require(Self.groups[step])
     #expect(!checks.isEmpty)
