@@ -194,6 +194,7 @@ import Testing
       let stepResult = result("func receive() {\n  \(use)\n}")
       #expect(stepResult.status == .failed)
       #expect(stepResult.violation == violation)
+      #expect(stepResult.position == SourcePosition(file: file, line: 2))
       #expect(stepResult.location?.suspects.map(\.name) == ["receive()"])
     }
     // A learner's own variable, a comment, a string, and the skeleton's parameter don't count.

@@ -122,7 +122,10 @@ struct FinishedProcess {
     let guesses = locator.suspects(
       in: step, calls: violation.functions + startedChecks.suffix(1).map(\.call))
     let wait = status == .timeout ? guesses.first.flatMap(locator.onlyAwait) : nil
-    let position = line ?? wait ?? guesses.first?.position
+    // A step whose functions were renamed is found by a line that uses its RPC field.
+    let start = locator.position(of: step)
+    let guess = locator.suspect(at: start) == guesses.first ? start : guesses.first?.position
+    let position = line ?? wait ?? guess
     let site = locator.suspect(at: position).map { [$0] } ?? []
     var result = StepResult(
       step: step, status: status, violation: violation, position: position,
