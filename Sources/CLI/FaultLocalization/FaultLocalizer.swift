@@ -58,11 +58,10 @@ package struct FaultLocalizer: Sendable {
       let untried = candidates.prefix(1).filter { !program.canReplace($0) }
       return blaming(ranked + untried, isConfirmed: true, insteadOf: location)
     }
+    if location.evidence == .line { return narrow(location) }
     func effect(_ member: Member) -> Effect { effects[member.suspect] ?? .inconclusive }
     candidates.sort { effect($0) > effect($1) }
-    let best = effect(candidates[0])
-    if location.evidence == .line { return narrow(location) }
-    if best <= .inconclusive,
+    if effect(candidates[0]) <= .inconclusive,
       let group = try await jointCure(among: tried, in: program, step, check)
     {
       candidates = group
@@ -73,9 +72,10 @@ package struct FaultLocalizer: Sendable {
   private func blaming(_ members: [Member], isConfirmed: Bool, insteadOf old: FaultLocation)
     -> FaultLocation
   {
-    let suspects = (members + comparison.helpers(of: members[0])).map(\.suspect).unique
+    let helpers = comparison.helpers(of: members[0])
+    let suspects = (members + helpers).map(\.suspect).unique
     // Keep a crash's exact line if it's in the blamed function or one of its helpers.
-    let blamed = ([members[0]] + comparison.helpers(of: members[0])).map(\.suspect.key)
+    let blamed = ([members[0]] + helpers).map(\.suspect.key)
     var location = old
     if old.evidence == .line, let site = old.suspects.first, blamed.contains(site.key) {
       location.suspects = [site] + suspects.filter { $0.key != site.key }

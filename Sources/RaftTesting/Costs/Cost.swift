@@ -20,7 +20,7 @@ package enum Resource: String, CaseIterable, Codable, Sendable {
 
   /// Returns the most that an answer can use without a note.
   ///
-  /// The margins cover chance, and reasonable designs that do a little more for each command.
+  /// The margins cover random variation, and designs that do a little more for each command.
   func limit(reference: Int, commands: Int) -> Int {
     let margin =
       switch self {

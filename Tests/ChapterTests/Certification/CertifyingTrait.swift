@@ -70,7 +70,7 @@ struct CertifyingTrait: TestTrait, TestScoping {
   private func run(_ test: Test, on files: [String: String], _ chapter: Chapter) async throws
     -> TestReport
   {
-    try await TestProcess(test, library: compile(files, chapter).plugin).run()
+    try await TestProcess(test, plugin: compile(files, chapter).plugin).run()
   }
 
   /// Compiles a submission, or finds it in the cache that `certify` fills.

@@ -10,18 +10,18 @@ package import Testing
 package struct TestProcess: Sendable {
   /// The environment variables that tell the child where to report, and what to load.
   static let reportVariable: String = "WORKBOOK_TEST_REPORT"
-  static let libraryVariable: String = "WORKBOOK_TEST_LIBRARY"
+  static let pluginVariable: String = "WORKBOOK_TEST_LIBRARY"
 
   /// Whether SwiftPM started this process. Xcode's test host takes different arguments.
   package static let isSupported: Bool = CommandLine.arguments.contains("--testing-library")
 
   private let test: Test
-  private let library: URL?
+  private let plugin: URL?
 
-  /// - Parameter library: A compiled submission for `underTest` to use instead of the learner's.
-  package init(_ test: Test, library: URL? = nil) {
+  /// - Parameter plugin: A compiled submission for `underTest` to use instead of the learner's.
+  package init(_ test: Test, plugin: URL? = nil) {
     self.test = test
-    self.library = library
+    self.plugin = plugin
   }
 
   package func run() async throws -> TestReport {
@@ -33,7 +33,7 @@ package struct TestProcess: Sendable {
     try Data().write(to: logFile)
     var environment = StepRunner.environment
     environment[Self.reportVariable] = reportFile.path
-    environment[Self.libraryVariable] = library?.path
+    environment[Self.pluginVariable] = plugin?.path
     let child = ChildProcess(
       executable: URL(fileURLWithPath: CommandLine.arguments[0]), arguments: arguments,
       environment: environment)

@@ -7,18 +7,18 @@ import Platform
 ///
 /// When the workbook tests its own examples, this returns a variant's or a mutant's type instead.
 package func underTest<Contract>(_ linked: Any.Type) -> Contract {
-  let library = ProcessInfo.processInfo.environment[TestProcess.libraryVariable]
-  guard let state = (library.map(loadState) ?? linked) as? Contract else {
+  let plugin = ProcessInfo.processInfo.environment[TestProcess.pluginVariable]
+  guard let state = (plugin.map(loadState) ?? linked) as? Contract else {
     fatalError("State isn't a \(Contract.self)")
   }
   return state
 }
 
-private func loadState(from library: String) -> Any {
-  do { try DynamicLibrary.load(library) } catch { fatalError("\(error)") }
+private func loadState(from plugin: String) -> Any {
+  do { try DynamicLibrary.load(plugin) } catch { fatalError("\(error)") }
   let name = "\(ChapterProgram.pluginModule).\(ChapterProgram.holderClass)"
   guard let holder = NSClassFromString(name) as? any StateHolder.Type else {
-    fatalError("\(library) has no State")
+    fatalError("\(plugin) has no State")
   }
   return holder.state
 }

@@ -11,9 +11,9 @@ package struct BoundaryQuorum: Sendable {
   package static let all: [BoundaryQuorum] = (2...9).flatMap { servers in
     let others = peers(of: 1, clusterSize: servers)
     let count = Quorum(of: servers).size - 1
-    let masks = (0..<1 << others.count).filter { $0.nonzeroBitCount == count }
-    return masks.prefix(servers <= 5 ? masks.count : 1).flatMap { mask in
-      let replies = others.enumerated().map { (peer: $1, isAccepted: mask & (1 << $0) != 0) }
+    let groups = others.subsets.filter { $0.count == count }
+    return groups.prefix(servers <= 5 ? groups.count : 1).flatMap { group in
+      let replies = others.map { (peer: $0, isAccepted: group.contains($0)) }
       return (0..<count).map { position in
         var ordered = replies.filter(\.isAccepted)
         ordered.insert(contentsOf: replies.filter { !$0.isAccepted }, at: position)

@@ -18,28 +18,23 @@ extension Check {
         let saved = PersistentState(currentTerm: 3, votedFor: vote, log: log)
         try check.withServer(State.self, saved: saved) { harness in
           let report = await harness.server.report
-          do {
-            try check.expect(
-              "S1 restarted in the wrong state.",
-              [
-                Fact(
-                  "persisted",
-                  "term 3, votedFor \(vote.shortDescription), log \(log.shortDescription)")
-              ],
-              equal: ComparedValue("role", expected: .follower, actual: report.role) {
-                $0.rawValue
-              },
-              ComparedValue("currentTerm", expected: saved.currentTerm, actual: report.currentTerm),
-              ComparedValue("votedFor", expected: vote, actual: report.votedFor) {
-                $0.shortDescription
-              },
-              ComparedValue("log", expected: log, actual: report.log) { $0.fullDescription },
-              ComparedValue("commitIndex", expected: 0, actual: report.commitIndex),
-              ComparedValue("lastApplied", expected: 0, actual: report.lastApplied))
-          } catch var violation as RuleViolation {
-            violation.functions = ["init"]
-            throw violation
-          }
+          try check.expect(
+            "S1 restarted in the wrong state.",
+            [
+              Fact(
+                "persisted",
+                "term 3, votedFor \(vote.shortDescription), log \(log.shortDescription)")
+            ],
+            equal: ComparedValue("role", expected: .follower, actual: report.role) {
+              $0.rawValue
+            },
+            ComparedValue("currentTerm", expected: saved.currentTerm, actual: report.currentTerm),
+            ComparedValue("votedFor", expected: vote, actual: report.votedFor) {
+              $0.shortDescription
+            },
+            ComparedValue("log", expected: log, actual: report.log) { $0.fullDescription },
+            ComparedValue("commitIndex", expected: 0, actual: report.commitIndex),
+            ComparedValue("lastApplied", expected: 0, actual: report.lastApplied))
         }
       }
     }

@@ -149,10 +149,9 @@ extension DisksChecks {
       section: "§5.3", call: "advanceCommitIndex()"
     ) { check in
       for servers in 2...5 {
-        for subset in 0..<1 << (servers - 1) {
-          let replies = (2...servers).map {
-            (peer: ServerID($0), success: subset >> ($0 - 2) & 1 == 1)
-          }
+        let others = peers(of: 1, clusterSize: servers)
+        for subset in others.subsets {
+          let replies = others.map { (peer: $0, success: subset.contains($0)) }
           let ordered = replies.filter(\.success) + replies.filter { !$0.success }
           try checkQuorum(after: ordered, check)
           try checkQuorum(after: ordered.reversed(), check)

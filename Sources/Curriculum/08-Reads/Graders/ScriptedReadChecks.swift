@@ -77,9 +77,8 @@ extension ReadsChecks {
   ) -> Check {
     .randomHistories(step: step, historyStatement, call: Check.wholeServer, count: 1, length: 1) {
       history in
-      var groups: [[ServerID]] = [[1]]
       for size in 2...5 {
-        groups += groups.map { $0 + [ServerID(size)] }
+        let groups: [[ServerID]] = peers(of: 1, clusterSize: size).subsets.map { [1] + $0 }
         let quorum = Quorum(of: size).size
         for group in groups where group.count == quorum || group.count == quorum - 1 {
           let harness = ServerHarness<State>(history.simulation, servers: size, lease: lease) {

@@ -1,4 +1,5 @@
 internal import Raft
+internal import RaftTesting
 
 /// A smallest quorum or a largest non-quorum, in which miscounting one server changes the outcome.
 struct QuorumBoundary {
@@ -42,8 +43,7 @@ struct QuorumBoundary {
     let latest = new ?? Configuration(old: old)
     let peers = latest.voters.subtracting([1])
     let outsiders = old.union([nonVoter ?? 1]).subtracting(latest.voters)
-    var groups: [Set<ServerID>] = [[1]]
-    for peer in peers.sorted() { groups += groups.map { $0.union([peer]) } }
+    let groups: [Set<ServerID>] = peers.sorted().subsets.map { Set([1] + $0) }
     return groups.compactMap { group in
       let isQuorum = latest.isQuorum(group)
       let decisive = isQuorum ? peers.intersection(group) : peers.subtracting(group)
