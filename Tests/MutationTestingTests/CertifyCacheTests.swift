@@ -112,6 +112,14 @@ import Testing
     #expect(catalog.errors.map(\.description) == ["M.md:7: b: unknown variant 'a'"])
   }
 
+  @Test func `an entry can't start from both a variant and a folder`() {
+    let catalog = Catalog(
+      "## Mutants\n### a: 1.1.r\n- base: b\n- whole: folder\n"
+        + "## Variants\n### b: 1.1\n```diff f\n+ x\n```", file: "M.md")
+    #expect(
+      catalog.errors.map(\.description) == ["M.md:2: a: 'base' and 'whole' can't be combined"])
+  }
+
   @Test func `an experiment compares the exit code, phrases and quoted lines`() {
     var experiment = Experiment(command: "check 1", position: SourcePosition(file: "M.md", line: 1))
     experiment.phrases = ["two words"]

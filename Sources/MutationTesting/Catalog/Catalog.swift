@@ -69,6 +69,9 @@ struct Catalog: Sendable {
       if let baseName = mutant.base, base(of: mutant) == nil {
         addError("\(name): unknown variant '\(baseName)'", at: position)
       }
+      if mutant.base != nil, mutant.replacementFolder != nil {
+        addError("\(name): 'base' and 'whole' can't be combined", at: position)
+      }
       if mutant.kind == .experiment, mutant.experiments.isEmpty {
         addError("\(name): an experiment needs a 'run' line", at: position)
       }
