@@ -121,12 +121,14 @@ package enum BenchCommand {
     let isAll = arguments.has("--all")
     let bench = Bench(context: context)
     var parts: [BenchReport.Section] = []
-    if isAll || arguments.has("--feedback") {
-      parts.append(.init(title: "feedback loop", figures: try await bench.feedbackLoopMetrics()))
-    }
     if isAll || selection.isEmpty { parts += try await bench.defaultSections() }
     if isAll || arguments.has("--cluster") {
       parts += try await bench.clusterSections(includingSnapshots: isAll)
+    }
+    // This takes by far the longest, so it runs last, where no other failure can waste it.
+    if isAll || arguments.has("--feedback") {
+      let metrics = try await bench.feedbackLoopMetrics()
+      parts.insert(.init(title: "feedback loop", figures: metrics), at: 0)
     }
     let report = BenchReport(
       machine: .current, toolchain: try await bench.toolchain(), build: BenchReport.currentBuild,
