@@ -75,9 +75,9 @@ private final class PersistHistory<State: DisksContract>: @unchecked Sendable {
     for var rng in history.events {
       await changeState(using: &rng)
       await startSave().value
+      // Each moment costs a copy and a replay of the file, so keep only the end of a long history.
+      if saves.count > 12 { uncheckedMoments = uncheckedMoments.suffix(6) }
     }
-    // Each moment takes a replay of the whole file, so check only the end of a long history.
-    if saves.count > 12 { uncheckedMoments = uncheckedMoments.suffix(6) }
     try await checkMoments()
   }
 
