@@ -48,7 +48,7 @@ extension Bench {
     }
   }
 
-  var hasRedisBenchmark: Bool { findProgram("redis-benchmark") != nil }
+  var hasRedisBenchmark: Bool { SearchPath(context.environment).find("redis-benchmark") != nil }
 
   func benchmark(_ workload: Workload, port: Int) async throws -> RedisBenchmarkResult {
     let lines = try await run("redis-benchmark", ["-p", "\(port)", "--csv"] + workload.arguments)
@@ -129,7 +129,7 @@ extension Bench {
 
   /// Returns the commands per second of a single Redis server, or nil if Redis isn't installed.
   private func redisThroughput(_ workload: Workload) async throws -> Double? {
-    guard let server = findProgram("redis-server") else {
+    guard let server = SearchPath(context.environment).find("redis-server")?.path else {
       context.console.writeError("redis-server isn't installed, so the comparison is skipped.")
       return nil
     }
@@ -166,12 +166,5 @@ extension Bench {
       }
       try await Task.sleep(for: .milliseconds(20))
     }
-  }
-
-  /// Returns the path of the first named program that's found on the PATH.
-  func findProgram(_ names: String...) -> String? {
-    let folders = context.environment["PATH", default: ""].split(separator: ":")
-    return names.lazy.flatMap { name in folders.map { "\($0)/\(name)" } }
-      .first { FileManager.default.isExecutableFile(atPath: $0) }
   }
 }

@@ -1,11 +1,12 @@
 internal import CLI
+internal import ClusterTools
 internal import Foundation
 internal import Grading
 internal import Platform
 
 extension Bench {
-  /// The path of Chromium or Chrome, if either is installed.
-  var browser: String? { findProgram("chromium", "chromium-browser", "google-chrome") }
+  /// Chromium or Chrome, if either is installed.
+  var browser: HeadlessBrowser? { HeadlessBrowser(environment: context.environment) }
 
   /// Measures the size of a page with 50,000 events, and its load time if a browser is installed.
   func tracePageMetrics() async throws -> [Metric] {
@@ -24,13 +25,11 @@ extension Bench {
   }
 
   /// Returns how long the browser takes to load a trace's page and draw it.
-  func loadTime(ofTracePage html: String, in browser: String) async throws -> Duration {
+  func loadTime(ofTracePage html: String, in browser: HeadlessBrowser) async throws -> Duration {
     // This script runs last, so `performance.now()` is the total time since the page request.
     let script = """
       <script>
-      drawDiagram();
-      drawOverview();
-      renderPanels();
+      drawPage();
       document.body.append("\\nopened: " + performance.now() + "\\n");
       </script></body>
       """
@@ -38,11 +37,8 @@ extension Bench {
       let page = folder.appendingPathComponent("run.html")
       try html.replacingOccurrences(of: "</body>", with: script)
         .write(to: page, atomically: true, encoding: .utf8)
-      let options = [
-        "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--window-size=1200,900",
-        "--user-data-dir=\(folder.path)/profile", "--dump-dom",
-      ]
-      return try await run(browser, options + [page.absoluteString])
+      let options = browser.options(profileIn: folder) + ["--dump-dom"]
+      return try await run(browser.executable.path, options + [page.absoluteString])
     }
     guard let match = lines.lazy.compactMap({ $0.wholeMatch(of: /opened: ([0-9.]+)/) }).first,
       let milliseconds = Double(match.1)

@@ -15,7 +15,7 @@ private let bench: Bench = Bench(
     root: TestWorkbook.repositoryRoot, console: .silent, clock: .fixed(at: .distantPast),
     environment: ProcessInfo.processInfo.environment))
 
-/// The benchmark calls the trace page's functions by name, which no compiler checks.
+/// The benchmark calls one of the trace page's functions by name, which no compiler checks.
 @Suite(
   .concurrent,
   .enabled(if: bench.browser != nil, "Chromium isn't on the PATH. Install the chromium package."))

@@ -1,3 +1,4 @@
+import ClusterTools
 import Dashboard
 import Foundation
 import Platform
@@ -10,14 +11,8 @@ enum Browser {
   static let isAvailable = ConditionTrait.enabled(
     if: program != nil, "Chromium isn't on the PATH. Install the chromium package.")
 
-  private static let program: URL? = {
-    let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":")
-    return folders.lazy.flatMap { folder in
-      ["chromium", "chromium-browser", "google-chrome"].map {
-        URL(fileURLWithPath: String(folder)).appendingPathComponent($0)
-      }
-    }.first { FileManager.default.isExecutableFile(atPath: $0.path) }
-  }()
+  private static let program: HeadlessBrowser? = HeadlessBrowser(
+    environment: ProcessInfo.processInfo.environment)
 
   /// Runs `script` in a trace's page and returns the lines that the script passed to `note`. The
   /// browser uses virtual time, so timers fire immediately.
@@ -71,11 +66,8 @@ enum Browser {
       .appendingPathComponent("workbook-browser-\(UUID().uuidString)")
     defer { try? FileManager.default.removeItem(at: folder) }
     let child = ChildProcess(
-      executable: program,
-      arguments: [
-        "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--window-size=1200,900",
-        "--user-data-dir=\(folder.path)", "--remote-debugging-port=0", address,
-      ])
+      executable: program.executable,
+      arguments: program.options(profileIn: folder) + ["--remote-debugging-port=0", address])
     _ = try await child.run(timeout: .seconds(600)) { _ in }
   }
 
@@ -85,11 +77,9 @@ enum Browser {
     let program = try #require(program)
     let lines = Mutex<[String]>([])
     let child = ChildProcess(
-      executable: program,
-      arguments: [
-        "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--window-size=1200,900",
-        "--user-data-dir=\(folder.path)/profile", "--virtual-time-budget=5000", "--dump-dom",
-      ] + (dark ? ["--force-dark-mode"] : []) + [address])
+      executable: program.executable,
+      arguments: program.options(profileIn: folder) + ["--virtual-time-budget=5000", "--dump-dom"]
+        + (dark ? ["--force-dark-mode"] : []) + [address])
     let status = try await child.run(timeout: .seconds(600)) { line in
       lines.withLock { $0.append(line) }
     }

@@ -109,14 +109,12 @@ package struct PackageBuilder: Sendable {
     // whenever the environment changes. The exceptions would make the package omit some products.
     environment["CHAPTER"] = nil
     environment["OWN_TESTS"] = nil
-    for folder in environment["PATH", default: ""].split(separator: ":") {
-      let file = URL(fileURLWithPath: String(folder)).appendingPathComponent("swift")
-      guard FileManager.default.isExecutableFile(atPath: file.path) else { continue }
-      return ChildProcess(
-        executable: file, arguments: ["build"] + arguments + options, environment: environment,
-        directory: root)
+    guard let swift = SearchPath(environment).find("swift") else {
+      throw WorkbookError("Can't find swift on your PATH. See swift.org/install for instructions.")
     }
-    throw WorkbookError("Can't find swift on your PATH. See swift.org/install for instructions.")
+    return ChildProcess(
+      executable: swift, arguments: ["build"] + arguments + options, environment: environment,
+      directory: root)
   }
 }
 

@@ -24,11 +24,13 @@ const view = {
   width: 0, height: 0, laneGap: 0, scale: 1,
 };
 
-const refresh = oncePerFrame(() => {
+function drawPage() {
   drawDiagram();
   drawOverview();
   renderPanels();
-});
+}
+
+const refresh = oncePerFrame(drawPage);
 
 // MARK: Filtering
 
