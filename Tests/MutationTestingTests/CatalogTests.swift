@@ -77,7 +77,7 @@ import Testing
     let solution = SourceFile(
       try TestWorkbook.solution(of: tasksChapter))
     let mutants = Catalog(Self.text, file: "M.md").mutants
-    let texts = try mutants.map { try $0.applied(to: solution) }
+    let texts = try mutants.map { try $0.applied(to: solution).text }
     #expect(texts[0].contains("async throws -> [String] {\n    return []\n  }\n"))
     #expect(
       texts[1].contains(
@@ -157,7 +157,7 @@ import Testing
     guard let body else { return }
     let head = "actor A {\n  func f() {\n    "
     let solution = head + "a()\n    // Why.\n    b()\n    c {\n      d()\n    }\n  }\n}"
-    let changed = try catalog.mutants[0].applied(to: SourceFile(solution))
+    let changed = try catalog.mutants[0].applied(to: SourceFile(solution)).text
     #expect(changed == head + body + "\n  }\n}")
   }
 

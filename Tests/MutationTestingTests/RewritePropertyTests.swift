@@ -41,7 +41,7 @@ import Testing
     return variants.shuffled(using: &rng).prefix(Sweep.isExhaustive ? .max : 3).compactMap {
       variant in
       // Skip the variants that change an inherited file.
-      guard let text = try? variant.applied(to: SourceFile(solution.text)) else {
+      guard let text = try? variant.applied(to: SourceFile(solution.text)).text else {
         return nil
       }
       var plain = solved

@@ -8,7 +8,7 @@ extension Catalog {
   typealias Item = (mutant: Mutant, job: GradingJob)
 
   /// Separates a chapter's files, which are joined so that a diff can apply to any of them.
-  private static let fileSeparator = "\n// The next file\n"
+  private static let fileSeparator = "// The next file"
 
   /// Returns all entries for the given chapters, plus each chapter's reference solution.
   ///
@@ -61,7 +61,7 @@ extension Catalog {
       // The compatibility files repeat functions' names, which would make diffs ambiguous.
       let paths = solutionFiles.keys.filter { !$0.isCompatibilityFile }.sorted()
       let solution = SourceFile(
-        paths.compactMap { solutionFiles[$0] }.joined(separator: fileSeparator))
+        paths.compactMap { solutionFiles[$0] }.joined(separator: "\n\(fileSeparator)\n"))
       let solutionCode = normalized(solutionFiles)
       var namesByCode = [solutionCode: "the solution"]
       for mutant in selected {
@@ -72,13 +72,15 @@ extension Catalog {
             files = try replacementFiles(folder, chapter, mutant, solutionFiles, in: context)
             let base = SourceFile(files[chapter.statePath] ?? "")
             let patched = try mutant.applied(to: base)
-            files[chapter.statePath] = patched
+            files[chapter.statePath] = patched.text
             patchedKeys = changedKeys(from: base, to: patched)
           } else {
-            let base = try catalog.base(of: mutant).map { SourceFile(try $0.applied(to: solution)) }
+            let base = try catalog.base(of: mutant).map { try $0.applied(to: solution) }
             let patched = try mutant.applied(to: base ?? solution)
             patchedKeys = base.map { changedKeys(from: $0, to: patched) }
-            let texts = patched.components(separatedBy: fileSeparator)
+            let texts = patched.lines
+              .split(separator: fileSeparator, omittingEmptySubsequences: false)
+              .map { $0.joined(separator: "\n") }
             files = solutionFiles.merging(zip(paths, texts)) { $1 }
           }
           let steps = try mutant.stepsToGrade(in: chapter)
@@ -103,9 +105,9 @@ extension Catalog {
   }
 
   /// Returns the keys of the declarations that a patch has added or changed.
-  private static func changedKeys(from base: SourceFile, to patched: String) -> [String] {
+  private static func changedKeys(from base: SourceFile, to patched: SourceFile) -> [String] {
     let unchanged = Set(base.declarations.map(\.code))
-    return SourceFile(patched).declarations.filter { !unchanged.contains($0.code) }.map(\.key)
+    return patched.declarations.filter { !unchanged.contains($0.code) }.map(\.key)
   }
 
   /// Returns the chapter's files from a folder, using the solution for any missing file.

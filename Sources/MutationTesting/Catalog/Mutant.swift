@@ -53,10 +53,10 @@ struct Mutant: Hashable, Sendable {
     }
   }
 
-  func applied(to solution: SourceFile) throws -> String {
+  func applied(to solution: SourceFile) throws -> SourceFile {
     var source = solution
     for patch in patches { try patch.apply(to: &source) }
-    return source.text
+    return source
   }
 }
 
