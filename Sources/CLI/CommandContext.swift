@@ -71,7 +71,7 @@ package struct CommandContext: Sendable {
     do {
       let text = try String(normalizingContentsOf: url(path))
       // A UTF-16 file can decode as valid UTF-8, so detect it by its null bytes.
-      guard !text.utf8.contains(0) else { throw CocoaError(.fileReadInapplicableStringEncoding) }
+      guard !text.contains(byte: 0) else { throw CocoaError(.fileReadInapplicableStringEncoding) }
       return text
     } catch {
       if let data = try? Data(contentsOf: url(path)) {

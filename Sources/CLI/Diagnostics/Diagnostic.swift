@@ -36,21 +36,21 @@ package struct BuildLog: Error, Hashable {
   /// - Parameter root: The folder that paths are made relative to.
   init(lines: [String], root: URL) {
     self.lines = lines
-    let prefix = root.path.hasSuffix("/") ? root.path : root.path + "/"
     var found: [Diagnostic] = []
     // The file and line number of the last source line that the compiler quoted.
     var current: SourcePosition?
+    let parser = DiagnosticParser(root: root)
     for line in lines {
-      if let headline = Self.parseHeadline(Self.inCompilerFormat(line), rootPrefix: prefix) {
+      if let headline = parser.parseHeadline(line) {
         current = headline.position
         if headline.kind == .note, !found.isEmpty {
           found[found.count - 1].notes.append(headline)
         } else {
           found.append(headline)
         }
-      } else if let row = line.prefixMatch(of: /\s*(\d+) \|/) {
-        current = current.map { SourcePosition(file: $0.file, line: Int(row.1) ?? 0) }
-      } else if let current, !found.isEmpty, let note = Self.parseInlineNote(line, at: current) {
+      } else if let number = parser.quotedLineNumber(in: line) {
+        current = current.map { SourcePosition(file: $0.file, line: number) }
+      } else if let current, !found.isEmpty, let note = parser.parseInlineNote(line, at: current) {
         found[found.count - 1].notes.append(note)
       }
     }
@@ -72,33 +72,50 @@ package struct BuildLog: Error, Hashable {
     }
     return unique
   }
+}
+
+/// Parses single lines of a build's output.
+///
+/// Compiling a regular expression takes longer than matching a line, so the parser keeps them.
+private struct DiagnosticParser {
+  private let rootPrefix: String
+  private let scannerHeadline =
+    /(error|warning|note): (\/.+?\.swift:\d+:\d+):? (.*?)(?:: FixIt\(.*)?/
+  private let headline =
+    /(\/.+?|[^|]+?):(\d+):(\d+): (error|warning|note): (.*?)(?: \[#[-\w:]+\])?\s*/
+  private let quotedLine = /\s*(\d+) \|/
+  private let inlineNote = /\s*\| (.*?)[|`]- note: (.*?)(?: \[#[-\w:]+\])?\s*/
+
+  init(root: URL) { rootPrefix = root.path.hasSuffix("/") ? root.path : root.path + "/" }
+
+  /// Returns the number of the source line that `line` quotes, if any.
+  func quotedLineNumber(in line: String) -> Int? {
+    (try? quotedLine.prefixMatch(in: line)).flatMap { Int($0.1) }
+  }
 
   /// Rewrites `error: FILE:5:1 message` as `FILE:5:1: error: message`.
   ///
   /// Swift Build uses the first form for the dependency scanner, which finds bad imports and some
   /// syntax errors before the compiler runs.
-  private static func inCompilerFormat(_ line: String) -> String {
-    let pattern = /(error|warning|note): (\/.+?\.swift:\d+:\d+):? (.*?)(?:: FixIt\(.*)?/
-    return line.wholeMatch(of: pattern).map { "\($0.2): \($0.1): \($0.3)" } ?? line
+  private func inCompilerFormat(_ line: String) -> String {
+    (try? scannerHeadline.wholeMatch(in: line)).map { "\($0.2): \($0.1): \($0.3)" } ?? line
   }
 
   /// Parses a diagnostic's first line, dropping any trailing diagnostic group or whitespace.
-  private static func parseHeadline(_ line: String, rootPrefix prefix: String) -> Diagnostic? {
-    let pattern = /(\/.+?|[^|]+?):(\d+):(\d+): (error|warning|note): (.*?)(?: \[#[-\w:]+\])?\s*/
-    guard let match = line.wholeMatch(of: pattern), let line = Int(match.2),
+  func parseHeadline(_ line: String) -> Diagnostic? {
+    guard let match = try? headline.wholeMatch(in: inCompilerFormat(line)), let line = Int(match.2),
       let column = Int(match.3), let kind = Diagnostic.Kind(rawValue: String(match.4)),
       // A note can refer to the standard library, which has no file path.
       kind == .note || match.1.hasPrefix("/") || match.1.hasPrefix("Chapters/")
     else { return nil }
-    let file = match.1.hasPrefix(prefix) ? match.1.dropFirst(prefix.count) : match.1
+    let file = match.1.hasPrefix(rootPrefix) ? match.1.dropFirst(rootPrefix.count) : match.1
     return Diagnostic(
       file: String(file), line: line, column: column, kind: kind, message: String(match.5))
   }
 
   /// Parses a note that's drawn below the source line at `position`.
-  private static func parseInlineNote(_ line: String, at position: SourcePosition) -> Diagnostic? {
-    guard let match = line.wholeMatch(of: /\s*\| (.*?)[|`]- note: (.*?)(?: \[#[-\w:]+\])?\s*/)
-    else { return nil }
+  func parseInlineNote(_ line: String, at position: SourcePosition) -> Diagnostic? {
+    guard let match = try? inlineNote.wholeMatch(in: line) else { return nil }
     return Diagnostic(
       file: position.file, line: position.line, column: match.1.utf8.count + 1, kind: .note,
       message: String(match.2))

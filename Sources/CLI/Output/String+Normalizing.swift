@@ -8,8 +8,13 @@ extension String {
     var text = try String(contentsOf: file, encoding: .utf8)
     if text.unicodeScalars.first == "\u{FEFF}" { text.unicodeScalars.removeFirst() }
     // Most files have no carriage returns, and searching for one byte is fast.
-    let hasCarriageReturn = text.utf8.contains(UInt8(ascii: "\r"))
+    let hasCarriageReturn = text.contains(byte: UInt8(ascii: "\r"))
     self = hasCarriageReturn ? text.replacingOccurrences(of: "\r\n", with: "\n") : text
+  }
+
+  /// Returns the same result as `utf8.contains`, which is slow in a debug build.
+  func contains(byte: UInt8) -> Bool {
+    withCString { memchr($0, Int32(byte), utf8.count) != nil }
   }
 
   /// The last component of this path.
