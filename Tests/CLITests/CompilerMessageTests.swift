@@ -39,11 +39,12 @@ import Testing
     let name = snippet.function[0]
     let ordinal = snippet.function.count > 1 ? Int(snippet.function[1]) ?? 1 : 1
     let lines = state.split(separator: "\n").map(String.init)
+    let declaration = /\bfunc (\w+)/
     // Consider only the functions that the learner implements.
     let candidates = lines.indices.filter { index in
+      guard lines[index].firstMatch(of: declaration)?.1 == name else { return false }
       let end = lines[index...].firstIndex { $0.hasSuffix("{") }
-      return lines[index].firstMatch(of: /\bfunc (\w+)/)?.1 == name
-        && end.map { lines[$0 + 1].contains("// TODO:") } == true
+      return end.map { lines[$0 + 1].contains("// TODO:") } == true
     }
     let start = try #require(candidates.dropFirst(ordinal - 1).first, "\(name)")
     let end = try #require(lines[start...].firstIndex { $0.hasSuffix("{") })

@@ -33,9 +33,8 @@ import Testing
     try verify(scenario, serverType: VariantNode<TakesSnapshots>.self, seeds: 0...1)
   }
 
-  /// Skips the optional step, 4.11, which the model doesn't implement. It runs alone because
-  /// step 4.7 counts the whole process's log reads.
-  @Test(.exclusive) func `chapter 4's RPC checks accept a model that compacts after every entry`() {
+  /// Skips the optional step, 4.11, which the model doesn't implement.
+  @Test func `chapter 4's RPC checks accept a model that compacts after every entry`() {
     typealias Checks = ReplicationChecks<VariantNode<TakesSnapshots>>
     let groups = [
       [Checks.longLogCheck, Checks.largeRequestCheck], Checks.entrySendingChecks,
@@ -43,9 +42,15 @@ import Testing
       Checks.commitQuorumChecks, Checks.commitStreamChecks, Checks.clientResponseChecks,
     ]
     #expect(groups.allSatisfy { !$0.isEmpty })
-    for check in groups.joined() {
+    for check in groups.joined() where check.rule.id != Checks.thousandsCheck.rule.id {
       #expect(throws: Never.self) { try check.run() }
     }
+  }
+
+  /// Runs alone because the check counts the whole process's log reads.
+  @Test(.exclusive) func `a model that compacts applies entries without scanning its log`() {
+    let check = ReplicationChecks<VariantNode<TakesSnapshots>>.thousandsCheck
+    #expect(throws: Never.self) { try check.run() }
   }
 
   // The model server has no files and never steps down by itself, so these tests use chapter 10's

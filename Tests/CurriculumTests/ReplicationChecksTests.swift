@@ -19,12 +19,17 @@ import Testing
     "4.9": Checks.clientResponseChecks,
   ]
 
-  /// Runs alone because step 4.7 counts the whole process's log reads.
-  @Test(.exclusive, arguments: ["4.3", "4.5", "4.7", "4.8", "4.9"])
+  @Test(arguments: ["4.3", "4.5", "4.7", "4.8", "4.9"])
   func `an independent, correct implementation passes the checks`(_ step: String) throws {
     let checks = try #require(Self.groups[step])
     #expect(!checks.isEmpty)
-    for check in checks { try check.run() }
+    for check in checks where check.rule.id != Checks.thousandsCheck.rule.id { try check.run() }
+  }
+
+  /// Runs alone because the check counts the whole process's log reads.
+  @Test(.exclusive) func `an independent implementation applies entries without scanning its log`()
+  {
+    #expect(throws: Never.self) { try Checks.thousandsCheck.run() }
   }
 
   /// The model server doesn't send conflict hints. Only the optional step, 4.11, requires them.

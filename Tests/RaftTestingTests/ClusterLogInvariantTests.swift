@@ -81,7 +81,7 @@ private var unreliableOptions: ClusterOptions {
     try expectNoViolations(ModelNode.self, count, seeds: 0..<20)
   }
 
-  @Test(arguments: 1...5)
+  @Test(arguments: Sweep.cases(Array(1...5)))
   func `correct variants violate no invariant`(_ count: Int) throws {
     try expectNoViolations(VariantNode<AppendsNoOpWhenElected>.self, count)
     try expectNoViolations(VariantNode<CountsItselfInMatchIndex>.self, count)

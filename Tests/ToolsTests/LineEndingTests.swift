@@ -47,7 +47,7 @@ import Tracing
     let (unix, windows) = try makeUnixAndWindowsCopies()
     defer { unix.remove() }
     defer { windows.remove() }
-    let steps = Curriculum.chapters.flatMap(\.steps).map(\.number)
+    let steps = Curriculum.chapters.flatMap { Sweep.cases($0.steps) }.map(\.number)
     let chapters = Curriculum.chapters.map { "\($0.number)" }
     let lines =
       steps.flatMap { ["hint \($0)", "hint \($0)", "hint \($0)"] }
@@ -59,7 +59,7 @@ import Tracing
     }
     #expect(windows.output.text == unix.output.text)
     #expect(windows.errors.text == unix.errors.text)
-    #expect(windows.output.text.contains("1.3 Task groups: hint 3 of 3, almost the code"))
+    #expect(windows.output.text.contains("1.1 Sequential awaits: hint 3 of 3, almost the code"))
     #expect(unix.list("") == windows.list(""))
     for path in unix.list("Chapters") where path.hasSuffix(".swift") {
       let path = "Chapters/\(path)"

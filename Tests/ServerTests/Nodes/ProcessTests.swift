@@ -9,7 +9,7 @@ import Testing
 @Suite(.concurrent) struct ProcessTests {
   /// Covers three cases: the host persists the state, the server persists it, and the server
   /// persists it under simulated power failures.
-  @Test(arguments: [(4, []), (5, []), (5, ["--power-failures"])])
+  @Test(arguments: Sweep.cases([(4, []), (5, []), (5, ["--power-failures"])]))
   func `acknowledged writes survive kill -9 of every server`(
     _ chapter: Int, _ options: [String]
   ) async throws {
