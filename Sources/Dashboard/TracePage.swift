@@ -18,7 +18,7 @@ public struct TracePage: Sendable {
     ]
     let values: [String: Data] = [
       "style": Data(PackageResources.base_css + PackageResources.trace_css),
-      "script": Data(scripts.flatMap { $0 }), "trace": Self.escapedForScript(trace.jsonLines),
+      "script": Data(scripts.joined()), "trace": Self.escapedForScript(trace.jsonLines),
     ]
     html = Data(template: PackageResources.trace_html, values: values)
   }
@@ -27,15 +27,7 @@ public struct TracePage: Sendable {
   ///
   /// In JSON, "<" occurs only inside strings, where a Unicode escape means the same thing.
   static func escapedForScript(_ json: Data) -> Data {
-    var escaped = Data(capacity: json.count)
-    var rest = json
-    // In a debug build, searching is much faster than visiting each byte of a large trace.
-    while let bracket = rest.range(of: Data("<".utf8)) {
-      escaped.append(rest[..<bracket.lowerBound])
-      escaped.append(Data("\\u003c".utf8))
-      rest = rest[bracket.upperBound...]
-    }
-    escaped.append(rest)
-    return escaped
+    let pieces = json.split(separator: UInt8(ascii: "<"), omittingEmptySubsequences: false)
+    return Data(pieces.joined(separator: "\\u003c".utf8))
   }
 }
