@@ -60,20 +60,26 @@ package struct PackageBuilder: Sendable {
     }
     let progress = ProgressIndicator("\(activity) …", console: console)
     defer { progress.end() }
-    var log: BuildLog?
-    // In Swift 6.3.1, Swift Build sometimes reports that the compiler failed but loses its errors.
-    for _ in 1...4 {
-      log = try await attemptBuild(product, with: swift) { progress.update("\(activity) … \($0)") }
-      guard log?.isMissingErrors == true else { break }
+    var retriesLeft: Int = 3
+    while true {
+      let (lines, status): ChildProcess.Output = try await attemptBuild(product, with: swift) {
+        progress.update("\(activity) … \($0)")
+      }
+      if status == .exited(0) { break }
+      let log: BuildLog = BuildLog(lines: lines, root: root)
+      // In Swift 6.3.1, Swift Build sometimes loses the compiler's errors, or crashes in
+      // libdispatch (https://github.com/swiftlang/swift/issues/87033).
+      let isTransient: Bool = log.isMissingErrors || status == .signaled(SIGSEGV)
+      guard isTransient, retriesLeft > 0 else { return .failure(log) }
+      retriesLeft -= 1
     }
-    if let log { return .failure(log) }
     return .success(try await findProducts(with: swift).appendingPathComponent(product))
   }
 
-  /// Runs `swift build` once, and returns its log if it fails.
+  /// Runs `swift build` once.
   private func attemptBuild(
     _ product: String, with swift: URL, onProgress: @escaping @Sendable (String) -> Void
-  ) async throws -> BuildLog? {
+  ) async throws -> ChildProcess.Output {
     let lines = Mutex<[String]>([])
     let status = try await swiftBuild(swift, ["--product", product]).run { _ in
     } onPartialLine: { [console] part in
@@ -86,7 +92,7 @@ package struct PackageBuilder: Sendable {
       lines.withLock { $0.append(line) }
       if line.hasPrefix("[") { onProgress(line) }
     }
-    return status == .exited(0) ? nil : BuildLog(lines: lines.withLock { $0 }, root: root)
+    return (lines.withLock { $0 }, status)
   }
 
   private func findProducts(with swift: URL) async throws -> URL {

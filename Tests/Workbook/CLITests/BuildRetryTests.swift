@@ -5,11 +5,12 @@ import Testing
 @testable import CommandSupport
 @testable import Feedback
 
-/// A build that fails without reporting any compiler errors is retried up to three times.
+/// A build that fails through no fault of the code is retried up to three times.
 @Suite(.concurrent) struct BuildRetryTests {
-  @Test(arguments: [(0, 1, 1), (2, 3, 1), (9, 4, 0)])
-  func `a build that fails without an error message is retried`(lost: Int, builds: Int, errors: Int)
-    async throws
+  @Test(
+    arguments: ["echo 'Failed frontend command:'; exit 1", "ulimit -c 0; kill -SEGV $$"],
+    [0, 2, 9])
+  func `a build that crashes or loses its errors is retried`(fault: String, times: Int) async throws
   {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
@@ -18,7 +19,8 @@ import Testing
       """
       #!/bin/sh
       echo build >>builds
-      [ $(wc -l <builds) -le \(lost) ] || echo '/State.swift:32:12: error: no such name'
+      if [ $(wc -l <builds) -le \(times) ]; then \(fault); fi
+      echo '/State.swift:32:12: error: no such name'
       echo 'Failed frontend command:'
       exit 1
       """, to: "swift")
@@ -29,8 +31,8 @@ import Testing
       executable: nil)
     let result = try await builder.build("Runner01")
     let log = try #require(throws: BuildLog.self) { try result.get() }
-    #expect(log.errors.count == errors)
+    #expect(log.errors.count == (times <= 3 ? 1 : 0))
     let attempts = try String(contentsOf: root.appendingPathComponent("builds"), encoding: .utf8)
-    #expect(attempts.split(separator: "\n").count == builds)
+    #expect(attempts.split(separator: "\n").count == 1 + min(times, 3))
   }
 }
