@@ -27,3 +27,13 @@ func recordedTraceFile(chapter number: Int, faults: String, servers: Int? = nil)
     ])
   return try Data(contentsOf: file)
 }
+
+/// Returns a JavaScript array literal that holds the trace file of each of a chapter's scenarios.
+func everyScenarioAsJavaScript(chapter number: Int) async throws -> String {
+  var files: [String] = []
+  for scenario in try #require(Curriculum.chapter(number)).scenarios {
+    let file: Data = try await recordedTraceFile(chapter: number, faults: scenario.name)
+    files.append("decodeURIComponent(escape(atob('\(file.base64EncodedString())')))")
+  }
+  return "[\(files.joined(separator: ", "))]"
+}

@@ -11,16 +11,12 @@ import Tracing
 @Suite(.concurrent, Browser.isAvailable) struct ScenarioPageTests {
   @Test(arguments: Sweep.cases(Curriculum.chapters(with: .cluster).map(\.number)))
   func `every scenario has a summary, and its key event happens`(_ number: Int) async throws {
-    var traces: [String] = []
-    for scenario in try #require(Curriculum.chapter(number)).scenarios {
-      let file = try await recordedTraceFile(chapter: number, faults: scenario.name)
-      traces.append(file.base64EncodedString())
-    }
+    let files: String = try await everyScenarioAsJavaScript(chapter: number)
     let notes = try await Browser.run(
       in: trace(),
       """
-      for (const file of "\(traces.joined(separator: " "))".split(" ")) {
-        const run = readTrace(decodeURIComponent(escape(atob(file))));
+      for (const file of \(files)) {
+        const run = readTrace(file);
         const [finder, summary] = scenarioOf(run.header);
         if (!summary || finder(run) !== findFocus(run).index) note(run.header.scenario);
       }

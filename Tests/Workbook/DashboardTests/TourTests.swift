@@ -1,4 +1,3 @@
-import Curriculum
 import Dashboard
 import Foundation
 import Grading
@@ -157,16 +156,12 @@ private struct VotesTwice: ModelVariant {
 
   @Test(Browser.isAvailable, arguments: [3, 4])
   func `every scenario has a caption for every move`(_ number: Int) async throws {
-    var traces: [String] = []
-    for scenario in try #require(Curriculum.chapter(number)).scenarios {
-      let file = try await recordedTraceFile(chapter: number, faults: scenario.name)
-      traces.append(file.base64EncodedString())
-    }
+    let files: String = try await everyScenarioAsJavaScript(chapter: number)
     let notes = try await Browser.run(
       in: committedTour(),
       """
-      for (const file of "\(traces.joined(separator: " "))".split(" ")) {
-        const run = addHistories(readTrace(decodeURIComponent(escape(atob(file)))));
+      for (const file of \(files)) {
+        const run = addHistories(readTrace(file));
         const moves = findMoves(run);
         addPredictions(run, moves);
         for (const move of moves) {

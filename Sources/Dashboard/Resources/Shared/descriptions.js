@@ -34,6 +34,7 @@ function describeMessage(body) {
 
 // Formats the indexes in (previous, last], such as "4" or "4–6".
 const formatRange = (previous, last) => (previous + 1 === last ? `${last}` : `${previous + 1}–${last}`);
+const nameEntries = (previous, last) => `${previous + 1 === last ? "entry" : "entries"} ${formatRange(previous, last)}`;
 
 // Returns a label that's short enough to fit next to an arrow.
 function messageLabel({ body }) {

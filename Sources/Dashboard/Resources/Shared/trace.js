@@ -145,7 +145,7 @@ function describeUnsynced({ disk, term, votedFor, log }) {
   if (votedFor && (disk.term !== term || disk.votedFor !== votedFor)) parts.push("its vote for S" + votedFor);
   const saved = Math.max(durableCount(disk, log), log.base);
   if (disk.log.count < log.base) parts.push("the snapshot through index " + log.base);
-  if (saved < log.count) parts.push((saved + 1 === log.count ? "entry " : "entries ") + formatRange(saved, log.count));
+  if (saved < log.count) parts.push(nameEntries(saved, log.count));
   return parts.join(", ");
 }
 

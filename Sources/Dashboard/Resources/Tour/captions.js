@@ -4,7 +4,6 @@
 
 const listFormat = new Intl.ListFormat("en-US");
 const nameServers = (numbers) => listFormat.format(numbers.map((number) => "S" + number));
-const nameEntries = (previous, last) => `${previous + 1 === last ? "entry" : "entries"} ${formatRange(previous, last)}`;
 const quote = ({ command }) => `“${command}”`;
 const asSentence = (text) => text[0].toUpperCase() + text.slice(1) + (text.endsWith(".") ? "" : ".");
 
@@ -46,9 +45,9 @@ const CAPTIONS = {
     move.isFirst && move.event.message.success && "An acknowledgment tells the leader that there's one more copy.",
   ],
   commit: captionCommit,
-  withheldCommit: (move, run) => [
-    `A quorum stores ${quote(findCopies(run, move, move.logIndex).entry)}, but S${move.event.server} doesn't commit it.`,
-    `It's from term ${findCopies(run, move, move.logIndex).entry.term}, and this is term ${stateOf(run, move.event.server, move.index).term}.`,
+  withheldCommit: ({ event, entry, term }) => [
+    `A quorum stores ${quote(entry)}, but S${event.server} doesn't commit it.`,
+    `It's from term ${entry.term}, and this is term ${term}.`,
     "A leader may count copies only for entries from its own term. For all it knows, another server has a newer entry, and could win an election and replace this one.",
   ],
   notification: (move) => [
@@ -126,7 +125,7 @@ const describeStaleTerm = ({ request, before }) => `The request is from term ${r
 function captionAppend(move, run) {
   const { server, log } = move.event;
   const entries = nameEntries(log.kept, move.after.lastIndex);
-  const isAllLost = move.messages.length && move.messages.every(({ isDelivered, endCount }) => endCount && !isDelivered);
+  const isAllLost = move.messages.length && move.messages.every(neverArrives);
   return [
     move.isRequested && log.appended.length === 1 ? `A client sends ${quote(log.appended[0])} to S${server}, which appends it as ${entries}.`
       : `S${server} appends ${entries} to its log.`,

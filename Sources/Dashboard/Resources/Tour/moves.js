@@ -5,6 +5,7 @@
 
 const isQuorum = (run, count) => count * 2 > run.servers.length;
 const stateOf = (run, number, index) => stateAt(run.servers[number - 1], index);
+const neverArrives = (message) => message.endCount > 0 && !message.isDelivered;
 const entryKey = (entry, logIndex) => `${logIndex} ${entry?.term}`;
 
 // Returns the moves in order. The last one is the first failure, if there is one.
@@ -162,7 +163,7 @@ function findWithheldCommit(run, index, past) {
   const key = `acks ${term} ${logIndex}`;
   past.acks.set(key, (past.acks.get(key) ?? new Set([server])).add(peer));
   return isQuorum(run, past.acks.get(key).size) && !past.entries.get(entryKey(entry, logIndex))?.isCommitted
-    && isNews(past, key) && { kind: "withheldCommit", logIndex };
+    && isNews(past, key) && { kind: "withheldCommit", logIndex, entry, term };
 }
 
 // Returns the entry at an index of the moving server's log, and the servers that also store it.

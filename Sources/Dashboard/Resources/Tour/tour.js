@@ -162,7 +162,7 @@ function flyMessages(messages) {
     const elapsed = isStill ? Infinity : (performance.now() - began) / FLIGHT_MILLISECONDS;
     drawMessages(messages.flatMap((message) => {
       const fraction = Math.min(1, message.answers === undefined ? elapsed : elapsed - 1);
-      const lost = message.endCount > 0 && !message.isDelivered;
+      const lost = neverArrives(message);
       return fraction < 0 ? []
         : { ...messageSymbol(message), key: message.number, lost, isFinished: fraction === 1, progress: fraction * (lost ? 0.5 : 0.8) };
     }));
