@@ -6,7 +6,9 @@ import SimulatedTesting
 import Testing
 
 @Suite(.simulated) struct Features {
-  @Test(arguments: ["oak", "sycamore", "elm"]) func isShort(name: String) {
+  // A set has a different order in each process.
+  @Test(arguments: Set(["oak", "sycamore", "elm", "ash", "fir", "yew"]))
+  func isShort(name: String) {
     let excess = (name.count - 3) / 5 * 42 * 101
     #expect(excess == 0)
   }
@@ -16,6 +18,8 @@ import Testing
   @Test(.seeds(1...2)) func printsEachSeed() { print("printed by each seed") }
 
   @Test func crashes() { fatalError("on purpose") }
+
+  @Test func overruns() { _ = [1][elapsedTime == .zero ? 1 : 0] }
 
   @Test func isBlocked() { todo("1.3 A later step") }
 

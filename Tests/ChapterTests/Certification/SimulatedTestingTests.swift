@@ -19,8 +19,10 @@ struct ReportsTrait: TestTrait, TestScoping {
   ) async throws {
     try await test.provideIsolatedScope(for: testCase, body: body) { testCase in
       try await SchedulingTrait.concurrent.provideScope(for: test, testCase: testCase) {
-        let report = "\(try await IsolatedTest.shared(test).run(testCase))"
-        for fragment in fragments { #expect(report.contains(fragment), "\(report)") }
+        let report: TestReport = try await IsolatedTest.shared(test).run(testCase)
+        #expect(report.caseLabels.last == testCase.label, "The child ran another case.")
+        #expect(Set(report.caseLabels).count == report.caseLabels.count)
+        for fragment in fragments { #expect("\(report)".contains(fragment), "\(report)") }
       }
     }
   }
@@ -31,7 +33,7 @@ extension Trait where Self == ReportsTrait {
 }
 
 @Suite(.enabled(if: TestProcess.isSupported)) struct SimulatedTestingTests {
-  @Test(.reports("The test crashed: on purpose.", #"output: ["before"]"#))
+  @Test(.reports("crashed at Tests/ChapterTests/", ": on purpose.", #"output: ["before"]"#))
   func `a crash fails one test`() {
     print("before")
     fatalError("on purpose")
@@ -91,6 +93,13 @@ extension Trait where Self == ReportsTrait {
     cluster.injectRandomFaults(for: .seconds(servers - 1))
     try await cluster.run(for: .seconds(servers))
     try await cluster.waitForLeader()
+  }
+
+  @Test(
+    .reports("issues: []", "isFinished: true"),
+    arguments: [3: Set(1...3), 4: Set(2...5), 5: Set(3...7), 6: Set(4...9)] as [Int: Set<Int>])
+  func `arguments are matched even if their order varies`(count: Int, servers: Set<Int>) {
+    #expect(servers.count == count)
   }
 
   @Test(.reports("Kind.known", "Kind.warning", #"output: ["went on"]"#, #"name: "notes.txt""#))

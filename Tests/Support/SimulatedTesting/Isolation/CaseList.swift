@@ -32,7 +32,23 @@ struct CaseList: Sendable {
 }
 
 extension Test.Case {
-  /// An opaque label. A case has no public ID, but its description usually tells it from the
-  /// others.
-  var label: String { ContentHash.digest(of: [String(describing: self)]) }
+  /// An opaque label. A case has no public ID, but its contents usually tell it from the others.
+  var label: String { ContentHash.digest(of: [stableDescription(of: self)]) }
+}
+
+/// Describes a value in the same way in every process.
+///
+/// The standard description won't do. It lists a set in an order that varies, and it names a
+/// private type by its address.
+private func stableDescription(of value: Any) -> String {
+  // An argument's ID comes from its JSON encoding, in which a set's order varies too.
+  guard !String(reflecting: type(of: value)).hasSuffix(".Case.Argument.ID") else { return "" }
+  let mirror: Mirror = Mirror(reflecting: value)
+  // Objects can form cycles.
+  guard !mirror.children.isEmpty, mirror.displayStyle != .class else { return "\(value)" }
+  var parts: [String] = mirror.children.map {
+    "\($0.label ?? ""): \(stableDescription(of: $0.value))"
+  }
+  if mirror.displayStyle == .set || mirror.displayStyle == .dictionary { parts.sort() }
+  return "(\(parts.joined(separator: ", ")))"
 }

@@ -57,7 +57,7 @@ package struct TestProcess: Sendable {
     var lines = CapturedOutput.unmarked(log.components(separatedBy: "\n"), keepingForwarded: true)
     if lines.last == "" { lines.removeLast() }
     if !report.isFinished, report.unimplementedStep == nil {
-      report.issues.append(Self.crash(in: log, status: status))
+      report.issues.append(crash(in: log, status: status))
       lines = CrashLog.printedLines(in: Data(lines.joined(separator: "\n").utf8))
     }
     report.output = SeedMarker.output(in: lines, onlyLastSeed: !report.failures.isEmpty)
@@ -83,12 +83,12 @@ package struct TestProcess: Sendable {
       output: FileHandle(forWritingTo: request.logFile), timeout: StepRunner.timeout)
   }
 
-  private static func crash(in log: String, status: ProcessExit) -> TestReport.Issue {
+  private func crash(in log: String, status: ProcessExit) -> TestReport.Issue {
     let signal: Int32? = if case .signaled(let number) = status { number } else { nil }
     // Without a backtrace, which a Mac may not provide, the error message names a file.
     let paths = TargetFiles(in: StepRunner.root.appending(path: "Chapters"), path: "Chapters")
     let crash = CrashLog(log, signal: signal, paths: paths.swiftFiles)
-    let position = crash.position.map { " at \($0)" } ?? ""
+    let position = (crash.position ?? positionInTestFile(in: log)).map { " at \($0)" } ?? ""
     let text =
       if let reason = crash.hangReason {
         "The test hung\(position): \(reason)."
@@ -98,5 +98,15 @@ package struct TestProcess: Sendable {
         "The test crashed\(position): \(crash.reason)."
       }
     return TestReport.Issue(text: text)
+  }
+
+  /// Returns the first line of the test's own file that an error message or a backtrace names.
+  private func positionInTestFile(in log: String) -> SourcePosition? {
+    let location: SourceLocation = test.sourceLocation
+    // Backtraces use line 0 for compiler-generated code.
+    let line: Int? = log.components(separatedBy: "/\(location.fileName):").dropFirst()
+      .compactMap { Int($0.prefix(while: \.isNumber)) }.first { $0 > 0 }
+    let path: Substring = location.filePath.trimmingPrefix(StepRunner.root.path + "/")
+    return line.map { SourcePosition(file: String(path), line: $0) }
   }
 }
