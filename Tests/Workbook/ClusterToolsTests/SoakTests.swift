@@ -6,7 +6,8 @@ import Testing
 @testable import ClusterTools
 
 @Suite(.concurrent) struct SoakTests {
-  @Test(arguments: [
+  // With Swift Testing 6.4, this takes too long to type-check as an argument of `@Test`.
+  private static let encodings: [(ClientOperation, String)] = [
     (
       ClientOperation(
         client: 3, .put(key: "k", value: "v"), callTime: 1, returnTime: 2, completion: .ok(.done)),
@@ -45,7 +46,9 @@ import Testing
       #"{"call":1,"client":3,"expected":null,"key":"k","op":"cas","outcome":"unknown","#
         + #""result":null,"return":2,"value":"v"}"#
     ),
-  ])
+  ]
+
+  @Test(arguments: encodings)
   func `an operation is encoded as one line of JSON`(_ operation: ClientOperation, _ line: String) {
     #expect(ClientHistory([operation]).jsonLines == line + "\n")
   }
