@@ -7,7 +7,7 @@ import Testing
 
 @Suite(.simulated) struct Features {
   // A set has a different order in each process.
-  @Test(arguments: Set(["oak", "sycamore", "elm", "ash", "fir", "yew"]))
+  @Test(arguments: Set(["oak", "sycamore", "elm", "gum", "koa", "yew"]))
   func isShort(name: String) {
     let excess = (name.count - 3) / 5 * 42 * 101
     #expect(excess == 0)
