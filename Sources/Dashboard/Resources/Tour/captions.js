@@ -122,16 +122,23 @@ function captionDenial(move) {
 
 const describeStaleTerm = ({ request, before }) => `The request is from term ${request.body.term}, but term ${before.term} has begun.`;
 
+const nameRecipients = (messages) => nameServers(messages.map(({ to }) => to).sort());
+
+function describeLosses(messages) {
+  const lost = messages.filter(neverArrives);
+  if (!lost.length) return "";
+  return lost.length === messages.length ? ", but every message is lost on the way" : `, but it doesn't reach ${nameRecipients(lost)}`;
+}
+
 function captionAppend(move, run) {
   const { server, log } = move.event;
   const entries = nameEntries(log.kept, move.after.lastIndex);
-  const isAllLost = move.messages.length && move.messages.every(neverArrives);
   return [
     move.isRequested && log.appended.length === 1 ? `A client sends ${quote(log.appended[0])} to S${server}, which appends it as ${entries}.`
       : `S${server} appends ${entries} to its log.`,
     move.isFirst && "An entry's number is called its index.",
     move.isFirst && move.after.commitIndex < move.after.lastIndex && "The dashed border means that the entry isn't final, since one copy isn't enough.",
-    move.messages.length && `S${server} sends it to ${nameServers(move.messages.map(({ to }) => to).sort())}${isAllLost ? ", but every message is lost on the way" : ""}.`,
+    move.messages.length && `S${server} sends it to ${nameRecipients(move.messages)}${describeLosses(move.messages)}.`,
     isInMinority(run, server, move.index) && "A leader that can't reach a quorum can accept a command, but must not commit it.",
   ];
 }
@@ -152,7 +159,8 @@ function captionCommit(move, run) {
 
 function captionRejection(move, run) {
   const { from, body } = move.request;
-  const headline = `${subject(move, "reject")} a request from S${from}.`;
+  const contents = body.count ? nameEntries(body.prevLogIndex, body.prevLogIndex + body.count) : "a heartbeat";
+  const headline = `${subject(move, "reject")} ${contents} from S${from}.`;
   if (body.term < move.before.term) return [headline, describeStaleTerm(move)];
   const isMissing = body.prevLogIndex > 0 && findCopies(run, move, body.prevLogIndex).entry?.term !== body.prevLogTerm;
   return [headline, isMissing && "Every request from a leader, even a heartbeat, checks that the logs match. "

@@ -12,7 +12,7 @@ const TOUR_PARTS = [
   { name: "Crash", kinds: ["crash"] },
   { name: "Partition", kinds: ["partition"] },
   { name: "Figure 8", kinds: ["healing", "append"],
-    note: "Keep an eye on this entry. The rest of the tour follows Figure 8 of the Raft paper, which asks whether an entry is safe once a quorum stores it." },
+    note: "A network can lose messages even without a partition. The rest of the tour follows this entry through Figure 8 of the Raft paper: will it be safe once a quorum stores it?" },
 ];
 const NO_OP_NOTE = "In this run, a new leader appends an entry of its own right away, so Figure 8 of the Raft paper plays out differently.";
 const CLOSING_NOTE = "Chapters 3 and 4 of the workbook show how to build these servers.";
