@@ -33,7 +33,8 @@ extension Trait where Self == ReportsTrait {
 }
 
 @Suite(.enabled(if: TestProcess.isSupported)) struct SimulatedTestingTests {
-  @Test(.reports("crashed at Tests/ChapterTests/", ": on purpose.", #"output: ["before"]"#))
+  @Test(
+    .reports("The test crashed at Tests/ChapterTests/", ": on purpose.", #"output: ["before"]"#))
   func `a crash fails one test`() {
     print("before")
     fatalError("on purpose")

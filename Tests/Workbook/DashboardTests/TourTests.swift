@@ -50,7 +50,11 @@ private struct VotesTwice: ModelVariant {
       "S3, the leader, crashes.", "“put x 2” is stored on 2 of 3 servers, which is a quorum.",
       "A network partition isolates S1, the leader.", "every message is lost",
       "S1 is still in term 2", "but it doesn't reach S1.", "The network heals.",
-      "S2 and S3 reject entry 3 from S1.", "Which will S1 end up with?",
+      """
+      S2 and S3 reject entry 3 from S1. The request is from term 2, but term 3 has begun. \
+      S1 and S2 each claim to be the leader. Which will step down?
+      """,
+      "Which will S1 end up with?",
       "S1 accepted “put x 3” while a partition kept it from a quorum", "Figure 8",
       "Will S2 commit it?", "A quorum stores “put x 5”, but S2 doesn't commit it.",
       "S1 won't vote for S3.", "“put x 5” had reached a quorum, but it wasn't committed.",
