@@ -4,7 +4,7 @@ internal import Curriculum02
 internal import RunnerCore
 internal import Solution02
 
-@main struct Runner: ChapterRunner {
+@main struct Runner: RunnerMain {
   static let chapter = LinkedChapter(Chapter02.State.self, Solution02.State.self) {
     (state: any CounterContract.Type) in state.grader
   }

@@ -6,7 +6,7 @@ internal import RunnerCore
 internal import Solution03
 internal import Tracing
 
-@main struct GradingRunner: ChapterRunner {
+@main struct GradingRunner: RunnerMain {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter03.State.self, Solution03.State.self) {
     (state: any ElectionsContract.Type) in state.grader

@@ -6,7 +6,7 @@ internal import RunnerCore
 internal import Solution07
 internal import Tracing
 
-@main struct GradingRunner: ChapterRunner {
+@main struct GradingRunner: RunnerMain {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter07.State.self, Solution07.State.self) {
     (state: any ClientsContract.Type) in state.grader

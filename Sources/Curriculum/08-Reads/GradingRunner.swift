@@ -6,7 +6,7 @@ internal import RunnerCore
 internal import Solution08
 internal import Tracing
 
-@main struct GradingRunner: ChapterRunner {
+@main struct GradingRunner: RunnerMain {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter08.State.self, Solution08.State.self) {
     (state: any ReadsContract.Type) in state.grader

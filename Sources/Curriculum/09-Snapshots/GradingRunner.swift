@@ -6,7 +6,7 @@ internal import RunnerCore
 internal import Solution09
 internal import Tracing
 
-@main struct GradingRunner: ChapterRunner {
+@main struct GradingRunner: RunnerMain {
   static let renderer: (any PageRenderer)? = DashboardRenderer()
   static let chapter = LinkedChapter(Chapter09.State.self, Solution09.State.self) {
     (state: any SnapshotsContract.Type) in state.grader

@@ -49,10 +49,10 @@ struct CertifyingTrait: TestTrait, TestScoping {
       let report = try await run(test, on: job.files, chapter)
       if report.failures.isEmpty, report.unimplementedStep == nil { continue }
       // A learner's example doesn't run if it's for an optional step that they've skipped.
-      let runner = StepRunner(
+      let launcher = StepLauncher(
         program: try await compile(job.files, chapter), root: context.root, writesPages: false,
         files: job.files)
-      if try await runner.grade(step, of: chapter, target: .learner).status == .todo { continue }
+      if try await launcher.grade(step, of: chapter, target: .learner).status == .todo { continue }
       expectPass(report, by: variant.name)
     }
     // A cluster step has no code of its own, so any of the chapter's bugs may show up there.
@@ -80,7 +80,7 @@ struct CertifyingTrait: TestTrait, TestScoping {
   private func compile(_ files: [String: String], _ chapter: Chapter) async throws -> ChapterProgram
   {
     let compiler = SubmissionCompiler(
-      runner: StepRunner.forTests(chapter: chapter, anchor: Anchor.self).executableURL,
+      runner: StepLauncher.forTests(chapter: chapter, anchor: Anchor.self).executableURL,
       cache: ("certify", 800), context: Self.context)
     return try await #require(compiler).compile(Submission(files, chapter: chapter)).get()
   }
@@ -88,7 +88,7 @@ struct CertifyingTrait: TestTrait, TestScoping {
   private final class Anchor {}
 
   private static let context: CommandContext = CommandContext(
-    root: StepRunner.root, console: .capturing { _ in },
+    root: StepLauncher.root, console: .capturing { _ in },
     environment: ProcessInfo.processInfo.environment)
   private static let catalogs: Locked<[Int: [Catalog.Item]]> = Locked([:])
 

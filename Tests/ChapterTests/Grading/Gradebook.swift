@@ -39,8 +39,8 @@ actor Gradebook {
       style: style, printsSlowActivities: true, output: { _ in },
       errors: { Terminal.standardError.write($0) })
     context = CommandContext(
-      root: StepRunner.root, console: console, environment: ProcessInfo.processInfo.environment,
-      executable: StepRunner.products(anchor: Anchor.self).appendingPathComponent("workbook"))
+      root: StepLauncher.root, console: console, environment: ProcessInfo.processInfo.environment,
+      executable: StepLauncher.products(anchor: Anchor.self).appendingPathComponent("workbook"))
   }
 
   func verdict(for id: StepID) async throws -> Verdict {
@@ -99,7 +99,7 @@ actor Gradebook {
     } else {
       // `swift test` has just linked the latest code into the runner.
       let runner = context.products.appendingPathComponent(chapter.runnerName)
-      let new = try await ProgramGrader(
+      let new = try await GradingSession(
         ChapterProgram(executable: runner), running: Submission(chapter: chapter, context: context),
         target: Self.target, context: context
       ).grade(step)

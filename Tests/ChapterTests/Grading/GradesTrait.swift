@@ -86,7 +86,7 @@ extension SourceLocation {
   fileprivate init(_ position: SourcePosition) {
     self.init(
       fileID: "Chapters/\(position.file.split(separator: "/").last ?? "")",
-      filePath: StepRunner.root.appendingPathComponent(position.file).path,
+      filePath: StepLauncher.root.appendingPathComponent(position.file).path,
       // Backtraces use line 0 for compiler-generated code, which no editor can show.
       line: max(1, position.line), column: 1)
   }

@@ -29,7 +29,7 @@ extension TestWorkbook {
   /// - Parameter omitted: The suffixes of products to leave out.
   func withProducts(omitting omitted: [String] = []) throws -> CommandContext {
     let manager = FileManager.default
-    let built = StepRunner.forTests(chapter: try chapter(1), anchor: Anchor.self).executableURL
+    let built = StepLauncher.forTests(chapter: try chapter(1), anchor: Anchor.self).executableURL
       .deletingLastPathComponent()
     try manager.createDirectory(at: products, withIntermediateDirectories: true)
     for name in try manager.contentsOfDirectory(atPath: built.path)

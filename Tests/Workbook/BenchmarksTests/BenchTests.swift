@@ -95,7 +95,7 @@ import Testing
 
   @Test(arguments: [(1, "1.1"), (4, "4.4")])
   func `every edit adds one new line to the solution`(_ number: Int, _ step: String) throws {
-    let solution = try #require(Curriculum.chapter(number)).solution(in: StepRunner.root)
+    let solution = try #require(Curriculum.chapter(number)).solution(in: StepLauncher.root)
     let edited = try FeedbackLoop.editing(step: step, in: solution)
     let original = solution.text
     let changes = edited.split(separator: "\n").difference(from: original.split(separator: "\n"))
@@ -104,12 +104,12 @@ import Testing
   }
 
   @Test func `an edit fails if its step is missing`() throws {
-    let solution = try Curriculum.chapters[1].solution(in: StepRunner.root)
+    let solution = try Curriculum.chapters[1].solution(in: StepLauncher.root)
     #expect(throws: WorkbookError.self) { try FeedbackLoop.editing(step: "1.1", in: solution) }
   }
 
   @Test func `the grader that the benchmark edits exists`() {
-    let grader = StepRunner.root.appendingPathComponent(FeedbackLoop.graderPath)
+    let grader = StepLauncher.root.appendingPathComponent(FeedbackLoop.graderPath)
     #expect(FileManager.default.fileExists(atPath: grader.path))
   }
 

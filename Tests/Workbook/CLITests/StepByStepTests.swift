@@ -26,7 +26,7 @@ import Testing
     files[chapter.statePath] = try context.solution(of: chapter).replacingBodies(bodies)
     chapter.steps = chapter.steps.filter(isGraded)
     let result = try await context.withSubmissions([Submission(files, chapter: chapter)]) {
-      try await Grader($0, drawsDiagrams: false).grade(chapter)
+      try await GradingPipeline($0, drawsDiagrams: false).grade(chapter)
     }
     try #require(result.stepResults.count == chapter.steps.count, "\(result)")
     return result.stepResults

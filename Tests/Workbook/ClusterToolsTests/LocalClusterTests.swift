@@ -227,7 +227,7 @@ import Testing
 
 /// Locates the build products.
 private final class Anchor {
-  static let runner = StepRunner.forTests(chapter: Curriculum.chapters[3], anchor: Anchor.self)
+  static let runner = StepLauncher.forTests(chapter: Curriculum.chapters[3], anchor: Anchor.self)
     .executableURL
 }
 

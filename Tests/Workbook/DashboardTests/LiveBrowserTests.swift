@@ -61,7 +61,7 @@ import Testing
     defer { try? FileManager.default.removeItem(at: folder) }
     var plan = LocalCluster.Plan(
       chapter: try #require(Curriculum.chapter(4)), target: .solution,
-      serverCount: 5, folder: folder, root: StepRunner.root)
+      serverCount: 5, folder: folder, root: StepLauncher.root)
     plan.timeoutScale = 20
     let cluster = try LocalCluster(plan, runner: BuildProducts.runner)
     let session = ClusterSession(cluster: cluster, style: .plain)
@@ -90,7 +90,7 @@ final class BuildProducts {
 
   static func runner(ofChapter number: Substring) -> URL {
     let chapter = Int(number).flatMap(Curriculum.chapter) ?? Curriculum.chapters[0]
-    return StepRunner.forTests(chapter: chapter, anchor: BuildProducts.self).executableURL
+    return StepLauncher.forTests(chapter: chapter, anchor: BuildProducts.self).executableURL
       .deletingLastPathComponent().appendingPathComponent(chapter.serverRunnerName)
   }
 }

@@ -19,7 +19,7 @@ func recordedTraceFile(chapter number: Int, faults: String, servers: Int? = nil)
   let file = FileManager.default.temporaryDirectory
     .appendingPathComponent("workbook-\(UUID().uuidString).jsonl")
   defer { try? FileManager.default.removeItem(at: file) }
-  _ = try await StepRunner.forTests(chapter: chapter, anchor: BuildProducts.self).output(
+  _ = try await StepLauncher.forTests(chapter: chapter, anchor: BuildProducts.self).output(
     for: [
       "simulate", "\(number)", "--faults", faults, "--seed", "1", "--servers",
       "\(servers ?? max(3, scenario.servers.lowerBound))", "--subject", "solution", "--trace",

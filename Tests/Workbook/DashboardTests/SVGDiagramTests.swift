@@ -31,14 +31,14 @@ import Tracing
     #expect(status == .exited(0))
     let path = "Chapters/\(name).svg"
     let committedSVG = try String(
-      contentsOf: StepRunner.root.appendingPathComponent(path), encoding: .utf8)
+      contentsOf: StepLauncher.root.appendingPathComponent(path), encoding: .utf8)
     #expect(
       try String(contentsOf: file, encoding: .utf8) == committedSVG,
       "swift run workbook \(command) --solution --svg \(path)")
   }
 
   @Test func `a brief leader and its crash are both labeled`() throws {
-    let file = StepRunner.root
+    let file = StepLauncher.root
       .appendingPathComponent("Chapters/03-Elections/figures/leader-killed.svg")
     let svg = try String(contentsOf: file, encoding: .utf8)
     #expect(svg.ranges(of: "<text class='on-dark'").count == 2)

@@ -11,7 +11,7 @@ import Tracing
 private let tourPath: String = "Chapters/00-Introduction/tour.html"
 
 private func committedTour() throws -> Data {
-  try Data(contentsOf: StepRunner.root.appending(path: tourPath))
+  try Data(contentsOf: StepLauncher.root.appending(path: tourPath))
 }
 
 private struct VotesTwice: ModelVariant {
@@ -67,7 +67,7 @@ private struct VotesTwice: ModelVariant {
     #expect(stops.filter { $0.hasPrefix("error ") } == [])
 
     // The README's picture is one of the stops.
-    let figure = StepRunner.root.appending(path: "Chapters/00-Introduction/figures/tour-stop.svg")
+    let figure = StepLauncher.root.appending(path: "Chapters/00-Introduction/figures/tour-stop.svg")
     let caption = try String(contentsOf: figure, encoding: .utf8)
       .matches(of: /class="caption[^>]*>([^<]+)/).map(\.1).joined(separator: " ")
     #expect(stops.contains(caption))

@@ -53,7 +53,8 @@ import Testing
   ])
   func `the grader isn't blamed for a learner's frame that has no line number`(_ line: String) {
     let trap = "  0 0x00007f _assertionFailure(_:) + 623 in libswiftCore.so"
-    let grader = "  9 [async] 0x000055 run() in Runner01 at /w/Sources/Grading/Check.swift:11"
+    let grader =
+      "  9 [async] 0x000055 run() in Runner01 at /w/Sources/Simulation/Grading/Check.swift:11"
     func blamedLine(_ lines: String...) -> Int? {
       let paths = ["Chapters/01-Tasks/Mine/Helpers.swift"]
       return CrashLog(lines.joined(separator: "\n"), signal: 4, paths: paths).graderPosition?.line
@@ -68,7 +69,9 @@ import Testing
       let frames = paths.map { "  0 0x0 f() + 1 in Runner01 at \(root)/\($0):7:1" }
       return CrashLog(frames.joined(separator: "\n"), signal: 4)
     }
-    let (helper, grader) = ("Chapters/01-Tasks/Sources/Mine.swift", "Sources/Grading/Check.swift")
+    let (helper, grader) = (
+      "Chapters/01-Tasks/Sources/Mine.swift", "Sources/Simulation/Grading/Check.swift"
+    )
     #expect(log("Sources/Raft/Log.swift", helper, grader).position?.file == helper)
     #expect(log("Sources/Raft/Log.swift", helper, grader).graderPosition == nil)
     #expect(log("Sources/Raft/Log.swift", grader).graderPosition?.file == grader)

@@ -34,20 +34,22 @@ extension StepResultTests {
       return makeResult(
         [checkingLine], output: text + lines.joined(separator: "\n"), exitStatus: .signaled(4))
     }
-    let graderCrash = crash(in: "Sources/Grading/Checks/X.swift", "Sources/Simulator/Y.swift")
+    let graderCrash = crash(
+      in: "Sources/Simulation/Grading/Checks/X.swift", "Sources/Simulation/Simulator/Y.swift")
     #expect(graderCrash.status == .crashed)
     #expect(
-      graderCrash.position == SourcePosition(file: "Sources/Grading/Checks/X.swift", line: 12))
+      graderCrash.position
+        == SourcePosition(file: "Sources/Simulation/Grading/Checks/X.swift", line: 12))
     #expect(graderCrash.violation?.rule.id == "grader.crashed")
     #expect(
       graderCrash.violation?.summary.hasPrefix(
-        "The grader crashed at Sources/Grading/Checks/X.swift:12: Range") == true)
+        "The grader crashed at Sources/Simulation/Grading/Checks/X.swift:12: Range") == true)
     // If a learner's code passes a bad value to the workbook, the bug is in the learner's code.
     for topFrame in [
       "Chapters/01-Tasks/State.swift", "Sources/Raft/Log.swift", "Sources/A/B.swift",
     ] {
       let learnerCrash = crash(
-        in: topFrame, "Chapters/01-Tasks/State.swift", "Sources/Grading/X.swift")
+        in: topFrame, "Chapters/01-Tasks/State.swift", "Sources/Simulation/Grading/X.swift")
       #expect(learnerCrash.violation?.rule == rule)
       #expect(
         learnerCrash.position == SourcePosition(file: "Chapters/01-Tasks/State.swift", line: 12))
@@ -107,7 +109,7 @@ extension StepResultTests {
   @Test func `truncating long output preserves its tail and the watchdog's message`() throws {
     let hello = String(repeating: "hello\n", count: 100_000)
     let log = hello + "watchdog: this job computes\n" + hello + "end"
-    let text = StepRunner.tail(of: Data(log.utf8))
+    let text = StepLauncher.tail(of: Data(log.utf8))
     #expect(text.hasPrefix("watchdog: this job computes\n"))
     #expect(text.hasSuffix("hello\nend"))
     #expect(text.count < 300_000)

@@ -65,11 +65,11 @@ import Testing
       arguments: ["-c", #"printf '#!/bin/sh\nread line\n' >"$0" && chmod +x "$0""#, script.path])
     _ = try await writer.run(onLine: { _ in })
     let program = ChapterProgram(executable: script)
-    var runner = StepRunner(program: program, root: URL.temporaryDirectory, writesPages: false)
-    runner.timeout = .milliseconds(10)
+    var launcher = StepLauncher(program: program, root: URL.temporaryDirectory, writesPages: false)
+    launcher.timeout = .milliseconds(10)
     let chapter = Curriculum.chapters[0]
     let error = await #expect(throws: WorkbookError.self) {
-      try await runner.grade(chapter.steps[0], of: chapter, target: .learner)
+      try await launcher.grade(chapter.steps[0], of: chapter, target: .learner)
     }
     #expect(error?.description.contains("Your machine may be busy.") == true)
   }

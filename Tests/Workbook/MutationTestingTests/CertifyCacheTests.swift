@@ -21,13 +21,13 @@ import Testing
       context: CommandContext(root: TestWorkbook.repositoryRoot, console: .silent))
     let (tasks, replication) = (Curriculum.chapters[0], Curriculum.chapters[3])
     let roots = try sources.roots(for: replication)
-    #expect(roots.contains("Sources/RaftTesting"))
-    #expect(roots.contains("Sources/Linearizability"), "It's imported only indirectly.")
+    #expect(roots.contains("Sources/Simulation/RaftTesting"))
+    #expect(roots.contains("Sources/Simulation/Linearizability"), "It's imported only indirectly.")
     #expect(roots.contains("Sources/Curriculum/03-Elections/Graders"))
     #expect(roots.contains("Sources/Curriculum/ShortTrack.swift"))
     #expect(roots.contains("Solutions/04-Replication"))
     #expect(!roots.contains { $0.contains("05-Disks") || $0 == "Sources/Server" })
-    #expect(try !sources.roots(for: tasks).contains("Sources/RaftTesting"))
+    #expect(try !sources.roots(for: tasks).contains("Sources/Simulation/RaftTesting"))
     for root in roots {
       let path = TestWorkbook.repositoryRoot.appendingPathComponent(root).path
       #expect(FileManager.default.fileExists(atPath: path), "\(root)")
@@ -90,7 +90,7 @@ import Testing
     #expect(changedSteps(grader, "Check(\"1.3.a\")", "// Why.\nCheck(\"1.3.a\")") == [[], []])
     #expect(changedSteps(grader, "", "func helper() {}") == [[], allSteps])
     #expect(changedSteps("Sources/Raft/A.swift", "a", "b") == [[], allSteps])
-    #expect(changedSteps("Sources/RaftTesting/A.swift", "a", "b") == [[], []])
+    #expect(changedSteps("Sources/Simulation/RaftTesting/A.swift", "a", "b") == [[], []])
     let edited = solution.replacing(/func readAll.*\n/) { $0.output + "_ = 1\n" }
     #expect(
       changedSteps(tasks.solutionPath, solution, edited) == [

@@ -32,7 +32,7 @@ import Testing
   }
 
   @Test func `the chapter's opening example matches a run without persistence`() throws {
-    let path = StepRunner.root.appendingPathComponent("Chapters/05-Disks/README.md")
+    let path = StepLauncher.root.appendingPathComponent("Chapters/05-Disks/README.md")
     let text = try String(contentsOf: path, encoding: .utf8)
     let opening = text.components(separatedBy: "```")[1].split(separator: "\n").map(String.init)
     #expect(opening.count == 10)

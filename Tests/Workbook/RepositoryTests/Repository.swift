@@ -5,7 +5,7 @@ import Testing
 
 /// The repository's source files.
 enum Repository {
-  static let root = StepRunner.root
+  static let root = StepLauncher.root
 
   /// A file's contents and its path relative to the root.
   struct File {
@@ -16,6 +16,8 @@ enum Repository {
     var module: String {
       let parts = path.split(separator: "/").map(String.init)
       guard parts[0] == "Sources" else { return parts[0] }
+      let groups = ["Support", "Simulation", "Runners", "Commands", "Maintenance"]
+      if groups.contains(parts[1]) { return parts[2] }
       guard parts[1] == "Curriculum", parts.count > 3, parts[3] != "Outline" else {
         return parts[1]
       }

@@ -135,8 +135,8 @@ private final class BundleAnchor {}
       "simulate", "\(chapter.number)", "--faults", scenario, "--servers", "\(servers)",
       "--seed", "\(options.seed)",
     ]
-    let runner = StepRunner.forTests(chapter: chapter, anchor: BundleAnchor.self)
-    let narration = try await runner.output(
+    let launcher = StepLauncher.forTests(chapter: chapter, anchor: BundleAnchor.self)
+    let narration = try await launcher.output(
       for: arguments + ["--subject", "solution", "--trace", file.path])
     let trace = try Trace(jsonLines: Data(contentsOf: file))
     return RecordedRun(

@@ -8,8 +8,8 @@ import Testing
 private final class BundleAnchor {}
 
 extension Chapter {
-  fileprivate var stepRunner: StepRunner {
-    StepRunner.forTests(chapter: self, anchor: BundleAnchor.self)
+  fileprivate var launcher: StepLauncher {
+    StepLauncher.forTests(chapter: self, anchor: BundleAnchor.self)
   }
 }
 
@@ -18,7 +18,7 @@ extension Chapter {
   @Test("passes", arguments: Curriculum.chapters.flatMap { chapter in chapter.steps.map(\.number) })
   func passes(_ number: String) async throws {
     let (chapter, step) = try #require(Curriculum.step(number))
-    let result = try await chapter.stepRunner.grade(step, of: chapter, target: .solution)
+    let result = try await chapter.launcher.grade(step, of: chapter, target: .solution)
     #expect(result.status == .passed, "\(ResultFormatter.lines(for: result))")
     #expect(result.notes == [])
   }
@@ -32,18 +32,18 @@ extension Chapter {
   func areDeterministic(_ chapter: Chapter, _ seed: Int) async throws {
     var arguments = ["simulate", "\(chapter.number)", "--subject", "solution", "--seed", "\(seed)"]
     if !chapter.scenarios.isEmpty { arguments += ["--servers", "5", "--faults", "random"] }
-    let first = try await chapter.stepRunner.output(for: arguments)
+    let first = try await chapter.launcher.output(for: arguments)
     #expect(first.split(separator: "\n").count > 10)
-    for _ in 2...3 { #expect(try await chapter.stepRunner.output(for: arguments) == first) }
+    for _ in 2...3 { #expect(try await chapter.launcher.output(for: arguments) == first) }
   }
 
   @Test func `chapter 7's first code block matches the explore command's output`() async throws {
     let chapter = try #require(Curriculum.chapter(7))
     let text = try String(
-      contentsOf: StepRunner.root.appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
+      contentsOf: StepLauncher.root.appendingPathComponent("Chapters/\(chapter.folder)/README.md"),
       encoding: .utf8)
     let opening = text.components(separatedBy: "```")[1]
-    let output = try await chapter.stepRunner.output(for: ["explore", "7", "--subject", "solution"])
+    let output = try await chapter.launcher.output(for: ["explore", "7", "--subject", "solution"])
     #expect(output.contains("S3 responds") && opening.contains(output))
   }
 }
@@ -53,7 +53,7 @@ extension Chapter {
   @Test("cover every step", arguments: Curriculum.chapters.map(\.number))
   func areComplete(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let output = try await chapter.stepRunner.output(for: [
+    let output = try await chapter.launcher.output(for: [
       "rules", "\(number)", "--subject", "solution",
     ])
     let parts = output.components(separatedBy: "\n\n").filter { !$0.isEmpty }
@@ -65,7 +65,7 @@ extension Chapter {
 
   @Test func `cite the sections of the paper`() async throws {
     let chapter = try #require(Curriculum.chapter(4))
-    let output = try await chapter.stepRunner.output(for: ["rules", "4.4", "--subject", "solution"])
+    let output = try await chapter.launcher.output(for: ["rules", "4.4", "--subject", "solution"])
     #expect(output.hasPrefix("4.4 The consistency check\n"))
     #expect(output.contains("(Figure 2, AppendEntries RPC 3)"))
     #expect(!output.contains("4.5"))
@@ -75,7 +75,7 @@ extension Chapter {
 /// The skeletons match the solutions they were generated from.
 @Suite(.concurrent, .requiresUntouchedChapters) struct Skeletons {
   private func text(_ path: String) throws -> String {
-    try String(contentsOf: StepRunner.root.appendingPathComponent(path), encoding: .utf8)
+    try String(contentsOf: StepLauncher.root.appendingPathComponent(path), encoding: .utf8)
   }
 
   @Test("match what's generated from the solution", arguments: Curriculum.chapters.map(\.number))
@@ -93,10 +93,10 @@ extension Chapter {
   @Test("never crash or hang a grader", arguments: Curriculum.chapters.map(\.number))
   func areGradedSafely(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let runner = StepRunner(
-      program: chapter.stepRunner.program, root: StepRunner.root, writesPages: false,
+    let launcher = StepLauncher(
+      program: chapter.launcher.program, root: StepLauncher.root, writesPages: false,
       files: [chapter.statePath: try text(chapter.solutionPath)])
-    for result in try await runner.grade(chapter, target: .learner) {
+    for result in try await launcher.grade(chapter, target: .learner) {
       #expect(
         [.todo, .failed].contains(result.status), "\(ResultFormatter.lines(for: result))")
     }
@@ -105,7 +105,7 @@ extension Chapter {
   @Test("leave every step unimplemented", arguments: Curriculum.chapters.map(\.number))
   func areUnsolved(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    let results = try await chapter.stepRunner.grade(chapter, target: .learner)
+    let results = try await chapter.launcher.grade(chapter, target: .learner)
     #expect(results.map(\.step) == chapter.steps)
     for result in results {
       #expect(result.status == .todo, "\(result.step.heading)")

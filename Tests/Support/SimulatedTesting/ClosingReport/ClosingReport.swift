@@ -36,7 +36,7 @@ package enum ClosingReport {
   private static func processWillExit(status: Int32?) {
     let arguments = CommandLine.arguments
     let isSwiftTesting = arguments.contains("--testing-library")
-    let file = StepRunner.products(anchor: Anchor.self).appending(path: "last-test-run.json")
+    let file = StepLauncher.products(anchor: Anchor.self).appending(path: "last-test-run.json")
     let process = [arguments[0], "\(isSwiftTesting)"] + arguments.values(ofOption: bundleOption)
     var record = RunRecord.continuing(file, command: parentID, process: process.joined())
     let own = own.value

@@ -16,8 +16,9 @@ enum TestSources {
   }
 
   private static func texts(in folder: String) -> [String] {
-    TargetFiles(in: StepRunner.root.appending(path: folder), path: folder).swiftFiles.map { path in
-      let data = try? Data(contentsOf: StepRunner.root.appending(path: path))
+    TargetFiles(in: StepLauncher.root.appending(path: folder), path: folder).swiftFiles.map {
+      path in
+      let data = try? Data(contentsOf: StepLauncher.root.appending(path: path))
       return String(decoding: data ?? Data(), as: UTF8.self)
     }
   }

@@ -78,8 +78,8 @@ package final class ChildRun: Sendable {
     ErrorBacktraces.disable()
     ProcessGuard.enableLineBuffering()
     ProcessGuard.exitWhenOrphaned()
-    ProcessGuard.limit(memory: 2 << 30, fileSize: StepRunner.outputLimit)
-    Watchdog.start(cpuLimit: StepRunner.cpuLimit)
+    ProcessGuard.limit(memory: 2 << 30, fileSize: StepLauncher.outputLimit)
+    Watchdog.start(cpuLimit: StepLauncher.cpuLimit)
     RunLog.start(.simulating)
     Todo.onReached { [self] step, _, _ in exit { $0.unimplementedStep = step } }
   }
@@ -88,7 +88,7 @@ package final class ChildRun: Sendable {
   private func markOutput(ofSeed seed: Int) {
     fflush(nil)
     let log = FileHandle.standardOutput
-    if let size = try? log.offset(), size > StepRunner.outputLimit / 2 {
+    if let size = try? log.offset(), size > StepLauncher.outputLimit / 2 {
       try? log.truncate(atOffset: 0)
     }
     try? log.write(contentsOf: Data(SeedMarker.line(for: seed).utf8))

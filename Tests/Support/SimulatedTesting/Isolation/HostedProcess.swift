@@ -22,7 +22,7 @@ enum HostedProcess {
   /// An exit test inherits our environment, and the runtime reads these variables at launch.
   private static let exportVariables: Void = {
     for name in ["SWIFT_DETERMINISTIC_HASHING", "SWIFT_BACKTRACE"] {
-      setenv(name, StepRunner.environment[name, default: ""], 1)
+      setenv(name, StepLauncher.environment[name, default: ""], 1)
     }
   }()
 
@@ -47,7 +47,7 @@ enum HostedProcess {
   static func main(request json: String) async throws {
     setenv(ChildRequest.variable, json, 1)
     guard let request = ChildRequest.current else { _exit(1) }
-    alarm(UInt32(StepRunner.timeout.components.seconds))
+    alarm(UInt32(StepLauncher.timeout.components.seconds))
     let log = try FileHandle(forWritingTo: request.logFile)
     for stream in [STDOUT_FILENO, STDERR_FILENO] { dup2(log.fileDescriptor, stream) }
     try Data().write(to: request.eventsFile)

@@ -46,8 +46,8 @@ package struct TestProcess: Sendable {
       Self.isUnderSwiftPM
       ? try await relaunch(request) : try await HostedProcess.run(request, for: test)
     try Task.checkCancellation()
-    if status == .timedOut { throw StepRunner.timeoutError }
-    let log = StepRunner.tail(of: try Data(contentsOf: request.logFile))
+    if status == .timedOut { throw StepLauncher.timeoutError }
+    let log = StepLauncher.tail(of: try Data(contentsOf: request.logFile))
     guard let data = try? Data(contentsOf: request.reportFile) else {
       guard Self.isUnderSwiftPM else { throw UnsupportedHost() }
       throw RunFailure("The test's process didn't start:\n\(log)")
@@ -74,19 +74,19 @@ package struct TestProcess: Sendable {
       ("--event-stream-version", EventStream.version),
       ("--attachments-path", request.attachmentsFolder.path),
     ]
-    var environment = StepRunner.environment
+    var environment = StepLauncher.environment
     environment[ChildRequest.variable] = try request.json
     let child = ChildProcess(
       executable: URL(fileURLWithPath: CommandLine.arguments[0]),
       arguments: (inherited + options).flatMap { [$0, $1] }, environment: environment)
     return try await child.run(
-      output: FileHandle(forWritingTo: request.logFile), timeout: StepRunner.timeout)
+      output: FileHandle(forWritingTo: request.logFile), timeout: StepLauncher.timeout)
   }
 
   private func crash(in log: String, status: ProcessExit) -> TestReport.Issue {
     let signal: Int32? = if case .signaled(let number) = status { number } else { nil }
     // Without a backtrace, which a Mac may not provide, the error message names a file.
-    let paths = TargetFiles(in: StepRunner.root.appending(path: "Chapters"), path: "Chapters")
+    let paths = TargetFiles(in: StepLauncher.root.appending(path: "Chapters"), path: "Chapters")
     let crash = CrashLog(log, signal: signal, paths: paths.swiftFiles)
     let position = (crash.position ?? positionInTestFile(in: log)).map { " at \($0)" } ?? ""
     let text =
@@ -106,7 +106,7 @@ package struct TestProcess: Sendable {
     // Backtraces use line 0 for compiler-generated code.
     let line: Int? = log.components(separatedBy: "/\(location.fileName):").dropFirst()
       .compactMap { Int($0.prefix(while: \.isNumber)) }.first { $0 > 0 }
-    let path: Substring = location.filePath.trimmingPrefix(StepRunner.root.path + "/")
+    let path: Substring = location.filePath.trimmingPrefix(StepLauncher.root.path + "/")
     return line.map { SourcePosition(file: String(path), line: $0) }
   }
 }

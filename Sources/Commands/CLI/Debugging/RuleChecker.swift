@@ -1,0 +1,209 @@
+internal import Feedback
+internal import Foundation
+internal import Grading
+internal import Platform
+
+/// Checks a single rule, and shows the run in which it fails.
+struct RuleChecker {
+  /// What to do with the failing run.
+  enum Action {
+    case show, reportAsJSON, debug, prepareToDebug
+
+    init(_ arguments: Arguments) throws {
+      let actions: [(flag: String, action: Action)] = [
+        ("--json", .reportAsJSON), ("--debug", .debug), ("--prepare-debug", .prepareToDebug),
+      ]
+      let given = actions.filter { arguments.has($0.flag) }
+      guard given.count < 2 else {
+        throw UsageError("\(given[0].flag) and \(given[1].flag) can't be used together.")
+      }
+      self = given.first?.action ?? .show
+    }
+
+    var isDebugging: Bool { self == .debug || self == .prepareToDebug }
+  }
+
+  /// The most lines of a run to show in the terminal, and to save in a file.
+  private static let limits: (terminal: Int, file: Int) = (100, 50_000)
+
+  let chapter: Chapter
+  let step: Step
+  let action: Action
+  let target: GradingTarget
+  let extraRuns: Int
+  let context: CommandContext
+
+  private var console: Console { context.console }
+  private var isDebugging: Bool { action.isDebugging }
+
+  /// Checks `rule`, or the step's first failing rule if that's nil, and returns the exit code.
+  func check(_ rule: RuleSelection?) async throws -> Int32 {
+    let pipeline = GradingPipeline(context)
+    guard case .success(var program) = try await pipeline.runner(for: chapter, target: target)
+    else {
+      try show(try await pipeline.grade(chapter, step: step, target: target))
+      return 1
+    }
+    if isDebugging { program = try await debuggable(program) }
+    var launcher = StepLauncher(
+      program: program, root: context.outputRoot ?? context.root, extraRuns: extraRuns,
+      files: target == .solution ? [:] : Submission(chapter: chapter, context: context).sources
+    )
+    launcher.solutionRoot = context.root
+    // Start with the whole step, because a check can report a rule other than its own.
+    let stepResult = try await grade(using: launcher)
+    if let failed = stepResult.violation?.rule.id, failed == rule?.id ?? failed {
+      return try await examine(stepResult, launcher)
+    }
+    guard let rule else { return try conclude("Step \(step.number)", stepResult, in: stepResult) }
+    try await validate(rule, using: launcher)
+    guard stepResult.isFailure, try await ruleIDs(using: launcher, step: step).contains(rule.id)
+    else { return try conclude(rule.id, stepResult, in: stepResult) }
+    // Another rule fails first, so skip to this rule's own checks.
+    launcher.onlyRule = rule.id
+    launcher.writesPages = false
+    let result = try await grade(using: launcher)
+    if result.violation?.rule.id == rule.id { return try await examine(result, launcher) }
+    return try conclude(rule.id, result, in: stepResult)
+  }
+
+  private func grade(using launcher: StepLauncher) async throws -> StepResult {
+    let progress = ProgressIndicator("grading step \(step.number) …", console: console)
+    defer { progress.end() }
+    let result = try await launcher.grade(step, of: chapter, target: target)
+    guard target == .learner else { return result }
+    return await Submission(chapter: chapter, context: context)
+      .explainingFailures(in: [result], launcher: launcher, context: context)[0]
+  }
+
+  /// Returns the program with full debug information for the learner's code.
+  private func debuggable(_ program: ChapterProgram) async throws -> ChapterProgram {
+    // Code that's linked into the runner already has it.
+    guard program.plugin != nil,
+      var compiler = SubmissionCompiler(runner: program.executable, context: context)
+    else { return program }
+    compiler.isForDebugger = true
+    return try await compiler.compile(Submission(chapter: chapter, context: context))
+      .mapError(GradingPipeline.buildError).get()
+  }
+
+  // MARK: - Rules that don't fail
+
+  private func ruleIDs(using launcher: StepLauncher, step: Step?) async throws -> [String] {
+    let request = RunnerRequest(.rules, chapter, step: step, [.format: "ids"])
+    return try await launcher.output(for: request.arguments).split(separator: "\n").map(String.init)
+  }
+
+  private func validate(_ rule: RuleSelection, using launcher: StepLauncher) async throws {
+    let ids = try await ruleIDs(using: launcher, step: nil) + Rule.generalIDs
+    guard !ids.contains(rule.id) else { return }
+    let suggestion = rule.closestMatch(among: ids).map { " Did you mean '\($0)'?" } ?? ""
+    let command = Invocation.of("rules \(step.number)")
+    throw UsageError(
+      "Unknown rule '\(rule.id)'.\(suggestion)\n  '\(command)' lists the step's rules.")
+  }
+
+  /// Reports that the rule passes, or what keeps it from being checked.
+  private func conclude(_ name: String, _ result: StepResult, in stepResult: StepResult) throws
+    -> Int32
+  {
+    let style = console.style
+    let passes = result.status == .passed
+    if action == .reportAsJSON || result.status == .todo {
+      try show(.graded([result]))
+      return passes && !isDebugging ? 0 : 1
+    }
+    var sentences = [
+      passes ? "\(style.success("✓")) \(name) passes" : "\(name) can't be checked yet"
+    ]
+    if passes, let later = result.unimplementedStepID {
+      sentences[0] += " so far (the remaining checks need step \(later))"
+    }
+    if result.isInterrupted { sentences[0] += " so far (a later step crashed or hung)" }
+    if isDebugging { sentences[0] += ", so there's no failing run to debug" }
+    var commands = [("check \(chapter.number)", "check the whole chapter")]
+    let failure = passes ? stepResult : result
+    if let other = failure.violation?.rule.id, let arguments = failure.checkArguments {
+      sentences.append("Step \(step.number) fails \(other)\(passes ? "" : " first")")
+      commands = [(arguments, "see that failure")]
+    }
+    console.write(
+      ResultFormatter.notes(of: result, style: style, namingStep: true)
+        + style.advice(sentences.map { $0 + "." }.joined(separator: " "), commands: commands))
+    // An editor must not start its debugger if there's nothing to debug.
+    return passes && !isDebugging ? 0 : 1
+  }
+
+  private func show(_ result: ChapterResult) throws {
+    guard action != .reportAsJSON else {
+      return console.write(try GradeReport(chapter: chapter, result: result).json)
+    }
+    let scoreboard = ChapterScoreboard(
+      chapter: chapter, result: result, style: console.style, isSingleStep: true,
+      legacyNames: LegacyNames(chapter, context: context))
+    console.write(scoreboard.lines + [""] + scoreboard.nextSteps)
+  }
+
+  // MARK: - The failing run
+
+  private func examine(_ result: StepResult, _ launcher: StepLauncher) async throws -> Int32 {
+    guard action != .reportAsJSON else {
+      try show(.graded([result]))
+      return 1
+    }
+    let style = console.style
+    console.write(ResultFormatter.failureLines(for: result, style: style).flatMap(style.fitted))
+    console.write()
+    guard let run = result.violation?.run else {
+      console.writeWrapped(
+        "The grader found this by reading your code, so there's no run.", indent: 0)
+      return 1
+    }
+    if isDebugging {
+      var request = launcher.request(for: step, of: chapter, target: target)
+      request.options.merge([.debug: run, .report: "/dev/null"])
+      let session = DebugSession(program: launcher.program, request: request, context: context)
+      try session.prepare()
+      if action == .debug { try await session.startLLDB(breakingAt: result.position) }
+      console.write("Ready to debug that run.")
+      return 0
+    }
+    let progress = ProgressIndicator("replaying the failing run …", console: console)
+    defer { progress.end() }
+    let transcript = try await launcher.transcript(
+      ofRun: run, in: step, of: chapter, target: target)
+    guard let transcript else {
+      throw WorkbookError(
+        "The failing run couldn't be repeated. Your code may be too slow, or it may depend on "
+          + "something outside the simulator.")
+    }
+    try show(transcript, of: result)
+    return 1
+  }
+
+  private func show(_ transcript: Transcript, of result: StepResult) throws {
+    let style = console.style
+    if !transcript.lines.isEmpty {
+      console.write(
+        transcript.hasOutput ? "The failing run (▸ marks your output):" : "The failing run:")
+      console.write(transcript.formatted(limit: Self.limits.terminal, style: style) + [""])
+    }
+    var notes = transcript.hasOutput ? [] : ["Your code printed nothing in this run."]
+    if transcript.lines.count > Self.limits.terminal {
+      let path = ".workbook/runs/\(step.number).txt"
+      let unwrapped = TextStyle(width: .max, usesColor: false)
+      let lines = transcript.formatted(limit: Self.limits.file, style: unwrapped)
+      try context.write(lines.joined(separator: "\n") + "\n", to: path)
+      let isWhole = transcript.lines.count <= Self.limits.file
+      notes.append("\(path) has \(isWhole ? "the whole" : "more of the") run.")
+    }
+    let arguments = (result.checkArguments ?? "") + (target == .solution ? " --solution" : "")
+    console.write(
+      style.advice(
+        (notes + ["Next: fix \(step.heading)."]).joined(separator: " "),
+        commands: [
+          ("\(arguments) --debug", "stop at breakpoints in this run"),
+          ("check \(step.number)", "check your fix"),
+        ]))
+  }
+}

@@ -1,0 +1,144 @@
+internal import Feedback
+internal import Foundation
+public import Grading
+internal import Tracing
+
+extension Subcommand {
+  static let check = Subcommand(
+    name: "check", summary: "Grade a chapter or a single step.",
+    usage: ["<chapter>", "<step>"].map {
+      "\($0) [--runs <n>] [--json] [--solution] [--of <folder>]"
+    } + ["[<step>] <rule> [--debug | --prepare-debug] [<options>]"],
+    arguments: [
+      .chapterArgument, .stepArgument,
+      .init("<rule>", "A rule ID, such as 4.4.stale-term. Shows its failing run."),
+    ],
+    options: [
+      .init("--runs <n>", "For a step titled “The cluster”, simulate this many extra clusters."),
+      .init("--debug", "Start lldb, with breakpoints that stop only in the failing run."),
+      .init("--prepare-debug", "Find the failing run for an editor's debugger, and then exit."),
+      .json, .solution, .learnerFolder,
+    ],
+    examples: [
+      .init("check 1", "Grade all of chapter 1."), .init("check 1.3", "Grade step 1.3."),
+      .init("check 3.8 --runs 1000", "Try 1,000 more clusters, each with different faults."),
+      .init("check 4.4.stale-term", "Show that rule's failing run, with what your code printed."),
+    ],
+    exitCodes: .codes(
+      success: "Every step passed.",
+      failure: "A step failed or isn't implemented yet, or an error occurred.") + [.interrupted],
+    notes: [
+      "The first failure is shown in full, and the rest get one line each. To see another failure "
+        + "in full, check its step by itself.",
+      "A compile error in one chapter doesn't keep you from checking the others.",
+      "If a rule's ID doesn't start with the step that failed, put the step before it. Given only "
+        + "a step, --debug and --prepare-debug use its first failure.",
+    ], maxPositionals: 2
+  ) { arguments, context in
+    let rule = try RuleSelection(arguments.positionals, chapters: context.chapters)
+    let selection =
+      try rule.map { try ChapterSelection($0.step.number, chapters: context.chapters) }
+      ?? arguments.selection(among: context.chapters)
+    let action = try RuleChecker.Action(arguments)
+    let runs = try arguments.integer("--runs", in: 1...10_000) ?? 0
+    let steps = selection.step.map { [$0] } ?? selection.chapter.steps
+    // Cluster steps have no functions of their own, because they exercise the earlier steps.
+    guard runs == 0 || steps.contains(where: \.functions.isEmpty) else {
+      throw UsageError("--runs applies only to the steps titled “The cluster”, such as 3.8.")
+    }
+    if rule != nil || action.isDebugging {
+      guard let step = selection.step else {
+        throw UsageError("Debugging needs a rule, such as 4.4.stale-term, or a step, such as 4.4.")
+      }
+      return try await RuleChecker(
+        chapter: selection.chapter, step: step, action: action, target: arguments.gradingTarget,
+        extraRuns: runs, context: context
+      ).check(rule)
+    }
+    // Compare the inherited files while the compiler runs.
+    async let carried =
+      arguments.gradingTarget == .learner
+      ? context.carriedFiles(of: selection.chapter, skipsUntouched: true) : []
+    let result = try await GradingPipeline(context).grade(
+      selection.chapter, step: selection.step, target: arguments.gradingTarget, extraRuns: runs)
+    let console = context.console
+    let scoreboard = ChapterScoreboard(
+      chapter: selection.chapter, result: result, style: console.style,
+      isSingleStep: selection.step != nil, showsSuggestions: !arguments.has("--of"),
+      carriedFiles: await carried,
+      legacyNames: arguments.gradingTarget == .learner
+        ? LegacyNames(selection.chapter, context: context) : nil)
+    if arguments.has("--json") {
+      console.write(try GradeReport(chapter: selection.chapter, result: result).json)
+    } else {
+      console.write(scoreboard.lines + [""] + scoreboard.nextSteps)
+    }
+    return scoreboard.isDone ? 0 : 1
+  }
+}
+
+/// The output of `check --json`.
+struct GradeReport: Encodable {
+  private let chapter: Int
+  private let steps: [StepResult]
+  private let problem: String?
+
+  init(chapter: Chapter, result: ChapterResult) {
+    self.chapter = chapter.number
+    steps = result.stepResults
+    problem = if case .problem(let problem) = result { problem.message(for: chapter) } else { nil }
+  }
+}
+
+extension StepResult: Encodable {
+  private enum Key: CodingKey {
+    case step, title, extra, status, rule, ruleID, section, message, file, line, picture, notes
+    case function, isGuess, suspects
+  }
+
+  private struct Place: Encodable {
+    let function: String
+    let file: String
+    let line: Int
+  }
+
+  /// Encodes nil values as null, so that scripts don't have to test for missing keys.
+  public func encode(to encoder: any Encoder) throws {
+    var container = encoder.container(keyedBy: Key.self)
+    try container.encode(step.number, forKey: .step)
+    try container.encode(step.title, forKey: .title)
+    try container.encode(step.isOptional, forKey: .extra)
+    try container.encode(status, forKey: .status)
+    try container.encode(violation.map { Aliases.rules.released($0.rule.id) }, forKey: .rule)
+    try container.encode(violation?.rule.id, forKey: .ruleID)
+    try container.encode(violation?.rule.section, forKey: .section)
+    try container.encode(message, forKey: .message)
+    try container.encode(position?.file, forKey: .file)
+    try container.encode(position?.line, forKey: .line)
+    try container.encode(location?.suspects.first?.name, forKey: .function)
+    try container.encode(isPositionGuessed, forKey: .isGuess)
+    let places = location?.suspects.map {
+      Place(function: $0.name, file: $0.position.file, line: $0.position.line)
+    }
+    try container.encode(places ?? [], forKey: .suspects)
+    try container.encode(violation?.pagePath, forKey: .picture)
+    try container.encode(notes, forKey: .notes)
+  }
+
+  private var message: String? {
+    if let violation { return violation.summary }
+    guard status == .todo else { return nil }
+    return blockedDescription ?? "not implemented yet"
+  }
+}
+
+extension Encodable {
+  /// The value as a single line of JSON, with sorted keys.
+  package var json: String {
+    get throws {
+      let encoder = JSONEncoder()
+      encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+      return String(decoding: try encoder.encode(self), as: UTF8.self)
+    }
+  }
+}

@@ -1,0 +1,38 @@
+internal import Feedback
+internal import Grading
+
+extension Subcommand {
+  /// The default subcommand, which shows the learner's progress.
+  static let status = Subcommand(
+    name: "", summary: "Show your progress and what to do next.", usage: ["[--short | --full]"],
+    options: [
+      .init("--short", "Switch to the short track, for people who already know async/await."),
+      .init("--full", "Switch back to the full track."),
+    ],
+    examples: [.init("", "Show your progress.")],
+    exitCodes: .standardExitCodes,
+    maxPositionals: 0
+  ) { arguments, context in
+    guard !arguments.has("--short") || !arguments.has("--full") else {
+      throw UsageError("--short and --full can't be used together.")
+    }
+    if arguments.has("--short") { try context.setTrack(.short) }
+    if arguments.has("--full") { try context.setTrack(.full) }
+    let console = context.console
+    var scoreboards: [ChapterScoreboard] = []
+    try await GradingPipeline(context).gradeAll(context.chapters) { chapter, result in
+      scoreboards.append(
+        ChapterScoreboard(
+          chapter: chapter, result: result, style: console.style,
+          legacyNames: LegacyNames(chapter, context: context)))
+    }
+    console.write(scoreboards.lines(style: console.style))
+    if context.track == .short {
+      let note =
+        "You're on the short track, which needs only some of the steps in chapters 1 and 2."
+      let command = ("--full", "switch back to the full track")
+      console.write([""] + console.style.advice(note, commands: [command]))
+    }
+    return 0
+  }
+}

@@ -1,0 +1,80 @@
+internal import CLI
+internal import Curriculum
+internal import Feedback
+internal import Grading
+internal import Platform
+internal import Synchronization
+
+extension LocalCluster.Plan {
+  /// Creates a plan from the options that `cluster`, `finale` and `soak` share.
+  ///
+  /// - Parameter chapters: The chapters that the command supports.
+  init(
+    command: String, _ arguments: Arguments, chapters: [Chapter], minServers: Int = 1,
+    context: CommandContext
+  ) throws {
+    self.init(
+      chapter: try arguments.chapter(among: chapters), target: arguments.gradingTarget,
+      serverCount: try arguments.integer("--servers", in: minServers...9) ?? 5,
+      folder: context.url(".workbook/\(command)"), root: context.root,
+      isTraced: arguments.values["--trace"] != nil || arguments.values["--html"] != nil)
+    writtenBy = arguments.values["--written-by"]
+    guard let writtenBy else { return }
+    guard arguments.has("--keep") else { throw UsageError("--written-by requires --keep.") }
+    guard ["0.2", "0.3"].contains(Release.named(writtenBy)?.version) else {
+      throw UsageError("--written-by must be 0.2 or 0.3.")
+    }
+  }
+
+  /// Creates a plan for `finale` or `soak`, which need a key-value store and at least 3 servers.
+  init(testCommand command: String, _ arguments: Arguments, context: CommandContext) throws {
+    let chapters = Curriculum.chapters(with: .keyValueStore)
+    try self.init(command: command, arguments, chapters: chapters, minServers: 3, context: context)
+    simulatesPowerFailure = chapter.features.contains(.persistence)
+  }
+
+  /// The command that runs the same servers interactively.
+  var clusterCommandLine: String {
+    "cluster" + (chapter.number == Chapter.defaultNumber ? "" : " --chapter \(chapter.number)")
+      + (target == .solution ? " --solution" : "")
+  }
+}
+
+extension LocalCluster {
+  /// Builds the runner, and prepares the servers.
+  convenience init(
+    _ plan: Plan, context: CommandContext, keepingData: Bool = false,
+    onExit: @escaping @Sendable (ServerExit) -> Void = { _ in }
+  ) async throws {
+    let program = try await GradingPipeline(context, hostsServers: true)
+      .runner(for: plan.chapter, target: plan.target).get()
+    try self.init(
+      plan, runner: program.executable, plugin: program.plugin, keepingData: keepingData,
+      onExit: onExit)
+  }
+
+  /// Starts the servers, calls `body`, and then stops the servers, even if `body` throws.
+  package func run<Result: Sendable>(_ body: () async throws -> Result) async throws -> Result {
+    let result = await Swift.Result {
+      try await start()
+      return try await body()
+    }
+    if case .failure(let error) = result, !(error is CancellationError) {
+      await waitForCrashReport()
+    }
+    await stop()
+    return try result.get()
+  }
+
+  /// Waits for an unresponsive server to exit.
+  ///
+  /// A crashed server stops responding while it prints its backtrace. It's worth the wait, because
+  /// the backtrace explains more than the symptoms on the other servers do.
+  private func waitForCrashReport() async {
+    let deadline = ContinuousClock.now + .seconds(10)
+    while ContinuousClock.now < deadline, unexpectedExits.withLock({ $0.isEmpty }) {
+      guard runningServers.contains(where: { status(of: $0) == nil }) else { return }
+      try? await Task.sleep(for: .milliseconds(50))
+    }
+  }
+}

@@ -1,0 +1,286 @@
+package import Foundation
+package import Grading
+internal import Networking
+internal import Platform
+internal import Synchronization
+internal import Tracing
+
+/// A cluster of server processes on this machine.
+///
+/// The servers never outlive this process, because each one watches a pipe that closes when this
+/// process exits. A paused server can't watch the pipe, but the system sends SIGHUP to its process
+/// group once the group is orphaned.
+package final class LocalCluster: Sendable {
+  package struct Plan: Sendable {
+    package let chapter: Chapter
+    package let target: GradingTarget
+    package let serverCount: Int
+    /// The parent of each server's data folder.
+    package let folder: URL
+    package let root: URL
+    var isTraced = false
+    /// Whether a killed server loses its unsynced writes, as in a power failure.
+    var simulatesPowerFailure = false
+    /// Whether the last server stays down when the others start.
+    package var startsLastServerLate = false
+    /// A factor for the time limits on starting a server, injecting a fault, and changing members.
+    var timeoutScale: Int = 1
+    /// The release that wrote the servers' folders, if the user has named it.
+    var writtenBy: String?
+
+    package init(
+      chapter: Chapter, target: GradingTarget, serverCount: Int, folder: URL, root: URL,
+      isTraced: Bool = false, startsLastServerLate: Bool = false
+    ) {
+      self.chapter = chapter
+      self.target = target
+      self.serverCount = serverCount
+      self.folder = folder
+      self.root = root
+      self.isTraced = isTraced
+      self.startsLastServerLate = startsLastServerLate
+    }
+
+    /// The time limit for a server to start, including reading its whole log.
+    var startTimeout: Duration { .seconds(30) * timeoutScale }
+
+    /// The number of servers that can join later, in chapters with membership changes.
+    var spareCount: Int { chapter.features.contains(.membership) ? 20 - serverCount : 0 }
+  }
+
+  enum ProcessState: Hashable, Sendable {
+    case starting, running, paused, killed
+    case exited(ServerExit)
+  }
+
+  /// The servers' election timeout. The tools set it and `heartbeatInterval` explicitly, so that
+  /// they know how long an election takes.
+  static let electionTimeout: ClosedRange<Duration> = .milliseconds(300) ... .milliseconds(600)
+  static let heartbeatInterval = Duration.milliseconds(75)
+
+  /// A server's current or most recent process.
+  struct ServerProcess {
+    var state = ProcessState.killed
+    var isRemoved = false
+    var child: RunningChild?
+    /// The last lines of the process's output.
+    var outputLines: [String] = []
+    /// Finishes when the process exits.
+    var task: Task<Void, Never>?
+  }
+
+  package let plan: Plan
+  private let program: ChapterProgram
+  let processes: Mutex<[ServerProcess]>
+
+  struct NetworkFaults {
+    var blockedPeers: [Int: Set<Int>] = [:]
+    /// The delay of each server's outgoing messages in milliseconds.
+    var delays: [Int: Int] = [:]
+  }
+
+  let networkFaults = Mutex(NetworkFaults())
+  private let onExit: @Sendable (ServerExit) -> Void
+  let trace: LocalClusterTrace?
+  /// Reserves the folder until all the servers have exited.
+  let folderLock: Mutex<FileLock?>
+
+  /// The ports of all servers, including spares.
+  private let ports: [(peer: Int, client: Int)]
+
+  /// All servers created so far, including removed servers.
+  var servers: ClosedRange<Int> { 1...processes.withLock { $0.count } }
+  package var clientPorts: [Int] { servers.map { ports[$0 - 1].client } }
+
+  /// The client ports of all servers, including spares that haven't started yet.
+  var allClientPorts: [Int] { ports.map(\.client) }
+
+  /// Prepares the servers without starting them.
+  ///
+  /// - Parameters:
+  ///   - keepingData: Whether to reuse the data that an earlier cluster left in the folder.
+  ///   - onExit: Called when a server exits unexpectedly.
+  /// - Throws: `WorkbookError` if another cluster is using the folder, or too few ports are free.
+  package init(
+    _ plan: Plan, runner: URL, plugin: URL? = nil, keepingData: Bool = false,
+    onExit: @escaping @Sendable (ServerExit) -> Void = { _ in }
+  ) throws {
+    self.plan = plan
+    self.onExit = onExit
+    folderLock = Mutex(try Self.prepareFolder(for: plan, keepingData: keepingData))
+    // Copy the library, since the build cache might evict it before a server is restarted.
+    // Don't call it .chapter.so, because that name identifies the folders of an earlier release.
+    let copy = try plugin.map { plugin in
+      let copy = plan.folder.appendingPathComponent(".submission.so")
+      try Data(contentsOf: plugin).write(to: copy, options: .atomic)
+      return copy
+    }
+    program = ChapterProgram(executable: runner, plugin: copy)
+    trace = plan.isTraced ? try LocalClusterTrace(plan.folder.appending(path: "traces")) : nil
+    var rng = SystemRandomNumberGenerator()
+    let count = plan.serverCount + plan.spareCount
+    guard let ports = LoopbackPort.allocate(2 * count, using: &rng) else {
+      throw WorkbookError("Can't find \(2 * count) free ports between 20000 and 32000.")
+    }
+    self.ports = (0..<count).map { (peer: ports[2 * $0], client: ports[2 * $0 + 1]) }
+    processes = Mutex(plan.existingProcesses)
+  }
+
+  /// Locks the folder, and empties it unless `keepingData` is true.
+  private static func prepareFolder(for plan: Plan, keepingData: Bool) throws -> FileLock {
+    let manager = FileManager.default
+    let marker = plan.folder.appendingPathComponent("servers")
+    let text = "chapter \(plan.chapter.number), \(plan.serverCount) servers\n"
+    do {
+      try manager.createDirectory(at: plan.folder, withIntermediateDirectories: true)
+      guard let lock = try FileLock(plan.folder.appendingPathComponent("lock")) else {
+        throw WorkbookError("Another cluster is using \(plan.folder.path). Stop it first.")
+      }
+      let previousText = try? String(contentsOf: marker, encoding: .utf8)
+      if keepingData, let previousText, previousText != text {
+        throw WorkbookError(
+          "\(plan.folder.path) holds the logs for \(previousText.dropLast()). Reusing them in a "
+            + "different cluster could elect two leaders (§6). Use those settings, or omit "
+            + "--keep to delete the logs and start from scratch.")
+      }
+      if !keepingData {
+        for name in try manager.contentsOfDirectory(atPath: plan.folder.path) where name != "lock" {
+          try manager.removeItem(at: plan.folder.appendingPathComponent(name))
+        }
+      }
+      if !keepingData || previousText == nil { try Data(text.utf8).write(to: marker) }
+      return lock
+    } catch let error where !(error is WorkbookError) {
+      throw WorkbookError.cannotWrite(to: plan.folder)
+    }
+  }
+
+  /// Starts the servers, and waits until they're all reachable.
+  ///
+  /// - Throws: `WorkbookError` with the server's own message if a server fails to start.
+  func start() async throws {
+    let initialServers = members.dropLast(plan.startsLastServerLate ? 1 : 0)
+    for server in initialServers { launch(server) }
+    for server in initialServers { try await waitUntilReady(server) }
+  }
+
+  func state(of server: Int) -> ProcessState { processes.withLock { $0[server - 1].state } }
+
+  /// The servers that are up and not paused.
+  package var runningServers: [Int] { servers.filter { state(of: $0) == .running } }
+
+  /// The servers that exited without being killed, earliest first.
+  let unexpectedExits = Mutex<[ServerExit]>([])
+
+  // MARK: - Processes
+
+  func launch(_ server: Int) {
+    let child = program.process(arguments(for: server), environment: Self.environment)
+    processes.withLock { processes in
+      processes[server - 1].state = .starting
+      processes[server - 1].outputLines = []
+      processes[server - 1].task = Task { await self.supervise(server, child) }
+    }
+  }
+
+  private static let environment: [String: String] = {
+    var environment = StepLauncher.environment
+    // Give each server its own hash seed, as in production, so code can't rely on hash order.
+    environment["SWIFT_DETERMINISTIC_HASHING"] = nil
+    // With 1,000 clients, a larger glibc thread cache cuts a server's time by 20%. Systems
+    // without glibc ignore this variable.
+    let allocator = ["GLIBC_TUNABLES": "glibc.malloc.tcache_count=4000"]
+    return environment.merging(allocator) { existing, _ in existing }
+  }()
+
+  private func arguments(for server: Int) -> [String] {
+    let peers = zip(1..., ports).map { "\($0)=127.0.0.1:\($1.peer)/127.0.0.1:\($1.client)" }
+    let initialMembers = (1...plan.serverCount).map { "\($0)" }.joined(separator: ",")
+    let milliseconds = { (time: Duration) in "\(Int(time / .milliseconds(1)))" }
+    let timeouts = [Self.electionTimeout.lowerBound, Self.electionTimeout.upperBound]
+    let traceArguments = trace.map {
+      ["--trace", $0.makeFile(for: server).path, "--trace-start", "\($0.startTime)"]
+    }
+    let releaseArguments: [String] = plan.writtenBy.map { ["--written-by", $0] } ?? []
+    let arguments =
+      [
+        "node", "\(plan.chapter.number)", "--subject", plan.target.rawValue, "--id", "\(server)",
+        "--data", plan.folder.appendingPathComponent("S\(server)").path,
+        "--peers", peers.joined(separator: ","), "--client",
+        "127.0.0.1:\(ports[server - 1].client)",
+        "--election-timeout", timeouts.map(milliseconds).joined(separator: "-"),
+        "--heartbeat", milliseconds(Self.heartbeatInterval), "--faults",
+      ] + (plan.spareCount > 0 ? ["--initial-configuration", initialMembers] : [])
+      + (plan.simulatesPowerFailure ? ["--power-failures"] : []) + (traceArguments ?? [])
+    return arguments + releaseArguments
+  }
+
+  /// Runs one server process, and records how it exited.
+  private func supervise(_ server: Int, _ child: ChildProcess) async {
+    let outputFile = try? ServerOutputFile(server: server, in: plan.folder)
+    let status: ProcessExit
+    do {
+      status = try await child.run { running in
+        let shouldRun = self.processes.withLock { processes in
+          processes[server - 1].child = running
+          return processes[server - 1].state != .killed
+        }
+        if !shouldRun { running.kill() }
+      } onLine: { line in
+        // The ready message can follow text that was printed without a newline.
+        let parts = line.components(separatedBy: #"{"ready":1,"#)
+        if parts.count == 1 || !parts[0].isEmpty {
+          outputFile?.append(parts[0])
+          self.handleOutput(parts[0], from: server)
+        }
+        if parts.count > 1 { self.markReady(server) }
+      }
+    } catch {
+      handleOutput("can't start the process: \(error)", from: server)
+      status = .exited(1)
+    }
+    trace?.record(.crashed, server)
+    let exit = processes.withLock { processes -> ServerExit? in
+      processes[server - 1].child = nil
+      guard processes[server - 1].state != .killed else { return nil }
+      let exit = ServerExit(
+        server, status: status, lines: processes[server - 1].outputLines, root: plan.root,
+        chapter: plan.chapter)
+      processes[server - 1].state = .exited(exit)
+      return exit
+    }
+    guard let exit else { return }
+    unexpectedExits.withLock { $0.append(exit) }
+    onExit(exit)
+  }
+
+  /// The number of output lines to keep for explaining an unexpected exit.
+  private static let maxOutputLines = 200
+
+  private func handleOutput(_ line: String, from server: Int) {
+    processes.withLock { processes in
+      let recentLines = processes[server - 1].outputLines.suffix(Self.maxOutputLines - 1)
+      processes[server - 1].outputLines = recentLines + [line]
+    }
+  }
+
+  private func markReady(_ server: Int) {
+    processes.withLock { processes in
+      if processes[server - 1].state == .starting { processes[server - 1].state = .running }
+    }
+  }
+
+  func waitUntilReady(_ server: Int) async throws {
+    let deadline = ContinuousClock.now + plan.startTimeout
+    while ContinuousClock.now < deadline {
+      switch state(of: server) {
+      case .running: return
+      case .exited(let exit): throw WorkbookError(exit.message)
+      case .starting, .paused, .killed: try await Task.sleep(for: .milliseconds(5))
+      }
+    }
+    throw WorkbookError(
+      "S\(server) didn't start within \(ResultFormatter.describe(plan.startTimeout)). "
+        + "Your machine may be busy.")
+  }
+}

@@ -1,0 +1,74 @@
+internal import Foundation
+package import Grading
+internal import Synchronization
+
+/// Grades a program that's already built, and looks for the causes of its failures.
+package struct GradingSession: Sendable {
+  private let program: ChapterProgram
+  private let submission: Submission
+  private let target: GradingTarget
+  private let context: CommandContext
+  /// Whether to write a trace page for each violation that has a trace.
+  package var drawsDiagrams: Bool = true
+  /// The number of additional clusters to simulate in a cluster step.
+  package var extraRuns: Int = 0
+  /// Whether to spend time on finding the causes of failures.
+  package var explainsFailures: Bool = true
+
+  package init(
+    _ program: ChapterProgram, running submission: Submission, target: GradingTarget,
+    context: CommandContext
+  ) {
+    self.program = program
+    self.submission = submission
+    self.target = target
+    self.context = context
+  }
+
+  /// Grades one step, or the whole chapter if `step` is nil.
+  ///
+  /// - Parameter onResult: Called with each step's result as it arrives, for a whole chapter.
+  package func grade(
+    _ step: Step?, onResult: @escaping @Sendable (StepResult) -> Void = { _ in }
+  ) async throws -> [StepResult] {
+    let chapter = submission.chapter
+    let launcher = try makeLauncher()
+    let activity = "grading chapter \(chapter.number) …"
+    let progress = ProgressIndicator(activity, console: context.console)
+    defer { progress.end() }
+    var results: [StepResult]
+    if let step {
+      results = [try await launcher.grade(step, of: chapter, target: target)]
+    } else {
+      let finished = Atomic(0)
+      results = try await launcher.grade(chapter, target: target) { stepResult in
+        onResult(stepResult)
+        let count = finished.add(1, ordering: .relaxed).newValue
+        progress.update("\(activity) \(count) of \(chapter.steps.count) steps")
+      }
+    }
+    guard target == .learner, explainsFailures, results.contains(where: \.isFailure) else {
+      return results
+    }
+    progress.update("\(activity) looking for the bug")
+    results = await submission.explainingFailures(in: results, launcher: launcher, context: context)
+    if step != nil {
+      results[0].earlierFailure = await submission.earlierFailure(
+        behind: results[0], launcher: launcher)
+    }
+    return results
+  }
+
+  private func makeLauncher() throws -> StepLauncher {
+    var launcher = StepLauncher(
+      program: program, root: context.outputRoot ?? context.root, writesPages: drawsDiagrams,
+      extraRuns: extraRuns, files: target == .solution ? try solutionSources() : submission.sources)
+    launcher.solutionRoot = context.root
+    return launcher
+  }
+
+  private func solutionSources() throws -> [String: String] {
+    let paths = submission.chapter.solutionPaths
+    return Dictionary(uniqueKeysWithValues: try paths.map { ($0, try context.read($0)) })
+  }
+}

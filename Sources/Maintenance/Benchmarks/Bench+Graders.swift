@@ -1,0 +1,54 @@
+internal import CLI
+internal import Curriculum
+internal import Feedback
+internal import Grading
+internal import Platform
+internal import Simulator
+
+extension Bench {
+  func graderMetrics() async throws -> [Metric] {
+    [try explorerThroughput(), try await gradingMemory(), try await linearizabilityCheck()]
+  }
+
+  /// Measures the explorer's throughput with empty jobs. The result is the median of five runs.
+  private func explorerThroughput() throws -> Metric {
+    let rates = try (0..<5).map { _ -> Double in
+      let start = ContinuousClock.now
+      let jobCount = try SchedulerBenchmark.countJobs(calls: 300_000)
+      return Double(jobCount) / (ContinuousClock.now - start).inSeconds / 1_000_000
+    }
+    return Metric("explorer throughput", .init(number: rates.median, unit: "M jobs/s", digits: 2))
+  }
+
+  /// Finds the step whose grading process uses the most memory on the reference solution.
+  private func gradingMemory() async throws -> Metric {
+    var peak = (bytes: 0, step: "")
+    for chapter in Curriculum.chapters {
+      let launcher = StepLauncher(
+        program: ChapterProgram(executable: try await runner(for: chapter)), root: context.root)
+      let progress = ProgressIndicator(
+        "grading chapter \(chapter.number) …", console: context.console)
+      defer { progress.end() }
+      for result in try await launcher.grade(chapter, target: .solution)
+      where result.peakMemory ?? 0 > peak.bytes {
+        peak = (result.peakMemory ?? 0, result.step.number)
+      }
+    }
+    guard peak.bytes > 0 else { throw WorkbookError("No grading process reported its memory use.") }
+    // Round to whole megabytes, like the target, so that a few extra pages don't exceed it.
+    let memory = Metric.Value(number: (Double(peak.bytes) / 1_000_000).rounded(), unit: "MB")
+    let name = "peak memory of a grading process (step \(peak.step))"
+    return Metric(name, memory, target: .atMost(67))
+  }
+
+  /// Times chapter 6's linearizability checker in an unoptimized build.
+  private func linearizabilityCheck() async throws -> Metric {
+    let (_, lines) = try await timeRunner(chapter: 6, [.operations: 1000])
+    guard let milliseconds = lines.last.flatMap({ Double($0) }) else {
+      throw WorkbookError("The runner didn't report how long the linearizability check took.")
+    }
+    return Metric(
+      "linearizability check, 1,000 operations by 10 clients",
+      .init(number: milliseconds, unit: "ms"))
+  }
+}

@@ -1,0 +1,188 @@
+internal import Foundation
+internal import Platform
+internal import Simulator
+internal import SwiftSource
+
+/// The structured results, console output, and exit status of a process that graded a step.
+struct FinishedProcess {
+  let report: [ReportLine]
+  let output: String
+  let exitStatus: ProcessExit
+  /// Whether the output exceeded `StepLauncher.outputLimit`.
+  var isOutputTruncated = false
+  /// All of the output, of which `output` may be only the end.
+  var wholeOutput: CapturedOutput?
+
+  private var runs: CapturedOutput { wholeOutput ?? CapturedOutput(Data(output.utf8)) }
+  /// What the last run with any output printed.
+  private var latestLines: [String] { CrashLog.printedLines(in: runs.latestOutput) }
+
+  /// Returns what one run printed. The default is the run in which the process ended.
+  private func printedLines(inRun run: Int? = nil) -> [String] {
+    CrashLog.printedLines(in: runs.output(ofRun: run))
+  }
+
+  /// Converts the process's report and exit status into the step's result.
+  ///
+  /// - Parameters:
+  ///   - otherFiles: The chapter's other files, which are also scanned for forbidden calls.
+  ///   - inheritedPaths: Those of the other files that came with the chapter.
+  ///   - prerequisites: The steps that later steps depend on.
+  func result(
+    for step: Step, file: String, source: SourceFile,
+    otherFiles: [(path: String, source: SourceFile)] = [], inheritedPaths: [String] = [],
+    prerequisites: [Step] = [], solution: ReferenceSolution? = nil
+  ) -> StepResult {
+    var locator = StepLocator(
+      files: [(file, source)] + otherFiles, inheritedPaths: inheritedPaths,
+      solution: solution?.source ?? SourceFile(""),
+      placeholders: solution?.regions.filter(\.hasPlaceholder) ?? [])
+    if locator.files.contains(where: \.source.isLegacyEdition) {
+      locator.legacyChapter = step.id.chapter
+    }
+    let reported = reportedResult(for: step, locator: locator)
+    guard reported.status != .todo else { return reported }
+    let forbidden = source.forbiddenCalls(
+      in: Step(step.id, step.title, step.functions.map(locator.spelling)), path: file,
+      otherFiles: otherFiles, inheritedPaths: inheritedPaths)
+    if let (path, call) = forbidden.first {
+      let violation = ForbiddenAPI.rule(call.rule, step: step.id).violation(
+        "Line \(call.line) uses \(call.spelling), which isn't allowed in this workbook.",
+        expected: "no use of \(call.spelling)", actual: "\(call.spelling) on line \(call.line)")
+      var result = failure(
+        of: step, .failed, violation, at: SourcePosition(file: path, line: call.line),
+        locator: locator, printedLines: reported.printedLines)
+      result.location?.check = nil
+      return result
+    }
+    // A step that hasn't been started is reported as unimplemented, not as wrong.
+    guard reported.status != .passed,
+      let unimplemented = locator.unwrittenStep(blocking: step, prerequisites: prerequisites)
+    else { return reported }
+    let position =
+      locator.placeholderPosition(in: unimplemented) ?? locator.position(of: unimplemented)
+    return StepResult(
+      step: step, status: .todo, position: position, unimplementedStep: unimplemented.heading,
+      printedLines: reported.printedLines)
+  }
+
+  private func reportedResult(for step: Step, locator: StepLocator) -> StepResult {
+    let stepPosition = locator.position(of: step)
+    var isPreparing = false
+    var missingStep: String?
+    var (coverage, notes) = ([String](), [String]())
+    let lastFailure = report.last { if case .failed = $0 { true } else { false } }
+    for line in report {
+      switch line {
+      case .checking: isPreparing = false
+      case .preparing: isPreparing = true
+      case .coverage(let summary): coverage.append(summary)
+      case .note(let note): notes.append(note)
+      case .passed(let memory):
+        return StepResult(
+          step: step, status: .passed, printedLines: latestLines, coverage: coverage, notes: notes,
+          peakMemory: memory)
+      case .unimplemented(let heading, _, _) where isPreparing: missingStep = heading
+      case .unimplemented(let heading, let path, let line):
+        let position =
+          line > 0 ? SourcePosition(file: Self.relativePath(path), line: line) : stepPosition
+        return StepResult(
+          step: step, status: .todo, position: position, unimplementedStep: heading,
+          printedLines: printedLines(), notes: notes)
+      case .failed where line != lastFailure: break
+      case .failed(let violation):
+        return failure(of: step, .failed, violation, locator: locator, notes: notes)
+      case .deadlocked(let violation):
+        return failure(of: step, .timeout, violation, locator: locator)
+      }
+    }
+    if isPreparing {
+      var result = StepResult(
+        step: step, status: .passed, unimplementedStep: missingStep, printedLines: latestLines,
+        notes: notes)
+      result.isInterrupted = missingStep == nil
+      return result
+    }
+    guard let (rule, call) = startedChecks.last else {
+      return StepResult(step: step, status: .crashed, position: stepPosition)
+    }
+    return crashResult(for: step, locator: locator, rule: rule, call: call)
+  }
+
+  private var startedChecks: [(rule: Rule, call: String)] {
+    report.compactMap { if case .checking(let rule, let call) = $0 { (rule, call) } else { nil } }
+  }
+
+  /// Returns a result that points at `line` if it's known, and otherwise at the likeliest function.
+  private func failure(
+    of step: Step, _ status: StepResult.Status, _ violation: RuleViolation,
+    at line: SourcePosition? = nil, locator: StepLocator, printedLines: [String]? = nil,
+    notes: [String] = []
+  ) -> StepResult {
+    let guesses = locator.suspects(
+      in: step, calls: violation.functions + startedChecks.suffix(1).map(\.call))
+    let wait = status == .timeout ? guesses.first.flatMap(locator.onlyAwait) : nil
+    // A step whose functions were renamed is found by a line that uses its RPC field.
+    let start = locator.position(of: step)
+    let guess = locator.suspect(at: start) == guesses.first ? start : guesses.first?.position
+    let position = line ?? wait ?? guess
+    let site = locator.suspect(at: position).map { [$0] } ?? []
+    var result = StepResult(
+      step: step, status: status, violation: violation, position: position,
+      printedLines: printedLines ?? self.printedLines(inRun: violation.run), notes: notes)
+    result.location = FaultLocation(
+      suspects: line == nil ? (site + guesses).unique : site,
+      evidence: line == nil ? .guess : .line,
+      // Every rerun of code that the watchdog had to stop would take seconds.
+      check: output.contains("watchdog: ") || isOutputTruncated ? nil : startedChecks.indices.last)
+    return result
+  }
+
+  private func crashResult(for step: Step, locator: StepLocator, rule: Rule, call: String)
+    -> StepResult
+  {
+    var signal: Int32?
+    if case .signaled(let number) = exitStatus { signal = number }
+    let paths = locator.files.map(\.path).filter { !$0.isCompatibilityFile }
+    let log = CrashLog(output, signal: signal, paths: paths)
+    // A check can reach functions other than the one that it calls.
+    let site = locator.suspect(at: log.position)
+    let subject =
+      site == locator.suspects(in: step, calls: [call]).first ? call : site?.name ?? call
+    func result(_ status: StepResult.Status, _ outcome: String) -> StepResult {
+      let violation = RuleViolation(
+        interruptedRule: rule, "\(subject) \(outcome).", run: runs.lastRun)
+      return failure(of: step, status, violation, at: log.position, locator: locator)
+    }
+    func hang(_ reason: String) -> StepResult { result(.timeout, "never returned: \(reason)") }
+    if isOutputTruncated {
+      return hang("it printed more than \(StepLauncher.outputLimit >> 20) MB")
+    }
+    if let reason = log.hangReason { return hang(reason) }
+    if output.contains(HangDetector.Hang.outOfCPUTime.rawValue) {
+      return result(.timeout, "was still running when the step reached its limit on CPU time")
+    }
+    switch exitStatus {
+    case .exited(let code):
+      return result(.crashed, "terminated the process with exit code \(code)")
+    case .signaled, .timedOut:
+      guard let position = log.graderPosition, log.reason != CrashLog.outOfMemory else {
+        return result(.crashed, "crashed: \(log.reason)")
+      }
+      // Use a separate ID so that a grader crash doesn't count against the rule being checked.
+      let violation = RuleViolation(
+        interruptedRule: Rule("grader.crashed", rule.statement, section: rule.section),
+        "The grader crashed at \(position): \(log.reason). This is a bug in the workbook, not in "
+          + "your code.", run: runs.lastRun)
+      return StepResult(
+        step: step, status: .crashed, violation: violation, position: position,
+        printedLines: printedLines()
+      )
+    }
+  }
+
+  /// Converts a compiler-reported path to a path relative to the workbook root.
+  private static func relativePath(_ path: String) -> String {
+    path.wholeMatch(of: /.*\/((?:Chapters|Solutions)\/\d\d-\w+\/.*)/).map { String($0.1) } ?? path
+  }
+}

@@ -1,0 +1,73 @@
+internal import Contracts
+package import Grading
+internal import Platform
+package import RaftTesting
+internal import Simulator
+
+extension ClusterGrader {
+  /// Returns a check that gives a note if the answer costs several times as much as the solution.
+  ///
+  /// - Parameters:
+  ///   - hints: What to add to a note about a resource, such as an optional step that saves it.
+  ///   - answer: What to measure, if the chapter's `State` isn't the server.
+  ///   - reference: The solution's counterpart of `answer`.
+  package static func costComparison(
+    _ loads: [Load], usesLeases: Bool = false, hints: [Resource: String] = [:],
+    answer: CostSubject = CostSubject(server: Server.self),
+    reference: CostSubject? = ReferenceServer.type.map { CostSubject(server: $0) }
+  ) -> Check {
+    let rule = Rule(
+      "\(Scenario.properties.step).cost",
+      "Code that does several times as much work as the solution passes with a note.",
+      section: "chapter \(Scenario.chapter), The cluster")
+    return Check(rule, call: "The cluster (comparing costs)") {
+      guard let reference else { throw WorkbookError("Only a runner can compare costs.") }
+      // A side run has no number, so a cache hit doesn't renumber the runs of later checks.
+      let expected = try RunLog.withSideRun {
+        try GraderCache.value(named: usesLeases ? "costs-with-leases" : "costs") {
+          try reference.costs(under: loads, usesLeases: usesLeases)
+        }
+      }
+      var actual: [Cost]
+      do {
+        actual = try answer.costs(under: loads, usesLeases: usesLeases)
+        if Resource.retainedValues.describeExcess(of: actual, over: expected, under: loads) != nil {
+          // A cache of a limited size fills up, so only a leak grows when a load is repeated.
+          let repeated = try answer.costs(
+            under: loads.flatMap { [$0, $0] }, usesLeases: usesLeases)
+          for index in actual.indices {
+            actual[index][.retainedValues] = repeated[2 * index + 1][.retainedValues]
+            actual[index].growingProperty = repeated[2 * index + 1].growingProperty
+          }
+        }
+      } catch let error as SimulationError {
+        throw Advice(note: "the cost comparison didn't finish with your code. \(error)")
+      }
+      let excesses = Resource.allCases.compactMap { resource in
+        resource.describeExcess(of: actual, over: expected, under: loads).map { excess in
+          hints[resource].map { "\(excess) \($0)" } ?? excess
+        }
+      }
+      guard !excesses.isEmpty else { return nil }
+      throw Advice(
+        note: "on three servers, your code does much more work than the solution. "
+          + excesses.prefix(3).joined(separator: " "))
+    }
+  }
+}
+
+extension Resource {
+  /// Describes the first load under which the answer is over the limit, if there is one.
+  fileprivate func describeExcess(of actual: [Cost], over expected: [Cost], under loads: [Load])
+    -> String?
+  {
+    for (load, (answer, reference)) in zip(loads, zip(actual, expected))
+    where answer[self] > limit(reference: reference[self], commands: reference[.clientRequests]) {
+      let property = self == .retainedValues ? answer.growingProperty : nil
+      return "The grader counted \(answer[self]) \(rawValue) \(load.description), compared with "
+        + "\(max(reference[self], 0)) for the solution."
+        + (property.map { " They keep piling up, mostly in `\($0)`." } ?? "")
+    }
+    return nil
+  }
+}

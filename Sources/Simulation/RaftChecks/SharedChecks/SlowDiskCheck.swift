@@ -1,0 +1,39 @@
+package import Contracts
+package import Grading
+internal import Raft
+internal import RaftTesting
+internal import Simulator
+
+extension DisksContract {
+  /// Returns a check that detects saves queuing up behind a slow disk.
+  package static func keepsUpWithSlowDisk(rule id: String) -> Check {
+    Check(
+      id, "persist() doesn't wait for changes made after the call.",
+      section: "chapter 5, step 5.11", call: "persist()"
+    ) {
+      check in
+      try check.withServer(Self.self, disk: DiskContents()) { harness in
+        harness.folder?.syncLatency = 20_000...20_000
+        let isSaved = TaskResults<Bool>()
+        for index in 1...100 {
+          await harness.deliver(
+            AppendEntries(
+              term: 1, leaderID: 2, prevLogIndex: LogIndex(index - 1),
+              prevLogTerm: index == 1 ? 0 : 1, entries: [LogEntry(term: 1, command: "no-op")]))
+          harness.simulation.spawn { isSaved[index] = (try? await harness.server.persist()) != nil }
+          await harness.wait(until: harness.simulation.now + .milliseconds(5))
+        }
+        try check.expect(
+          isSaved[70] == true, "After 150 ms, persist() was still waiting for the disk.",
+          expected: "persist() has returned", actual: "persist() is still waiting")
+      }
+    }.asNote(
+      ifLegacy: self,
+      "if entries arrive faster than the disk can fsync, calls to persist() queue up and "
+        + "replies fall ever further behind. That doesn't fail this step. To fix it, have "
+        + "persist() skip the disk when its turn comes if `durableState` already covers the "
+        + "state at the time of its call"
+        + (self is any SnapshotsContract.Type ? " and no snapshot is due, as in step 5.11." : ".")
+    )
+  }
+}

@@ -1,0 +1,72 @@
+internal import Contracts
+package import Grading
+internal import Raft
+internal import RaftTesting
+internal import Simulator
+
+extension ClusterGrader {
+  /// Returns a check that runs the cluster in one `World` per seed.
+  ///
+  /// - Parameters:
+  ///   - usesReadIndex: Whether clients may read through ReadIndex. Turn this off if the chapter
+  ///     implements it in a later step.
+  ///   - strictRule: For a step that was added after the first release, the rule to cite. Such a
+  ///     step fails even a legacy answer for the safety bug that its provided code had.
+  package static func swarm(
+    seeds: ClosedRange<UInt64>, usesReadIndex: Bool = true, strictRule: Rule? = nil
+  ) -> [Check] {
+    guard let scenario = Scenario.allCases.first(where: \.isSwarm) else { return [] }
+    let rule = strictRule ?? Scenario.properties.safety
+    let isStrict = strictRule != nil || !(Server.self is any LegacyContract.Type)
+    let check = Check(rule, call: "The cluster (faults: swarm)") {
+      var note: String?
+      for seed in seeds {
+        var rng = SeededGenerator(seed: seed)
+        let count = rng.pick(from: [3, 3, 3, 3] + scenario.clusterSizes)
+        var run = ScenarioRun(
+          scenario, members: Array(repeating: Server.self, count: count), seed: seed)
+        if !usesReadIndex, let world = run.world, world.has(.readIndex) {
+          let features = world.features.subtracting([.readIndex])
+          run.selection = FaultSelection(seed: seed, Set(features.map(\.rawValue)))
+        }
+        let result = try run.execute(tracing: false)
+        if isStrict || !result.remarks.contains(SwarmRun.unsavedTermNote) {
+          try run.grade(result)
+        }
+        note = note ?? result.remarks.last.map { "\($0) To see it, run `\(run.replayCommand)`." }
+      }
+      if let note { throw Advice(note: note) }
+      return nil
+    }
+    return [(strictRule == nil ? check : check.reportingUnderOwnRule()).asEngine()]
+  }
+}
+
+extension ClusterScenario {
+  /// Whether a `World` runs this scenario, in place of `configure`, `faultPlan` and `run`.
+  var isSwarm: Bool { rawValue == "swarm" }
+}
+
+extension ScenarioRun {
+  /// The world of a swarm test, or nil for a scripted scenario.
+  var world: World? {
+    guard scenario.isSwarm else { return nil }
+    return World(
+      seed: selection?.seed ?? seed, servers: members.count, of: members[0],
+      keeping: selection?.numbers)
+  }
+
+  /// Switches the world's features off one at a time, as long as the run still violates `rule`.
+  func withFewerFeatures(violating rule: Rule) -> ScenarioRun {
+    var best = self
+    var kept = Set(world?.features.map(\.rawValue) ?? [])
+    for feature in kept.sorted() {
+      var run = self
+      run.selection = FaultSelection(seed: seed, kept.subtracting([feature]))
+      guard (try? run.execute(tracing: false))?.violation?.rule == rule else { continue }
+      best = run
+      kept.remove(feature)
+    }
+    return best
+  }
+}

@@ -1,0 +1,175 @@
+import Curriculum
+import Foundation
+import SwiftSource
+import TestSupport
+import Testing
+
+@testable import CLI
+@testable import CommandSupport
+@testable import Feedback
+@testable import Grading
+
+/// Locates bugs in answers whose every function differs from the solution's, as a learner's do.
+@Suite(.concurrent) struct FaultLocalizationTests {
+  private func answer(
+    to chapter: Chapter, edits: [String: String], in context: CommandContext,
+    isRestyled: Bool = true
+  ) throws -> Submission {
+    var files = try chapter.solvedSources(in: context)
+    for (old, new) in edits {
+      try #require(files.values.contains { $0.contains(old) })
+      files = files.mapValues { $0.replacing(old, with: new) }
+    }
+    for (path, text) in files where isRestyled && path != chapter.compatibilityPath {
+      let file = SourceFile(text)
+      files[path] = file.replacingBodies(
+        file.declarations.compactMap(\.function).map { ($0, ["_ = 0"] + file.statements(of: $0)) })
+    }
+    return Submission(files, chapter: chapter)
+  }
+
+  /// - Parameter swiftc: A script that replaces the compiler on the full build.
+  private func locateOnFullBuild(swiftc: String? = nil) async throws -> FaultLocation? {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    var context = try workbook.withProducts()
+    context.environment["WORKBOOK_FULL_BUILD"] = "1"
+    let (chapter, step) = try #require(Curriculum.step("3.2"))
+    let submission = try answer(to: chapter, edits: ["    votedFor = nil\n": ""], in: context)
+    // These tests can't run SwiftPM, so a library stands in for the runner that it would link.
+    let program = try await ChapterBuilder(context).portableCompiler(for: chapter)
+      .compile(submission).get()
+    if let swiftc { try workbook.writeScript(swiftc, to: "bin/swiftc") }
+    var session = GradingSession(program, running: submission, target: .learner, context: context)
+    session.drawsDiagrams = false
+    return try await session.grade(step).first?.location
+  }
+
+  @Test(.fastPath) func `the full build locates a bug too`() async throws {
+    let location = try await locateOnFullBuild()
+    #expect(location?.evidence == .comparison)
+    #expect(location?.suspects.map(\.name) == ["observe(_:)"])
+  }
+
+  @Test(.fastPath, arguments: TestWorkbook.brokenCompilers)
+  func `without a library that loads, the full build guesses`(swiftc: String) async throws {
+    #expect(try await locateOnFullBuild(swiftc: swiftc)?.evidence == .guess)
+  }
+
+  private func grade(_ number: String, edits: [String: String]) async throws -> StepResult {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context = try workbook.withProducts()
+    let (chapter, step) = try #require(Curriculum.step(number))
+    let submission = try answer(to: chapter, edits: edits, in: context)
+    let result = try await context.withSubmissions([submission]) {
+      try await GradingPipeline($0, drawsDiagrams: false).grade(chapter, step: step)
+    }
+    return try #require(result.stepResults.first, "\(result)")
+  }
+
+  @Test(.fastPath) func `a bug in carried code is found, beside a function of another design`()
+    async throws
+  {
+    let result = try await grade(
+      "4.1", edits: ["    votedFor = nil\n": "", "pendingClients": "waiting"])
+    #expect(result.location?.evidence == .comparison)
+    #expect(result.location?.suspects.map(\.name) == ["observe(_:)"])
+    #expect(result.position?.file == "Chapters/04-Replication/Elections.swift")
+  }
+
+  @Test(.fastPath) func `a bug in an earlier step sends the learner to that step`() async throws {
+    let result = try await grade(
+      "3.2", edits: ["    votedFor = nil\n": ""])
+    #expect(ResultFormatter.lines(for: result).contains("         Look in observe(_:):"))
+    let scoreboard = ChapterScoreboard(
+      chapter: Curriculum.chapters[2], result: .graded([result]), style: .plain, isSingleStep: true)
+    #expect(scoreboard.nextSteps.first?.hasPrefix("Next: fix 3.1") == true)
+  }
+
+  @Test(.fastPath) func `a nested helper is named, and one that didn't run isn't`() async throws {
+    let helpers = """
+        func outer() { if peers.count > 99 { unused() } else { inner() } }
+        func unused() { votedFor = nil }
+        func inner() {}
+
+      """
+    let result = try await grade(
+      "3.1",
+      edits: [
+        "    votedFor = nil\n": "    outer()\n",
+        "  public var report:": helpers + "  public var report:",
+      ])
+    #expect(result.location?.suspects.map(\.name) == ["observe(_:)", "outer()", "inner()"])
+  }
+
+  @Test(.fastPath) func `a property that the learner added leads to its writer, as a guess`()
+    async throws
+  {
+    let result = try await grade(
+      "3.1",
+      edits: [
+        "    votedFor = nil\n": "    if !hasRun { votedFor = nil }\n",
+        "    role = .candidate\n": "    role = .candidate\n    hasRun = true\n",
+        "  public var report:": "  var hasRun = false\n  public var report:",
+      ])
+    let lines = ResultFormatter.lines(for: result).joined(separator: "\n")
+    #expect(lines.contains("The best guess is observe(_:):"))
+    #expect(lines.contains("becomeCandidate(), which sets hasRun"))
+    let json = String(decoding: try JSONEncoder().encode(result), as: UTF8.self)
+    #expect(json.contains(#""isGuess":true"#))
+    #expect(json.contains(#""function":"becomeCandidate()""#))
+  }
+
+  @Test(.fastPath) func `an earlier step that the check doesn't use isn't blamed`() async throws {
+    let result = try await grade(
+      "2.4",
+      edits: ["min(tasks, 1)...tasks": "0...0", "waiters.removeFirst()": "waiters.removeLast()"])
+    #expect(result.isFailure)
+    let scoreboard = ChapterScoreboard(
+      chapter: Curriculum.chapters[1], result: .graded([result]), style: .plain, isSingleStep: true)
+    #expect(scoreboard.nextSteps.first?.hasPrefix("Next: fix 2.4") == true)
+  }
+
+  @Test(.fastPath) func `a misspelled function that has a default is named`() async throws {
+    let result = try await grade("5.7", edits: ["func handleRequest": "func handelRequest"])
+    #expect(result.location?.suspects.map(\.name) == ["handelRequest(_:)"])
+    #expect(result.violation?.facts.last?.value.hasPrefix("handleRequest(_:) is missing") == true)
+  }
+
+  @Test(.fastPath) func `a crash keeps its line, and lists the events before it`() async throws {
+    let result = try await grade("3.2", edits: ["    votedFor = nil\n": "    fatalError(\"no\")\n"])
+    #expect(result.violation?.summary == "observe(_:) crashed: no.")
+    #expect(result.location?.evidence == .line)
+    #expect(result.violation?.facts.contains { $0.value.contains("handles observe") } == true)
+  }
+
+  @Test(arguments: [false, true])
+  func `without reruns, a location is certain only if one function differs`(isRestyled: Bool) throws
+  {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let submission = try answer(
+      to: workbook.chapter(3), edits: ["    votedFor = nil\n": ""], in: workbook.context,
+      isRestyled: isRestyled)
+    let comparison = try SolutionComparison(submission, context: workbook.context)
+    let guesses = comparison.members.map(\.suspect).filter { $0.name == "becomeCandidate()" }
+    let location = FaultLocalizer(comparison)
+      .narrow(
+        FaultLocation(suspects: guesses, evidence: .guess, check: 0),
+        in: Curriculum.chapters[2].steps[3])
+    #expect(location.evidence == (isRestyled ? .guess : .comparison))
+    #expect(location.suspects.first?.name == (isRestyled ? "becomeCandidate()" : "observe(_:)"))
+  }
+
+  @Test(arguments: [
+    ("-> Int { list.map { return $0 }.count }", true), ("-> Int { if a { 1 } else { 2 } }", true),
+    ("-> Int { /* why */ 1 }", true), ("-> Int { if a { return 1 } else { return 2 } }", false),
+    ("-> Int { prepare(); return 1 }", false), ("{ prepare() }", false),
+    ("-> Int { todo(\"1.1\") }", false),
+  ])
+  func `only a body that's one expression gets a return`(_ code: String, _ getsReturn: Bool) {
+    let file = SourceFile("func f() " + code)
+    #expect(file.statements(of: file.functions[0])[0].hasPrefix("return ") == getsReturn)
+  }
+}
