@@ -51,7 +51,8 @@ package struct GradingSession: Sendable {
       return results
     }
     progress.update("\(activity) looking for the bug")
-    results = await submission.explainingFailures(in: results, launcher: launcher, context: context)
+    let explainer = FailureExplainer(submission, launcher: launcher, context: context)
+    for index in results.indices { results[index] = await explainer.explain(results[index]) }
     if step != nil {
       results[0].earlierFailure = await submission.earlierFailure(
         behind: results[0], launcher: launcher)
@@ -59,7 +60,8 @@ package struct GradingSession: Sendable {
     return results
   }
 
-  private func makeLauncher() throws -> StepLauncher {
+  /// Returns a launcher for a caller that schedules the steps itself.
+  package func makeLauncher() throws -> StepLauncher {
     var launcher = StepLauncher(
       program: program, root: context.outputRoot ?? context.root, writesPages: drawsDiagrams,
       extraRuns: extraRuns, files: target == .solution ? try solutionSources() : submission.sources)

@@ -54,35 +54,41 @@ struct GraderSources {
     "Darwin",
   ]
 
-  /// Returns the folders and files that a verdict depends on, apart from the code being graded.
-  ///
-  /// That includes every module that the chapter's graders import, directly or not.
-  func roots(for chapter: Chapter) throws -> [String] {
-    var roots =
-      try folders(ofModule: "Curriculum\(chapter.folder.prefix(2))") + [
-        "Sources/Runners/RunnerCore"
-      ]
-    var scannedCount = 0
-    while scannedCount < roots.count {
-      let files = try swiftFiles(under: roots[scannedCount]).map(context.read)
-      let modules = files.flatMap { SourceFile($0).imports.map(\.name) }.unique
-      roots = try (roots + modules.flatMap(folders(ofModule:))).unique
+  /// Returns the workbook's modules that the chapter's graders import, directly or not.
+  func modules(for chapter: Chapter) throws -> [String] {
+    var modules: [String] = ["Curriculum\(chapter.folder.prefix(2))", "RunnerCore"]
+    var scannedCount: Int = 0
+    while scannedCount < modules.count {
+      let files = try folders(ofModule: modules[scannedCount]).flatMap(swiftFiles(under:))
+      let imported = try files.flatMap { try imports(in: context.read($0)) }
+      modules = (modules + imported.filter { !Self.systemModules.contains($0) }).unique
       scannedCount += 1
     }
+    return modules
+  }
+
+  private func imports(in text: String) -> [String] {
+    // Parsing whole files would take much longer.
+    let lines: [String] = text.components(separatedBy: "\n").filter { $0.contains("import ") }
+    return SourceFile(lines.joined(separator: "\n")).imports.map(\.name)
+  }
+
+  /// Returns the folders and files that a verdict depends on, apart from the code being graded.
+  func roots(for chapter: Chapter) throws -> [String] {
+    let roots: [String] = try modules(for: chapter).flatMap(folders(ofModule:))
     // Whatever else the runner's entry point imports only draws pages.
     let entryPoint = "Sources/Curriculum/\(chapter.folder)/\(chapter.runnerName.dropLast(2)).swift"
     return roots + [entryPoint, "Solutions/\(chapter.folder)"] + Self.certifierRoots
   }
 
-  /// Returns the workbook's sources for a module, or nothing if it's a system module.
-  private func folders(ofModule module: String) throws -> [String] {
-    if Self.systemModules.contains(module) { return [] }
+  /// Returns the sources of one of the workbook's modules.
+  func folders(ofModule module: String) throws -> [String] {
     if let chapter = Curriculum.chapters.first(where: {
       module == "Curriculum\($0.folder.prefix(2))"
     }) {
       return ["Graders", "Outline"].map { "Sources/Curriculum/\(chapter.folder)/\($0)" }
     }
-    let candidates = ["", "Support/", "Simulation/"].map { "Sources/\($0)\(module)" }
+    let candidates = ["", "Support/", "Simulation/", "Runners/"].map { "Sources/\($0)\(module)" }
     guard let folder = candidates.first(where: context.fileExists) else {
       throw WorkbookError("Can't find the sources of \(module), which the graders import.")
     }
@@ -103,7 +109,7 @@ struct GraderSources {
     roots.flatMap(swiftFiles(under:)).map { FileStamp.stamp(forFile: context.url($0).path) }
   }
 
-  private func swiftFiles(under root: String) -> [String] {
+  func swiftFiles(under root: String) -> [String] {
     let location = context.url(root).path
     guard !root.hasSuffix(".swift") else {
       return FileStamp.stamp(forFile: location) == nil ? [] : [root]

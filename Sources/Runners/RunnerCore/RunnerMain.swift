@@ -41,11 +41,13 @@ extension RunnerMain {
       // Without a command, the caller only wants to know whether the library loads.
       if arguments.isEmpty { exit(0) }
     }
-    GraderCache.enable(besideExecutable: CommandLine.arguments.first)
     let request = RunnerRequest(arguments)
     if let request, request.options[.debug] == nil { Watchdog.start(cpuLimit: request.cpuLimit) }
     runServerCommand(arguments)
     guard let request else { fail(usage, code: 64) }
+    if let modules = Curriculum.chapter(request.chapter)?.graderModules {
+      GraderCache(runner: CommandLine.arguments[0], modules: modules)?.enable()
+    }
     // A debugger owns the process's standard input, and ends the process itself.
     if request.options[.debug] == nil { ProcessGuard.exitWhenStdinCloses() }
     let isReplay = request.options[.replay] != nil

@@ -105,7 +105,7 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
         do {
           try await persistence.recover(server)
           let state = await server.report.persistent
-          // Step 9.6 didn't always ask for this, and a migration may have installed a snapshot.
+          // An answer to step 9.6 may omit this, and a migration may have installed a snapshot.
           if state.currentTerm < state.log.baseTerm { await server.observe(state.log.baseTerm) }
           if folder.forcesRewrite || state.isWorthRewriting(fileSize: folder.lastReadSize) {
             try await persistence.compactWAL(server)

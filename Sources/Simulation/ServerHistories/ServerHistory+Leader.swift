@@ -35,7 +35,10 @@ struct WaitingClient {
 /// The events in which S1 is a candidate or the leader.
 extension ServerHistory {
   var peers: [ServerID] {
-    (log.configuration + [leadership.nonVoter].compactMap(\.self)).unique.filter { $0 != 1 }
+    // This runs after every event, and `unique` would hash each ID.
+    (log.configuration + [leadership.nonVoter ?? 1]).reduce(into: []) { peers, id in
+      if id != 1, !peers.contains(id) { peers.append(id) }
+    }
   }
 
   /// Makes S1 a candidate. If its log allows it to win, it usually does.

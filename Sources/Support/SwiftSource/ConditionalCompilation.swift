@@ -4,7 +4,10 @@ extension [Token] {
   /// If a condition can't be evaluated, its branch and the later ones all stay active.
   mutating func markInactiveBranches() {
     var blocks: [(isActive: Bool, isDecided: Bool)] = []
-    for index in indices {
+    var index = -1
+    while index + 1 < count {
+      index += 1
+      guard !blocks.isEmpty || self[index].text == "#if" else { continue }
       let token = self[index]
       switch token.text {
       case "#if":

@@ -15,11 +15,14 @@ struct DeclarationReader {
   private let lines: [String]
   /// Every function with a body, including local ones.
   let functions: [SourceFile.Function]
+  /// The position of each function in that list, by the index of its keyword.
+  private let functionIndexes: [Int: Int]
 
   init(tokens: [Token], lines: [String]) {
     self.tokens = tokens
     self.lines = lines
     functions = Self.findFunctions(in: tokens)
+    functionIndexes = Dictionary(uniqueKeysWithValues: zip(functions.map { $0.start }, 0...))
   }
 
   static func canStartDeclaration(_ word: String) -> Bool {
@@ -32,8 +35,8 @@ struct DeclarationReader {
     var start = range.lowerBound
     while start < range.upperBound {
       let (keyword, end) = extent(ofFirstIn: start..<range.upperBound)
-      let function = functions.first { $0.start == keyword }
-      let lastLine = tokens[start..<end].lazy.map(\.lastLine).max() ?? 1
+      let function = functionIndexes[keyword].map { functions[$0] }
+      let lastLine = lastLine(in: start..<end)
       var declaration = Declaration(
         keyword: tokens[keyword].text, name: function?.name ?? name(in: tokens[keyword..<end]),
         owner: owner, ownerBraceIndex: owner == nil ? nil : range.lowerBound - 1,
@@ -70,6 +73,16 @@ struct DeclarationReader {
       index += 1
     }
     return (keyword ?? range.lowerBound, range.upperBound)
+  }
+
+  /// Returns the last line of some tokens. A string can end after the tokens in its interpolations.
+  private func lastLine(in range: Range<Int>) -> Int {
+    var (line, index) = (1, range.lowerBound)
+    while index < range.upperBound {
+      if tokens[index].lastLine > line { line = tokens[index].lastLine }
+      index += 1
+    }
+    return line
   }
 
   private func startsLine(_ index: Int) -> Bool {
@@ -111,7 +124,11 @@ struct DeclarationReader {
 
   private static func findFunctions(in tokens: [Token]) -> [SourceFile.Function] {
     var functions: [SourceFile.Function] = []
-    for (index, token) in tokens.enumerated() where token.text == "func" || token.text == "init" {
+    var index = -1
+    while index + 1 < tokens.count {
+      index += 1
+      guard tokens[index].text == "func" || tokens[index].text == "init" else { continue }
+      let token = tokens[index]
       let nameIndex = token.text == "func" ? index + 1 : index
       guard nameIndex < tokens.count, index == 0 || tokens[index - 1].text != ".",
         let open = tokens[nameIndex...].firstIndex(where: { $0.text == "(" }),
@@ -168,15 +185,18 @@ struct DeclarationReader {
     var depth = 0
     var previous = ""
     for token in parameters {
+      switch token.text {
+      case "(", "[", "<", "{": depth += 1
       // The `>` in a function type's arrow isn't a closing bracket.
-      let isArrow = previous == "-" && token.text == ">"
-      if ["(", "[", "<", "{"].contains(token.text) { depth += 1 }
-      if [")", "]", ">", "}"].contains(token.text), !isArrow { depth -= 1 }
+      case ">" where previous == "-": break
+      case ")", "]", ">", "}": depth -= 1
+      default: break
+      }
       previous = token.text
       if depth == 0, token.text == "," {
         parts.append([])
       } else {
-        parts[parts.count - 1] += [token]
+        parts[parts.count - 1].append(token)
       }
     }
     return parts.filter { !$0.isEmpty }

@@ -1,7 +1,7 @@
 /// Splits Swift source into tokens, precisely enough to find calls and function bodies.
 ///
-/// It scans UTF-8 with `while` loops, because iterating over `Character`s is many times slower in a
-/// debug build, and every `check` lexes the learner's files.
+/// This module isn't optimized, and every `check` lexes the learner's files. So the loops that see
+/// every byte or token use `while`, which is many times faster than any generic iterator.
 struct Lexer {
   private let bytes: [UInt8]
   private let count: Int
@@ -33,6 +33,8 @@ struct Lexer {
   private static let backslash = UInt8(ascii: "\\")
   private static let openParenthesis = UInt8(ascii: "(")
   private static let closeParenthesis = UInt8(ascii: ")")
+  private static let openBrace: UInt8 = UInt8(ascii: "{")
+  private static let closeBrace: UInt8 = UInt8(ascii: "}")
 
   /// A character's role in a token.
   private enum Kind { case letter, digit, underscore, sigil, space, newline, other }
@@ -81,7 +83,8 @@ struct Lexer {
   }
 
   private mutating func advance(over character: (kind: Kind, length: Int)) {
-    position = min(count, position + character.length)
+    position += character.length
+    if position > count { position = count }
     if case .newline = character.kind {
       (line, lineStart, isLineASCII) = (line + 1, position, true)
     } else if character.length > 1 {
@@ -99,7 +102,12 @@ struct Lexer {
   private mutating func run(inInterpolation: Bool = false) {
     var depth = 0
     while position < count {
-      let (byte, character) = (peek(), next)
+      let byte = bytes[position]
+      if byte == 0x20 {
+        position += 1
+        continue
+      }
+      let character = next
       switch character.kind {
       case .space, .newline: advance(over: character)
       case .sigil where byte == Self.hash && peek(runLength(of: Self.hash)) == Self.quote:
@@ -117,11 +125,10 @@ struct Lexer {
       case .other:
         if inInterpolation, byte == Self.closeParenthesis, depth == 0 { return }
         depth += byte == Self.openParenthesis ? 1 : byte == Self.closeParenthesis ? -1 : 0
-        braceDepth += byte == UInt8(ascii: "{") ? 1 : byte == UInt8(ascii: "}") ? -1 : 0
-        if problem == nil, braceDepth < 0 { problem = .unbalancedBraces }
-        braceDepth = max(0, braceDepth)
+        braceDepth += byte == Self.openBrace ? 1 : byte == Self.closeBrace ? -1 : 0
+        if braceDepth < 0 { (problem, braceDepth) = (problem ?? .unbalancedBraces, 0) }
         readToken(length: character.length)
-        stopIfTooDeep(max(depth, braceDepth))
+        stopIfTooDeep(depth > braceDepth ? depth : braceDepth)
       }
     }
   }
@@ -143,7 +150,7 @@ struct Lexer {
   /// Makes a token of the next `length` bytes.
   private mutating func readToken(length: Int, name: String? = nil, isLiteral: Bool = false) {
     let (start, firstLine, column) = (position, line, column)
-    while position < min(count, start + length) { advance() }
+    while position < count, position < start + length { advance(over: next) }
     let source = text(from: start, to: position)
     tokens.append(
       Token(
@@ -246,6 +253,12 @@ struct Lexer {
   private mutating func readWord(allowingSigils: Bool) {
     let (start, column) = (position, column)
     scanning: while position < count {
+      // Nearly every character is an ASCII letter without an accent.
+      let letter = bytes[position] | 0x20
+      if letter >= 0x61, letter <= 0x7A, position + 1 < count, bytes[position + 1] < 0x80 {
+        position += 1
+        continue
+      }
       let character = next
       switch character.kind {
       case .letter, .digit, .underscore: advance(over: character)

@@ -14,7 +14,7 @@ extension SourceFile {
   /// Finds a function by its base name, its labeled name, or its signature.
   ///
   /// Falls back to a unique base name, in case the learner has renamed a parameter.
-  private func find(_ name: String) -> Function? {
+  package func find(_ name: String) -> Function? {
     if let exact = functions.first(where: { $0.matches(name) }) { return exact }
     let base = name.prefix { $0 != "(" }
     let candidates = functions.filter { $0.name == base }
@@ -70,14 +70,6 @@ extension SourceFile {
     var lines = Self.lines(of: bytes[first.bytes.lowerBound..<last.bytes.upperBound])
     if isExpression, function.result.joined().contains("->") { lines[0] = "return " + lines[0] }
     return lines
-  }
-
-  /// Replaces a function's body, and returns whether the function was found.
-  @discardableResult
-  public mutating func replaceBody(of name: String, with body: [String]) -> Bool {
-    guard let function = find(name) else { return false }
-    self = SourceFile(replacingBodies([(function, body)]))
-    return true
   }
 
   /// Returns the text with new lines between some functions' braces. No other byte changes.

@@ -83,10 +83,16 @@ public struct SourceFile: Sendable {
   static func lines(of bytes: ArraySlice<UInt8>) -> [String] {
     var lines: [String] = []
     var start = bytes.startIndex
-    for index in bytes.indices where bytes[index] == 0x0A || bytes[index] == 0x0D {
-      let endsCRLF = bytes[index] == 0x0A && index > bytes.startIndex && bytes[index - 1] == 0x0D
-      if !endsCRLF { lines.append(String(decoding: bytes[start..<index], as: UTF8.self)) }
-      start = index + 1
+    var (index, previous): (Int, UInt8) = (start, 0)
+    let end = bytes.endIndex
+    while index < end {
+      let byte = bytes[index]
+      if byte == 0x0A || byte == 0x0D {
+        let endsCRLF = byte == 0x0A && previous == 0x0D
+        if !endsCRLF { lines.append(String(decoding: bytes[start..<index], as: UTF8.self)) }
+        start = index + 1
+      }
+      (index, previous) = (index + 1, byte)
     }
     return lines + [String(decoding: bytes[start...], as: UTF8.self)]
   }
@@ -131,11 +137,12 @@ public struct SourceFile: Sendable {
   /// Returns the index of the bracket that matches the opening bracket at `open`.
   package static func closingBracket(for open: Int, in tokens: [Token]) -> Int? {
     let pair = tokens[open].text == "(" ? ("(", ")") : ("{", "}")
-    var depth = 0
-    for index in open..<tokens.count {
-      if tokens[index].text == pair.0 { depth += 1 }
-      if tokens[index].text == pair.1 { depth -= 1 }
+    var (depth, index) = (0, open)
+    while index < tokens.count {
+      let text = tokens[index].text
+      depth += text == pair.0 ? 1 : text == pair.1 ? -1 : 0
       if depth == 0 { return index }
+      index += 1
     }
     return nil
   }

@@ -2,8 +2,15 @@ import SimulatedTesting
 import Testing
 
 /// Marks a chapter's suite, and makes the test run end with the same report as `check`.
-struct ChapterTrait: SuiteTrait {
+struct ChapterTrait: SuiteTrait, TestScoping {
   let number: Int
+
+  func provideScope(
+    for test: Test, testCase: Test.Case?, performing body: @Sendable () async throws -> Void
+  ) async throws {
+    try await body()
+    if ChildRun.current == nil { try await Gradebook.shared.finish(chapter: number) }
+  }
 }
 
 extension Trait where Self == ChapterTrait {

@@ -28,8 +28,7 @@ actor Gradebook {
 
   private let selection: TestSelection = .current
   private let context: CommandContext
-  /// The grading that has begun, by chapter number or step number.
-  private var tasks: [String: Task<Void, any Error>] = [:]
+  private var gradings: [Int: ChapterGrading] = [:]
   private var scoreboards: [Int: ChapterScoreboard] = [:]
 
   private init() {
@@ -43,28 +42,56 @@ actor Gradebook {
       executable: StepLauncher.products(anchor: Anchor.self).appendingPathComponent("workbook"))
   }
 
+  /// Returns why a step's test should be skipped, if that's known in time.
+  ///
+  /// Swift Testing asks about every test before it runs any, so this doesn't wait for steps that
+  /// the learner has written. An xUnit file is the exception. It would count a test that's canceled
+  /// later as passed, and nobody sees it before the end.
+  func reasonToSkip(_ id: StepID) async throws -> String? {
+    let (step, chapter) = try find(id)
+    guard let grading = try grading(of: chapter), !selection.writesXUnit else {
+      if case .skipped(let reason) = try await verdict(for: id) { return reason }
+      return nil
+    }
+    let candidates: [Step] =
+      selection.includesAllSteps(of: id.chapter) ? skippable(in: grading) : []
+    guard candidates.contains(step) else { return nil }
+    await grading.start(candidates)
+    let result: StepResult = try await grading.unexplainedResult(of: step)
+    return result.status == .todo ? ResultFormatter.unimplementedNote(result) : nil
+  }
+
+  /// Returns the steps that are probably blocked, and that wouldn't fail the run if they were.
+  private func skippable(in grading: ChapterGrading) -> [Step] {
+    let unwritten: [Step] = grading.unwrittenSteps
+    let next: Step? = unwritten.first { !$0.isOptional }
+    return grading.chapter.steps.filter { step in
+      if step == next { return selection.isWholeWorkbook && step.id != "1.1" }
+      return unwritten.contains(step) || next.map { $0.id < step.id } == true
+    }
+  }
+
+  /// Waits for a step and the ones before it, and returns what its test should report.
   func verdict(for id: StepID) async throws -> Verdict {
     let isWholeChapter = selection.includesAllSteps(of: id.chapter)
-    let name = isWholeChapter ? "\(id.chapter)" : "\(id)"
-    guard let chapter = context.chapters.first(where: { $0.number == id.chapter }),
-      let step = chapter.steps.first(where: { $0.id == id })
-    else { throw WorkbookError("There's no step \(id).") }
-    let task = tasks[name] ?? Task { try await grade(isWholeChapter ? nil : step, of: chapter) }
-    tasks[name] = task
-    try await task.value
-    if let scoreboard = scoreboards[id.chapter], case .problem(let problem) = scoreboard.result {
-      return !isWholeChapter || id == scoreboard.chapter.steps[0].id
-        ? .unfinished(reason: problem.message(for: scoreboard.chapter), at: nil)
-        : .skipped(reason: "the chapter can't be graded")
+    let (step, chapter) = try find(id)
+    guard let grading = try grading(of: chapter) else {
+      guard case .problem(let problem) = scoreboards[id.chapter]?.result,
+        !isWholeChapter || step == chapter.steps[0]
+      else { return .skipped(reason: "the chapter can't be graded") }
+      return .unfinished(reason: problem.message(for: chapter), at: nil)
     }
-    let results = results(in: id.chapter)
-    guard let result = results.first(where: { $0.step.id == id }) else {
+    var results: [StepResult] =
+      isWholeChapter
+      ? try await grading.results(through: step) : try await gradeOnly(step, with: grading)
+    guard let result = results.first(where: { $0.step == step }) else {
       throw WorkbookError("Step \(id) wasn't graded.")
     }
     guard result.status == .todo else {
       return .graded(result, isFirstFailure: results.first(where: \.isFailure) == result)
     }
     let note = ResultFormatter.unimplementedNote(result)
+    if isWholeChapter { results = try await finish(chapter: id.chapter) }
     guard !isWholeChapter || failsRun(result, among: results) else { return .skipped(reason: note) }
     let hint = Invocation.of("hint \(result.unimplementedStepID ?? id)")
     return .unfinished(
@@ -84,30 +111,51 @@ actor Gradebook {
         && Curriculum.chapters.allSatisfy(hasEveryTodo)
   }
 
-  private func results(in chapter: Int) -> [StepResult] {
-    scoreboards[chapter]?.result.stepResults ?? []
+  /// Waits for all of a chapter's steps, if all were selected, and adds them to the report.
+  @discardableResult func finish(chapter number: Int) async throws -> [StepResult] {
+    guard selection.includesAllSteps(of: number), let grading = gradings[number],
+      let last = grading.chapter.steps.last
+    else { return [] }
+    let results: [StepResult] = try await grading.results(through: last)
+    if scoreboards[number] == nil { record(.graded(results), for: grading.chapter) }
+    return results
   }
 
-  /// Grades one step, or the whole chapter if `step` is nil.
-  private func grade(_ step: Step?, of chapter: Chapter) async throws {
-    let isLearner = Self.target == .learner
-    let result: ChapterResult
-    if isLearner,
+  /// Grades a step that a filter selects, and returns the results of all such steps so far.
+  private func gradeOnly(_ step: Step, with grading: ChapterGrading) async throws -> [StepResult] {
+    let new: StepResult = try await grading.result(ofOnly: step)
+    let known: [StepResult] = scoreboards[step.id.chapter]?.result.stepResults ?? []
+    guard !known.contains(new) else { return known }
+    let results: [StepResult] = (known + [new]).sorted { $0.step.id < $1.step.id }
+    let isPartial: Bool = results.count < grading.chapter.steps.count
+    record(.graded(results), for: grading.chapter, isSingleStep: isPartial)
+    return results
+  }
+
+  private func find(_ id: StepID) throws -> (Step, Chapter) {
+    guard let chapter = context.chapters.first(where: { $0.number == id.chapter }),
+      let step = chapter.steps.first(where: { $0.id == id })
+    else { throw WorkbookError("There's no step \(id).") }
+    return (step, chapter)
+  }
+
+  /// Returns the chapter's grading, or records why it can't be graded and returns nil.
+  private func grading(of chapter: Chapter) throws -> ChapterGrading? {
+    if let grading = gradings[chapter.number] { return grading }
+    if Self.target == .learner,
       let problem = ChapterProblem.findIncludingUnreadable(in: chapter, context: context)
     {
-      result = .problem(problem)
-    } else {
-      // `swift test` has just linked the latest code into the runner.
-      let runner = context.products.appendingPathComponent(chapter.runnerName)
-      let new = try await GradingSession(
-        ChapterProgram(executable: runner), running: Submission(chapter: chapter, context: context),
-        target: Self.target, context: context
-      ).grade(step)
-      result = .graded((results(in: chapter.number) + new).sorted { $0.step.id < $1.step.id })
+      record(.problem(problem), for: chapter)
+      return nil
     }
+    gradings[chapter.number] = try ChapterGrading(chapter, target: Self.target, context: context)
+    return gradings[chapter.number]
+  }
+
+  private func record(_ result: ChapterResult, for chapter: Chapter, isSingleStep: Bool = false) {
+    let isLearner = Self.target == .learner
     scoreboards[chapter.number] = ChapterScoreboard(
-      chapter: chapter, result: result, style: context.console.style,
-      isSingleStep: step != nil && result.stepResults.count < chapter.steps.count,
+      chapter: chapter, result: result, style: context.console.style, isSingleStep: isSingleStep,
       carriedFiles: isLearner ? context.carriedFiles(of: chapter, skipsUntouched: true) : [],
       legacyNames: isLearner ? LegacyNames(chapter, context: context) : nil)
     ClosingReport.setStepReport(report)

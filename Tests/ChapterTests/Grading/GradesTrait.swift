@@ -11,14 +11,14 @@ import Testing
 struct GradesTrait: TestTrait, TestScoping {
   let step: StepID
 
-  /// Grades the step, which is the only way to know in time whether to skip it as unwritten.
+  /// Skips the test if it wasn't selected, or if its step is known to be unwritten or blocked.
   func prepare(for test: Test) async throws {
     guard ChildRun.current == nil else { return }
     let isSelected = TestSelection.current.includes(
       step: "\(step)", of: step.chapter, testID: "\(test.id)")
     try await test.skip(if: !isSelected, "not selected")
     // If grading throws, the test's scope reports it. An xUnit file would miss an error here.
-    if case .skipped(let reason) = try? await Gradebook.shared.verdict(for: step) {
+    if let reason = try? await Gradebook.shared.reasonToSkip(step) {
       try await test.skip(if: true, reason)
     }
   }
@@ -28,6 +28,11 @@ struct GradesTrait: TestTrait, TestScoping {
   func provideScope(
     for test: Test, testCase: Test.Case?, performing body: @Sendable () async throws -> Void
   ) async throws {
+    if ChildRun.current == nil, testCase == nil,
+      case .skipped(let reason) = try? await Gradebook.shared.verdict(for: step)
+    {
+      try Test.cancel("\(reason)")
+    }
     try await test.provideIsolatedScope(for: testCase, body: body) { _ in
       do { try await report(test) } catch { fail("\(error)", at: nil, in: test) }
     }

@@ -16,6 +16,8 @@ package struct TestSelection: Sendable {
   private let patterns: [String]
   /// Whether the command is a plain `swift test`, which covers every chapter.
   package let isWholeWorkbook: Bool
+  /// Whether the command writes its results to an xUnit file.
+  package let writesXUnit: Bool
 
   package init(arguments: [String], chapter: String?) {
     filters = arguments.values(ofOption: "--filter")
@@ -26,6 +28,7 @@ package struct TestSelection: Sendable {
     patterns = filters.filter { $0.wholeMatch(of: step) == nil }
       .map { $0.wholeMatch(of: chapterName) == nil ? $0 : $0 + #"(?!\d)"# }
     isWholeWorkbook = filters.isEmpty && (chapter ?? "").isEmpty
+    writesXUnit = !arguments.values(ofOption: "--xunit-output").isEmpty
   }
 
   var hasFilter: Bool { !filters.isEmpty }

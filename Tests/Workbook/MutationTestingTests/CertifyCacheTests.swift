@@ -1,12 +1,13 @@
 import Curriculum
 import Foundation
-import Grading
+import Platform
 import SwiftSource
 import Testing
 
 @testable import CLI
 @testable import CommandSupport
 @testable import Feedback
+@testable import Grading
 @testable import MutationTesting
 
 /// The shortcuts that let `certify` skip work without missing anything.
@@ -32,6 +33,55 @@ import Testing
       let path = TestWorkbook.repositoryRoot.appendingPathComponent(root).path
       #expect(FileManager.default.fileExists(atPath: path), "\(root)")
     }
+  }
+
+  @Test(arguments: Curriculum.chapters.map(\.number))
+  func `both caches watch every module that the graders import`(_ number: Int) throws {
+    let chapter = try #require(Curriculum.chapter(number))
+    let sources = GraderSources(
+      context: CommandContext(root: TestWorkbook.repositoryRoot, console: .silent))
+    let imported = try sources.modules(for: chapter) + ["Solution\(chapter.folder.prefix(2))"]
+    #expect(Set(imported).subtracting(chapter.graderModules) == [])
+    #expect(imported.contains("Raft"))
+  }
+
+  @Test func `editing any module that a grader uses invalidates both caches`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try FileManager.default.copyItem(
+      at: TestWorkbook.repositoryRoot.appending(path: "Sources"),
+      to: workbook.url.appending(path: "Sources"))
+    let (chapter, sources) = (Curriculum.chapters[3], GraderSources(context: workbook.context))
+    let roots = try sources.roots(for: chapter)
+    func compile(_ module: String) throws { try workbook.write("\(UUID())", to: "\(module).o") }
+    func relinkAndLookUp(orElse computed: String) throws -> String? {
+      let runner = workbook.url.appending(path: "Runner").path
+      try workbook.write("", to: "Runner")
+      try FileManager.default.setAttributes([.modificationDate: Date() + 60], ofItemAtPath: runner)
+      return GraderCache(runner: runner, modules: chapter.graderModules)?
+        .value(named: "a") { computed }
+    }
+    try chapter.graderModules.forEach(compile)
+    for module in try sources.modules(for: chapter) {
+      let root = try #require(try sources.folders(ofModule: module).first)
+      let stamps = sources.stamps(of: roots)
+      let file = try #require(sources.swiftFiles(under: root).first)
+      try workbook.write(workbook.read(file) + "let edit = 1\n", to: file)
+      #expect(sources.stamps(of: roots) != stamps, "\(module)")
+      try compile(module)
+      #expect(try relinkAndLookUp(orElse: module) == module)
+      #expect(try relinkAndLookUp(orElse: "the learner's edit") == module)
+    }
+  }
+
+  @Test func `an import whose sources can't be found is an error`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write("import Moved", to: "Sources/Runners/RunnerCore/Runner.swift")
+    let error = #expect(throws: WorkbookError.self) {
+      try GraderSources(context: workbook.context).roots(for: Curriculum.chapters[0])
+    }
+    #expect(error?.description.contains("Moved") == true)
   }
 
   @Test func `a placeholder affects the cache key, but a TODO comment doesn't`() throws {

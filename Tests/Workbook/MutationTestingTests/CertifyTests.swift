@@ -4,11 +4,18 @@ import Grading
 import Testing
 
 @testable import CommandSupport
+@testable import Feedback
 
 /// End-to-end tests of `certify` on small catalogs.
 @Suite(.concurrent, .fastPath) struct CertifyTests {
   private let catalogPath = "Tests/Mutants/01-Tasks.md"
   private let librariesPath = ".build/platform/debug/Submissions"
+
+  /// Gives the workbook a runner, and the sources that `certify` expects to find for it.
+  private func prepare(_ workbook: TestWorkbook) throws -> CommandContext {
+    try workbook.write("", to: "Sources/Runners/RunnerCore/Runner.swift")
+    return try workbook.withProducts()
+  }
 
   private func mutant(_ heading: String, function: String, _ lines: String...) -> String {
     let (attributes, body) = (lines.dropLast(), lines[lines.count - 1])
@@ -19,7 +26,7 @@ import Testing
   @Test func `mutants are recompiled only when a grader's code changes`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    let context = try workbook.withProducts()
+    let context = try prepare(workbook)
     try workbook.write(
       "## Mutants\n" + mutant("empty: 1.1.contents", function: "readSequentially", "return []")
         + mutant("elsewhere: 1.2.contents", function: "readConcurrently", "does not compile"),
@@ -41,7 +48,7 @@ import Testing
   @Test func `an earlier step still catches a bug when mutants share a stub`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    let context = try workbook.withProducts()
+    let context = try prepare(workbook)
     let entries = (1...3).map {
       mutant("m\($0): 1.2.contents", function: "readSequentially", "[\"\($0)\"]")
     }
@@ -53,7 +60,7 @@ import Testing
   @Test func `an experiment fails if its command doesn't print the expected text`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    let context = try workbook.withProducts()
+    let context = try prepare(workbook)
     let originalSource = try workbook.read(Curriculum.chapters[0].statePath)
     for (phrase, code) in [("each file exactly once.", 0), ("each file twice.", 1)] {
       let entry = mutant(

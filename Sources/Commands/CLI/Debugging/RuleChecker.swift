@@ -72,8 +72,8 @@ struct RuleChecker {
     defer { progress.end() }
     let result = try await launcher.grade(step, of: chapter, target: target)
     guard target == .learner else { return result }
-    return await Submission(chapter: chapter, context: context)
-      .explainingFailures(in: [result], launcher: launcher, context: context)[0]
+    let submission = Submission(chapter: chapter, context: context)
+    return await FailureExplainer(submission, launcher: launcher, context: context).explain(result)
   }
 
   /// Returns the program with full debug information for the learner's code.

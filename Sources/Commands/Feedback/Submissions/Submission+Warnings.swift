@@ -26,31 +26,24 @@ extension Submission {
     return (BuildLog(lines: lines, root: folder), status == .exited(0))
   }
 
-  /// Returns the results with the compiler's warnings added to each failure.
-  func addingWarnings(
-    to results: [StepResult], from program: ChapterProgram, in context: CommandContext
-  )
-    async -> [StepResult]
-  {
-    guard results.contains(where: \.isFailure) else { return results }
-    var log = SubmissionCompiler.log(of: program)
+  /// Returns the compiler's warnings about the submission's own files.
+  func warnings(for program: ChapterProgram, in context: CommandContext) async -> [Diagnostic] {
+    var log: BuildLog? = SubmissionCompiler.log(of: program)
     // SwiftPM reports a warning only when it recompiles the file.
     if log == nil { log = try? await diagnose(in: context).log }
-    let warnings = log?.diagnostics.filter { $0.kind == .warning && files[$0.file] != nil } ?? []
-    guard !warnings.isEmpty else { return results }
-    return results.map { result in
-      guard result.isFailure else { return result }
-      var result = result
-      result.warnings = select(warnings, for: result).prefix(Self.maxWarnings)
-        .map { "\($0.position): warning: \($0.message)" }
-      return result
-    }
+    return log?.diagnostics.filter { $0.kind == .warning && files[$0.file] != nil } ?? []
+  }
+
+  /// Returns the lines that show the warnings that could explain a failure.
+  func describe(_ warnings: [Diagnostic], relevantTo failure: StepResult) -> [String] {
+    select(warnings, for: failure).prefix(Self.maxWarnings)
+      .map { "\($0.position): warning: \($0.message)" }
   }
 
   /// Returns the warnings in the step's functions, the failure's function, and what those call.
   private func select(_ warnings: [Diagnostic], for result: StepResult) -> [Diagnostic] {
     // A cluster step runs all of the code.
-    guard !result.step.functions.isEmpty else { return warnings }
+    guard !result.step.functions.isEmpty, !warnings.isEmpty else { return warnings }
     let parsed = sources.mapValues(SourceFile.init)
     func function(at position: SourcePosition) -> String? {
       parsed[position.file]?.functions

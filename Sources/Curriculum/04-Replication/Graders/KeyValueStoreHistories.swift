@@ -30,7 +30,7 @@ extension ReplicationChecks {
     var (keys, values) = (["color", "Color"], ["", "red", "blue"])
     if focus == .anyString {
       (keys, values) = (similarStrings(using: &setup), similarStrings(using: &setup))
-      if setup.oneIn(25) { values.append(String(repeating: "v", count: 1 << 20)) }
+      if setup.oneIn(25) { values.append(megabyteValue) }
     }
     // Reads can hide a bug by refreshing a cache, so some histories read only at the end.
     let readInterval = setup.pick(0, 1, 5)
@@ -92,18 +92,9 @@ extension ReplicationChecks {
     try readEverything()
   }
 
-  /// Strings that are distinct both as `String` values and as bytes.
-  private static var trickyStrings: [String] {
-    [
-      "", " ", "  ", "\n", "\r\n", "\t", "\u{0}", "a", "A", "a ", " a", "a b", "a%20b", "%", "%2",
-      "null", "nil", "0", "00", "ключ", "鍵", "مفتاح", "🗝️", "🗝", "👩‍👩‍👧", "e", "\u{435}", "fi", "ﬁ",
-      "put a b", "\u{200B}", "\u{FEFF}a", String(repeating: "k", count: 10_000),
-    ]
-  }
-
   /// Returns a few distinct strings that a store could confuse with one another.
   private static func similarStrings(using rng: inout SeededGenerator) -> [String] {
-    let stem = rng.pick("", "a", "1", String(repeating: "k", count: 300))
+    let stem = rng.pick("", "a", "1", longKey)
     let candidates = [
       stem, stem + " ", " " + stem, stem + "\n", stem + "\0", stem + "a", stem + "A", stem + "/a",
       "0" + stem, stem + ".0", stem + "*", stem + "é", stem + "e",
@@ -112,6 +103,16 @@ extension ReplicationChecks {
       + (0..<rng.int(in: 1...3)).map { _ in rng.pick(from: candidates) }
   }
 }
+
+private let longKey: String = String(repeating: "k", count: 300)
+private let megabyteValue: String = String(repeating: "v", count: 1 << 20)
+
+/// Strings that are distinct both as `String` values and as bytes.
+private let trickyStrings: [String] = [
+  "", " ", "  ", "\n", "\r\n", "\t", "\u{0}", "a", "A", "a ", " a", "a b", "a%20b", "%", "%2",
+  "null", "nil", "0", "00", "ключ", "鍵", "مفتاح", "🗝️", "🗝", "👩‍👩‍👧", "e", "\u{435}", "fi", "ﬁ",
+  "put a b", "\u{200B}", "\u{FEFF}a", String(repeating: "k", count: 10_000),
+]
 
 /// What a history of store operations stresses.
 private enum StoreFocus {

@@ -42,20 +42,18 @@ struct Patch: Hashable, Sendable {
     }
   }
 
-  func apply(to source: inout SourceFile) throws(CatalogError) {
-    guard let function else {
-      source = SourceFile(try patched(source.lines).joined(separator: "\n"))
-      return
-    }
+  func lines(patching source: SourceFile) throws(CatalogError) -> [String] {
+    guard let function else { return try patched(source.lines) }
     guard !source.isAmbiguous(function) else {
       throw hunks[0].position.error("\(function) is ambiguous: add its argument labels")
     }
-    guard let body = source.body(of: function) else {
+    guard let found = source.find(function) else {
       throw hunks[0].position.error("the solution has no function \(function)")
     }
     let replacesBody = hunks[0].oldLines.isEmpty
-    source.replaceBody(
-      of: function, with: replacesBody ? hunks[0].newLines.map { "    " + $0 } : try patched(body))
+    let body =
+      replacesBody ? hunks[0].newLines.map { "    " + $0 } : try patched(source.body(of: found))
+    return source.replacingBodies([(found, body)]).components(separatedBy: "\n")
   }
 
   private func patched(_ lines: [String]) throws(CatalogError) -> [String] {

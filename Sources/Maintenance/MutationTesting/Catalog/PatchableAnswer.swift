@@ -8,24 +8,31 @@ struct PatchableAnswer {
 
   private let original: [String: String]
   private let paths: [String]
-  private var source: SourceFile
+  private var lines: [String]
+  /// Nil after a patch. Parsing is slow, and most answers are never patched a second time.
+  private var parsed: SourceFile?
+  private var source: SourceFile { parsed ?? SourceFile(lines.joined(separator: "\n")) }
 
   init(_ files: [String: String]) {
     original = files
     // The compatibility files repeat functions' names, which would make diffs ambiguous.
     paths = files.keys.filter { !$0.isCompatibilityFile }.sorted()
-    source = SourceFile(paths.compactMap { files[$0] }.joined(separator: "\n\(Self.separator)\n"))
+    let source = SourceFile(
+      paths.compactMap { files[$0] }.joined(separator: "\n\(Self.separator)\n"))
+    (lines, parsed) = (source.lines, source)
   }
 
   var files: [String: String] {
-    let texts = source.lines.split(separator: Self.separator, omittingEmptySubsequences: false)
+    let texts = lines.split(separator: Self.separator, omittingEmptySubsequences: false)
       .map { $0.joined(separator: "\n") }
     return original.merging(zip(paths, texts)) { $1 }
   }
 
   func applying(_ patches: [Patch]) throws(CatalogError) -> PatchableAnswer {
     var result = self
-    for patch in patches { try patch.apply(to: &result.source) }
+    for patch in patches {
+      (result.lines, result.parsed) = (try patch.lines(patching: result.source), nil)
+    }
     return result
   }
 

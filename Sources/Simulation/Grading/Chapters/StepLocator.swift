@@ -8,14 +8,24 @@ struct StepLocator {
   /// The chapter's files, starting with `State.swift`.
   let files: [(path: String, source: SourceFile)]
   /// The files that hold earlier chapters' steps.
-  var inheritedPaths: [String] = []
+  let inheritedPaths: [String]
   /// The solution's `State.swift`, which tells a step's function from a helper of the same name.
-  var solution: SourceFile = SourceFile("")
+  private let solution: SourceFile
   /// The functions that start out with a placeholder instead of a `todo`.
-  var placeholders: [ReferenceSolution.Region] = []
-
+  private let placeholders: [ReferenceSolution.Region]
   /// The chapter's number if the answer has the legacy edition's names, and otherwise nil.
-  var legacyChapter: Int?
+  private let legacyChapter: Int?
+
+  init(
+    files: [(path: String, source: SourceFile)], inheritedPaths: [String] = [],
+    solution: ReferenceSolution? = nil, chapter: Int
+  ) {
+    self.files = files
+    self.inheritedPaths = inheritedPaths
+    self.solution = solution?.source ?? SourceFile("")
+    placeholders = solution?.regions.filter(\.hasPlaceholder) ?? []
+    legacyChapter = files.contains(where: \.source.isLegacyEdition) ? chapter : nil
+  }
 
   /// Returns a function's name as the learner's edition spells it.
   func spelling(of name: String) -> String {
@@ -87,11 +97,16 @@ struct StepLocator {
     }.first.map(position)
   }
 
+  /// Returns whether the step still has its `todo` calls or one of its placeholders.
+  func isUnwritten(_ step: Step) -> Bool {
+    isUnimplemented(step) || placeholderPosition(in: step) != nil
+  }
+
   /// Returns the unwritten step that explains why `step` doesn't pass, which may be `step` itself.
   ///
   /// Unlike `todo`, a placeholder doesn't report that it ran, so it blocks any later step.
   func unwrittenStep(blocking step: Step, prerequisites: [Step]) -> Step? {
-    if isUnimplemented(step) || placeholderPosition(in: step) != nil { return step }
+    if isUnwritten(step) { return step }
     return prerequisites.first {
       step.functions.isEmpty && isUnimplemented($0)
         || $0.id < step.id && placeholderPosition(in: $0) != nil

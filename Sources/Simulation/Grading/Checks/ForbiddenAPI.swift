@@ -17,12 +17,17 @@ package struct ForbiddenAPI: Sendable {
   /// - Parameter declared: The file's own functions, which shadow forbidden names.
   package static func calls(in tokens: some Collection<Token>, declared: Set<String> = []) -> [Call]
   {
-    let tokens = tokens.filter(\.isActive)
-    return tokens.indices.flatMap { index in
-      (byFirstToken[tokens[index].text] ?? [])
-        .filter { $0.matches(tokens, at: index, declared: declared) }
-        .map { Call(rule: $0.rule, spelling: $0.spelling, line: tokens[index].line) }
+    let tokens = tokens.filter { $0.isActive }
+    var calls: [Call] = []
+    var index = 0
+    while index < tokens.count {
+      if let candidates = byFirstToken[tokens[index].text] {
+        calls += candidates.filter { $0.matches(tokens, at: index, declared: declared) }
+          .map { Call(rule: $0.rule, spelling: $0.spelling, line: tokens[index].line) }
+      }
+      index += 1
     }
+    return calls
   }
 
   /// The call as it appears in source, such as "Task.sleep", ".random", or "exit".

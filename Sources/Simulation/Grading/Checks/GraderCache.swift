@@ -1,17 +1,35 @@
 internal import Foundation
 internal import Platform
-internal import Synchronization
 
 /// An on-disk cache for expensive values that depend only on the graders, such as test cases.
 ///
 /// Each step is graded in a new process, which would otherwise have to recompute these values. The
-/// cache is stored beside the runner and expires when the graders are rebuilt. If the cache can't be
-/// read or written, grading is slower but still correct.
-package enum GraderCache {
-  private static let executable = Mutex<String?>(nil)
+/// cache is stored beside the runner. If it can't be read or written, grading is slower but still
+/// correct.
+///
+/// Every edit to the learner's code relinks the runner, so the cache is keyed on the graders'
+/// object files instead. Their sources wouldn't do, because those can change during or after a
+/// build, and an old runner would then store its values under the new key.
+package struct GraderCache: Sendable {
+  private static let current: Locked<GraderCache?> = Locked(nil)
 
-  /// Turns the cache on. While it's off, as in unit tests, values are computed every time.
-  package static func enable(besideExecutable path: String?) { executable.withLock { $0 = path } }
+  private let runner: URL
+  private let modules: [String]
+  /// The runner's identity when it started. It may be relinked while it runs.
+  private let runnerStamp: String
+  private let linkTime: Duration
+
+  /// - Parameter modules: Every module that the cached values can depend on.
+  package init?(runner path: String, modules: [String]) {
+    runner = URL(fileURLWithPath: path).realPath
+    guard let stamp = FileStamp.stamp(forFile: runner.path),
+      let time = FileStamp.modificationTime(ofFile: runner.path)
+    else { return nil }
+    (self.modules, runnerStamp, linkTime) = (modules, stamp, time)
+  }
+
+  /// Makes this the process's cache. Without one, as in unit tests, values are computed every time.
+  package func enable() { Self.current.withLock { $0 = self } }
 
   /// Returns the cached value called `name`, computing and storing it if necessary.
   ///
@@ -19,50 +37,46 @@ package enum GraderCache {
   package static func value<Value: Codable>(named name: String, _ compute: () throws -> Value)
     rethrows -> Value
   {
-    guard let path = executable.withLock({ $0 }) else { return try compute() }
-    return try value(named: name, besideExecutable: path, compute)
+    guard let cache = current.value else { return try compute() }
+    return try cache.value(named: name, compute)
   }
 
-  static func value<Value: Codable>(
-    named name: String, besideExecutable path: String, _ compute: () throws -> Value
-  ) rethrows -> Value {
-    guard let stamp = graderStamp(for: path) ?? FileStamp.stamp(forFile: path) else {
-      return try compute()
-    }
-    let header = Data("\(stamp)\n".utf8)
-    let file = URL(fileURLWithPath: "\(path).cache/\(name)")
+  func value<Value: Codable>(named name: String, _ compute: () throws -> Value) rethrows -> Value {
+    let header: Data = Data("\(objectDigest ?? runnerStamp)\n".utf8)
+    let file: URL = URL(fileURLWithPath: "\(runner.path).cache/\(name)")
     if let data = try? Data(contentsOf: file), data.starts(with: header),
       let value = try? JSONDecoder().decode(Value.self, from: Data(data.dropFirst(header.count)))
     {
       return value
     }
-    let value = try compute()
+    let value: Value = try compute()
     try? FileManager.default.createDirectory(
       at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
     try? (header + JSONEncoder().encode(value)).write(to: file, options: .atomic)
     return value
   }
 
-  /// Returns a stamp that survives the relinking that follows each edit to the learner's code.
-  ///
-  /// It's nil if there are no object files beside the runner, or if the runner is older than one.
-  private static func graderStamp(for executable: String) -> String? {
-    let manager = FileManager.default
-    func paths(in folder: String) -> [String] {
-      ((try? manager.contentsOfDirectory(atPath: folder)) ?? []).sorted().map { "\(folder)/\($0)" }
+  /// Identifies the modules' object files, unless some are missing or newer than the runner.
+  private var objectDigest: String? {
+    var stamps: [String] = []
+    for module in modules {
+      let files: [String] = objectFiles(of: module)
+      guard !files.isEmpty else { return nil }
+      for file in files {
+        guard let stamp = FileStamp.stamp(forFile: file),
+          let time = FileStamp.modificationTime(ofFile: file), time < linkTime
+        else { return nil }
+        stamps.append(stamp)
+      }
     }
-    func date(_ path: String) -> Date? {
-      try? manager.attributesOfItem(atPath: path)[.modificationDate] as? Date
-    }
-    let folder = URL(fileURLWithPath: executable).deletingLastPathComponent().path
-    // The native build system makes a folder for each module, and Swift Build makes one object.
-    let objects = paths(in: folder).filter { path in
-      !["Chapter", "Runner", "Experiments", "Tests", "Forwarder", "workbook"]
-        .contains(where: path.dropFirst(folder.count).contains)
-    }.flatMap { $0.hasSuffix(".build") ? paths(in: $0) : [$0] }.filter { $0.hasSuffix(".o") }
-    guard let linked = date(executable), let newest = objects.compactMap(date).max(),
-      newest <= linked
-    else { return nil }
-    return "\(objects.count) \(newest.timeIntervalSince1970)"
+    return ContentHash.digest(of: stamps)
+  }
+
+  /// Swift Build makes one object file for a module, and the native build system makes a folder.
+  private func objectFiles(of module: String) -> [String] {
+    let base: String = "\(runner.deletingLastPathComponent().path)/\(module)"
+    if FileStamp.stamp(forFile: "\(base).o") != nil { return ["\(base).o"] }
+    let names: [String]? = try? FileManager.default.contentsOfDirectory(atPath: "\(base).build")
+    return (names ?? []).filter { $0.hasSuffix(".o") }.sorted().map { "\(base).build/\($0)" }
   }
 }

@@ -42,22 +42,23 @@ package struct RandomHistory: Sendable {
 
   /// Throws a violation of `property` unless the condition is true.
   package func expect(
-    _ condition: Bool, _ property: Property, _ summary: @autoclosure () -> String,
+    _ condition: Bool, _ property: @autoclosure () -> Property,
+    _ summary: @autoclosure () -> String,
     _ facts: @autoclosure () -> [Fact] = [], expected: @autoclosure () -> String,
     actual: @autoclosure () -> String
   ) throws {
     if condition { return }
-    throw property.violation(at: step, summary(), facts(), expected: expected(), actual: actual())
+    throw property().violation(at: step, summary(), facts(), expected: expected(), actual: actual())
   }
 
   /// Throws a violation of `property` if any expected and actual values differ.
   package func expect(
-    _ property: Property, _ summary: @autoclosure () -> String,
+    _ property: @autoclosure () -> Property, _ summary: @autoclosure () -> String,
     _ facts: @autoclosure () -> [Fact] = [], equal values: ComparedValue...
   ) throws {
     guard let mismatch = values.mismatch else { return }
     try expect(
-      false, property, summary(), facts(), expected: mismatch.expected, actual: mismatch.actual)
+      false, property(), summary(), facts(), expected: mismatch.expected, actual: mismatch.actual)
   }
 }
 

@@ -75,6 +75,8 @@ package struct ComparedValue {
 extension [ComparedValue] {
   /// The values that differ, as a single mismatch, or nil if none do.
   var mismatch: Mismatch? {
+    // This runs after every event, and nearly always on one value, which is as expected.
+    if count == 1 { return self[0].mismatch }
     let mismatches = compactMap(\.mismatch)
     guard !mismatches.isEmpty else { return nil }
     return Mismatch(

@@ -30,6 +30,13 @@ struct Backtrace {
     return positions(in: frames, matching: pattern).first
   }
 
+  /// Returns the innermost position in one of the given test files.
+  func position(inTests paths: [String]) -> SourcePosition? {
+    // Line 0 is compiler-generated code.
+    positions(in: frames, matching: /.*[ \/](Tests\/.*\.swift):(\d+)/)
+      .first { $0.line > 0 && paths.contains($0.file) }
+  }
+
   /// The innermost position in the workbook. A trap in `Raft` or `Contracts` is its caller's fault.
   var graderPosition: SourcePosition? {
     positions(in: topFrames, matching: /.*[ \/](Sources\/.*\.swift):(\d+)/)

@@ -18,9 +18,14 @@ public struct CrashLog: Sendable {
   package let hangReason: String?
 
   /// Parses a child's output. A `#fileID` in an error message is matched against `paths`.
-  public init(_ text: String, signal: Int32?, paths: [String] = []) {
+  ///
+  /// - Parameter testPaths: The test files to blame if the crash wasn't in a chapter's code.
+  public init(_ text: String, signal: Int32?, paths: [String] = [], testPaths: [String] = []) {
     let backtrace = Backtrace(text)
-    position = backtrace.chapterPosition ?? Self.positionInErrorMessage(in: text, among: paths)
+    position =
+      backtrace.chapterPosition ?? Self.positionInErrorMessage(in: text, among: paths)
+      ?? backtrace.position(inTests: testPaths)
+      ?? Self.positionInErrorMessage(in: text, among: testPaths)
     graderPosition = position == nil && !backtrace.includesChapter ? backtrace.graderPosition : nil
     hangReason = Self.hangReason(in: text)
     reason = Self.reason(in: text, signal: signal)
@@ -84,6 +89,7 @@ public struct CrashLog: Sendable {
   private static func fileIDs(of path: String) -> [String] {
     let parts = path.split(separator: "/")
     guard parts.count >= 3, let name = parts.last else { return [path] }
+    if parts[0] == "Tests" { return ["/\(name)"] }
     let linked = "\(parts[0].dropLast())\(parts[1].prefix(2))/\(name)"
     let loaded = "\(ChapterProgram.pluginModule)/\(name)"
     return parts[0] == "Chapters" ? [linked, loaded] : [linked]

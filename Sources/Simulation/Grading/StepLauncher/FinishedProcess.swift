@@ -24,27 +24,14 @@ struct FinishedProcess {
 
   /// Converts the process's report and exit status into the step's result.
   ///
-  /// - Parameters:
-  ///   - otherFiles: The chapter's other files, which are also scanned for forbidden calls.
-  ///   - inheritedPaths: Those of the other files that came with the chapter.
-  ///   - prerequisites: The steps that later steps depend on.
-  func result(
-    for step: Step, file: String, source: SourceFile,
-    otherFiles: [(path: String, source: SourceFile)] = [], inheritedPaths: [String] = [],
-    prerequisites: [Step] = [], solution: ReferenceSolution? = nil
-  ) -> StepResult {
-    var locator = StepLocator(
-      files: [(file, source)] + otherFiles, inheritedPaths: inheritedPaths,
-      solution: solution?.source ?? SourceFile(""),
-      placeholders: solution?.regions.filter(\.hasPlaceholder) ?? [])
-    if locator.files.contains(where: \.source.isLegacyEdition) {
-      locator.legacyChapter = step.id.chapter
-    }
+  /// - Parameter prerequisites: The steps that later steps depend on.
+  func result(for step: Step, locator: StepLocator, prerequisites: [Step] = []) -> StepResult {
     let reported = reportedResult(for: step, locator: locator)
     guard reported.status != .todo else { return reported }
+    let (file, source) = locator.files[0]
     let forbidden = source.forbiddenCalls(
       in: Step(step.id, step.title, step.functions.map(locator.spelling)), path: file,
-      otherFiles: otherFiles, inheritedPaths: inheritedPaths)
+      otherFiles: Array(locator.files.dropFirst()), inheritedPaths: locator.inheritedPaths)
     if let (path, call) = forbidden.first {
       let violation = ForbiddenAPI.rule(call.rule, step: step.id).violation(
         "Line \(call.line) uses \(call.spelling), which isn't allowed in this workbook.",

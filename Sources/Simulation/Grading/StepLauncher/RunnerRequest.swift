@@ -36,7 +36,7 @@ package struct RunnerRequest: Sendable {
       options[key] = arguments[index + 1]
     }
     options[.faults] = options[.faults].map(Aliases.scenarios.current)
-    options[.rule] = options[.rule].map(Aliases.rules.current)
+    options[.rule] = options[.rule].map { Aliases.rules.current($0) }
     guard options[.subject].map({ GradingTarget(rawValue: $0) != nil }) ?? true else { return nil }
   }
 

@@ -15,7 +15,8 @@ public struct StepLauncher: Sendable {
   /// Whether to write an HTML page when the learner's code fails.
   package var writesPages: Bool
   let extraRuns: Int
-  private let files: [String: SourceFile]
+  private let files: [String: String]
+  private let locators: Locked<[[String]: StepLocator]> = Locked([:])
   /// Whether to skip the scripted checks. See `Check.isEngine`.
   package var runsEnginesOnly: Bool = false
   /// The ID of the only rule whose checks should run, or nil to run them all.
@@ -56,7 +57,7 @@ public struct StepLauncher: Sendable {
     solutionRoot = root
     self.writesPages = writesPages
     self.extraRuns = extraRuns
-    self.files = files.mapValues(SourceFile.init)
+    self.files = files
     timeout = Self.timeout + .seconds(15) * extraRuns
   }
 
@@ -70,15 +71,31 @@ public struct StepLauncher: Sendable {
     var request = request(for: step, of: chapter, target: target)
     request.options[.pictures] = preparePageFolder(for: step, target)?.path
     let process = try await execute(request).process
-    let knownPaths = target == .solution ? chapter.solutionPaths : chapter.paths
-    let paths = knownPaths + files.keys.filter { !knownPaths.contains($0) }.sorted()
     var result = process.result(
-      for: step, file: paths[0], source: sourceFile(paths[0]),
-      otherFiles: paths.dropFirst().map { ($0, sourceFile($0)) },
-      inheritedPaths: Array(knownPaths.dropFirst()), prerequisites: chapter.requiredSteps,
-      solution: try? chapter.solution(in: solutionRoot))
+      for: step, locator: locator(for: chapter, target: target),
+      prerequisites: chapter.requiredSteps)
     result.extraRuns = extraRuns
     return result
+  }
+
+  /// Returns the steps whose functions still have only their `todo` or their placeholder.
+  package func unwrittenSteps(of chapter: Chapter, target: GradingTarget) -> [Step] {
+    chapter.steps.filter(locator(for: chapter, target: target).isUnwritten)
+  }
+
+  /// Returns the locator for a chapter's code. Parsing is slow, so it's done only once.
+  private func locator(for chapter: Chapter, target: GradingTarget) -> StepLocator {
+    let knownPaths = target == .solution ? chapter.solutionPaths : chapter.paths
+    let paths = knownPaths + files.keys.filter { !knownPaths.contains($0) }.sorted()
+    return locators.withLock { locators in
+      let locator =
+        locators[paths]
+        ?? StepLocator(
+          files: paths.map { ($0, sourceFile($0)) }, inheritedPaths: Array(knownPaths.dropFirst()),
+          solution: try? chapter.solution(in: solutionRoot), chapter: chapter.number)
+      locators[paths] = locator
+      return locator
+    }
   }
 
   /// Runs a `check` request in a child process.
@@ -164,7 +181,7 @@ public struct StepLauncher: Sendable {
   }
 
   private func sourceFile(_ path: String) -> SourceFile {
-    if let file = files[path] { return file }
+    if let file = files[path] { return SourceFile(file) }
     let url = root.appendingPathComponent(path)
     return SourceFile((try? String(contentsOf: url, encoding: .utf8)) ?? "")
   }

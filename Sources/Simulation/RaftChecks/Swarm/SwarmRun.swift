@@ -50,15 +50,15 @@ final class SwarmRun: @unchecked Sendable {
 
   /// The leader with the highest term, ignoring servers that the outage has disconnected.
   var leader: (id: ServerID, state: ServerState)? {
-    cluster.servers.filter { !isDisconnected($0) }
-      .compactMap { id in cluster.state(of: id).map { (id: id, state: $0) } }
-      .filter { $0.state.role == .leader }.max { $0.state.currentTerm < $1.state.currentTerm }
+    cluster.leader(ignoring: disconnectedServers)
   }
 
-  func isDisconnected(_ id: ServerID) -> Bool {
+  private var disconnectedServers: [ServerID] {
     (phase == .calm || world.outageStartsEarly) && world.outage != .crashLoop
-      && world.faultyServers.contains(id)
+      ? world.faultyServers : []
   }
+
+  func isDisconnected(_ id: ServerID) -> Bool { disconnectedServers.contains(id) }
 
   func members(of id: ServerID) -> [ServerID] { cluster.invariants.logs.members(of: id) }
 
@@ -114,25 +114,27 @@ final class SwarmRun: @unchecked Sendable {
     tickCount += 1
     if phase == .storm, rng.oneIn(world.faultOdds) { injectStormFault() }
     enforceOutage()
-    for machine in cluster.machines where !(isDisconnected(machine.id) && world.outage == .down) {
+    let down: [ServerID] = world.outage == .down ? disconnectedServers : []
+    let looping: [ServerID] = world.outage == .crashLoop ? world.faultyServers : []
+    for machine in cluster.machines where down.isEmpty || !down.contains(machine.id) {
       let id = machine.id
-      let isLooping = world.outage == .crashLoop && world.faultyServers.contains(id)
-      if isLooping, rng.oneIn(world.timeout) { crash(id) }
+      if !looping.isEmpty, looping.contains(id), rng.oneIn(world.timeout) { crash(id) }
       if !machine.isUp, phase != .storm || rng.oneIn(world.restartOdds) {
         cluster.apply(.restart(id))
       }
       if machine.isPaused, rng.oneIn(world.timeout / 2) { cluster.apply(.resume(id)) }
       if rng.oneIn(world.snapshotOdds) { requestSnapshot(id) }
     }
-    guard phase != .backlog, let id = leader?.id else { return }
-    if world.has(.steadyWrites), !isIdle, tickCount.isMultiple(of: world.writeInterval) {
-      submit(nextWrite(), to: id)
-    }
-    if world.has(.reconfiguration), tickCount.isMultiple(of: 4) { reconfigure(leader: id) }
+    let writes =
+      world.has(.steadyWrites) && !isIdle && tickCount.isMultiple(of: world.writeInterval)
+    let reconfigures = tickCount.isMultiple(of: 4) && world.has(.reconfiguration)
+    guard writes || reconfigures, phase != .backlog, let id = leader?.id else { return }
+    if writes { submit(nextWrite(), to: id) }
+    if reconfigures { reconfigure(leader: id) }
   }
 
   private func enforceOutage() {
-    for id in world.faultyServers where isDisconnected(id) {
+    for id in disconnectedServers {
       if world.outage == .down, cluster.machine(id)?.isUp == true { cluster.apply(.crash(id)) }
       for peer in cluster.servers where peer != id && world.outage != .down {
         if world.outage != .cannotReceive { cluster.blockLink(from: id, to: peer) }

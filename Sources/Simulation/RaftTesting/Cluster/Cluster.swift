@@ -79,6 +79,13 @@ public final class Cluster: @unchecked Sendable {
   /// Returns a server's last observed state, or nil if it's down.
   public func state(of id: ServerID) -> ServerState? { machine(id)?.incarnation?.state }
 
+  /// Returns the leader with the highest term, among the servers that aren't ignored.
+  package func leader(ignoring ignored: [ServerID]) -> (id: ServerID, state: ServerState)? {
+    servers.filter { !ignored.contains($0) }
+      .compactMap { id in state(of: id).map { (id: id, state: $0) } }
+      .filter { $0.state.role == .leader }.max { $0.state.currentTerm < $1.state.currentTerm }
+  }
+
   public func durableState(of id: ServerID) -> PersistentState? { machine(id)?.disk }
 
   /// Returns the last index that a server has applied since it started, or nil if it's down.

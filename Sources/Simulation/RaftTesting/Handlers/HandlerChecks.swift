@@ -37,6 +37,9 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
   /// The test cases, grouped by rule and then by the latest step they need. Generated on first use.
   private let cachedCases = Mutex<[Rule: [Int: [Case]]]?>(nil)
 
+  /// The outcome of every prefix that has been validated. Many cases and rules share each one.
+  private let prefixes: Mutex<[EventPath: ExecutionPrefix?]> = Mutex([:])
+
   private init(step: Int) {
     runner = HandlerRunner(specification: Chapter.specification, step: step)
   }
@@ -98,17 +101,21 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
   }
 
   private func grade(_ cases: [Case]) async throws {
-    // Many cases share a prefix, so validate each prefix only once.
-    var prefixes: [EventPath: ExecutionPrefix?] = [:]
     for testCase in cases {
       var path = testCase.path
       let event = path.events.removeLast()
-      if prefixes[path] == nil { prefixes[path] = .some(await runner.validPrefix(for: path)) }
-      guard let prefix = prefixes[path] ?? nil,
+      guard let prefix = await validPrefix(for: path),
         let divergence = await runner.run(event, after: prefix), divergence.failure.step == step
       else { continue }
       throw divergence.violation
     }
+  }
+
+  private func validPrefix(for path: EventPath) async -> ExecutionPrefix? {
+    if let known = prefixes.withLock({ $0[path] }) { return known }
+    let prefix: ExecutionPrefix? = await runner.validPrefix(for: path)
+    prefixes.withLock { $0[path] = .some(prefix) }
+    return prefix
   }
 
   /// Runs long random event sequences, which expose bugs in state that the server doesn't report.

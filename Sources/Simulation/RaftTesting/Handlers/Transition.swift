@@ -1,7 +1,9 @@
 package import Raft
 
 /// One handler call, with its result and the server's state before and after.
-package struct Transition<Call: HandlerCall>: Sendable {
+///
+/// It's a class because it's large, and unoptimized rules would copy it for every condition.
+package final class Transition<Call: HandlerCall>: Sendable {
   package let before: ServerReport
   package let call: Call
   package let output: Call.Output
@@ -10,6 +12,20 @@ package struct Transition<Call: HandlerCall>: Sendable {
   package let electionTimer, heartbeatTimer: RecordedTimer.Effect?
   /// What was known about the cluster before the call.
   package let history: ClusterHistory
+
+  init(
+    before: ServerReport, call: Call, output: Call.Output, after: ServerReport,
+    electionTimer: RecordedTimer.Effect?, heartbeatTimer: RecordedTimer.Effect?,
+    history: ClusterHistory
+  ) {
+    self.before = before
+    self.call = call
+    self.output = output
+    self.after = after
+    self.electionTimer = electionTimer
+    self.heartbeatTimer = heartbeatTimer
+    self.history = history
+  }
 }
 
 extension Transition {

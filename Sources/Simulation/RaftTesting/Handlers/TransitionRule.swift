@@ -292,9 +292,7 @@ extension Array {
   /// Returns the first failure among the rules up to and including `step`.
   func firstFailure<Call>(in transition: Transition<Call>, throughStep step: Int) -> RuleFailure?
   where Element == TransitionRule<Call> {
-    // Most rules don't apply, so filter by index to avoid copying them.
-    for index in indices where self[index].step <= step && self[index].applies(transition) {
-      let candidate = self[index]
+    for candidate in self where candidate.step <= step && candidate.applies(transition) {
       if let filter = candidate.outcomeFilter, !filter(transition) { continue }
       // Only an `allow` has an empty ID.
       if candidate.rule.id.isEmpty { return nil }

@@ -4,14 +4,18 @@ internal import Foundation
 public enum FileStamp {
   /// Returns a string that changes whenever the file does, or nil if there is no regular file.
   public static func stamp(forFile path: String) -> String? {
-    var info = stat()
-    guard stat(path, &info) == 0, info.st_mode & S_IFMT == S_IFREG else { return nil }
-    #if canImport(Darwin)
-      let time = info.st_mtimespec
-    #else
-      let time = info.st_mtim
-    #endif
-    return "\(path) \(info.st_ino) \(info.st_size) \(time.tv_sec) \(time.tv_nsec)"
+    guard let info = status(ofFile: path) else { return nil }
+    return "\(path) \(info.st_ino) \(info.st_size) \(info.modified.tv_sec) \(info.modified.tv_nsec)"
+  }
+
+  /// Returns when a file was last modified, as the time since 1970.
+  package static func modificationTime(ofFile path: String) -> Duration? {
+    status(ofFile: path).map { .seconds($0.modified.tv_sec) + .nanoseconds($0.modified.tv_nsec) }
+  }
+
+  private static func status(ofFile path: String) -> stat? {
+    var info: stat = stat()
+    return stat(path, &info) == 0 && info.st_mode & S_IFMT == S_IFREG ? info : nil
   }
 
   /// Returns the stamps of all files in a directory and its subdirectories, sorted by path.
@@ -21,5 +25,15 @@ public enum FileStamp {
     let paths = (try? FileManager.default.subpathsOfDirectory(atPath: directory)) ?? []
     return paths.filter { !"/\($0)".contains("/.") }.sorted()
       .compactMap { stamp(forFile: "\(directory)/\($0)") }
+  }
+}
+
+extension stat {
+  fileprivate var modified: timespec {
+    #if canImport(Darwin)
+      st_mtimespec
+    #else
+      st_mtim
+    #endif
   }
 }

@@ -55,7 +55,7 @@ enum HostedProcess {
     // These mirror the command-line options. `ChildRun` doesn't depend on them to find its test.
     let options: [String: Any] = [
       "filter": [request.filter], "verbosity": Int.min,
-      "attachmentsPath": request.attachmentsFolder.path,
+      "eventStreamVersion": EventStream.version, "attachmentsPath": request.attachmentsFolder.path,
     ]
     let data = try JSONSerialization.data(withJSONObject: options)
     let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: data.count, alignment: 1)

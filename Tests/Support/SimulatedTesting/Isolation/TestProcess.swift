@@ -87,8 +87,8 @@ package struct TestProcess: Sendable {
     let signal: Int32? = if case .signaled(let number) = status { number } else { nil }
     // Without a backtrace, which a Mac may not provide, the error message names a file.
     let paths = TargetFiles(in: StepLauncher.root.appending(path: "Chapters"), path: "Chapters")
-    let crash = CrashLog(log, signal: signal, paths: paths.swiftFiles)
-    let position = (crash.position ?? positionInTestFile(in: log)).map { " at \($0)" } ?? ""
+    let crash = CrashLog(log, signal: signal, paths: paths.swiftFiles, testPaths: testPaths)
+    let position = crash.position.map { " at \($0)" } ?? ""
     let text =
       if let reason = crash.hangReason {
         "The test hung\(position): \(reason)."
@@ -100,13 +100,10 @@ package struct TestProcess: Sendable {
     return TestReport.Issue(text: text)
   }
 
-  /// Returns the first line of the test's own file that an error message or a backtrace names.
-  private func positionInTestFile(in log: String) -> SourcePosition? {
-    let location: SourceLocation = test.sourceLocation
-    // Backtraces use line 0 for compiler-generated code.
-    let line: Int? = log.components(separatedBy: "/\(location.fileName):").dropFirst()
-      .compactMap { Int($0.prefix(while: \.isNumber)) }.first { $0 > 0 }
-    let path: Substring = location.filePath.trimmingPrefix(StepLauncher.root.path + "/")
-    return line.map { SourcePosition(file: String(path), line: $0) }
+  /// The test's own file, and the helper files beside it.
+  private var testPaths: [String] {
+    let folder: URL = URL(filePath: test.sourceLocation.filePath).deletingLastPathComponent()
+    let path: Substring = folder.path.trimmingPrefix(StepLauncher.root.path + "/")
+    return TargetFiles(in: folder, path: String(path)).swiftFiles
   }
 }

@@ -107,8 +107,8 @@ import Testing
   @Test(arguments: Curriculum.chapters.map(\.number))
   func `every step is located`(_ number: Int) throws {
     let chapter = Curriculum.chapters[number - 1]
-    var locator = StepLocator(files: [(chapter.statePath, SourceFile(try marked(chapter)))])
-    locator.legacyChapter = number
+    let locator = StepLocator(
+      files: [(chapter.statePath, SourceFile(try marked(chapter)))], chapter: number)
     #expect(chapter.steps.filter { !$0.functions.isEmpty && locator.position(of: $0) == nil } == [])
   }
 

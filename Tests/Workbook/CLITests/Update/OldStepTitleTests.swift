@@ -73,7 +73,8 @@ import Testing
     let workbook = try outdatedWorkbook()
     defer { workbook.remove() }
     var source = SourceFile(try workbook.read(CarryFixture.elections.statePath))
-    source.replaceBody(of: "observe", with: ["    currentTerm = term  // mine"])
+    let observe = try #require(source.find("observe"))
+    source = SourceFile(source.replacingBodies([(observe, ["    currentTerm = term  // mine"])]))
     try workbook.write(source.text, to: CarryFixture.elections.statePath)
     #expect(await workbook.run("carry 4") == 0)
     #expect(workbook.output.text.contains("\n  Elections.swift: 3.1\n"))

@@ -67,16 +67,17 @@ package enum ReplicationRules<Server: ReplicationContract>: HandlerChapter {
   package static func randomEvent(
     after prefix: ExecutionPrefix, upTo maxStep: Int, using rng: inout SeededGenerator
   ) -> HandlerEvent? {
-    let step = Int.random(in: 0...maxStep, using: &rng)
+    let step = rng.int(in: 0...maxStep)
     let (server, history) = (prefix.report, prefix.history)
     let term = server.currentTerm
-    guard let peer = history.peers.indices.randomElement(using: &rng) else {
+    guard !history.peers.isEmpty else {
       // A server with no peers wins as soon as it starts an election.
       let singleServerEvents: [(step: Int, event: HandlerEvent)] = [
         (3, .electionTimeout), (2, .propose()), (6, .advanceCommit),
       ]
       return singleServerEvents.filter { $0.step <= maxStep }.randomElement(using: &rng)?.event
     }
+    let peer: Int = rng.nextIndex(below: history.peers.count)
     switch step {
     case 0:
       // A vote can make the server the leader, and that requires the code from step 4.3.
@@ -84,20 +85,20 @@ package enum ReplicationRules<Server: ReplicationContract>: HandlerChapter {
       let replies: [HandlerEvent.ReplyKind] = [
         .granted, .granted, .granted, .rejected(election), .rejected(max(election, term).next),
       ]
-      return .voteReply(peer, in: election, replies.randomElement(using: &rng) ?? .granted)
+      return .voteReply(peer, in: election, rng.pick(from: replies))
     case 1:
       if server.role == .follower, Bool.random(using: &rng) { return .electionTimeout }
       return .requestVote(peer, in: Bool.random(using: &rng) ? term : term.next)
     case 2: return .propose()
-    case 3: return .send(peer, isDelivered: Int.random(in: 0..<4, using: &rng) > 0)
+    case 3: return .send(peer, isDelivered: rng.int(in: 0...3) > 0)
     case 4: return randomRequest(from: peer, term: term, history, using: &rng)
     case 5:
       let variants: [HandlerEvent.ReplyVariant] = [
         .plain, .plain, .plain, .withConflictHint, .higherTerm,
       ]
       return .appendReply(
-        peer, requestsAgo: Int.random(in: 0...2, using: &rng),
-        variants.randomElement(using: &rng) ?? .plain)
+        peer, requestsAgo: rng.int(in: 0...2),
+        rng.pick(from: variants))
     default: return .advanceCommit
     }
   }
@@ -114,17 +115,17 @@ package enum ReplicationRules<Server: ReplicationContract>: HandlerChapter {
       term = pastTerm
     }
     let leader = model.leaderTerms[term].map { history.peers.firstIndex(of: $0.leader) } ?? peer
-    let newCommands = Int.random(in: 0...2, using: &rng)
+    let newCommands = rng.int(in: 0...2)
     guard let leader, model.elect(history.peers[leader], term: term, voters: history.peers),
       model.propose(count: newCommands, term: term),
       let end = model.leaderTerms[term]?.log.lastIndex.number
     else { return nil }
-    let previous = Int.random(in: 0...end, using: &rng)
+    let previous = rng.int(in: 0...end)
     let commits: [HandlerEvent.LeaderCommit] = [.nothing, .known, .all]
     return .appendEntries(
       leader: leader, term: term, newCommands: newCommands, previous: LogIndex(previous),
-      count: Int.random(in: 0...end - previous, using: &rng),
-      commit: commits.randomElement(using: &rng) ?? .known)
+      count: rng.int(in: 0...end - previous),
+      commit: rng.pick(from: commits))
   }
 }
 

@@ -133,24 +133,9 @@ extension TransitionField where Value == [ServerID: LogIndex] {
   static var nextIndex: Self { Self("nextIndex") { $0.nextIndexes(for: $1.peers) } }
 }
 
-extension ServerReport {
-  func matchIndex(peer: ServerID) -> LogIndex { matchIndex[peer] ?? 0 }
-  func nextIndex(peer: ServerID) -> LogIndex { nextIndex[peer] ?? log.lastIndex.next }
-
-  func matchIndexes(for peers: [ServerID]) -> [ServerID: LogIndex] {
-    Dictionary(uniqueKeysWithValues: peers.map { ($0, matchIndex(peer: $0)) })
-  }
-
-  func nextIndexes(for peers: [ServerID]) -> [ServerID: LogIndex] {
-    Dictionary(uniqueKeysWithValues: peers.map { ($0, nextIndex(peer: $0)) })
-  }
-}
-
 extension Transition {
   /// The match index of every server, including the leader, in descending order.
-  private var sortedMatchIndexes: [LogIndex] {
-    (peers.map { after.matchIndex(peer: $0) } + [after.log.lastIndex]).sorted(by: >)
-  }
+  private var sortedMatchIndexes: [LogIndex] { after.sortedMatchIndexes(for: peers) }
 
   /// The highest index stored on a quorum.
   fileprivate var quorumIndex: LogIndex { sortedMatchIndexes.quorumValue }
@@ -166,8 +151,10 @@ extension Transition {
   fileprivate var isOnAllServers: Bool { sortedMatchIndexes.last == quorumIndex }
 
   fileprivate var expectedCommitIndex: LogIndex {
-    after.role == .leader && quorumIndex > before.commitIndex
-      && after.log.term(at: quorumIndex) == after.currentTerm ? quorumIndex : before.commitIndex
+    guard after.role == .leader else { return before.commitIndex }
+    let index: LogIndex = quorumIndex
+    return index > before.commitIndex && after.log.term(at: index) == after.currentTerm
+      ? index : before.commitIndex
   }
 
   fileprivate var canCommit: Bool { expectedCommitIndex > before.commitIndex }

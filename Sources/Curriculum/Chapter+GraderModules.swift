@@ -1,0 +1,17 @@
+package import Grading
+
+extension Chapter {
+  /// The modules in the chapter's runner that can affect a verdict, other than the learner's.
+  ///
+  /// A test compares this list with what the graders import.
+  package var graderModules: [String] {
+    var modules: [String] = [
+      "Raft", "Contracts", "Platform", "SwiftSource", "Simulator", "Tracing", "Grading",
+      "Curriculum", "RunnerCore", "Curriculum\(folder.prefix(2))", "Solution\(folder.prefix(2))",
+    ]
+    if number >= 3 { modules += ["Linearizability", "RaftTesting", "RaftChecks"] }
+    if number == 4 { modules.append("Curriculum03") }
+    if [4, 5, 9, 10].contains(number) { modules.append("ServerHistories") }
+    return modules
+  }
+}
