@@ -4,8 +4,8 @@
 Usage: macos-typecheck.py PACKAGE SCRATCH [--all]
 
 The stand-in SDK has the Linux toolchain's own modules, which carry macOS availability, and the C
-headers in PyPI's ziglang. By default, it checks the files that have an `#if` and the modules that
-call C. With --all, it checks every file. Delete SCRATCH after changing toolchains.
+headers in PyPI's ziglang. By default, it checks every file except those of the workbook's own
+tests that have no `#if`. With --all, it checks those too. Delete SCRATCH after changing toolchains.
 
 This can't find differences in Apple's Foundation, or anything about Objective-C, linking, or
 behavior at run time.
@@ -17,6 +17,7 @@ import shutil
 import subprocess
 import sys
 import zipfile
+from concurrent.futures import ThreadPoolExecutor
 from graphlib import TopologicalSorter
 from pathlib import Path
 
@@ -27,7 +28,6 @@ sys/resource sys/socket sys/stat sys/sysctl sys/time sys/wait termios time unist
 uuid/uuid""".split()
 MODULES = """Swift _Concurrency _StringProcessing RegexBuilder Glibc Synchronization Dispatch
 FoundationEssentials FoundationInternationalization Foundation Testing""".split()
-CALLS_C = ["Platform", "Networking", "RunnerCore", "Simulator"]
 # What Apple's overlay has and Glibc's doesn't.
 DARWIN = """
 public var stdout: UnsafeMutablePointer<FILE> { get set }
@@ -152,39 +152,50 @@ def sources(target):
     return files
 
 
-def check(target, is_imported):
-    """Returns whether a target type-checks. Its dependencies must have been checked already."""
-    name = target["name"]
-    command = MAC + ["-module-name", name, "-package-name", "workbook", "-swift-version", "6",
-                     "-parse-as-library", "-enable-testing", "-DDEBUG", "-I", built]
+def compile_command(target):
+    command = MAC + ["-module-name", target["name"], "-package-name", "workbook", "-swift-version",
+                     "6", "-parse-as-library", "-enable-testing", "-DDEBUG", "-I", built]
     if not target["path"].startswith(("Chapters", "Solutions")):
         for feature in ["ExistentialAny", "InternalImportsByDefault", "MemberImportVisibility"]:
             command += ["-enable-upcoming-feature", feature]
-    files = sources(target)
-    chosen = [file for file in files if "--all" in sys.argv or name in CALLS_C
+    return command
+
+
+def emit_module(target, files):
+    """Returns whether a target's declarations compile. Its dependencies must have been emitted."""
+    result = run(*compile_command(target), "-emit-module", "-experimental-skip-all-function-bodies",
+                 "-o", built / f"{target['name']}.swiftmodule", *files, cwd=package)
+    print(result.stderr, end="", flush=True)
+    return not result.returncode
+
+
+def check_bodies(target, files):
+    """Returns whether a target's function bodies type-check."""
+    is_own_test = target["path"].startswith("Tests/Workbook") or target["name"] == "ExampleTests"
+    chosen = [file for file in files if "--all" in sys.argv or not is_own_test
               or re.search(r"(?m)^ *#if ", (package / file).read_text())]
-    results = []
-    if is_imported:
-        results.append(run(*command, "-emit-module", "-experimental-skip-all-function-bodies",
-                           "-o", built / f"{name}.swiftmodule", *files, cwd=package))
-    if chosen:
-        inputs = [word for file in files for word in ["-primary-file"] * (file in chosen) + [file]]
-        results.append(run(*command, "-typecheck", *inputs, cwd=package))
-    print(f"{name}: {len(chosen)} of {len(files)} files", flush=True)
-    for result in results:
-        print(result.stderr, end="", flush=True)
-    return not any(result.returncode for result in results)
+    inputs = [word for file in files for word in ["-primary-file"] * (file in chosen) + [file]]
+    result = run(*compile_command(target), "-typecheck", *inputs, cwd=package) if chosen else None
+    errors = result.stderr if result else ""
+    print(f"{target['name']}: {len(chosen)} of {len(files)} files\n{errors}", end="", flush=True)
+    return not (result and result.returncode)
 
 
 def main():
     install_sdk()
     verify_sdk()
     targets = package_targets()
+    files = {name: sources(target) for name, target in targets.items()}
     graph = {name: target.get("target_dependencies", []) for name, target in targets.items()}
     imported = set().union(*graph.values())
-    failed = [name for name in TopologicalSorter(graph).static_order()
-              if not check(targets[name], name in imported)]
-    sys.exit(f"Failed for macOS: {', '.join(failed)}" if failed else 0)
+    failed, checks = set(), {}
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        for name in TopologicalSorter(graph).static_order():
+            if name in imported and not emit_module(targets[name], files[name]):
+                failed.add(name)
+            checks[name] = pool.submit(check_bodies, targets[name], files[name])
+    failed |= {name for name, check in checks.items() if not check.result()}
+    sys.exit(f"Failed for macOS: {', '.join(sorted(failed))}" if failed else 0)
 
 
 if __name__ == "__main__":

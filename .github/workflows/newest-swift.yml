@@ -36,11 +36,3 @@ jobs:
     with:
       report: doctor-macos
       runner: macos-latest
-
-  xcode-27:
-    name: Xcode 27
-    uses: ./.github/workflows/test.yml
-    with:
-      report: doctor-xcode-27
-      # Each macOS image has only one major version of Xcode.
-      runner: xcode-27

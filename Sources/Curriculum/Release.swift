@@ -8,6 +8,7 @@ package struct Release: Hashable, Sendable {
   package static let all: [Release] = [
     Release(version: "0.1", commit: "73909b2"), Release(version: "0.2", commit: "ccf5eae"),
     Release(version: "0.3", commit: "8ef8ee86"), Release(version: "0.4", commit: "5e934802"),
+    Release(version: "0.5", commit: "970ec953"),
   ]
 
   /// Returns the release with the given version number or commit hash.

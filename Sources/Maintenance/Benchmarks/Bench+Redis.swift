@@ -30,6 +30,20 @@ struct RedisBenchmarkResult: Hashable {
   }
 }
 
+/// A cluster's requests per second, and the CPU time for each request.
+struct Throughput {
+  let rate: Double
+  let clientCPUTime, serverCPUTime: Duration
+
+  /// Returns the servers' CPU time as a multiple of the client's, which factors out the machine.
+  func cpuMetric(of cluster: String, limit: Double) -> Metric {
+    Metric(
+      "CPU time per write, \(cluster)", .ratio(serverCPUTime / clientCPUTime, to: "the client's"),
+      .init(number: serverCPUTime / .microseconds(1), unit: "µs"), target: .atMost(limit),
+      isRecorded: true)
+  }
+}
+
 extension Bench {
   struct Workload {
     var test = "set"
@@ -60,49 +74,64 @@ extension Bench {
   }
 
   /// Runs a workload against the leader.
-  ///
-  /// Tries three times, because on a busy machine a leader change can abort `redis-benchmark`.
   func benchmark(_ workload: Workload, on cluster: LocalCluster) async throws
     -> RedisBenchmarkResult
   {
-    var attempts = 1
-    while true {
-      let leader = try await write("start", to: cluster)
-      do {
-        return try await benchmark(workload, port: cluster.clientPorts[leader - 1])
-      } catch is WorkbookError where attempts < 3 {
-        attempts += 1
+    try await retrying { try await benchmark(workload, port: leaderPort(of: cluster)) }
+  }
+
+  private func leaderPort(of cluster: LocalCluster) async throws -> Int {
+    cluster.clientPorts[try await write("start", to: cluster) - 1]
+  }
+
+  /// Tries three times, because on a busy machine a leader change can abort `redis-benchmark`.
+  func retrying<Value>(_ attempt: () async throws -> Value) async throws -> Value {
+    for _ in 1..<3 {
+      do { return try await attempt() } catch let error as WorkbookError {
+        retryCount.withLock { $0 += 1 }
+        context.console.writeError("\(error)\nRetrying.")
       }
     }
+    return try await attempt()
+  }
+
+  /// The row that keeps a retry from hiding a failure.
+  var retryMetric: Metric {
+    let count = Metric.Value(number: Double(retryCount.value), unit: "")
+    return Metric("runs that failed and were retried", count, isRecorded: true)
   }
 
   /// Measures the write throughput of three cluster types, with one Redis server as a baseline.
   ///
-  /// There's no target, because Redis doesn't replicate anything here.
+  /// The rates have no target, because Redis doesn't replicate anything here. CPU time has one.
   func writeThroughput() async throws -> [Metric] {
     let unpipelined = Workload(clientCount: 1_000, requestCount: 100_000)
     let pipelined = Workload(clientCount: 100, pipelineDepth: 16, requestCount: 100_000)
-    return try await writeThroughput(unpipelined, named: "writes")
+    return try await writeThroughput(unpipelined, named: "writes", limitsCPU: true)
       + writeThroughput(pipelined, named: "pipelined writes (`-c 100 -P 16`)")
   }
 
-  private func writeThroughput(_ workload: Workload, named label: String) async throws -> [Metric] {
+  private func writeThroughput(_ workload: Workload, named label: String, limitsCPU: Bool = false)
+    async throws -> [Metric]
+  {
     let redisRate = try await redisThroughput(workload)
     var metrics =
       redisRate.map {
         [Metric("\(label), 1 Redis with appendfsync always", .rate($0), isRecorded: true)]
       } ?? []
-    for (chapter, suffix) in [
-      (Self.replicationChapter, ""),
-      (Curriculum.chapters(with: .persistence)[0], " with their own write-ahead logs"),
-      (Curriculum.chapters(with: .snapshots)[0], " with snapshots"),
+    for (chapter, suffix, cpuLimit) in [
+      (Self.replicationChapter, "", 20.0),
+      (Curriculum.chapters(with: .persistence)[0], " with their own write-ahead logs", 20),
+      (Curriculum.chapters(with: .snapshots)[0], " with snapshots", 20),
     ] {
       let name = "\(label), 3 servers" + suffix
-      let rate = try await throughput(workload, chapter: chapter)
+      let run: Throughput = try await throughput(workload, chapter: chapter)
+      let rate: Double = run.rate
       let ratio = redisRate.map { Metric.Value.ratio(rate / $0, to: "Redis", digits: 2) }
       metrics.append(
         ratio.map { Metric(name, .rate(rate), $0, isRecorded: true) }
           ?? Metric(name, .rate(rate), isRecorded: true))
+      if limitsCPU { metrics.append(run.cpuMetric(of: "3 servers" + suffix, limit: cpuLimit)) }
     }
     return metrics
   }
@@ -112,9 +141,10 @@ extension Bench {
   /// There's no target, because the two are so close that either can win on a given run.
   func readThroughput() async throws -> [Metric] {
     let workload = Workload(test: "get", clientCount: 1_000, requestCount: 100_000)
-    let logReadRate = try await throughput(workload, chapter: Self.replicationChapter)
+    let logReadRate = try await throughput(workload, chapter: Self.replicationChapter).rate
     let readIndexRate = try await throughput(
-      workload, chapter: Curriculum.chapters(with: .readIndex)[0])
+      workload, chapter: Curriculum.chapters(with: .readIndex)[0]
+    ).rate
     let ratio = Metric.Value.ratio(readIndexRate / logReadRate, to: "log reads", digits: 2)
     return [
       Metric("reads through the log, 3 servers", .rate(logReadRate), isRecorded: true),
@@ -122,9 +152,19 @@ extension Bench {
     ]
   }
 
-  private func throughput(_ workload: Workload, chapter: Chapter) async throws -> Double {
-    try await withCluster(serverCount: 3, chapter) {
-      try await benchmark(workload, on: $0).requestsPerSecond
+  /// Runs a workload on a new cluster. So does a retry, which keeps its CPU time apart.
+  private func throughput(_ workload: Workload, chapter: Chapter) async throws -> Throughput {
+    try await retrying {
+      // A child's CPU time is counted when it exits: first the client's, and then the servers'.
+      let (rate, start, end) = try await withCluster(serverCount: 3, chapter) { cluster in
+        let port: Int = try await leaderPort(of: cluster)
+        let start: Duration = CurrentProcess.childCPUTime
+        let result: RedisBenchmarkResult = try await benchmark(workload, port: port)
+        return (result.requestsPerSecond, start, CurrentProcess.childCPUTime)
+      }
+      return Throughput(
+        rate: rate, clientCPUTime: (end - start) / workload.requestCount,
+        serverCPUTime: (CurrentProcess.childCPUTime - end) / workload.requestCount)
     }
   }
 

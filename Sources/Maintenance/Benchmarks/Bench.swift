@@ -11,6 +11,8 @@ final class Bench: Sendable {
   let context: CommandContext
   /// The runners built so far, by chapter number.
   private let runners = Mutex<[Int: URL]>([:])
+  /// How many runs of `redis-benchmark` have failed and been repeated.
+  let retryCount: Locked<Int> = Locked(0)
 
   init(context: CommandContext) { self.context = context }
 
@@ -44,10 +46,10 @@ final class Bench: Sendable {
       return parts
     }
     let title = "throughput with `redis-benchmark -c 1000 -d 3 -n 100000`"
-    parts.append(.init(title: title, figures: try await writeThroughput() + readThroughput()))
-    if includingSnapshots {
-      parts.append(.init(title: "snapshots", figures: try await snapshotMetrics()))
-    }
+    let throughput: [Metric] = try await writeThroughput() + readThroughput()
+    let snapshots: [Metric]? = includingSnapshots ? try await snapshotMetrics() : nil
+    parts.append(.init(title: title, figures: throughput + [retryMetric]))
+    if let snapshots { parts.append(.init(title: "snapshots", figures: snapshots)) }
     return parts
   }
 

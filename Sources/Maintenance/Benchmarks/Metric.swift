@@ -54,7 +54,7 @@ struct Metric: Encodable {
 extension Metric.Value: CustomStringConvertible {
   var description: String {
     (label.map { "\($0): " } ?? "") + String(format: "%.\(digits)f", number)
-      + (unit.hasPrefix("×") ? unit : " \(unit)")
+      + (unit.isEmpty || unit.hasPrefix("×") ? unit : " \(unit)")
   }
 
   /// Returns a ratio such as "4.5×", or "0.4× Redis" if the `reference` is named.

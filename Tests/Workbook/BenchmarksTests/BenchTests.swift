@@ -47,6 +47,32 @@ import Testing
       ])
   }
 
+  @Test func `a server that needs more CPU time for a write misses its target`() {
+    func metric(microseconds: Int) -> Metric {
+      Throughput(
+        rate: 1, clientCPUTime: .microseconds(10), serverCPUTime: .microseconds(microseconds)
+      )
+      .cpuMetric(of: "3 servers", limit: 15)
+    }
+    #expect(metric(microseconds: 103).formattedValues == "10.3× the client's, 103 µs")
+    #expect([103, 186].map { metric(microseconds: $0).isMet } == [true, false])
+  }
+
+  @Test func `a retry is reported with its cause, and the third failure is an error`() async throws
+  {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let bench = Bench(context: workbook.context)
+    var failures = ["The leader changed."]
+    try await bench.retrying { if let text = failures.popLast() { throw WorkbookError(text) } }
+    #expect(bench.retryMetric.formattedValues == "1")
+    #expect(workbook.errors.text.contains("The leader changed."))
+    await #expect(throws: WorkbookError.self) {
+      try await bench.retrying { throw WorkbookError("") }
+    }
+    #expect(bench.retryMetric.formattedValues == "3")
+  }
+
   @Test func `the Markdown table has only the recorded metrics`() {
     #expect(
       report.markdown() == [

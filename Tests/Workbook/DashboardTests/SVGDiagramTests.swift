@@ -32,8 +32,10 @@ import Tracing
     let path = "Chapters/\(name).svg"
     let committedSVG = try String(
       contentsOf: StepLauncher.root.appendingPathComponent(path), encoding: .utf8)
+    let svg = try String(contentsOf: file, encoding: .utf8)
+    // `ScenarioTests` checks on every toolchain that the run shows what its scenario promises.
     #expect(
-      try String(contentsOf: file, encoding: .utf8) == committedSVG,
+      RecordingToolchain.isCurrent ? svg == committedSVG : svg.contains("class='leader'"),
       "swift run workbook \(command) --solution --svg \(path)")
   }
 

@@ -3,6 +3,7 @@ import Curriculum
 import Dashboard
 import Foundation
 import Grading
+import GradingSupport
 import Raft
 import Testing
 import Tracing
@@ -29,8 +30,10 @@ import Tracing
   func `a page opens just before its key event, and jumps with keys, buttons and the overview`()
     async throws
   {
+    // In a new run, the winners would depend on the toolchain.
+    let file = StepLauncher.root.appending(path: "Tests/Workbook/Stored/leader-killed.jsonl")
     let notes = try await Browser.run(
-      in: recordedTrace(chapter: 3, faults: "leader-killed"),
+      in: Trace(jsonLines: Data(contentsOf: file)),
       """
       const report = async () => { await frame(); note(textOf("now")); };
       note(document.querySelectorAll(".role.down").length);

@@ -7,6 +7,7 @@ import Testing
 @testable import ClusterTools
 @testable import Dashboard
 @testable import Grading
+@testable import RaftChecks
 @testable import RaftTesting
 @testable import Tracing
 

@@ -6,6 +6,7 @@ import Raft
 import Testing
 import Tracing
 
+@testable import RaftChecks
 @testable import RaftTesting
 
 private let tourPath: String = "Chapters/00-Introduction/tour.html"
@@ -33,7 +34,14 @@ private struct VotesTwice: ModelVariant {
     """
 
   @Test func `the committed tour is up to date, and at most 1 MB`() async throws {
-    let page = try await TracePage(trace: recordedTrace(chapter: 4, faults: "tour")).html
+    // Another toolchain can still check the page around the run that it embeds.
+    let embedded = String(decoding: try committedTour(), as: UTF8.self)
+      .firstMatch(of: /(?s)id="trace">(.*?)<\/script>/)?.1
+    let trace =
+      RecordingToolchain.isCurrent
+      ? try await recordedTrace(chapter: 4, faults: "tour")
+      : try Trace(jsonLines: Data(#require(embedded).utf8))
+    let page = TracePage(trace: trace).html
     #expect(
       try page == committedTour(),
       "swift run workbook simulate 4 --solution --faults tour --html \(tourPath)")

@@ -6,7 +6,8 @@ import Testing
 @Suite(.concurrent) struct LinearizabilityCrossCheckTests {
   @Test func `agrees with brute force on small random histories`() {
     var resultCounts = [true: 0, false: 0]
-    for seed in 0..<20_000 as Range<UInt64> {
+    let count = Sweep.isExhaustive ? 20_000 : 4_000
+    for seed in 0..<UInt64(count) {
       let history = HistoryGenerator(
         clientCount: 2 + Int(seed % 3), keyCount: 1, operationCount: 4 + Int(seed % 4),
         valueCount: 3, rejectedPercent: 5, unansweredPercent: 20, stalePercent: 30
@@ -20,7 +21,7 @@ import Testing
         #expect(isCounterexample(violation.operations, in: history), "seed \(seed): \(violation)")
       }
     }
-    #expect(resultCounts.values.allSatisfy { $0 > 2_000 }, "\(resultCounts)")
+    #expect(resultCounts.values.allSatisfy { $0 > count / 10 }, "\(resultCounts)")
   }
 
   /// Returns whether the reported operations have no valid order, regardless of how the other

@@ -21,7 +21,7 @@ import Testing
   @Test func `the map of the code lists every unstable feature and unsafe flag`() throws {
     let code = Repository.swiftFiles(in: "Sources", "Solutions", "Tests/Support").map(\.text)
       .joined()
-    let features = try code.captures(of: #"(@_\w+|\b_modify\b|\b_read\b|\.init_array)"#)
+    let features = try code.captures(of: #"(@_\w+|\b_modify\b|\b_read\b|\b_nfc\w+|\.init_array)"#)
     let symbols = try code.captures(of: #""(_?swift_\w+)""#)
     let flags = try Page("Package.swift").text
       .captures(of: #"static let (\w+): \[\w+Setting\] = (?:swift|linux)\("#)

@@ -19,4 +19,11 @@ import Testing
     #expect(!blocks.isEmpty)
     #expect(Set(commands).subtracting(tested) == [])
   }
+
+  @Test func `every pull request gets the checks and the newest Xcode`() throws {
+    let workflow = try Page(".github/workflows/ci.yml").text
+    for text in ["\n  pull_request:\n", " .ci/run'\n", "fetch-depth: 0", "runner: xcode-27"] {
+      #expect(workflow.contains(text), "\(text)")
+    }
+  }
 }

@@ -1,6 +1,17 @@
 public import Foundation
 
 public enum CurrentProcess {
+  /// The CPU time, user plus system, of all the child processes that have exited.
+  package static var childCPUTime: Duration {
+    var usage: rusage = rusage()
+    #if canImport(Glibc)
+      getrusage(RUSAGE_CHILDREN.rawValue, &usage)
+    #else
+      getrusage(RUSAGE_CHILDREN, &usage)
+    #endif
+    return Duration(usage.ru_utime) + Duration(usage.ru_stime)
+  }
+
   /// Replaces this process with another program, keeping the terminal, directory, and environment.
   ///
   /// - Throws: `SystemError` if the program can't be started.
