@@ -41,7 +41,7 @@ enum BinarySafeString {
     var text = text
     return text.withUTF8 { text in
       // In an escaped string, every non-ASCII scalar is an escape, so checking the first is enough.
-      guard let first = text.firstIndex(where: { $0 >= 0x80 }), isEscape(text, at: first) else {
+      guard let first = firstIndex(ofByteFrom: 0x80, in: text), isEscape(text, at: first) else {
         return Array(text)
       }
       var bytes = Array(text[..<first])
@@ -59,6 +59,17 @@ enum BinarySafeString {
     }
   }
 
+  /// Finds a byte that's at least `minimum`. In a debug build, a closure is many times slower.
+  private static func firstIndex(ofByteFrom minimum: UInt8, in text: UnsafeBufferPointer<UInt8>)
+    -> Int?
+  {
+    guard let bytes = text.baseAddress else { return nil }
+    var index: Int = 0
+    let count: Int = text.count
+    while index < count, bytes[index] < minimum { index += 1 }
+    return index < count ? index : nil
+  }
+
   private static func isEscape(_ text: UnsafeBufferPointer<UInt8>, at index: Int) -> Bool {
     text[index] == escapePrefix.0 && text[index + 1] == escapePrefix.1
       && text[index + 2] & 0xFE == escapePrefix.2
@@ -68,7 +79,7 @@ enum BinarySafeString {
     var text = text
     let (mayHaveCombiningMarks, hasEscapes) = text.withUTF8 { text in
       // A string with only scalars below U+0300, such as "é", is always in NFC.
-      guard text.contains(where: { $0 >= 0xCC }) else { return (false, false) }
+      guard firstIndex(ofByteFrom: 0xCC, in: text) != nil else { return (false, false) }
       return (true, text.indices.contains { text[$0] == escapePrefix.0 && isEscape(text, at: $0) })
     }
     guard !hasEscapes else { return false }

@@ -1,3 +1,6 @@
+internal import Foundation
+internal import Platform
+
 /// A Swift file, indexed by its declarations.
 ///
 /// It uses only tokens, so it ignores comments and strings, and works on code that doesn't compile.
@@ -59,8 +62,21 @@ public struct SourceFile: Sendable {
     return counts.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? "  "
   }
 
+  /// The latest files, since a command reads the same few again and again, and parsing is slow.
+  private static let recent: Locked<[(text: Data, file: SourceFile)]> = Locked([])
+  private static let maxRecentCount: Int = 64
+
   public init(_ text: String) {
-    bytes = Array(text.utf8)
+    // Unlike strings, bytes are equal only if they're identical.
+    let data: Data = Data(text.utf8)
+    self = Self.recent.value.last { $0.text == data }?.file ?? Self(parsing: Array(text.utf8))
+    Self.recent.withLock { [self] recent in
+      recent = recent.filter { $0.text != data }.suffix(Self.maxRecentCount - 1) + [(data, self)]
+    }
+  }
+
+  private init(parsing bytes: [UInt8]) {
+    self.bytes = bytes
     lines = Self.lines(of: bytes[...])
     let lexer = Lexer(reading: bytes)
     tokens = lexer.tokens
