@@ -29,8 +29,7 @@ extension Trace {
       let millisecond: Int64 = 1_000_000
       let start = options.number(.from, default: Int64(0)) * millisecond
       let end = options.number(.to, default: Int64(3_600_000)) * millisecond
-      let diagram = SVGDiagram(trace: self, span: start...max(start, end))
-      Data(diagram.svg.utf8).write(toPath: path)
+      renderer?.svg(of: self, span: start...max(start, end)).write(toPath: path)
     }
   }
 }

@@ -120,7 +120,7 @@ extension RunLog {
       // The last run printed nothing, so its marker can be overwritten. This one is no shorter.
       start = lseek(STDOUT_FILENO, markerRange.lowerBound, SEEK_SET)
     }
-    markerRange = start..<start + off_t(write(CapturedOutput.marker(run: run)))
+    markerRange = start..<start + off_t(write(OutputMarker.marker(run: run)))
   }
 
   private func beginSideRun() -> off_t? {
@@ -139,13 +139,13 @@ extension RunLog {
     lanes.noteEvent(in: lane)
     fflush(nil)
     let event = TranscriptLine(time: .nanoseconds(now), lane: lane, text: text, isOutput: false)
-    write(isDebugging ? event.liveDescription + "\n" : CapturedOutput.marker(event: event))
+    write(isDebugging ? event.liveDescription + "\n" : OutputMarker.marker(event: event))
   }
 
   private func labelPrint() {
     guard isNarrating else { return }
     fflush(nil)
-    write(CapturedOutput.marker(printedBy: lanes.current(), at: now))
+    write(OutputMarker.marker(printedBy: lanes.current(), at: now))
   }
 
   /// Forwards text that has also gone to standard output, where it survives a crash.
@@ -160,7 +160,7 @@ extension RunLog {
       }
     }
     fflush(nil)
-    write(CapturedOutput.marker(forwardedLines: lines.count - 1))
+    write(OutputMarker.marker(forwardedLines: lines.count - 1))
   }
 
   /// Returns the end of the log, or nil if standard output isn't a file.

@@ -8,5 +8,9 @@ package struct DashboardRenderer: PageRenderer {
 
   package func page(of trace: Trace) -> Data { TracePage(trace: trace).html }
 
+  package func svg(of trace: Trace, span: ClosedRange<Int64>) -> Data {
+    Data(SVGDiagram(trace: trace, span: span).svg.utf8)
+  }
+
   package func page(of history: [ClientOperation]) throws -> Data { try HistoryPage(history).html }
 }

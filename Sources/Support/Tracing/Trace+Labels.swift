@@ -2,7 +2,7 @@ internal import Raft
 
 extension Trace.Event {
   /// A short phrase for what the server did, or nil if diagrams omit the event.
-  var eventLabel: String? {
+  package var eventLabel: String? {
     switch kind {
     case .started where time > 0: after.map { "restarts in term \($0.term)" }
     case .crashed: "crashes"

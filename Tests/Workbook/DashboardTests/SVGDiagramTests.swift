@@ -1,3 +1,4 @@
+import Dashboard
 import Foundation
 import Grading
 import GradingSupport

@@ -13,7 +13,7 @@ import Testing
   private let rule: Rule = Rule("1.1.order", "Files are read in order.", section: "chapter 1")
 
   private func log(_ runs: KeyValuePairs<Int, String>) -> String {
-    runs.map { CapturedOutput.marker(run: $0) + $1 }.joined()
+    runs.map { OutputMarker.marker(run: $0) + $1 }.joined()
   }
 
   private func result(_ report: [ReportLine], output: String) -> StepResult {
@@ -46,8 +46,8 @@ import Testing
 
   @Test func `a simulation's prints are dropped from its output only if the timeline has them`() {
     let text =
-      "dumped\none\ntwo\n" + CapturedOutput.marker(forwardedLines: 2) + "open"
-      + CapturedOutput.marker(forwardedLines: 0) + "timeline"
+      "dumped\none\ntwo\n" + OutputMarker.marker(forwardedLines: 2) + "open"
+      + OutputMarker.marker(forwardedLines: 0) + "timeline"
     let lines = text.components(separatedBy: "\n")
     #expect(CapturedOutput.unmarked(lines, keepingForwarded: false) == ["dumped", "timeline"])
     #expect(
@@ -75,9 +75,9 @@ import Testing
   }
 
   @Test func `output is placed among the events, and partial lines are joined`() {
-    let printed = CapturedOutput.marker(printedBy: "S2", at: 5_000_000)
+    let printed = OutputMarker.marker(printedBy: "S2", at: 5_000_000)
     let run =
-      "dumped\n" + CapturedOutput.marker(event: line("starts")) + "a" + printed + "b\nc\u{1E}\n"
+      "dumped\n" + OutputMarker.marker(event: line("starts")) + "a" + printed + "b\nc\u{1E}\n"
       + printed + "crash"
     let (lines, rest) = CapturedOutput(Data(log([2: "other\n", 3: run]).utf8)).transcript(ofRun: 3)
     #expect(

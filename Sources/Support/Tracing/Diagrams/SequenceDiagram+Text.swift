@@ -125,7 +125,7 @@ private struct TextLayout {
 
 extension Trace {
   /// Formats nanoseconds as seconds with three decimals, such as "1.204 s".
-  static func formatTime(_ time: Int64) -> String {
+  package static func formatTime(_ time: Int64) -> String {
     let milliseconds = time / 1_000_000
     return "\(milliseconds / 1_000).\("00\(milliseconds % 1_000)".suffix(3)) s"
   }

@@ -24,7 +24,7 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
     var isTurningPoint: Bool = false
   }
 
-  enum LaneState: String, Hashable, Codable, Sendable {
+  package enum LaneState: String, Hashable, Codable, Sendable {
     case follower, candidate, leader, paused, down
   }
 
@@ -179,7 +179,7 @@ extension Trace.Event {
   }
 
   /// The server's state after this event, or nil if the event doesn't include it.
-  var laneState: SequenceDiagram.LaneState? {
+  package var laneState: SequenceDiagram.LaneState? {
     switch kind {
     case .crashed: .down
     case .paused: .paused

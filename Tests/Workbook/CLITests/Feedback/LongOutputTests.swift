@@ -55,10 +55,10 @@ import Testing
     let piece = Self.fragments[seed] + "xxxxxxxx"
     let event = TranscriptLine(time: .zero, lane: "S1", text: "done", isOutput: false)
     let prints = String(
-      repeating: piece + CapturedOutput.marker(printedBy: "S1", at: 0), count: 5_000)
+      repeating: piece + OutputMarker.marker(printedBy: "S1", at: 0), count: 5_000)
     let text =
-      CapturedOutput.marker(run: 1) + prints + noise(seed: seed)
-      + CapturedOutput.marker(event: event)
+      OutputMarker.marker(run: 1) + prints + noise(seed: seed)
+      + OutputMarker.marker(event: event)
     let lines = CapturedOutput(Data(text.utf8)).transcript(ofRun: 1).lines
     #expect(lines.last == event)
     #expect(lines.flatMap(\.text.utf8).count { $0 == UInt8(ascii: "x") } >= 40_000)

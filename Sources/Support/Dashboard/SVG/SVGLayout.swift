@@ -1,3 +1,5 @@
+internal import Tracing
+
 /// The positions of the lanes, events and arrows of an SVG diagram.
 struct SVGLayout {
   struct Line {

@@ -1,3 +1,5 @@
+public import Tracing
+
 /// A timeline of part of a run, as an SVG image for a chapter.
 ///
 /// Time runs from left to right, each server has a lane, and messages are arrows. Events are

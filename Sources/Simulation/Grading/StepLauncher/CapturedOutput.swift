@@ -1,58 +1,17 @@
 package import Foundation
-
-/// One line of a run's transcript: an event, or a line that the code printed.
-package struct TranscriptLine: Hashable, Sendable {
-  package let time: Duration
-  /// The server or task, or an empty string if it's unknown.
-  package let lane: String
-  package let text: String
-  package let isOutput: Bool
-
-  package init(time: Duration, lane: String, text: String, isOutput: Bool) {
-    (self.time, self.lane, self.text, self.isOutput) = (time, lane, text, isOutput)
-  }
-
-  /// The virtual time to the millisecond, as in "1.204 s".
-  package var timestamp: String {
-    let (seconds, milliseconds) = (time.nanoseconds / 1_000_000)
-      .quotientAndRemainder(dividingBy: 1_000)
-    return "\(seconds).\(String(1_000 + milliseconds).dropFirst()) s"
-  }
-
-  /// The event as it's shown in a debugger's console.
-  var liveDescription: String { "[\(timestamp)] \(lane.isEmpty ? "" : lane + ": ")\(text)" }
-}
+package import Simulator
 
 /// The output of a grading process, in which `RunLog` has marked the runs.
-///
-/// A marker starts with a record separator, has tab-separated fields, and ends with a newline.
 package struct CapturedOutput: Sendable {
   private static let separator: UInt8 = 0x1E
   private static let newline: UInt8 = 0x0A
-  private static let runPrefix: Data = Data("\u{1E}run\t".utf8)
-  private static let forwardedPrefix: String = "\u{1E}forwarded\t"
+  private static let runPrefix: Data = Data(OutputMarker.runPrefix.utf8)
   /// The length at which a line that's printed in pieces is broken, so that joining stays linear.
   private static let maxJoinedLength: Int = 4_000
 
   private let data: Data
 
   package init(_ data: Data) { self.data = data }
-
-  static func marker(run: Int) -> String { "\u{1E}run\t\(run)\n" }
-
-  static func marker(event: TranscriptLine) -> String {
-    let text =
-      event.text.utf8.contains(newline) ? event.text.replacing("\n", with: " ") : event.text
-    return "\u{1E}event\t\(event.time.nanoseconds)\t\(event.lane)\t\(text)\n"
-  }
-
-  /// Returns the marker that follows the text of a `print`.
-  static func marker(printedBy lane: String, at nanoseconds: Int64) -> String {
-    "\u{1E}print\t\(nanoseconds)\t\(lane)\t\n"
-  }
-
-  /// Returns the marker that follows a `print` which the run's timeline repeats.
-  static func marker(forwardedLines count: Int) -> String { "\(forwardedPrefix)\(count)\n" }
 
   /// Returns a simulation's output without those markers.
   ///
@@ -61,7 +20,7 @@ package struct CapturedOutput: Sendable {
   package static func unmarked(_ lines: [String], keepingForwarded: Bool) -> [String] {
     var result: [String] = []
     for line in lines {
-      let parts = line.components(separatedBy: forwardedPrefix)
+      let parts = line.components(separatedBy: OutputMarker.forwardedPrefix)
       guard parts.count == 2, let count = UInt32(parts[1]) else {
         result.append(line)
         continue
@@ -85,7 +44,7 @@ package struct CapturedOutput: Sendable {
   /// Returns one run's output. If no runs are marked, that's all of the output.
   package func output(ofRun run: Int?) -> Data {
     guard let run = run ?? lastRun else { return data }
-    guard let marker = data.range(of: Data(Self.marker(run: run).utf8), options: .backwards)
+    guard let marker = data.range(of: Data(OutputMarker.marker(run: run).utf8), options: .backwards)
     else { return Data() }
     let rest = data[marker.upperBound...]
     return rest[..<(rest.range(of: Self.runPrefix)?.lowerBound ?? rest.endIndex)]
@@ -110,17 +69,18 @@ package struct CapturedOutput: Sendable {
     var (textStart, position) = (0, 0)
     // Whether the last line is output that hasn't reached its newline.
     var isLineOpen = false
-    while let first = bytes[position...].firstIndex(of: Self.separator),
-      let end = bytes[first...].firstIndex(of: Self.newline)
+    while let first = bytes.index(of: Self.separator, in: position..<bytes.count),
+      let end = bytes.index(of: Self.newline, in: first..<bytes.count)
     {
       position = end + 1
       // The code may have printed separators of its own before the marker.
-      let start = bytes[first..<end].lastIndex(of: Self.separator) ?? first
-      guard let marker = Self.parse(bytes[start + 1..<end]) else { continue }
+      var start = first
+      while let next = bytes.index(of: Self.separator, in: start + 1..<end) { start = next }
+      guard let marker = Self.parse(bytes.strings(in: start + 1..<end, separatedBy: 0x09)) else {
+        continue
+      }
       let lane = marker.isOutput ? marker.lane : ""
-      var pieces = bytes[textStart..<start]
-        .split(separator: Self.newline, omittingEmptySubsequences: false)
-        .map { String(decoding: $0, as: UTF8.self) }
+      var pieces = bytes.strings(in: textStart..<start, separatedBy: Self.newline)
       if isLineOpen, let open = lines.last, open.lane == lane,
         open.text.utf8.count < Self.maxJoinedLength
       {
@@ -139,15 +99,34 @@ package struct CapturedOutput: Sendable {
     return (lines, Data(bytes[textStart...]))
   }
 
-  private static func parse(_ marker: ArraySlice<UInt8>) -> TranscriptLine? {
-    let fields =
-      marker
-      .split(separator: UInt8(ascii: "\t"), maxSplits: 3, omittingEmptySubsequences: false)
-      .map { String(decoding: $0, as: UTF8.self) }
-    guard fields.count == 4, fields[0] == "event" || fields[0] == "print",
+  private static func parse(_ fields: [String]) -> TranscriptLine? {
+    guard fields.count >= 4, fields[0] == "event" || fields[0] == "print",
       let time = Int64(fields[1])
     else { return nil }
     return TranscriptLine(
-      time: .nanoseconds(time), lane: fields[2], text: fields[3], isOutput: fields[0] == "print")
+      time: .nanoseconds(time), lane: fields[2], text: fields[3...].joined(separator: "\t"),
+      isOutput: fields[0] == "print")
+  }
+}
+
+// The output can be many megabytes long, and the generic algorithms are slow in a debug build.
+extension [UInt8] {
+  fileprivate func index(of byte: UInt8, in range: Range<Int>) -> Int? {
+    withUnsafeBytes { buffer in
+      guard let base = buffer.baseAddress,
+        let found = memchr(base + range.lowerBound, Int32(byte), range.count)
+      else { return nil }
+      return base.distance(to: found)
+    }
+  }
+
+  fileprivate func strings(in range: Range<Int>, separatedBy separator: UInt8) -> [String] {
+    var (strings, start): ([String], Int) = ([], range.lowerBound)
+    while start <= range.upperBound {
+      let end: Int = index(of: separator, in: start..<range.upperBound) ?? range.upperBound
+      strings.append(String(decoding: self[start..<end], as: UTF8.self))
+      start = end + 1
+    }
+    return strings
   }
 }

@@ -1,5 +1,6 @@
 internal import Contracts
 internal import Raft
+internal import Tracing
 
 /// The arrows, lanes and notes of an SVG diagram, before layout.
 struct SVGDiagramModel {

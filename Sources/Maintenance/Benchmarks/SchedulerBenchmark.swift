@@ -1,12 +1,14 @@
+internal import Simulator
+
 /// Fixed workloads for measuring the speed of the scheduler and of schedule exploration.
-public enum SchedulerBenchmark {
+enum SchedulerBenchmark {
   private actor Counter {
     private(set) var value = 0
     func increment() { value += 1 }
   }
 
   /// Runs one task that alternates between two actors, and returns the number of jobs it took.
-  public static func countJobs(calls: Int) throws -> Int {
+  static func countJobs(calls: Int) throws -> Int {
     let simulation = Simulation(schedule: .seeded(1), limits: SimulationLimits(maxSteps: .max))
     try simulation.run { _ in
       let left = Counter()
@@ -20,7 +22,7 @@ public enum SchedulerBenchmark {
   }
 
   /// Explores every schedule for the given number of concurrent atomic increments.
-  public static func exploreSchedules(tasks: Int) throws -> Coverage {
+  static func exploreSchedules(tasks: Int) throws -> Coverage {
     try Simulation.explore(
       { _ in
         let counter = Counter()

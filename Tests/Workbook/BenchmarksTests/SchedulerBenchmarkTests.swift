@@ -1,6 +1,8 @@
 import Simulator
 import Testing
 
+@testable import Benchmarks
+
 /// Tests that `bench` performs the work that it reports.
 @Suite(.concurrent) struct SchedulerBenchmarkTests {
   @Test func `each actor call takes at least one job`() throws {
