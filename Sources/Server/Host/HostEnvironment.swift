@@ -32,7 +32,8 @@ package final class HostEnvironment: Sendable {
     onFailure fail: @escaping @Sendable (StorageError) -> Void
   ) throws(StorageError) {
     let onFailure = { @Sendable (error: any Error) in loop.perform { fail(StorageError(error)) } }
-    (self.settings, self.limits, self.loop, self.log) = (settings, limits, loop, log)
+    (self.settings, self.loop, self.log) = (settings, loop, log)
+    self.limits = limits.allowing(electionTimeout: settings.electionTimeout.upperBound)
     keyComparison = try KeyComparison.load(for: settings)
     storage = try NodeStorage.open(
       settings, chapter, managesOwnFiles: managesOwnFiles, onRepair: log, onFailure: onFailure)

@@ -76,6 +76,11 @@ package struct NodeLimits: Sendable {
   var backoff: ClosedRange<Int64> = 10_000_000...1_000_000_000
   /// The time limit for opening a connection and exchanging the hello message.
   var handshakeTimeout: Int64 = 3_000_000_000
+  /// How long a peer's machine can go without accepting a connection. TCP's own retries get further
+  /// and further apart, so a new attempt notices sooner when a partition has healed.
+  var connectTimeout: Int64 = 1_000_000_000
+  /// How long a peer's machine can go without acknowledging anything before it's disconnected.
+  var silenceTimeout: Int64 = 2_000_000_000
   /// How long the other side can go without reading pending output before it's disconnected.
   var stallTimeout: Int64 = 5_000_000_000
   /// The maximum number of bytes buffered for a slow peer. Further messages to it are dropped.
@@ -116,6 +121,14 @@ package struct NodeLimits: Sendable {
 }
 
 extension NodeLimits {
+  /// Returns these limits for a network that's slow enough to need the given election timeout.
+  func allowing(electionTimeout milliseconds: Int) -> NodeLimits {
+    var limits: NodeLimits = self
+    limits.connectTimeout = max(connectTimeout, Int64(milliseconds) * 1_000_000)
+    limits.silenceTimeout = max(silenceTimeout, Int64(milliseconds) * 3_000_000)
+    return limits
+  }
+
   /// Explains that a snapshot of this many bytes is too large to send, or returns nil if it isn't.
   package func warning(forSnapshotOfSize size: Int) -> String? {
     guard size > maxSnapshotSize else { return nil }

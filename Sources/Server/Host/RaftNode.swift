@@ -49,7 +49,9 @@ package final class RaftNode: @unchecked Sendable {
     guard let addresses = settings.servers[settings.id] else {
       preconditionFailure("\(settings.id) is not one of the cluster's servers")
     }
-    let peerListener = try Listener(address: addresses.peer, loop: environment.loop)
+    let peerAddress: SocketAddress =
+      settings.allowsRemoteAccess ? try addresses.peer.followingAddressChanges() : addresses.peer
+    let peerListener = try Listener(address: peerAddress, loop: environment.loop)
     let clientListener = try Listener(address: settings.clientListenAddress, loop: environment.loop)
     self.environment = environment
     self.chapter = chapter

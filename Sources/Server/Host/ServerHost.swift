@@ -111,7 +111,7 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
             try await persistence.compactWAL(server)
           }
         } catch {
-          return folder.fail(error)
+          return folder.fail(error, isRecovering: true)
         }
       }
       await server.withIsolation { server in

@@ -32,6 +32,7 @@ final class IncomingLink: @unchecked Sendable {
   }
 
   func start() {
+    connection.limitSilence(to: limits.silenceTimeout)
     connection.onBytes = { [weak self] in self?.read($0) }
     connection.onEnd = { [weak self] _ in self?.close() }
   }

@@ -30,10 +30,13 @@ final class OutgoingLink: @unchecked Sendable {
   ///
   /// A leader might resend its snapshot with every heartbeat, and each copy can be as large as the
   /// store. Until the reply arrives, this link sends a heartbeat in place of each further copy.
-  private var snapshotInFlight: Int?
+  private var snapshotInFlight: Int? {
+    didSet { limitSilence() }
+  }
   /// When the peer disconnected or the wait for its reply began. Nil if the peer is responsive.
   private var unreachableSince: Int64? = MonotonicClock.nanoseconds
-  /// Whether connections are refused, which means that the peer is down rather than partitioned.
+  /// Whether the peer is down rather than partitioned: it has hung up or refused a connection, and
+  /// hasn't accepted one since. A stopped container does only the former, and then it's silent.
   private(set) var isDown = false
   private var isStopped = false
 
@@ -157,15 +160,27 @@ extension OutgoingLink {
     let settings = environment.settings
     connection.onOpen = { [weak self, unowned connection] in
       guard let self else { return }
+      isDown = false
+      limitSilence()
       let hello = Hello(from: settings.id, to: peer, serverCount: settings.servers.count)
       connection.send(PeerMessage.hello(hello).frame ?? [])
     }
     connection.onBytes = { [weak self] in self?.read($0) }
-    connection.onEnd = { [weak self] in self?.handleDisconnect($0) }
+    connection.onEnd = { [weak self] error in
+      guard let self else { return }
+      if isEstablished, error?.isConnectionReset ?? true { isDown = true }
+      handleDisconnect(error)
+    }
+  }
+
+  /// Linux also counts a full receive buffer as silence, and a snapshot can fill a busy peer's.
+  private func limitSilence() {
+    let minimum: Int64 = snapshotInFlight == nil ? 0 : limits.stallTimeout
+    connection?.limitSilence(to: max(limits.silenceTimeout, minimum))
   }
 
   private func handleDisconnect(_ error: SystemError? = nil) {
-    isDown = error?.isConnectionRefused ?? false
+    if error?.isConnectionRefused == true { isDown = true }
     disconnect()
     scheduleReconnect()
   }
@@ -191,9 +206,14 @@ extension OutgoingLink {
     }
   }
 
-  /// Closes the connection if the handshake is overdue or the peer has stopped reading.
+  /// Replaces the connection if it's slow to open, or if the peer has stopped reading.
   func sweep(_ now: Int64) {
     guard let connection else { return }
+    if connection.isConnecting, now - connectStart > limits.connectTimeout {
+      // The attempt was itself a long enough wait.
+      disconnect()
+      return connect()
+    }
     let isOverdue = !isEstablished && now - connectStart > limits.handshakeTimeout
     if isOverdue || connection.isStalled(timeout: limits.stallTimeout, now: now) {
       handleDisconnect()

@@ -15,7 +15,9 @@ final class DiskFolder: DataDirectory, @unchecked Sendable {
 
   private struct State {
     var failure: (any Error)?
-    var lastRead: (path: String, size: Int)?
+    /// The size of each file that the server has read, by path.
+    var readSizes: [String: Int] = [:]
+    var lastReadSize: Int = 0
     var areSyncsBlocked = false
     var statistics = DiskStatistics()
   }
@@ -69,26 +71,34 @@ final class DiskFolder: DataDirectory, @unchecked Sendable {
 
   var statistics: DiskStatistics { state.withLock { $0.statistics } }
   var hasFailed: Bool { state.withLock { $0.failure != nil } }
-  var lastReadSize: Int { state.withLock { $0.lastRead?.size ?? 0 } }
+  var lastReadSize: Int { state.withLock { $0.lastReadSize } }
 
   /// Makes all later operations fail. Only the first error is reported.
-  func fail(_ error: any Error) {
+  func fail(_ error: any Error, isRecovering: Bool = false) {
     let isFirstFailure = state.withLock { state in
       defer { state.failure = state.failure ?? error }
       return state.failure == nil
     }
-    if isFirstFailure { onFailure(addingFilePath(error)) }
+    if isFirstFailure { onFailure(addingPath(to: error, isRecovering: isRecovering)) }
   }
 
-  /// Adds the last-read file's path to an error from the learner's code, which doesn't know paths.
-  private func addingFilePath(_ error: any Error) -> any Error {
-    guard let path = state.withLock({ $0.lastRead?.path }) else { return error }
-    return switch error {
-    case is SystemError, is StorageError: error
-    case let corruption as CorruptionError:
-      StorageError.corrupt(file: path, offset: corruption.offset, reason: corruption.reason)
-    default: StorageError.unusable(file: path, reason: "\(error)")
+  /// Adds a path to an error from the learner's code, which doesn't know paths.
+  ///
+  /// That's the folder, unless only one of the files that were read can be meant.
+  private func addingPath(to error: any Error, isRecovering: Bool) -> any Error {
+    if error is SystemError || error is StorageError { return error }
+    let sizes: [String: Int] = state.withLock { $0.readSizes }
+    if let corruption = error as? CorruptionError {
+      let paths: [String] = sizes.filter { $0.value >= corruption.offset }.map(\.key)
+      guard paths.count == 1 else {
+        return StorageError.unreadable(path: folder.path, reason: "a file is \(corruption)")
+      }
+      return StorageError.corrupt(
+        file: paths[0], offset: corruption.offset, reason: corruption.reason)
     }
+    return isRecovering && !sizes.isEmpty
+      ? StorageError.unreadable(path: folder.path, reason: "\(error)")
+      : StorageError.unusable(file: folder.path, reason: "\(error)")
   }
 
   /// Makes every later fsync hang, so that a simulated power failure can interrupt one.
@@ -102,7 +112,7 @@ final class DiskFolder: DataDirectory, @unchecked Sendable {
     try await run { [self] in
       guard let file = try existingFile(file) else { return nil }
       let bytes = try file.contents()
-      state.withLock { $0.lastRead = (file.path, bytes.count) }
+      state.withLock { ($0.readSizes[file.path], $0.lastReadSize) = (bytes.count, bytes.count) }
       return bytes
     }
   }

@@ -12,6 +12,8 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   case wrongOwner(path: String, owner: String, opener: String)
   /// The data at `offset` is invalid, and a torn write doesn't explain it.
   case corrupt(file: String, offset: Int, reason: String)
+  /// A file or folder has lost data, for a reason that has no offset.
+  case unreadable(path: String, reason: String)
   /// A single command is larger than the format allows.
   case tooLarge(file: String)
   /// The disk has no room for a write, which `description` identifies.
@@ -23,7 +25,7 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
 
   /// The folder contains a file that this kind of server didn't create.
   case foreignFile(file: String, opener: String)
-  /// The learner's code rejected the file's contents.
+  /// A migration or the learner's code rejected a file or folder, which may well be intact.
   case unusable(file: String, reason: String)
   case missing(file: String)
   case invalidFileName(String)
@@ -33,6 +35,13 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   private static let folderAdvice: String =
     "Give the server the folder that it used before. An empty one is safe only for a server that "
     + "has never run, because the server would forget its entries and votes."
+
+  /// The advice for a server whose files have lost data.
+  private static let dataLossAdvice: String =
+    "The server won't start, because it may have acknowledged data that it can no longer read. "
+    + "Don't delete its files or restore older copies, because it would forget entries and votes. "
+    + "Leave it down while the others carry on. In chapter 10, replace it with a server that has a "
+    + "new ID: at the `cluster` prompt, `remove` it and then `add`."
 
   package init(_ error: any Error) {
     if let error = error as? SystemError, [ENOSPC, EDQUOT].contains(error.code) {
@@ -46,18 +55,17 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
     switch self {
     case .inUse(let folder):
       "Another server is running in \(folder). Only one process can use a folder at a time."
-    case .notALog(let file): "\(file) doesn't start with a Raft log header."
+    case .notALog(let file): "\(file) doesn't start with a Raft log header. \(Self.dataLossAdvice)"
     case .unknownVersion(let file, let version):
       "\(file) uses log format version \(version), but this program reads only "
         + "version \(WriteAheadLog.version)."
     case .wrongOwner(let path, let owner, let opener):
       "\(path) belongs to \(owner), but this server is \(opener). \(Self.folderAdvice)"
     case .corrupt(let file, let offset, let reason):
-      "\(file) is corrupt at byte \(offset): \(reason). A torn write can't explain this, so the "
-        + "server won't start: it may have acknowledged data that it can no longer read. "
-        + "Don't delete the file or restore an older copy, because the server would forget "
-        + "entries and votes. Leave the server down while the others carry on, and replace it "
-        + "with one that has a new ID (chapter 10)."
+      "\(file) is corrupt at byte \(offset): \(reason). A torn write can't explain this. "
+        + Self.dataLossAdvice
+    case .unreadable(let path, let reason):
+      "Can't recover from \(path): \(reason). \(Self.dataLossAdvice)"
     case .tooLarge(let file):
       "A command is too large for \(file). The limit is \(WALFrame.maxSize >> 20) MB."
     case .diskFull(let description):

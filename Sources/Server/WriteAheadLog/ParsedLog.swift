@@ -29,7 +29,7 @@ struct ParsedLog {
   {
     let isNew = try Self.checkHeader(bytes, server: id, path: path)
     // The log is created before any snapshot. A lone snapshot means the log and vote were lost.
-    if isNew, snapshot != nil { throw .missing(file: path) }
+    if isNew, snapshot != nil { throw .unreadable(path: path, reason: "it's missing or empty") }
     var recoveredState = RecoveredState(snapshot: snapshot)
     var end = isNew ? 0 : Self.headerSize
     var notice: String?

@@ -29,6 +29,9 @@ public final class Connection: Pollable, @unchecked Sendable {
   private var isBlocked = false
   private var hasReachedEOF = false
 
+  /// Whether the other machine has yet to accept the connection.
+  public var isConnecting: Bool { phase == .connecting }
+
   /// The number of buffered bytes that haven't been written to the socket.
   public var unsentByteCount: Int { outputBuffer.count - writeOffset }
   /// The `MonotonicClock` time when a write last succeeded or the buffer was last empty.
@@ -64,6 +67,15 @@ public final class Connection: Pollable, @unchecked Sendable {
   /// Returns whether sending has made no progress for more than `timeout` nanoseconds.
   public func isStalled(timeout: Int64, now: Int64) -> Bool {
     unsentByteCount > 0 && now - lastProgressTime > timeout
+  }
+
+  /// Ends the connection with an error if the other machine is silent for `timeout` nanoseconds.
+  ///
+  /// Otherwise, TCP would retry for many minutes, with pauses that keep doubling. A process that's
+  /// paused or slow doesn't count, because its system still acknowledges what it has room for.
+  public func limitSilence(to timeout: Int64) {
+    guard phase != .closed else { return }
+    Socket.limitSilence(descriptor, seconds: Int((timeout + 999_999_999) / 1_000_000_000))
   }
 
   /// Queues `bytes` to be sent at the end of the turn.

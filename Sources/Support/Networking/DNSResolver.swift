@@ -6,10 +6,14 @@ internal import Synchronization
 ///
 /// A lookup can take half a minute (if a container is down, for example), so each name gets its own
 /// thread. Concurrent requests for one name share a lookup, so there's at most one thread per name.
+///
+/// A name's last address is used while it's looked up again. Otherwise, a lookup that began during
+/// a partition would keep the peers apart long after the network has healed.
 final class DNSResolver: Sendable {
   typealias Resolution = Result<SocketAddress.Resolved, SystemError>
 
   private let pendingCallbacks = Mutex<[SocketAddress: [@Sendable (Resolution) -> Void]]>([:])
+  private let lastAddresses: Mutex<[SocketAddress: SocketAddress.Resolved]> = Mutex([:])
   private let lookup: @Sendable (SocketAddress) -> Resolution
 
   /// Creates a resolver that uses `lookup`, which may block for a long time.
@@ -19,15 +23,23 @@ final class DNSResolver: Sendable {
     }
   ) { self.lookup = lookup }
 
-  /// Resolves `address` and calls `completion` on another thread.
+  /// Resolves `address` and calls `completion`, on any thread.
   func resolve(_ address: SocketAddress, completion: @escaping @Sendable (Resolution) -> Void) {
+    let last: SocketAddress.Resolved? = lastAddresses.withLock { $0[address] }
+    if let last { completion(.success(last)) }
     let isFirst = pendingCallbacks.withLock { callbacks in
-      callbacks[address, default: []].append(completion)
-      return callbacks[address]?.count == 1
+      defer { callbacks[address, default: []] += last == nil ? [completion] : [] }
+      return callbacks[address] == nil
     }
     guard isFirst else { return }
     Thread { [self] in
       let resolution = lookup(address)
+      switch resolution {
+      case .success(let resolved): lastAddresses.withLock { $0[address] = resolved }
+      // The name server didn't answer, so the name may still be valid.
+      case .failure(let error) where error.code == EAGAIN: break
+      case .failure: lastAddresses.withLock { $0[address] = nil }
+      }
       for completion in pendingCallbacks.withLock({ $0.removeValue(forKey: address) }) ?? [] {
         completion(resolution)
       }

@@ -22,21 +22,38 @@ enum Socket {
     return descriptor
   }
 
-  static func enableOption(_ descriptor: Int32, _ level: Int32, _ option: Int32) {
-    var on: Int32 = 1
-    setsockopt(descriptor, level, option, &on, socklen_t(MemoryLayout<Int32>.size))
+  static func setOption(_ descriptor: Int32, _ level: Int32, _ option: Int32, to value: Int = 1) {
+    var value: Int32 = Int32(clamping: value)
+    setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
+  }
+
+  /// Makes the system end the connection if the other machine acknowledges nothing for `seconds`.
+  ///
+  /// One option covers data in flight, and keepalive probes cover an idle connection.
+  static func limitSilence(_ descriptor: Int32, seconds: Int) {
+    let tcp: Int32 = Int32(IPPROTO_TCP)
+    #if canImport(Darwin)
+      setOption(descriptor, tcp, TCP_RXT_CONNDROPTIME, to: seconds)
+      setOption(descriptor, tcp, TCP_KEEPALIVE, to: 1)
+    #else
+      setOption(descriptor, tcp, TCP_USER_TIMEOUT, to: seconds * 1_000)
+      setOption(descriptor, tcp, TCP_KEEPIDLE, to: 1)
+    #endif
+    setOption(descriptor, tcp, TCP_KEEPINTVL, to: 1)
+    setOption(descriptor, tcp, TCP_KEEPCNT, to: min(seconds, 127))
+    setOption(descriptor, SOL_SOCKET, SO_KEEPALIVE)
   }
 
   /// Sends small writes immediately, since the event loop already batches them.
   static func disableNagle(_ descriptor: Int32) {
-    enableOption(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY)
+    setOption(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY)
   }
 
   /// Returns a listening socket and the port it's bound to.
   static func makeListener(address: SocketAddress) throws(SystemError) -> (Int32, port: Int) {
     let resolved = try address.resolved(allowingDNS: true)
     let descriptor = try make(family: resolved.family)
-    enableOption(descriptor, SOL_SOCKET, SO_REUSEADDR)
+    setOption(descriptor, SOL_SOCKET, SO_REUSEADDR)
     let bindResult = resolved.bytes.withUnsafeBytes {
       bind(descriptor, $0.baseAddress!.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))
     }

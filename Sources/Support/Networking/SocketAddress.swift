@@ -1,5 +1,5 @@
 internal import Foundation
-internal import Platform
+public import Platform
 
 /// A host and port, such as "127.0.0.1:7101" or "[::1]:7101".
 public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
@@ -42,8 +42,9 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     hints.ai_socktype = Socket.streamType
     hints.ai_flags = allowingDNS ? 0 : AI_NUMERICHOST
     var list: UnsafeMutablePointer<addrinfo>?
-    guard getaddrinfo(host, "\(port)", &hints, &list) == 0, let first = list else {
-      throw SystemError("resolving \(host)", code: EADDRNOTAVAIL)
+    let status: Int32 = getaddrinfo(host, "\(port)", &hints, &list)
+    guard status == 0, let first = list else {
+      throw SystemError("resolving \(host)", code: status == EAI_AGAIN ? EAGAIN : EADDRNOTAVAIL)
     }
     defer { freeaddrinfo(list) }
     let bytes = UnsafeRawBufferPointer(
@@ -51,9 +52,24 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     return Resolved(family: first.pointee.ai_family, bytes: Array(bytes))
   }
 
+  /// Returns where to listen in order to stay reachable if the host's name gets a new IP address.
+  ///
+  /// That's every interface, unless the host is an IP address or a name for a loopback address.
+  public func followingAddressChanges() throws(SystemError) -> SocketAddress {
+    guard (try? resolved(allowingDNS: false)) == nil else { return self }
+    let current: Resolved = try resolved(allowingDNS: true)
+    guard !current.isLoopback else { return self }
+    return SocketAddress("\(current.family == AF_INET6 ? "[::]" : "0.0.0.0"):\(port)") ?? self
+  }
+
   /// An address family and the bytes of a `sockaddr`.
   struct Resolved: Sendable {
     let family: Int32
     let bytes: [UInt8]
+
+    /// The IP address starts at byte 4 for IPv4, and at byte 8 for IPv6.
+    var isLoopback: Bool {
+      family == AF_INET ? bytes[4] == 127 : bytes[8..<23].allSatisfy { $0 == 0 } && bytes[23] == 1
+    }
   }
 }

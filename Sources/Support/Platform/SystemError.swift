@@ -18,6 +18,8 @@ public struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
 
   public var isAddressInUse: Bool { code == EADDRINUSE }
   /// Whether the remote machine is reachable but nothing is listening on the port.
+  public var isConnectionReset: Bool { code == ECONNRESET || code == EPIPE }
+
   public var isConnectionRefused: Bool { code == ECONNREFUSED }
 
   public var description: String {

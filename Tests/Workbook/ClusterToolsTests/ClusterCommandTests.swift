@@ -36,7 +36,11 @@ import Testing
     ("cas a 1 2", .store(.compareAndSet(key: "a", expected: "1", value: "2"))),
     (" submit  book 7  ann ", .submit("book 7  ann")),
     ("log leader", .log(.leader)), ("status", .status), ("wait leader", .waitForLeader),
-    ("help", .help), ("quit", .quit),
+    ("help", .help), ("quit", .quit), ("exit", .quit),
+    ("SET Color dark blue", .store(.put(key: "Color", value: "dark blue"))),
+    ("del color", .store(.delete(key: "color"))),
+    (#"put a "b c" nx"#, .store(.put(key: "a", value: #""b c" nx"#))),
+    (#"cas it's 5" 'x'"#, .store(.compareAndSet(key: "it's", expected: #"5""#, value: "'x'"))),
   ])
   func `a valid line is parsed`(_ line: String, _ command: ClusterCommand) throws {
     #expect(try ClusterCommand(line, servers: 1...5) == command)
@@ -82,6 +86,15 @@ import Testing
   ])
   func `an invalid line gets a helpful error`(_ line: String, _ message: String) throws {
     #expect(throws: WorkbookError(message)) { try ClusterCommand(line, servers: 1...5) }
+  }
+
+  @Test(arguments: [
+    (#"put "my key" 1"#, "the key"), ("get 'a'", "the key"), (#"del "a b""#, "the key"),
+    (#"cas greeting "hello world" bye"#, "the expected value"), ("set a 1 NX", "`NX`"),
+  ])
+  func `a line that redis-cli would read differently is rejected`(_ line: String, _ cause: String) {
+    let error = #expect(throws: WorkbookError.self) { try ClusterCommand(line, servers: 1...5) }
+    #expect(error?.description.contains(cause) == true)
   }
 
   @Test func `every example in the help is a valid command`() throws {

@@ -231,13 +231,17 @@ private final class Anchor {
     .executableURL
 }
 
+extension Answer {
+  static func solution(of chapter: Chapter) -> Answer {
+    let runner = Anchor.runner.deletingLastPathComponent().appending(path: chapter.serverRunnerName)
+    return Answer(program: ChapterProgram(executable: runner), target: .solution)
+  }
+}
+
 extension LocalCluster {
   /// Creates a cluster with the runner that was built alongside these tests.
   convenience init(_ plan: Plan, keepingData: Bool = false) throws {
-    let productsFolder = Anchor.runner.deletingLastPathComponent()
-    try self.init(
-      plan, runner: productsFolder.appendingPathComponent(plan.chapter.serverRunnerName),
-      keepingData: keepingData)
+    try self.init(plan, answers: [.solution(of: plan.chapter)], keepingData: keepingData)
   }
 
   fileprivate func waitForLeader(where isNew: (ServerStatus) -> Bool) async throws -> ServerStatus {

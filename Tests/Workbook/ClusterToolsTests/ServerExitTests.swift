@@ -45,7 +45,7 @@ import Testing
         folder: workbook.url.appendingPathComponent(".workbook/finale"), root: root), runner: root)
   }
 
-  @Test func `a violation is reported with its rule and the commands to try next`() throws {
+  @Test func `a violation is reported with its rule and the commands to try next`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     let failure = RuleViolation(
@@ -53,7 +53,7 @@ import Testing
       "S2 won term 7 with only 2 of 5 servers running.",
       facts: [Fact("S2", "leader, term 7")], expected: "no leader", actual: "S2 is the leader")
     #expect(
-      try makeCluster(.learner, in: workbook).failureReport(for: failure, style: .plain) == [
+      try await makeCluster(.learner, in: workbook).failureReport(for: failure, style: .plain) == [
         "    ✗ S2 won term 7 with only 2 of 5 servers running.",
         "      A candidate needs votes from a quorum (§5.2).",
         "        S2         leader, term 7",
@@ -65,7 +65,7 @@ import Testing
       ])
   }
 
-  @Test func `an unfinished chapter isn't reported as a failure`() throws {
+  @Test func `an unfinished chapter isn't reported as a failure`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     let cluster = try makeCluster(.learner, in: workbook)
@@ -73,7 +73,7 @@ import Testing
       $0 = [ServerExit(1, status: .exited(3), lines: ["4.1 X isn't implemented: a:1"], root: root)]
     }
     #expect(
-      cluster.failureReport(for: WorkbookError("There is no leader."), style: .plain) == [
+      await cluster.failureReport(for: WorkbookError("There is no leader."), style: .plain) == [
         "",
         "Chapter 4 isn't finished yet. S1 exited: 4.1 X isn't implemented: a:1.",
         "  swift run workbook check 4   grade each step to locate the bug",

@@ -8,7 +8,10 @@ package struct Arguments: Hashable {
   private let commandName: String
   package private(set) var positionals: [String] = []
   private(set) var flags: Set<String> = []
+  /// Each option's last value.
   package private(set) var values: [String: String] = [:]
+  /// Every value of `--of`, if there are several and the subcommand can use them all.
+  package private(set) var learnerFolders: [String] = []
 
   /// - Throws: `UsageError` for an unknown option, a missing value, or an extra argument.
   init(_ arguments: [String], command: Subcommand) throws {
@@ -34,7 +37,9 @@ package struct Arguments: Hashable {
         throw UsageError("Missing value for '\(option.term)'.")
       }
       values[option.name] = value
+      if option.term == Subcommand.HelpEntry.learnerFolders.term { learnerFolders.append(value) }
     }
+    if learnerFolders.count == 1 { learnerFolders = [] }
     if positionals.count > command.maxPositionals {
       throw UsageError("Unexpected argument '\(positionals[command.maxPositionals])'.")
     }

@@ -48,7 +48,9 @@ package struct CommandDispatcher {
         await CommandDispatcher(commands: commands, console: context.console).run(words) { context }
       }
       do {
-        let learnerFolder = arguments.values[Subcommand.HelpEntry.learnerFolder.name]
+        let learnerFolder: String? =
+          arguments.learnerFolders.isEmpty
+          ? arguments.values[Subcommand.HelpEntry.learnerFolder.name] : nil
         return try await command.run(arguments, learnerFolder.map(context.forLearner) ?? context)
       } catch let required as ExecutableRequired {
         try CurrentProcess.exec(try await ChapterBuilder(context).executable(required), words)

@@ -10,6 +10,11 @@ extension Subcommand.HelpEntry {
   static let learnerFolder = Self(
     "--of <folder>", "Use the code in another copy of the workbook, without changing it.")
 
+  static let learnerFolders = Self(
+    "--of <folder> ...",
+    learnerFolder.description + " Repeat the option to deal several answers out to the servers. "
+      + "With --solution too, the solution runs on the servers that are left.")
+
   static let chapterArgument = Self("<chapter>", "A chapter number, such as 1.")
   static let stepArgument = Self("<step>", "A step number, such as 1.3.")
 

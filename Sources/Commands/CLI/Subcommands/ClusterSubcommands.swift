@@ -6,13 +6,13 @@ extension Subcommand {
   static let cluster = Subcommand(
     name: "cluster", summary: "Run your servers as real processes that you can kill and restart.",
     usage: [
-      "[--servers <n>] [--chapter <n>] [--solution] [--of <folder>] [--keep] [--page <port> | "
-        + "--no-page] [--script <file>] [--json] [--trace <file>] [--html <file>] "
+      "[--servers <n>] [--chapter <n>] [--solution] [--of <folder> ...] [--keep] [--page <port> "
+        + "| --no-page] [--script <file>] [--json] [--trace <file>] [--html <file>] "
         + "[--written-by <release>]"
     ],
     options: [
       .init("--servers <n>", "The number of servers, from 1 to 9. (default: 5)"),
-      .solution, .learnerFolder,
+      .solution, .learnerFolders,
       .chapter(
         among: Curriculum.chapters(with: .cluster),
         note: " Chapter 3 supports only leader election."),
@@ -47,16 +47,17 @@ extension Subcommand {
   static let finale = Subcommand(
     name: "finale", summary: "Run your servers, kill and restart them, and verify the results.",
     usage: [
-      "[--servers <n>] [--chapter <n>] [--solution] [--of <folder>] [--trace <file>] [--html "
-        + "<file>]"
+      "[--servers <n>] [--chapter <n>] [--solution] [--of <folder> ...] [--trace <file>] "
+        + "[--html <file>]"
     ],
     options: [
       .init("--servers <n>", "The number of servers, from 3 to 9. (default: 5)"),
       .chapter(among: Curriculum.chapters(with: .keyValueStore)),
-      .solution, .learnerFolder,
+      .solution, .learnerFolders,
     ] + .traceOptions,
     examples: [
       .init("finale", "Run a 30-second demo of your chapter 4 servers."),
+      .init("finale --of ../ada --of ../ben", "Run two people's code in one cluster."),
       .init("finale --chapter 5", "Test your own storage code against power failures."),
       .init("finale --chapter 9", "Watch a server catch up after log compaction."),
       .init("finale --chapter 10", "Replace every server while clients increment a counter."),
@@ -78,15 +79,15 @@ extension Subcommand {
   static let soak = Subcommand(
     name: "soak", summary: "Kill servers under load and check the clients' history.",
     usage: [
-      "[--seconds <n>] [--seed <seed>] [--servers <n>] [--chapter <n>] [--solution] [--history "
-        + "<file>] [--trace <file>] [--html <file>]"
+      "[--seconds <n>] [--seed <seed>] [--servers <n>] [--chapter <n>] [--solution] "
+        + "[--of <folder> ...] [--history <file>] [--trace <file>] [--html <file>]"
     ],
     options: [
       .init("--seconds <n>", "How long to run, from 1 to 3600 seconds. (default: 30)"),
       .init("--seed <seed>", "The random seed for the schedule of faults."),
       .init("--servers <n>", "The number of servers, from 3 to 9. (default: 5)"),
       .chapter(among: Curriculum.chapters(with: .keyValueStore)),
-      .solution,
+      .solution, .learnerFolders,
       .init("--history <file>", "Write the clients' requests and responses as JSON Lines."),
     ] + .traceOptions,
     examples: [

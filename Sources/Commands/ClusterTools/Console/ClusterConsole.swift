@@ -125,12 +125,15 @@ struct ClusterConsole: Sendable {
   }
 
   private var welcomeMessage: String {
-    let clientPorts = cluster.members.map { cluster.clientPorts[$0 - 1] }
+    let running: [Int] = cluster.runningServers
+    let clientPorts = (running.isEmpty ? cluster.members : running).map {
+      cluster.clientPorts[$0 - 1]
+    }
     let ports = clientPorts.map(String.init).joined(separator: ", ")
     let example = "redis-cli -c -p \(clientPorts[0]) set color blue"
     return "\(clientPorts.count) servers are listening for clients on local ports \(ports) "
       + "(try `\(example)`). Type `help` for a list of commands, or `quit` to stop. "
-      + cluster.plan.outputNotice
+      + (cluster.roster.map { "\($0) " } ?? "") + cluster.plan.outputNotice
   }
 
   private func show(_ commandLine: String, _ lines: [String], isOK: Bool = true) {
@@ -158,8 +161,9 @@ struct ClusterConsole: Sendable {
 extension ClusterCommands {
   static func cluster(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
     let chapters = Curriculum.chapters(with: .cluster)
-    let plan = try LocalCluster.Plan(
+    var plan = try LocalCluster.Plan(
       command: "cluster", arguments, chapters: chapters, context: context)
+    plan.survivesExits = true
     let console = context.console
     let script = try arguments.values["--script"].map { try ClusterScript(file: $0) }
     try script?.validate(servers: 1...plan.serverCount + plan.spareCount)
@@ -169,7 +173,7 @@ extension ClusterCommands {
     let port = try arguments.integer("--page", in: 0...65_535) ?? (wantsPage ? 0 : nil)
     let keepsData = arguments.has("--keep")
     let cluster = try await LocalCluster(plan, context: context, keepingData: keepsData) {
-      if !isJSON { console.writeError($0.message) }
+      console.writeError($0)
     }
     let session = ClusterSession(cluster: cluster, style: console.style)
     let clusterConsole = ClusterConsole(console: console, isJSON: isJSON, session: session)

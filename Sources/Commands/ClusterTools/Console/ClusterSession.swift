@@ -26,7 +26,7 @@ package struct ClusterSession: Sendable {
   func run(_ command: ClusterCommand) async throws -> [String] {
     guard command.changesCluster else { return try await execute(command) }
     // Serialize changes from the terminal and the page, so that a server can't be started twice.
-    return try await queue.run { try await execute(command) }
+    return try await queue.run { try await execute(command) }.map(cluster.namingOwners)
   }
 
   /// Serves the cluster's live page, which sends its commands to this session.
@@ -82,11 +82,13 @@ package struct ClusterSession: Sendable {
     case .submit(let command): return [try await submit(command)]
     case .log(let target): return try await serverNumbers(for: target).flatMap { try log(of: $0) }
     case .status:
-      let configuration = cluster.leader?.servers.map { ["  Configuration: \(names($0))."] }
+      let configuration = cluster.leader?.servers.map {
+        [cluster.namingOwners(in: "  Configuration: \(names($0)).")]
+      }
       return cluster.views.table(style: style) + (configuration ?? []) + snapshotWarning
     case .waitForLeader:
       let leader = try await leader()
-      return ["S\(leader.server) leads term \(leader.term)."]
+      return [cluster.namingOwners(in: "S\(leader.server) leads term \(leader.term).")]
     case .help: return helpText
     case .quit: return []
     }

@@ -23,6 +23,37 @@ extension Finale {
     reportPass("S\(oldLeader.server) is down, and S\(leader.server) leads term \(leader.term).")
   }
 
+  /// Lets each learner's server lead and then lose its quorum, since most bugs need one of those.
+  mutating func takeTurns() async throws {
+    for server in cluster.learnerServers {
+      guard let leader = try await elect(server) else {
+        // A correct server can lose every time, if its peers hold leases.
+        let note: String = "S\(server) didn't win an election, so it misses its turn."
+        console.writeWrapped(cluster.namingOwners(in: note), indent: 6)
+        continue
+      }
+      reportPass("S\(server) wins term \(leader.term).")
+      for _ in 1...5 { try writeOnce() }
+      try cluster.partition([[server]])
+      try writeToIsolatedLeader(server)
+      try cluster.heal()
+    }
+  }
+
+  /// Fires a server's election timer until it leads. Returns nil if it keeps losing.
+  private func elect(_ server: Int) async throws -> ServerStatus? {
+    for _ in 1...20 {
+      let leader: ServerStatus = try await leader()
+      if leader.server == server { return leader }
+      // The election restriction would stop a server that hasn't caught up.
+      if cluster.status(of: server)?.lastIndex ?? 0 >= leader.lastIndex ?? 0 {
+        try? cluster.fireElectionTimer(server)
+      }
+      try await Task.sleep(for: .milliseconds(100))
+    }
+    return nil
+  }
+
   private mutating func writeToIsolatedLeader(_ server: Int) throws {
     let progress = ProgressIndicator("writing to S\(server) …", console: console)
     defer { progress.end() }

@@ -41,6 +41,12 @@ struct Finale {
     try await verifyStableTerm(of: firstLeader)
     try verifyWrites()
 
+    if !cluster.learnerServers.isEmpty {
+      beginSection("Each answer takes a turn as the leader")
+      try await takeTurns()
+      try verifyWrites()
+    }
+
     let losesPower = cluster.plan.simulatesPowerFailure
     if losesPower {
       beginSection("All \(serverCount) servers lose power during an fsync")
@@ -79,7 +85,8 @@ struct Finale {
 
   func reportPass(_ text: String) {
     console.write(
-      console.style.wrapped(text, label: "    \(console.style.success("✓"))", column: 6))
+      console.style.wrapped(
+        cluster.namingOwners(in: text), label: "    \(console.style.success("✓"))", column: 6))
   }
 
   // MARK: - Leaders

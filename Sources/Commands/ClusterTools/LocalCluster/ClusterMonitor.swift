@@ -43,7 +43,9 @@ package final class ClusterMonitor: Sendable {
     let newServers = observations.withLock { observed in
       let isFirst = observed.servers.isEmpty
       let newServers = allServers.dropFirst(observed.servers.count)
-      observed.servers += newServers.map { ServerView(server: $0, state: "starting") }
+      observed.servers += newServers.map {
+        ServerView(server: $0, state: "starting", owner: cluster.ownerName(of: $0))
+      }
       // Show something before any server has responded.
       if isFirst { show(observed.servers) }
       return newServers
@@ -100,7 +102,8 @@ extension LocalCluster {
     let (blockedPeers, delay) = networkFaults(of: server)
     func makeView(_ state: String, _ status: ServerStatus? = nil) -> ServerView {
       ServerView(
-        server: server, state: state, status: status, blockedPeers: blockedPeers, delay: delay)
+        server: server, state: state, owner: ownerName(of: server), status: status,
+        blockedPeers: blockedPeers, delay: delay)
     }
     switch state(of: server) {
     case .killed: return makeView(isRemoved(server) ? "removed" : "killed")

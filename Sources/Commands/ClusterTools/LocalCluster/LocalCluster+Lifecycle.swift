@@ -1,6 +1,7 @@
 internal import CLI
 internal import Curriculum
 internal import Feedback
+package import Foundation
 internal import Grading
 internal import Platform
 internal import Synchronization
@@ -18,6 +19,14 @@ extension LocalCluster.Plan {
       serverCount: try arguments.integer("--servers", in: minServers...9) ?? 5,
       folder: context.url(".workbook/\(command)"), root: context.root,
       isTraced: arguments.values["--trace"] != nil || arguments.values["--html"] != nil)
+    learnerFolders = arguments.learnerFolders
+    guard learnerFolders.count <= serverCount else {
+      let advice =
+        learnerFolders.count > 9
+        ? "Run them in groups of at most 9." : "Add --servers \(learnerFolders.count | 1)."
+      throw UsageError(
+        "There are \(learnerFolders.count) answers for \(serverCount) servers. \(advice)")
+    }
     writtenBy = arguments.values["--written-by"]
     guard let writtenBy else { return }
     guard arguments.has("--keep") else { throw UsageError("--written-by requires --keep.") }
@@ -37,20 +46,28 @@ extension LocalCluster.Plan {
   var clusterCommandLine: String {
     "cluster" + (chapter.number == Chapter.defaultNumber ? "" : " --chapter \(chapter.number)")
       + (target == .solution ? " --solution" : "")
+      + (learnerFolders.count > 5 ? " --servers \(serverCount)" : "")
+      + learnerFolders.map { " --of \($0.shellQuoted.escapingControlCharacters)" }.joined()
   }
 }
 
 extension LocalCluster {
-  /// Builds the runner, and prepares the servers.
+  /// Builds the servers' code, and prepares the servers.
   convenience init(
     _ plan: Plan, context: CommandContext, keepingData: Bool = false,
-    onExit: @escaping @Sendable (ServerExit) -> Void = { _ in }
+    onNotice: @escaping @Sendable (String) -> Void = { _ in }
   ) async throws {
-    let program = try await GradingPipeline(context, hostsServers: true)
-      .runner(for: plan.chapter, target: plan.target).get()
-    try self.init(
-      plan, runner: program.executable, plugin: program.plugin, keepingData: keepingData,
-      onExit: onExit)
+    let staging: URL = URL.temporaryDirectory.appending(path: "workbook-\(UUID())")
+    try FileManager.default.createDirectory(at: staging, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(at: staging) }
+    let answers: [Answer] = try await plan.buildAnswers(staging: staging, context: context)
+    try self.init(plan, answers: answers, keepingData: keepingData, onNotice: onNotice)
+  }
+
+  /// Prepares servers that all run the code in `runner`.
+  package convenience init(_ plan: Plan, runner: URL) throws {
+    let answer: Answer = Answer(program: ChapterProgram(executable: runner), target: plan.target)
+    try self.init(plan, answers: [answer])
   }
 
   /// Starts the servers, calls `body`, and then stops the servers, even if `body` throws.

@@ -18,7 +18,12 @@ extension LocalCluster {
   ///
   /// IDs are never reused, because a server that lost its disk has forgotten its votes and entries.
   func addServer() async throws -> Int {
-    let server = try await startSpare()
+    guard plan.spareCount > 0 else { throw membershipUnsupportedError }
+    try require(members.count / 2 + 1, of: members, to: "add a server")
+    // An earlier attempt may have left a server waiting outside the configuration.
+    let configuration: [Int] = leader?.servers ?? members
+    let waiting: Int? = runningServers.first { !isRemoved($0) && !configuration.contains($0) }
+    let server: Int = if let waiting { waiting } else { try await startSpare() }
     try await addToConfiguration(server)
     return server
   }
@@ -40,7 +45,10 @@ extension LocalCluster {
   }
 
   package func addToConfiguration(_ server: Int) async throws {
-    try await changeConfiguration { $0.contains(server) ? $0 : $0 + [server] }
+    try await changeConfiguration { configuration in
+      if case .exited(let exit) = state(of: server) { throw WorkbookError(exit.message) }
+      return configuration.contains(server) ? configuration : configuration + [server]
+    }
   }
 
   /// Removes a server from the configuration, but leaves its process running.
@@ -66,16 +74,30 @@ extension LocalCluster {
   ///
   /// Raft allows such a change, but the cluster would stop until another server came back.
   func requireQuorum(without server: Int) throws {
-    let remaining = members.filter { $0 != server }
-    let down = remaining.filter { !runningServers.contains($0) }
-    guard plan.spareCount > 0, !isRemoved(server), let first = down.first,
-      2 * down.count >= remaining.count
-    else { return }
-    let verb = state(of: first) == .paused ? "resume" : "restart"
+    guard plan.spareCount > 0, !isRemoved(server), members.count > 1 else { return }
+    let remaining: [Int] = members.filter { $0 != server }
+    // The old configuration needs a leader too, so bring back enough servers for both.
+    let isRunning: Bool = runningServers.contains(server)
+    let needed: Int = max(remaining.count / 2 + 1, members.count / 2 + (isRunning ? 0 : 1))
+    try require(needed, of: remaining, to: "remove S\(server)")
+  }
+
+  /// Throws unless enough of these servers are running, and says which ones to bring back.
+  private func require(_ count: Int, of servers: [Int], to change: String) throws {
+    let down: [Int] = servers.filter { !runningServers.contains($0) }
+    let missingCount: Int = count - (servers.count - down.count)
+    guard missingCount > 0 else { return }
+    // A server that has exited by itself may not be able to start again.
+    let stopped: [Int] = down.filter { [.paused, .killed].contains(state(of: $0)) }
+    let commands: [String] = (stopped + down).unique.prefix(missingCount).map {
+      "`\(state(of: $0) == .paused ? "resume" : "restart") \($0)`"
+    }
+    let hasQuorum: Bool = 2 * members.count(where: runningServers.contains) > members.count
+    let alternative: String = hasQuorum ? ", or remove S\(down[0]) if it's gone for good" : ""
     throw WorkbookError(
-      "Removing S\(server) would stop the cluster: only \(remaining.count - down.count) of the "
-        + "\(remaining.count) remaining servers would be running, which isn't a quorum. Nothing "
-        + "was changed. Use `\(verb) \(first)` first, or remove S\(first) if it's gone for good.")
+      "Can't \(change): the cluster needs a quorum before and after the change, and too few "
+        + "servers are running. Nothing was changed. Use \(commands.joined(separator: " and ")) "
+        + "first\(alternative).")
   }
 
   /// Starts an election right away, since the removed leader is never coming back.
@@ -101,14 +123,14 @@ extension LocalCluster {
   /// Retries a membership change until it's committed.
   ///
   /// - Parameter transform: Maps the current configuration to the desired configuration.
-  private func changeConfiguration(_ transform: ([Int]) -> [Int]) async throws {
+  private func changeConfiguration(_ transform: ([Int]) throws -> [Int]) async throws {
     let client = StoreClient(ports: clientPorts)
     let deadline = ContinuousClock.now + changeTimeout
     var reason = "There is no leader."
     while ContinuousClock.now < deadline {
-      try checkForUnexpectedExit()
+      if !plan.survivesExits { try checkForUnexpectedExit() }
       if let currentServers = leader?.servers {
-        let request = ConfigurationRequest(transform(currentServers))
+        let request = ConfigurationRequest(try transform(currentServers))
         guard let failure = client.attempt(request, timeout: .seconds(2)).reason else { return }
         reason = failure
         client.moveToNextServer()
@@ -118,17 +140,6 @@ extension LocalCluster {
     throw WorkbookError(
       "The membership change didn't finish within "
         + "\(ResultFormatter.describe(changeTimeout)). \(reason)")
-  }
-}
-
-extension LocalCluster.Plan {
-  /// The initial servers, plus the membership changes from an earlier run if its data was kept.
-  var existingProcesses: [LocalCluster.ServerProcess] {
-    func exists(_ name: String) -> Bool {
-      FileManager.default.fileExists(atPath: folder.appendingPathComponent(name).path)
-    }
-    let count = (serverCount...serverCount + spareCount).last { exists("S\($0)") } ?? serverCount
-    return (1...count).map { LocalCluster.ServerProcess(isRemoved: exists("removed-\($0)")) }
   }
 }
 

@@ -1,3 +1,4 @@
+internal import Feedback
 package import Foundation
 package import Grading
 internal import Networking
@@ -27,6 +28,10 @@ package final class LocalCluster: Sendable {
     var timeoutScale: Int = 1
     /// The release that wrote the servers' folders, if the user has named it.
     var writtenBy: String?
+    /// The workbooks whose answers the servers run, if there are several.
+    var learnerFolders: [String] = []
+    /// Whether to carry on when a server exits, which ends a test run but not an interactive one.
+    var survivesExits: Bool = false
 
     package init(
       chapter: Chapter, target: GradingTarget, serverCount: Int, folder: URL, root: URL,
@@ -62,6 +67,8 @@ package final class LocalCluster: Sendable {
   struct ServerProcess {
     var state = ProcessState.killed
     var isRemoved = false
+    /// Whether the server has ever been seen to have data on its disk.
+    var hadData: Bool = false
     var child: RunningChild?
     /// The last lines of the process's output.
     var outputLines: [String] = []
@@ -70,7 +77,8 @@ package final class LocalCluster: Sendable {
   }
 
   package let plan: Plan
-  private let program: ChapterProgram
+  /// The servers' code, which is dealt out to them in turn.
+  let answers: [Answer]
   let processes: Mutex<[ServerProcess]>
 
   struct NetworkFaults {
@@ -80,7 +88,7 @@ package final class LocalCluster: Sendable {
   }
 
   let networkFaults = Mutex(NetworkFaults())
-  private let onExit: @Sendable (ServerExit) -> Void
+  let onNotice: @Sendable (String) -> Void
   let trace: LocalClusterTrace?
   /// Reserves the folder until all the servers have exited.
   let folderLock: Mutex<FileLock?>
@@ -99,23 +107,16 @@ package final class LocalCluster: Sendable {
   ///
   /// - Parameters:
   ///   - keepingData: Whether to reuse the data that an earlier cluster left in the folder.
-  ///   - onExit: Called when a server exits unexpectedly.
+  ///   - onNotice: Called with a message when a server exits unexpectedly, or has lost its data.
   /// - Throws: `WorkbookError` if another cluster is using the folder, or too few ports are free.
-  package init(
-    _ plan: Plan, runner: URL, plugin: URL? = nil, keepingData: Bool = false,
-    onExit: @escaping @Sendable (ServerExit) -> Void = { _ in }
+  init(
+    _ plan: Plan, answers: [Answer], keepingData: Bool = false,
+    onNotice: @escaping @Sendable (String) -> Void = { _ in }
   ) throws {
     self.plan = plan
-    self.onExit = onExit
+    self.onNotice = onNotice
     folderLock = Mutex(try Self.prepareFolder(for: plan, keepingData: keepingData))
-    // Copy the library, since the build cache might evict it before a server is restarted.
-    // Don't call it .chapter.so, because that name identifies the folders of an earlier release.
-    let copy = try plugin.map { plugin in
-      let copy = plan.folder.appendingPathComponent(".submission.so")
-      try Data(contentsOf: plugin).write(to: copy, options: .atomic)
-      return copy
-    }
-    program = ChapterProgram(executable: runner, plugin: copy)
+    self.answers = try zip(1..., answers).map { try $1.copied(to: plan.folder, number: $0) }
     trace = plan.isTraced ? try LocalClusterTrace(plan.folder.appending(path: "traces")) : nil
     var rng = SystemRandomNumberGenerator()
     let count = plan.serverCount + plan.spareCount
@@ -157,11 +158,18 @@ package final class LocalCluster: Sendable {
 
   /// Starts the servers, and waits until they're all reachable.
   ///
-  /// - Throws: `WorkbookError` with the server's own message if a server fails to start.
+  /// - Throws: `WorkbookError` with the server's own message if a server fails to start, unless
+  ///   the plan survives exits and a quorum has started.
   func start() async throws {
     let initialServers = members.dropLast(plan.startsLastServerLate ? 1 : 0)
     for server in initialServers { launch(server) }
-    for server in initialServers { try await waitUntilReady(server) }
+    var failures: [WorkbookError] = []
+    for server in initialServers {
+      do { try await waitUntilReady(server) } catch let failure as WorkbookError {
+        failures.append(failure)
+        guard plan.survivesExits, 2 * failures.count < members.count else { throw failures[0] }
+      }
+    }
   }
 
   func state(of server: Int) -> ProcessState { processes.withLock { $0[server - 1].state } }
@@ -175,7 +183,9 @@ package final class LocalCluster: Sendable {
   // MARK: - Processes
 
   func launch(_ server: Int) {
-    let child = program.process(arguments(for: server), environment: Self.environment)
+    checkForLostData(of: server)
+    let child = answer(of: server).program.process(
+      arguments(for: server), environment: Self.environment)
     processes.withLock { processes in
       processes[server - 1].state = .starting
       processes[server - 1].outputLines = []
@@ -204,8 +214,9 @@ package final class LocalCluster: Sendable {
     let releaseArguments: [String] = plan.writtenBy.map { ["--written-by", $0] } ?? []
     let arguments =
       [
-        "node", "\(plan.chapter.number)", "--subject", plan.target.rawValue, "--id", "\(server)",
-        "--data", plan.folder.appendingPathComponent("S\(server)").path,
+        "node", "\(plan.chapter.number)", "--subject", answer(of: server).target.rawValue, "--id",
+        "\(server)",
+        "--data", plan.folder(of: server).path,
         "--peers", peers.joined(separator: ","), "--client",
         "127.0.0.1:\(ports[server - 1].client)",
         "--election-timeout", timeouts.map(milliseconds).joined(separator: "-"),
@@ -242,6 +253,7 @@ package final class LocalCluster: Sendable {
     trace?.record(.crashed, server)
     let exit = processes.withLock { processes -> ServerExit? in
       processes[server - 1].child = nil
+      if plan.hasData(server) { processes[server - 1].hadData = true }
       guard processes[server - 1].state != .killed else { return nil }
       let exit = ServerExit(
         server, status: status, lines: processes[server - 1].outputLines, root: plan.root,
@@ -251,7 +263,11 @@ package final class LocalCluster: Sendable {
     }
     guard let exit else { return }
     unexpectedExits.withLock { $0.append(exit) }
-    onExit(exit)
+    let tip: String? = answer(of: server).owner.map {
+      Invocation.of($0.checkCommand(plan.chapter.number))
+    }
+    onNotice(
+      namingOwners(in: exit.message) + (tip.map { " To look for a bug, run `\($0)`." } ?? ""))
   }
 
   /// The number of output lines to keep for explaining an unexpected exit.
@@ -267,6 +283,7 @@ package final class LocalCluster: Sendable {
   private func markReady(_ server: Int) {
     processes.withLock { processes in
       if processes[server - 1].state == .starting { processes[server - 1].state = .running }
+      if plan.hasData(server) { processes[server - 1].hadData = true }
     }
   }
 
@@ -275,7 +292,7 @@ package final class LocalCluster: Sendable {
     while ContinuousClock.now < deadline {
       switch state(of: server) {
       case .running: return
-      case .exited(let exit): throw WorkbookError(exit.message)
+      case .exited(let exit): throw WorkbookError(namingOwners(in: exit.message))
       case .starting, .paused, .killed: try await Task.sleep(for: .milliseconds(5))
       }
     }

@@ -5,12 +5,14 @@ internal import Grading
 internal import Platform
 
 package struct ServerExit: Hashable, Sendable {
+  let server: Int
   let message: String
   /// Whether the server reached a step that isn't implemented yet.
   let isUnimplemented: Bool
 
   /// Determines why a server exited, based on its exit status and last lines of output.
   init(_ server: Int, status: ProcessExit, lines: [String], root: URL, chapter: Chapter? = nil) {
+    self.server = server
     let lastLine = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(relativeTo: root)
     isUnimplemented = status == .exited(3)
     let isCrash = lines.contains { $0.contains("Fatal error") || $0.hasPrefix("*** ") }

@@ -118,7 +118,7 @@ struct Soak: Sendable {
         }
       }
     }
-    return descriptions.joined(separator: "; ")
+    return cluster.namingOwners(in: descriptions.joined(separator: "; "))
   }
 
   private func expectLeader() async throws {
@@ -189,6 +189,7 @@ extension ClusterCommands {
     console.writeWrapped(
       "Seed \(seed): \(SoakClients.count) clients, \(plan.serverCount) servers, "
         + "\(rounds.count) rounds of faults.", indent: 0)
+    if let roster = cluster.roster { console.writeWrapped(roster, indent: 0) }
     do {
       try await recorder.run(cluster, seed: seed) {
         let result = await Result(catching: soak.run)
@@ -206,7 +207,7 @@ extension ClusterCommands {
       return 0
     } catch  where !(error is CancellationError) {
       if !soak.timeline.lines.isEmpty { console.write(["What happened:"] + soak.timeline.lines) }
-      console.write(cluster.failureReport(for: error, style: console.style))
+      console.write(await cluster.failureReport(for: error, style: console.style))
       return 1
     }
   }

@@ -2,7 +2,7 @@
 package enum Invocation {
   /// The subcommands that accept `--of`.
   package static let learnerFolderCommands: Set<String> = [
-    "check", "diff", "simulate", "cluster", "finale",
+    "check", "diff", "simulate", "cluster", "finale", "soak",
   ]
 
   /// Returns the full command line that runs the workbook with `arguments`.

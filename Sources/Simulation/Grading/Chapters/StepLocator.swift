@@ -102,6 +102,12 @@ struct StepLocator {
     isUnimplemented(step) || placeholderPosition(in: step) != nil
   }
 
+  /// Returns whether any of the step's functions still has a `todo` or its placeholder.
+  func isUnfinished(_ step: Step) -> Bool {
+    isUnwritten(step)
+      || step.functions.flatMap(functions).contains(where: \.function.tokens.callsTodo)
+  }
+
   /// Returns the unwritten step that explains why `step` doesn't pass, which may be `step` itself.
   ///
   /// Unlike `todo`, a placeholder doesn't report that it ran, so it blocks any later step.

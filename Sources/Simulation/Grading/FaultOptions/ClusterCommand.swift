@@ -47,19 +47,28 @@ package enum ClusterCommand: Hashable, Sendable {
     ("heal", "remove all partitions and delays (killed servers stay down)"),
     ("add", "start a server with an empty disk and add it to the cluster (chapter 10)"),
     ("remove 2", "remove a server from the cluster and shut it down (chapter 10)"),
-    ("put color dark blue", "write a key; the rest of the line is the value"),
+    (
+      "put color dark blue",
+      "write a key (also `set`); the rest of the line is the value, quotes included"
+    ),
     ("get color", "read a key's latest value (reads are never stale)"),
-    ("delete color", "delete a key"),
+    ("delete color", "delete a key (also `del`)"),
     ("cas color blue red", "compare-and-set: write red if the value is blue (`nil` for no value)"),
     ("submit book 7 ann", "pass the rest of the line to your state machine as a raw command"),
     ("log 3", "show the last entries in a server's log"),
     ("status", "show the state of every server"),
     ("wait leader", "wait up to 10 s for a leader that a quorum recognizes"),
     ("help", "show this list"),
-    ("quit", "stop all servers and exit"),
+    ("quit", "stop all servers and exit (also `exit`)"),
   ]
 
   private static let commandNames = helpLines.map { String($0.term.prefix { $0 != " " }) }
+
+  /// What `redis-cli` calls the same commands.
+  private static let redisNames: [String: String] = ["set": "put", "del": "delete", "exit": "quit"]
+  private static let redisSetOptions: Set<String> = [
+    "nx", "xx", "ifeq", "get", "ex", "px", "exat", "pxat", "keepttl",
+  ]
 
   /// Parses a line, or returns nil if it's blank or a comment.
   ///
@@ -69,9 +78,8 @@ package enum ClusterCommand: Hashable, Sendable {
     _ line: String, servers: ClosedRange<Int>, help: String = "Type `help` for a list of commands."
   ) throws {
     let parts = line.split(whereSeparator: \.isWhitespace).map(String.init)
-    guard let name = parts.first.map(Aliases.faultCommands.current), !name.hasPrefix("#") else {
-      return nil
-    }
+    guard let word = parts.first?.lowercased(), !word.hasPrefix("#") else { return nil }
+    let name: String = Self.redisNames[word] ?? Aliases.faultCommands.current(word)
     let arguments = Array(parts.dropFirst())
     switch name {
     case "kill": self = .kill(try Self.parseTarget(arguments, command: name, servers))
@@ -158,8 +166,26 @@ package enum ClusterCommand: Hashable, Sendable {
     return groups
   }
 
+  /// Throws if a line would mean something else here than it does in `redis-cli`.
+  private static func rejectRedisSyntax(in words: [Substring], command: String) throws {
+    let singleWords = zip(
+      ["key", "expected value"], words.dropFirst().prefix(command == "cas" ? 2 : 1))
+    for (role, word) in singleWords where word.hasPrefix("\"") || word.hasPrefix("'") {
+      throw WorkbookError(
+        "Quotes have no meaning here, so the \(role) must be one word without them. For anything "
+          + "else, use `redis-cli`.")
+    }
+    guard words[0].lowercased() == "set",
+      let option = words.dropFirst(3).first(where: { redisSetOptions.contains($0.lowercased()) })
+    else { return }
+    throw WorkbookError(
+      "`set` has no options here. Use `cas` for a conditional write, or `put` if `\(option)` is "
+        + "part of the value.")
+  }
+
   private static func parseOperation(_ name: String, _ line: String) throws -> KeyValue.Operation {
     let words = line.split(whereSeparator: \.isWhitespace)
+    try rejectRedisSyntax(in: words, command: name)
     switch (name, words.count) {
     case ("put", 3...):
       return .put(key: String(words[1]), value: line[words[2].startIndex...].trimmed)

@@ -83,6 +83,11 @@ public struct StepLauncher: Sendable {
     chapter.steps.filter(locator(for: chapter, target: target).isUnwritten)
   }
 
+  /// Returns the first required step for which the learner hasn't written every function.
+  package func firstUnfinishedStep(of chapter: Chapter) -> Step? {
+    chapter.requiredSteps.first(where: locator(for: chapter, target: .learner).isUnfinished)
+  }
+
   /// Returns the locator for a chapter's code. Parsing is slow, so it's done only once.
   private func locator(for chapter: Chapter, target: GradingTarget) -> StepLocator {
     let knownPaths = target == .solution ? chapter.solutionPaths : chapter.paths

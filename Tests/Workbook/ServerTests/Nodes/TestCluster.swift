@@ -15,6 +15,8 @@ extension NodeLimits {
     var limits = NodeLimits()
     limits.replyTimeout = 300_000_000_000
     limits.handshakeTimeout = 300_000_000_000
+    limits.connectTimeout = 300_000_000_000
+    limits.silenceTimeout = 300_000_000_000
     limits.stallTimeout = 300_000_000_000
     limits.requestTimeout = 300_000_000_000
     limits.responseTimeout = 300_000_000_000

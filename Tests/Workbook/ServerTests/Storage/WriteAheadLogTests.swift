@@ -143,11 +143,11 @@ import Testing
     let corrupt = StorageError.corrupt(file: "log", offset: 77, reason: "checksum mismatch")
     #expect(
       corrupt.description
-        == "log is corrupt at byte 77: checksum mismatch. A torn write can't explain this, so the "
-        + "server won't start: it may have acknowledged data that it can no longer read. "
-        + "Don't delete the file or restore an older copy, because the server would forget "
-        + "entries and votes. Leave the server down while the others carry on, and replace it "
-        + "with one that has a new ID (chapter 10).")
+        == "log is corrupt at byte 77: checksum mismatch. A torn write can't explain this. The "
+        + "server won't start, because it may have acknowledged data that it can no longer read. "
+        + "Don't delete its files or restore older copies, because it would forget entries and "
+        + "votes. Leave it down while the others carry on. In chapter 10, replace it with a server "
+        + "that has a new ID: at the `cluster` prompt, `remove` it and then `add`.")
     #expect(
       StorageError.inUse(folder: "node-1").description
         == "Another server is running in node-1. Only one process can use a folder at a time.")

@@ -10,6 +10,7 @@ function draw() {
     buildLogs(cluster.servers.length);
   }
   cluster.servers.forEach((server, index) => drawServer(server, index, selected.has(index + 1)));
+  cluster.servers.forEach(drawOwner);
   links.forEach(drawLink);
   drawStore();
   // Chapter 3's servers have no logs, and a server that's down reports no commit index.
@@ -17,6 +18,19 @@ function draw() {
   cluster.servers.forEach(drawLog);
   const names = [...selected].sort().map((number) => "S" + number);
   if (byId("selection")) setText(byId("selection"), names.length ? names.join(", ") + ":" : "none selected");
+}
+
+// In a cluster with several answers, a server's name says whose code it runs.
+const nameOf = ({ view }) => `S${view.server}` + (view.owner ? ` (${view.owner})` : "");
+
+function drawOwner(server, index) {
+  if (!server.view.owner) return;
+  const { group, lines } = serverElements[index];
+  // Only a few letters fit in the circle. The server's log shows the whole name.
+  const letters = [...server.view.owner];
+  setText(lines[0], `S${server.view.server} ${letters.length > 5 ? letters.slice(0, 4).join("") + "…" : server.view.owner}`);
+  setAttributes(group, { "aria-label": group.getAttribute("aria-label").replace(/^S\d+/, () => nameOf(server)) });
+  setText(byId("logs").children[index].firstChild, nameOf(server));
 }
 
 function toggleSelection(number) {
@@ -29,7 +43,7 @@ function renderLeaderStatus() {
   byId("status").className = "";
   const leaders = cluster.servers.filter((server) => server.view.state === "leader");
   setText(byId("status"), leaders.length
-    ? leaders.map((leader) => `S${leader.view.server} is the leader in term ${leader.view.term}`).join(", ") + "."
+    ? leaders.map((leader) => `${nameOf(leader)} is the leader in term ${leader.view.term}`).join(", ") + "."
     : "There's no leader.");
 }
 

@@ -1,0 +1,122 @@
+internal import CLI
+internal import Feedback
+internal import Foundation
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// The code that one or more of a cluster's servers run.
+struct Answer: Sendable {
+  /// The person whose code it is.
+  struct Owner: Sendable {
+    /// A short name that's safe to print.
+    let name: String
+    /// The value of `--of`.
+    let folder: String
+    let submission: Submission
+    let context: CommandContext
+
+    /// Returns the workbook's arguments for grading a chapter or a step of this person's code.
+    func checkCommand(_ selection: some CustomStringConvertible) -> String {
+      "check \(selection) --of \(folder.shellQuoted.escapingControlCharacters)"
+    }
+  }
+
+  var program: ChapterProgram
+  var target: GradingTarget
+  /// Nil for the solution, and in a cluster whose servers all run the same code.
+  var owner: Owner?
+
+  /// Grades the answer without locating its bugs.
+  func session(for owner: Owner) -> GradingSession {
+    var session = GradingSession(
+      program, running: owner.submission, target: target, context: owner.context)
+    session.drawsDiagrams = false
+    session.explainsFailures = false
+    return session
+  }
+
+  /// Returns this answer with its own copy of its code, which a later build can't evict or replace.
+  func copied(to folder: URL, number: Int) throws -> Answer {
+    guard program.plugin != nil || owner != nil else { return self }
+    // Don't call it .chapter.so, because that name identifies the folders of an earlier release.
+    let copy: URL = folder.appending(
+      path: ".submission-\(number)" + (program.plugin == nil ? "" : ".so"))
+    try? FileManager.default.removeItem(at: copy)
+    try FileManager.default.copyAsCurrentUser(program.plugin ?? program.executable, to: copy)
+    var answer: Answer = self
+    answer.program =
+      program.plugin == nil
+      ? ChapterProgram(executable: copy)
+      : ChapterProgram(executable: program.executable, plugin: copy)
+    return answer
+  }
+}
+
+extension LocalCluster.Plan {
+  /// Builds the answers, in the order in which they're dealt to the servers.
+  ///
+  /// - Parameter staging: An empty folder that outlasts the cluster's creation.
+  /// - Throws: `WorkbookError` that names every answer that doesn't compile or isn't finished.
+  func buildAnswers(staging: URL, context: CommandContext) async throws -> [Answer] {
+    func build(_ target: GradingTarget, in context: CommandContext) async throws -> Result<
+      Answer, WorkbookError
+    > {
+      try await GradingPipeline(context, hostsServers: true).runner(for: chapter, target: target)
+        .map { Answer(program: $0, target: target) }
+    }
+    if learnerFolders.isEmpty { return [try await build(target, in: context).get()] }
+    let owners: [Answer.Owner] = try owners(in: context)
+    var answers: [Answer] = []
+    var problems: [String] = []
+    for owner in owners {
+      let tip = (owner.checkCommand(chapter.number), "see what's wrong")
+      guard case .success(var answer) = try await build(.learner, in: owner.context) else {
+        problems += context.console.style.advice(
+          "\(owner.name)'s answer doesn't compile.", commands: [tip])
+        continue
+      }
+      answer.owner = owner
+      if let step = try answer.session(for: owner).makeLauncher().firstUnfinishedStep(of: chapter) {
+        problems += context.console.style.advice(
+          "\(owner.name) hasn't finished step \(step.heading).", commands: [tip])
+      }
+      // Without the fast path, the next answer is linked into the same executable.
+      answers.append(try answer.copied(to: staging, number: answers.count))
+    }
+    guard problems.isEmpty else {
+      throw WorkbookError((problems + ["No server was started."]).joined(separator: "\n"))
+    }
+    guard target == .solution else { return answers }
+    let solution: Answer = try await build(.solution, in: context).get()
+    return answers + Array(repeating: solution, count: serverCount - answers.count)
+  }
+
+  /// Names each owner after their folder, or after its whole path if that's ambiguous.
+  func owners(in context: CommandContext) throws -> [Answer.Owner] {
+    let names: [String] = learnerFolders.map { URL(fileURLWithPath: $0).realPath.lastPathComponent }
+    let owners: [Answer.Owner] = try zip(learnerFolders, names).map { folder, name in
+      let context: CommandContext = try context.forLearner(in: folder)
+      let isAmbiguous: Bool = zip(learnerFolders, names).contains { $0 != folder && $1 == name }
+      return Answer.Owner(
+        name: (isAmbiguous ? folder : name).escapingControlCharacters, folder: folder,
+        submission: Submission(chapter: chapter, context: context), context: context)
+    }
+    let solution: [[String: String]] =
+      target == .solution ? [try chapter.solvedSources(in: context)] : []
+    let formats = (owners.map(\.submission.sources) + solution).map(Self.serializationCode)
+    guard !chapter.features.contains(.snapshots) || Set(formats).count == 1 else {
+      throw WorkbookError(
+        "These answers have different code for step 9.1, so one server might not be able to read "
+          + "another's snapshot. Run them one at a time, or use an earlier chapter.")
+    }
+    return owners
+  }
+
+  private static func serializationCode(in sources: [String: String]) -> Set<[String]> {
+    let functions = sources.filter { !$0.key.isCompatibilityFile }.values.flatMap {
+      SourceFile($0).functions
+    }
+    return Set(functions.filter { $0.matches("serialize") }.map(\.tokens.code))
+  }
+}

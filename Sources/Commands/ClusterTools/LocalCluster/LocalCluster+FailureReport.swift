@@ -1,0 +1,55 @@
+internal import Feedback
+internal import Grading
+internal import Platform
+internal import Synchronization
+
+extension LocalCluster {
+  /// Describes why a run failed, and suggests what to try next.
+  ///
+  /// A server that exited unexpectedly is reported as the cause, even if another error came first.
+  func failureReport(for error: any Error, style: TextStyle) async -> [String] {
+    if let exit = unexpectedExits.withLock({ $0.first }) {
+      let (message, tips) = (namingOwners(in: exit.message), [checkTip(for: exit.server)])
+      if exit.isUnimplemented {
+        let summary: String = "Chapter \(plan.chapter.number) isn't finished yet. \(message)"
+        return [""] + style.advice(summary, commands: tips)
+      }
+      return ["", "    \(style.failure("✗")) " + message] + style.advice("", commands: tips)
+    }
+    let (verdict, checkTips) = await blame()
+    let tips = checkTips + [(plan.clusterCommandLine, "explore the same servers interactively")]
+    guard let failure = error as? RuleViolation else {
+      return [""] + style.advice((namingOwners(in: "\(error) ") + verdict).trimmed, commands: tips)
+    }
+    var facts: [Fact] = failure.facts.map { Fact(namingOwners(in: $0.label), $0.value) }
+    if let mismatch = failure.mismatch {
+      facts += [Fact("expected", mismatch.expected), Fact("actual", mismatch.actual)]
+    }
+    let width = facts.map(\.label.count).max() ?? 0
+    let summary: String = namingOwners(in: failure.summary)
+    return style.wrapped(summary, label: "    \(style.failure("✗"))", column: 6)
+      + style.wrapped("\(failure.rule.statement.dropLast()) (\(failure.rule.section)).", indent: 6)
+      + facts.map { "        \($0.label.padded(to: width))   \($0.value)" }
+      + [""] + style.advice(verdict + "Next:", commands: tips)
+  }
+
+  /// Returns the command that grades a server's code, and its purpose.
+  func checkTip(for server: Int) -> (String, String) {
+    let (answer, chapter) = (answer(of: server), plan.chapter.number)
+    let own: String = "check \(chapter)" + (answer.target == .solution ? " --solution" : "")
+    return (answer.owner?.checkCommand(chapter) ?? own, "grade each step to locate the bug")
+  }
+
+  /// Returns sentences that say whose code is at fault, and the commands that show why.
+  private func blame() async -> (verdict: String, tips: [(String, String)]) {
+    guard answers.count > 1 else { return ("", [checkTip(for: 1)]) }
+    let failures = await failingAnswers()
+    guard !failures.isEmpty else {
+      return ("Every answer passes `check`, so the grader can't tell whose code is at fault. ", [])
+    }
+    return (
+      failures.map { "\($0.owner.name)'s answer fails step \($0.step.heading). " }.joined(),
+      failures.map { ($0.owner.checkCommand($0.step.number), "locate the bug") }
+    )
+  }
+}

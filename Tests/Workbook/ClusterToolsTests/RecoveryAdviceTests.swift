@@ -1,0 +1,138 @@
+import Foundation
+import Grading
+import Platform
+import Testing
+
+@testable import ClusterTools
+
+/// Damages a cluster, and then does what its messages say.
+@Suite(.concurrent) struct RecoveryAdviceTests {
+  enum Damage: CaseIterable { case corruptLog, corruptSnapshot, missingLog }
+
+  private let helper = LocalClusterTests()
+  private let notices = Locked<[String]>([])
+
+  /// Runs an interactive cluster on the data of the previous one.
+  private func run(
+    _ servers: Int = 3, chapter: Int = 10, _ body: (ClusterSession) async throws -> Void
+  ) async throws {
+    var plan = try helper.plan(servers, chapter: chapter)
+    plan.survivesExits = true
+    let cluster = try LocalCluster(plan, answers: [.solution(of: plan.chapter)], keepingData: true)
+    { [notices] notice in
+      notices.withLock { $0.append(notice) }
+    }
+    try await cluster.run {
+      _ = try await helper.leader(of: cluster)
+      try await body(ClusterSession(cluster: cluster, style: .plain))
+    }
+  }
+
+  /// Writes a key, and in chapter 10, keeps writing until S2 has a snapshot.
+  private func fill(_ cluster: LocalCluster) async throws {
+    let client = StoreClient(ports: cluster.clientPorts)
+    helper.put("green", forKey: "color", client)
+    guard cluster.plan.spareCount > 0 else { return }
+    try await waitUntil {
+      for _ in 1...20 { helper.put("1", forKey: "filler", client) }
+      return FileManager.default.fileExists(atPath: file("snapshot").path)
+    }
+  }
+
+  private func file(_ name: String) -> URL { helper.folder.appending(path: "S2/\(name)") }
+
+  private func apply(_ damage: Damage) throws {
+    guard damage != .missingLog else { return try FileManager.default.removeItem(at: file("log")) }
+    let file = file(damage == .corruptLog ? "log" : "snapshot")
+    var bytes = try Data(contentsOf: file)
+    bytes[1] ^= 1
+    try bytes.write(to: file)
+  }
+
+  private func follow(_ advice: String, in session: ClusterSession) async throws {
+    for command in try advice.captures(of: "`([^`]+)`") where command != "cluster" {
+      try await session.enter(command == "remove" ? "remove 2" : command)
+    }
+  }
+
+  private func expectHealthy(_ session: ClusterSession, servers: [Int]? = nil) async throws {
+    if let servers { try await waitUntil { session.cluster.leader?.servers == servers } }
+    #expect(try await eventually("a read") { try? await session.enter("get color") } == ["green"])
+  }
+
+  @Test(arguments: Damage.allCases)
+  func `a cluster starts without a damaged server, and replaces it`(_ damage: Damage) async throws {
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    try await run { try await fill($0.cluster) }
+    try apply(damage)
+    try await run { session in
+      let message = try await eventually("the error") { notices.value.first }
+      #expect(!message.contains(damage == .corruptSnapshot ? "S2/log" : "S2/snapshot"))
+      try await follow(message, in: session)
+      try await expectHealthy(session, servers: [1, 3, 4])
+    }
+  }
+
+  @Test func `a server that fails to restart doesn't disable add and remove`() async throws {
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    try await run { session in
+      try await fill(session.cluster)
+      try await session.enter("kill 2")
+      try apply(.corruptLog)
+      let error = await #expect(throws: WorkbookError.self) { try await session.enter("restart 2") }
+      try await follow(try #require(error).description, in: session)
+      try await expectHealthy(session, servers: [1, 3, 4])
+    }
+  }
+
+  @Test func `a chapter 4 cluster carries on without a server whose header is bad`() async throws {
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    try await run(chapter: 4) { try await fill($0.cluster) }
+    try apply(.corruptLog)
+    try await run(chapter: 4) { session in
+      let message = try await eventually("the error") { notices.value.first }
+      #expect(message.contains("S2/log") && message.contains("Leave it down"))
+      try await expectHealthy(session)
+    }
+  }
+
+  @Test(arguments: [4, 10])
+  func `a server that comes back empty gets a warning`(_ chapter: Int) async throws {
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    try await run(chapter: chapter) { try await fill($0.cluster) }
+    try await run(chapter: chapter) { _ in #expect(notices.value == []) }
+    try FileManager.default.removeItem(at: helper.folder.appending(path: "S2"))
+    try await run(chapter: chapter) { session in
+      #expect(notices.value.count == 1)
+      try await follow(try #require(notices.value.first), in: session)
+      try await expectHealthy(session, servers: chapter == 10 ? [1, 3, 4] : nil)
+      #expect(!session.cluster.runningServers.contains(2))
+    }
+  }
+
+  @Test(arguments: ["remove 1", "add"])
+  func `without a quorum, a membership change names the servers to bring back`(_ change: String)
+    async throws
+  {
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    try await run(5) { session in
+      helper.put("green", forKey: "color", StoreClient(ports: session.cluster.clientPorts))
+      try await session.enter("kill 1,2,3")
+      var refusals = 0
+      while case .failure(let error) = await Result(catching: { try await session.enter(change) }) {
+        refusals += 1
+        try #require(refusals == 1, "\(error)")
+        try await follow("\(error)", in: session)
+      }
+      #expect(refusals == 1)
+      try await expectHealthy(
+        session, servers: change == "add" ? [1, 2, 3, 4, 5, 6] : [2, 3, 4, 5])
+    }
+  }
+}
+
+extension ClusterSession {
+  @discardableResult func enter(_ line: String) async throws -> [String] {
+    try await run(#require(try ClusterCommand(line, servers: cluster.servers)))
+  }
+}
