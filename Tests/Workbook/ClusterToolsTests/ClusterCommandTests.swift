@@ -77,7 +77,7 @@ import Testing
     ("elect leader", "Unknown server 'leader'. Servers are numbered from 1 to 5."),
     ("put color", "`put` needs a key and a value, as in `put color blue`."),
     ("put color  ", "`put` needs a key and a value, as in `put color blue`."),
-    ("get a # note", "`get` takes only a key, as in `get color`."),
+    ("get a # note", "`get` takes only a one-word key, as in `get color`."),
     ("get", "`get` needs a key, as in `get color`."),
     ("cas a 1", "`cas` needs a key and two values, as in `cas color blue red`."),
     ("submit", "`submit` needs a command, as in `submit book 7 ann`."),
@@ -89,11 +89,18 @@ import Testing
   }
 
   @Test(arguments: [
-    (#"put "my key" 1"#, "the key"), ("get 'a'", "the key"), (#"del "a b""#, "the key"),
+    (#"put "my key" 1"#, "the key"), ("get 'a'", "the key"), (#"del "a b""#, "one-word key"),
     (#"cas greeting "hello world" bye"#, "the expected value"), ("set a 1 NX", "`NX`"),
   ])
-  func `a line that redis-cli would read differently is rejected`(_ line: String, _ cause: String) {
-    let error = #expect(throws: WorkbookError.self) { try ClusterCommand(line, servers: 1...5) }
+  func `a line that redis-cli would read differently is rejected`(_ line: String, _ cause: String)
+    async throws
+  {
+    let helper = LocalClusterTests()
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    let plan = try helper.plan(1)
+    let session = ClusterSession(
+      cluster: try LocalCluster(plan, answers: [.solution(of: plan.chapter)]), style: .plain)
+    let error = await #expect(throws: WorkbookError.self) { try await session.enter(line) }
     #expect(error?.description.contains(cause) == true)
   }
 

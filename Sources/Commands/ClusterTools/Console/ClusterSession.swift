@@ -49,6 +49,19 @@ package struct ClusterSession: Sendable {
     }
   }
 
+  /// `redis-cli` would remove the quotes, so taking them literally would give a puzzling result.
+  private func rejectQuotes(in operation: KeyValue.Operation) throws {
+    var words: [(role: String, text: String)] = [("key", operation.key)]
+    if case .compareAndSet(_, let expected?, _) = operation {
+      words.append(("expected value", expected))
+    }
+    for (role, text) in words where text.hasPrefix("\"") || text.hasPrefix("'") {
+      throw WorkbookError(
+        "Quotes have no meaning here, so the \(role) must be one word without them. For anything "
+          + "else, use `redis-cli`.")
+    }
+  }
+
   private func execute(_ command: ClusterCommand) async throws -> [String] {
     switch command {
     case .kill(let target):
@@ -78,7 +91,9 @@ package struct ClusterSession: Sendable {
         try cluster.requireQuorum(without: server)
         try await cluster.remove(server)
       }
-    case .store(let operation): return [try await run(operation)]
+    case .store(let operation):
+      try rejectQuotes(in: operation)
+      return [try await run(operation)]
     case .submit(let command): return [try await submit(command)]
     case .log(let target): return try await serverNumbers(for: target).flatMap { try log(of: $0) }
     case .status:

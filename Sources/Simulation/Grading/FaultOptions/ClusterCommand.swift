@@ -166,15 +166,8 @@ package enum ClusterCommand: Hashable, Sendable {
     return groups
   }
 
-  /// Throws if a line would mean something else here than it does in `redis-cli`.
-  private static func rejectRedisSyntax(in words: [Substring], command: String) throws {
-    let singleWords = zip(
-      ["key", "expected value"], words.dropFirst().prefix(command == "cas" ? 2 : 1))
-    for (role, word) in singleWords where word.hasPrefix("\"") || word.hasPrefix("'") {
-      throw WorkbookError(
-        "Quotes have no meaning here, so the \(role) must be one word without them. For anything "
-          + "else, use `redis-cli`.")
-    }
+  /// Throws if `set` has an option, which would otherwise become part of the value.
+  private static func rejectSetOptions(in words: [Substring]) throws {
     guard words[0].lowercased() == "set",
       let option = words.dropFirst(3).first(where: { redisSetOptions.contains($0.lowercased()) })
     else { return }
@@ -185,7 +178,7 @@ package enum ClusterCommand: Hashable, Sendable {
 
   private static func parseOperation(_ name: String, _ line: String) throws -> KeyValue.Operation {
     let words = line.split(whereSeparator: \.isWhitespace)
-    try rejectRedisSyntax(in: words, command: name)
+    try rejectSetOptions(in: words)
     switch (name, words.count) {
     case ("put", 3...):
       return .put(key: String(words[1]), value: line[words[2].startIndex...].trimmed)
@@ -197,7 +190,8 @@ package enum ClusterCommand: Hashable, Sendable {
       throw WorkbookError("`cas` needs a key and two values, as in `cas color blue red`.")
     case ("get", 2): return .get(key: String(words[1]))
     case ("delete", 2): return .delete(key: String(words[1]))
-    case (_, 3...): throw WorkbookError("`\(name)` takes only a key, as in `\(name) color`.")
+    case (_, 3...):
+      throw WorkbookError("`\(name)` takes only a one-word key, as in `\(name) color`.")
     case ("put", _): throw WorkbookError("`put` needs a key and a value, as in `put color blue`.")
     default: throw WorkbookError("`\(name)` needs a key, as in `\(name) color`.")
     }
