@@ -119,10 +119,11 @@ extension Bench {
       redisRate.map {
         [Metric("\(label), 1 Redis with appendfsync always", .rate($0), isRecorded: true)]
       } ?? []
+    // Each limit is about 1.4 times the measured ratio, so noise passes and a doubling fails.
     for (chapter, suffix, cpuLimit) in [
-      (Self.replicationChapter, "", 20.0),
-      (Curriculum.chapters(with: .persistence)[0], " with their own write-ahead logs", 20),
-      (Curriculum.chapters(with: .snapshots)[0], " with snapshots", 20),
+      (Self.replicationChapter, "", 5.0),
+      (Curriculum.chapters(with: .persistence)[0], " with their own write-ahead logs", 6.5),
+      (Curriculum.chapters(with: .snapshots)[0], " with snapshots", 9),
     ] {
       let name = "\(label), 3 servers" + suffix
       let run: Throughput = try await throughput(workload, chapter: chapter)
