@@ -30,7 +30,9 @@ function drawOwner(server, index) {
   const letters = [...server.view.owner];
   setText(lines[0], `S${server.view.server} ${letters.length > 5 ? letters.slice(0, 4).join("") + "…" : server.view.owner}`);
   setAttributes(group, { "aria-label": group.getAttribute("aria-label").replace(/^S\d+/, () => nameOf(server)) });
-  setText(byId("logs").children[index].firstChild, nameOf(server));
+  const row = byId("logs").children[index];
+  row.classList.add("has-owner");
+  setText(row.firstChild, nameOf(server));
 }
 
 function toggleSelection(number) {
