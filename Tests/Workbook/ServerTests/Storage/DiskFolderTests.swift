@@ -51,8 +51,8 @@ import Testing
     try await folder.append([1], to: "log.new")
     try await folder.rename("log.new", to: "log")
     _ = try await folder.read("log")
-    folder.fail(CancellationError())
-    #expect(failures.value.first?.contains("/log and left it") == true)
+    folder.fail(CorruptionError(at: 0, "a reason"))
+    #expect(failures.value.first?.contains("/log is corrupt") == true)
   }
 
   @Test func `a replacement that fails leaves only the old file`() throws {
@@ -164,19 +164,22 @@ import Testing
   }
 
   @Test(arguments: [
-    (CorruptionError(at: 7, "a reason") as any Error, "is corrupt at byte 7: a reason."),
-    (LogGapError(after: 3, before: 5), "the log ends at index 3 but resumes at index 5."),
+    (CorruptionError(at: 7, "a reason") as any Error, "/log is corrupt at byte 7: a reason."),
+    (CorruptionError(at: 0, "a reason"), ": a file is corrupt at byte 0: a reason."),
+    (LogGapError(after: 3, before: 5), ": the log ends at index 3 but resumes at index 5."),
   ])
-  func `an error from the learner's code is reported with the file's path`(
+  func `an error from the learner's code names the only file that fits, or else the folder`(
     _ error: any Error, _ message: String
   ) async throws {
     let folder = try open()
-    try await folder.append([1], to: "log")
-    _ = try await folder.read("log")
-    folder.fail(error)
+    for (file, size) in [("log", 10), ("snapshot", 1)] {
+      try await folder.append([UInt8](repeating: 1, count: size), to: file)
+      _ = try await folder.read(file)
+    }
+    folder.fail(error, isRecovering: true)
     let loggedMessage = try #require(failures.withLock { $0.first })
     #expect(
-      loggedMessage.contains(scratch.log.path) && loggedMessage.contains(message),
+      loggedMessage.contains(scratch.folder.path + message),
       "\(loggedMessage)")
   }
 
