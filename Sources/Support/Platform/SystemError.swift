@@ -17,9 +17,9 @@ public struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
   }
 
   public var isAddressInUse: Bool { code == EADDRINUSE }
-  /// Whether the remote machine is reachable but nothing is listening on the port.
+  /// Whether the other side has closed a connection that was open.
   public var isConnectionReset: Bool { code == ECONNRESET || code == EPIPE }
-
+  /// Whether the remote machine is reachable but nothing is listening on the port.
   public var isConnectionRefused: Bool { code == ECONNREFUSED }
 
   public var description: String {

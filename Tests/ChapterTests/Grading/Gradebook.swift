@@ -142,6 +142,7 @@ actor Gradebook {
   /// Returns the chapter's grading, or records why it can't be graded and returns nil.
   private func grading(of chapter: Chapter) throws -> ChapterGrading? {
     if let grading = gradings[chapter.number] { return grading }
+    if case .problem = scoreboards[chapter.number]?.result { return nil }
     if Self.target == .learner,
       let problem = ChapterProblem.findIncludingUnreadable(in: chapter, context: context)
     {

@@ -4,6 +4,12 @@ internal import Synchronization
 
 /// A server can't tell an empty folder from a first start, but the cluster can.
 extension LocalCluster {
+  /// Records whether a server has data now, in case its folder is emptied later.
+  func rememberData(of server: Int) {
+    guard plan.hasData(server) else { return }
+    processes.withLock { $0[server - 1].hadData = true }
+  }
+
   /// Warns if a server is about to start empty, although it had data before.
   func checkForLostData(of server: Int) {
     guard processes.withLock({ $0[server - 1].hadData }), !plan.hasData(server) else { return }

@@ -2,6 +2,7 @@ internal import Contracts
 internal import Foundation
 internal import Grading
 internal import Platform
+internal import Raft
 internal import Server
 internal import Synchronization
 
@@ -19,7 +20,7 @@ extension LocalCluster {
   /// IDs are never reused, because a server that lost its disk has forgotten its votes and entries.
   func addServer() async throws -> Int {
     guard plan.spareCount > 0 else { throw membershipUnsupportedError }
-    try require(members.count / 2 + 1, of: members, to: "add a server")
+    try require(Quorum(of: members.count).size, of: members, to: "add a server")
     // An earlier attempt may have left a server waiting outside the configuration.
     let configuration: [Int] = leader?.servers ?? members
     let waiting: Int? = runningServers.first { !isRemoved($0) && !configuration.contains($0) }
@@ -77,8 +78,9 @@ extension LocalCluster {
     guard plan.spareCount > 0, !isRemoved(server), members.count > 1 else { return }
     let remaining: [Int] = members.filter { $0 != server }
     // The old configuration needs a leader too, so bring back enough servers for both.
-    let isRunning: Bool = runningServers.contains(server)
-    let needed: Int = max(remaining.count / 2 + 1, members.count / 2 + (isRunning ? 0 : 1))
+    let ownVote: Int = runningServers.contains(server) ? 1 : 0
+    let needed: Int = max(
+      Quorum(of: remaining.count).size, Quorum(of: members.count).size - ownVote)
     try require(needed, of: remaining, to: "remove S\(server)")
   }
 
@@ -92,7 +94,8 @@ extension LocalCluster {
     let commands: [String] = (stopped + down).unique.prefix(missingCount).map {
       "`\(state(of: $0) == .paused ? "resume" : "restart") \($0)`"
     }
-    let hasQuorum: Bool = 2 * members.count(where: runningServers.contains) > members.count
+    let hasQuorum: Bool = Quorum(of: members.count).isReached(
+      by: members.count(where: runningServers.contains))
     let alternative: String = hasQuorum ? ", or remove S\(down[0]) if it's gone for good" : ""
     throw WorkbookError(
       "Can't \(change): the cluster needs a quorum before and after the change, and too few "

@@ -3,6 +3,7 @@ package import Foundation
 package import Grading
 internal import Networking
 internal import Platform
+internal import Raft
 internal import Synchronization
 internal import Tracing
 
@@ -167,7 +168,9 @@ package final class LocalCluster: Sendable {
     for server in initialServers {
       do { try await waitUntilReady(server) } catch let failure as WorkbookError {
         failures.append(failure)
-        guard plan.survivesExits, 2 * failures.count < members.count else { throw failures[0] }
+        let hasQuorum: Bool = Quorum(of: members.count).isReached(
+          by: members.count - failures.count)
+        guard plan.survivesExits, hasQuorum else { throw failures[0] }
       }
     }
   }
@@ -251,9 +254,9 @@ package final class LocalCluster: Sendable {
       status = .exited(1)
     }
     trace?.record(.crashed, server)
+    rememberData(of: server)
     let exit = processes.withLock { processes -> ServerExit? in
       processes[server - 1].child = nil
-      if plan.hasData(server) { processes[server - 1].hadData = true }
       guard processes[server - 1].state != .killed else { return nil }
       let exit = ServerExit(
         server, status: status, lines: processes[server - 1].outputLines, root: plan.root,
@@ -281,9 +284,9 @@ package final class LocalCluster: Sendable {
   }
 
   private func markReady(_ server: Int) {
+    rememberData(of: server)
     processes.withLock { processes in
       if processes[server - 1].state == .starting { processes[server - 1].state = .running }
-      if plan.hasData(server) { processes[server - 1].hadData = true }
     }
   }
 

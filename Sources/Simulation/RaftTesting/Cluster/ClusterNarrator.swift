@@ -182,9 +182,7 @@ public struct ClusterNarrator {
 
   /// Formats a virtual time to the millisecond, as in " 1.204 s".
   package static func timestamp(_ time: Duration) -> String {
-    let (seconds, milliseconds) = (time.nanoseconds / 1_000_000).quotientAndRemainder(
-      dividingBy: 1_000)
-    return "\(seconds).\(String(1_000 + milliseconds).dropFirst()) s".rightAligned(to: 8)
+    Trace.formatTime(time.nanoseconds).rightAligned(to: 8)
   }
 }
 

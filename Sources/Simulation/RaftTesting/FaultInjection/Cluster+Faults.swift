@@ -50,11 +50,7 @@ extension Cluster {
   }
 
   /// The leader with the highest term, whether or not it can reach a quorum.
-  package var newestLeader: ServerID? {
-    servers.filter { state(of: $0)?.role == .leader }.max {
-      state(of: $0)?.currentTerm ?? 0 < state(of: $1)?.currentTerm ?? 0
-    }
-  }
+  package var newestLeader: ServerID? { leader(ignoring: [])?.id }
 
   /// Submits a command to that leader, without waiting for the result.
   private func submit(_ command: Command) {
