@@ -1,3 +1,5 @@
+// If your code doesn't compile, run `swift run workbook check 2`, which explains the error.
+
 import Contracts
 import Raft
 

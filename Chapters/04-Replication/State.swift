@@ -1,9 +1,11 @@
+// If your code doesn't compile, run `swift run workbook check 4`, which explains the error.
+
 import Contracts
 import Raft
 
 /// Chapter 4: a server that replicates a log (Raft, §5.3 and §5.4).
 ///
-/// Elections.swift holds the solution to chapter 3. Run `carry 4` to replace it with your own.
+/// Elections.swift has chapter 3's code: the solution's, until `carry 4` replaces it with yours.
 public actor State: ReplicationContract {
   /// This server's ID.
   let id: ServerID

@@ -1,10 +1,12 @@
+// If your code doesn't compile, run `swift run workbook check 5`, which explains the error.
+
 import Contracts
 import Raft
 
 /// Chapter 5: a server that persists its own state in a write-ahead log and recovers after a crash.
 ///
-/// Elections.swift and Replication.swift contain the solutions to chapters 3 and 4. Run `carry 5`
-/// to replace them with your own.
+/// Elections.swift and Replication.swift have the code from chapters 3 and 4: the solution's, until
+/// `carry 5` replaces it with yours.
 public actor State: DisksContract {
   /// This server's ID.
   let id: ServerID

@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// The reference solution to chapter 3. Run `carry 8` to replace it with your own.
+/// Chapter 3's functions: the solution's, until `carry 8` replaces them with yours.
 extension State {
   /// Adopts `term` and steps down if it's higher than `currentTerm` (§5.1).
   public func observe(_ term: Term) {

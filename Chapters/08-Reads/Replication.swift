@@ -1,7 +1,7 @@
 import Contracts
 import Raft
 
-/// The reference solution to chapter 4. Run `carry 8` to replace it with your own.
+/// Chapter 4's functions: the solution's, until `carry 8` replaces them with yours.
 extension State {
   /// Whether the candidate's log is at least as up to date as this server's (§5.4.1).
   public func isUpToDate(_ request: RequestVote) -> Bool {
@@ -72,7 +72,7 @@ extension State {
     observe(reply.term)
     guard role == .leader, request.term == currentTerm else { return }
     if reply.success {
-      let match = LogIndex(request.prevLogIndex.number + request.entries.count)
+      let match = request.prevLogIndex + request.entries.count
       matchIndex[peer] = max(matchIndex[peer] ?? 0, match)
       nextIndex[peer] = max(nextIndex[peer] ?? 1, match.next)
       advanceCommitIndex()

@@ -1,10 +1,12 @@
+// If your code doesn't compile, run `swift run workbook check 8`, which explains the error.
+
 import Contracts
 import Raft
 
 /// Chapter 8: a server that serves linearizable reads without appending them to the log (§8).
 ///
-/// Elections.swift and Replication.swift contain the solutions to chapters 3 and 4. Run `carry 8`
-/// to replace them with your own.
+/// Elections.swift and Replication.swift have the code from chapters 3 and 4: the solution's, until
+/// `carry 8` replaces it with yours.
 public actor State: ReadsContract {
   /// This server's ID.
   let id: ServerID

@@ -1,10 +1,13 @@
+// If your code doesn't compile, run `swift run workbook check 9`, which explains the error.
+
 import Contracts
 import Raft
 
 /// Chapter 9: a Raft server that compacts its log by taking snapshots.
 ///
-/// Given.swift contains the new code that's provided for you. The other files contain the solutions
-/// to chapters 3, 4, 5 and 7, until `carry 9` replaces them with your own code.
+/// Given.swift has the new code that's provided for you, and the two compatibility files keep older
+/// answers compiling. The other files have the code from chapters 3, 4, 5 and 7: the solution's,
+/// until `carry 9` replaces it with yours.
 public actor State: SnapshotsContract {
   /// This server's ID.
   let id: ServerID
@@ -148,19 +151,17 @@ public actor State: SnapshotsContract {
 
   /// Recovers the server's state from its files. If there are none, it starts as a new server.
   public func recover() async throws {
-    // TODO: 9.6 Restore the store and the persistent state from whatever a crash left on disk.
+    // TODO: 9.6 Restore the store and the persistent state from whatever a crash left on disk. In
+    // this chapter, `rewriteWAL(with:)` does what step 5.9's `compactWAL` did.
     //
-    // To start from the solution to step 5.6, uncomment it:
+    // To start from the solution to step 5.9, uncomment it:
     //
     // let bytes = try await directory.read(walFile) ?? []
-    // let (changes, validLength) = try decodeRecords(bytes)
-    // durableState = try replay(changes)
-    // try await directory.truncate(walFile, to: validLength)
-    // try await directory.sync(walFile)
-    // try await directory.syncDirectory()
+    // durableState = try replay(decodeRecords(bytes).changes)
     // currentTerm = durableState.currentTerm
     // votedFor = durableState.votedFor
     // log = durableState.log
+    // try await compactWAL()
     todo("9.6 Recovering from a snapshot")
   }
 

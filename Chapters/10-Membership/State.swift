@@ -1,3 +1,5 @@
+// If your code doesn't compile, run `swift run workbook check 10`, which explains the error.
+
 import Contracts
 import Raft
 
@@ -10,8 +12,9 @@ import Raft
 /// - Elections.swift, Replication.swift, Disks.swift, Reads.swift and Snapshots.swift: the
 ///   functions from chapters 3, 4, 5, 8 and 9 that need no changes.
 /// - Store.swift and Sessions.swift: the state machine, from chapters 4 and 7.
+/// - The two compatibility files, which keep older answers compiling. You can ignore them.
 ///
-/// Run `carry 10` to replace the earlier chapters' solutions with your own.
+/// The earlier chapters' code is the solution's, until `carry 10` replaces it with yours.
 public actor State: MembershipContract {
   /// This server's ID.
   let id: ServerID

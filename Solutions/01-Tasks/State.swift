@@ -1,3 +1,5 @@
+// If your code doesn't compile, run `swift run workbook check 1`, which explains the error.
+
 import Contracts
 
 /// Chapter 1: tasks. The clock, files, disk, and threads are injected.

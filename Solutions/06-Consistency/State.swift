@@ -1,3 +1,5 @@
+// If your code doesn't compile, run `swift run workbook check 6`, which explains the error.
+
 import Contracts
 
 /// Chapter 6: a checker that decides which consistency models a history of operations satisfies.

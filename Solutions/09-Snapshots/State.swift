@@ -1,10 +1,13 @@
+// If your code doesn't compile, run `swift run workbook check 9`, which explains the error.
+
 import Contracts
 import Raft
 
 /// Chapter 9: a Raft server that compacts its log by taking snapshots.
 ///
-/// Given.swift contains the new code that's provided for you. The other files contain the solutions
-/// to chapters 3, 4, 5 and 7, until `carry 9` replaces them with your own code.
+/// Given.swift has the new code that's provided for you, and the two compatibility files keep older
+/// answers compiling. The other files have the code from chapters 3, 4, 5 and 7: the solution's,
+/// until `carry 9` replaces it with yours.
 public actor State: SnapshotsContract {
   /// This server's ID.
   let id: ServerID
@@ -115,13 +118,13 @@ public actor State: SnapshotsContract {
   /// Returns whether the log has grown long enough to be worth compacting.
   public func isSnapshotDue() -> Bool {
     // A snapshot pays for itself once it discards more entries than it writes values and sessions.
-    lastApplied.number - log.baseIndex.number > store.size + 100
+    lastApplied - log.baseIndex > store.size + 100
   }
 
   /// Returns a copy of `request` without the entries that this server's snapshot already covers.
   /// It's called only for a request that starts before the beginning of the log.
   public func droppingCompactedEntries(_ request: AppendEntries) -> AppendEntries {
-    let compactedCount = log.baseIndex.number - request.prevLogIndex.number
+    let compactedCount = log.baseIndex - request.prevLogIndex
     return AppendEntries(
       term: request.term, leaderID: request.leaderID, prevLogIndex: log.baseIndex,
       prevLogTerm: log.baseTerm, entries: Array(request.entries.dropFirst(compactedCount)),
@@ -134,29 +137,40 @@ public actor State: SnapshotsContract {
   public func persist() async throws {
     let previous = lastPersist
     let required = persistentState
-    let task = Task {
-      // The tasks run one at a time. If one fails, every later one fails too.
-      try await previous?.value
-      // Under steady writes there's always more to persist, and on a slow disk a snapshot is always
-      // due. The queue drains only if a task skips the work that was done while it waited.
+    // Under steady writes there's always more to persist, and on a slow disk a snapshot is always
+    // due. The queue drains only if a task skips the work that was done while it waited.
+    func isAlreadyDone() -> Bool {
       let isDurable =
         durableState.covers(required) || durableState.currentTerm > required.currentTerm
       let hasCompacted = log.baseIndex > required.log.baseIndex
-      if isDurable, hasCompacted || !isSnapshotDue() { return }
+      return isDurable && (hasCompacted || !isSnapshotDue())
+    }
+
+    // A leader compares `log` with `durableState.log` on every command, which is fast only if one
+    // is a prefix of the other. So use the prefix of the compacted log that's on disk.
+    func rebaseDurableLog(on state: PersistentState) {
+      let commonIndex = state.log.lastCommonIndex(with: durableState.log)
+      durableState.log = state.log
+      durableState.log.truncate(after: commonIndex)
+    }
+
+    // The term goes first, as in step 5.3, because the snapshot may be from its leader.
+    func appendNewTerm(of state: PersistentState) async throws {
+      guard state.currentTerm != durableState.currentTerm else { return }
+      let promise = WALChange.promise(term: state.currentTerm, votedFor: state.votedFor)
+      try await directory.append(encodeRecord(promise), to: walFile)
+      try await directory.sync(walFile)
+    }
+
+    let task = Task {
+      // The tasks run one at a time. If one fails, every later one fails too.
+      try await previous?.value
+      if isAlreadyDone() { return }
       if isSnapshotDue() { takeSnapshot() }
       let state = persistentState
       if let snapshot = state.snapshot, snapshot != durableState.snapshot {
-        // A leader compares `log` with `durableState.log` on every command, which is fast only if
-        // one is a prefix of the other. So use the prefix of the compacted log that's on disk.
-        let commonIndex = state.log.lastCommonIndex(with: durableState.log)
-        durableState.log = state.log
-        durableState.log.truncate(after: commonIndex)
-        if state.currentTerm != durableState.currentTerm {
-          // The term goes first, as in step 5.3, because the snapshot may be from its leader.
-          let promise = WALChange.promise(term: state.currentTerm, votedFor: state.votedFor)
-          try await directory.append(encodeRecord(promise), to: walFile)
-          try await directory.sync(walFile)
-        }
+        rebaseDurableLog(on: state)
+        try await appendNewTerm(of: state)
         try await writeAtomically(encodeSnapshot(snapshot), to: snapshotFile)
         // The snapshot is durable, so it's safe to drop its entries from the WAL.
         try await rewriteWAL(with: state)

@@ -45,7 +45,9 @@ public struct FirstFormatSnapshot {
   }
 }
 
-/// A command that only the translation of a release 0.2 log contains. No client can submit one.
+/// A command that the translation of a release 0.2 log contains.
+///
+/// Redis and HTTP clients can't produce one, but the console's `submit` passes on any text.
 @_documentation(visibility: internal)
 public enum MarkedCommand {
   /// "once 3 8 +8 put x 1", which doesn't make its session the most recently used.

@@ -44,13 +44,7 @@ package enum CertifyCommand {
       }
     }
     console.writeWrapped(results.summary, indent: 0)
-    let located = LocationCounts(results)
-    if located.total > 0 { console.writeWrapped(located.summary, indent: 0) }
-    for result in results {
-      guard let accuracy = result.locationAccuracy, accuracy.rank == nil else { continue }
-      let places = accuracy.places.joined(separator: ", ")
-      console.writeWrapped("\(result.mutant.name) is blamed on: \(places)", indent: 2)
-    }
+    printLocations(of: results, to: console)
     if selection?.step == nil, only == nil, sample == nil {
       try MutationReport(RecordedTable.mutationResults.lines(in: context))
         .rejectWorseLocations(in: results)
@@ -64,6 +58,22 @@ package enum CertifyCommand {
       }
     }
     return printTotals(results.map(\.isSuccess), to: console)
+  }
+
+  /// Prints how well the bugs were located, and lists the ones that weren't.
+  private static func printLocations(of results: [MutationResult], to console: Console) {
+    let located: LocationCounts = LocationCounts(results)
+    if located.total > 0 { console.writeWrapped(located.summary, indent: 0) }
+    for result in results {
+      let name: String = result.mutant.name
+      if let listing = result.locationAccuracy?.listing, listing.rank == nil {
+        let places: String = listing.places.joined(separator: ", ")
+        console.writeWrapped("\(name) is blamed on: \(places)", indent: 2)
+      }
+      if result.locationAccuracy?.namesOwner == false {
+        console.writeWrapped("\(name) is blamed on a step that doesn't own its code.", indent: 2)
+      }
+    }
   }
 
   /// Runs the entries' experiments without grading the entries.

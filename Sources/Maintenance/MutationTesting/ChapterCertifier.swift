@@ -29,11 +29,9 @@ final class ChapterCertifier: Sendable {
 
   let maxConcurrency: Int
   private let context: CommandContext
-  private let solution: ReferenceSolution
   private let referenceFiles: [String: SourceFile]
   private let cache: ResultCache<Outcome>
-  private let locationCache: ResultCache<LocationAccuracy>
-  private let executable: URL
+  private let locator: MutantLocator
   /// Compiles entries quickly. If it's nil, each entry needs a full `swift build`.
   private let compiler: SubmissionCompiler?
   /// The tasks that grade stubs, by cache key. Entries with the same stub share a task.
@@ -54,7 +52,7 @@ final class ChapterCertifier: Sendable {
       try? FileManager.default.removeItem(at: copy)
       try FileManager.default.copyAsCurrentUser(runner, to: copy)
     }
-    solution = try context.solution(of: chapter)
+    let solution: ReferenceSolution = try context.solution(of: chapter)
     let graderDigest = try await digest + solution.skeletonDigest
     guard sources.stamps(of: roots) == stamps else {
       throw WorkbookError("The graders changed while they were being built. Run the command again.")
@@ -63,11 +61,6 @@ final class ChapterCertifier: Sendable {
       folder: context.url("\(Certifier.folder)/\(chapter.folder)"),
       version: ContentHash.digest(of: [toolchain, graderDigest]))
     let solutionFiles = try chapter.solvedSources(in: context)
-    let localizerDigest = try sources.digest(of: ["Sources/Commands/Feedback/FaultLocalization"])
-    locationCache = try ResultCache(
-      folder: context.url("\(Certifier.folder)/locations/\(chapter.folder)"),
-      version: ContentHash.digest(of: [toolchain, graderDigest, localizerDigest]))
-    executable = copy
     referenceFiles = solutionFiles.mapValues(SourceFile.init)
     let fastCompiler = SubmissionCompiler(
       runner: runner, copy: copy, cache: ("certify", 800), context: context)
@@ -79,6 +72,9 @@ final class ChapterCertifier: Sendable {
       (compiler, maxConcurrency) = (nil, 1)
       context.console.writeError("Each entry needs a full build here, so this will be slow.")
     }
+    locator = try MutantLocator(
+      chapter, runner: copy, compiler: compiler, version: [toolchain, graderDigest],
+      context: context)
   }
 
   /// Returns a stub for each job, or nil where too few jobs share the stub to save any time.
@@ -119,32 +115,10 @@ final class ChapterCertifier: Sendable {
       }
       if results.last?.isComplete == false { break }
     }
-    guard job.patchedKeys != nil, job.expectedRule != nil, !job.runsEnginesOnly,
-      let last = results.last, !last.isComplete
+    guard job.expectedRule != nil, !job.runsEnginesOnly, let last = results.last, !last.isComplete
     else { return .results(results) }
-    return .results(results, try await locationAccuracy(of: last, in: candidate))
-  }
-
-  /// Locates a mutant's bug as `check` does, and compares the result with the code that it changes.
-  private func locationAccuracy(of failure: StepResult, in candidate: Candidate) async throws
-    -> LocationAccuracy
-  {
-    let (key, job) = (candidate.key(for: failure.step), candidate.job)
-    if let cached = locationCache[key] { return cached }
-    let comparison = SolutionComparison(
-      Submission(job.files, chapter: job.chapter), solution: solution, solved: referenceFiles)
-    var location = failure.location
-    if let guess = location {
-      let launcher = StepLauncher(
-        program: ChapterProgram(executable: executable), root: context.root,
-        extraRuns: job.extraRuns)
-      location = try await FaultLocalizer(comparison)
-        .locate(guess, in: failure.step, compiler: compiler, launcher: launcher)
-    }
-    try Task.checkCancellation()
-    let accuracy = LocationAccuracy(location, changes: job.patchedKeys ?? [])
-    try locationCache.store(accuracy, for: key)
-    return accuracy
+    let key: String = candidate.key(for: last.step)
+    return .results(results, try await locator.accuracy(of: last, in: job, cacheKey: key))
   }
 
   /// The outcome of a step that passed without reaching a `todo`.

@@ -15,9 +15,11 @@ struct GradingJob: Sendable {
   var expectedRule: String?
   /// Whether to skip the scripted checks.
   var runsEnginesOnly: Bool = false
-  /// The keys of the declarations that a mutant changes in a differently built answer. Only
-  /// those bugs are located, since one in the solution stands out as the only difference.
+  /// The keys of the declarations that a mutant changes, unless it's a change to the solution.
   var patchedKeys: [String]?
+  /// Whether the code is from a differently built answer, in which a bug doesn't stand out as the
+  /// only difference from the solution.
+  var isDifferentAnswer: Bool = false
   /// Other answers with the same change, on which the entry's experiments also run.
   var otherAnswers: [(name: String, files: [String: String])] = []
 

@@ -1,24 +1,33 @@
 internal import Grading
 
-/// How well a failure's suspects match the code that a mutant changes.
+/// How well a failure's directions match the code that a mutant changes.
 struct LocationAccuracy: Hashable, Codable, Sendable {
-  /// The position of the changed function among the suspects, or nil if it isn't one of them.
-  let rank: Int?
-  /// The names of the suspects.
-  let places: [String]
+  /// The places that a failure lists. A function and its helpers are one place.
+  struct Listing: Hashable, Codable, Sendable {
+    /// The position of the place with the changed function, or nil if there's none.
+    let rank: Int?
+    let places: [String]
+  }
+
+  /// Nil unless the bug is in a differently built answer.
+  var listing: Listing?
+  /// Whether "Next" names a step that owns changed code, or nil if none of the chapter's does.
+  var namesOwner: Bool?
 }
 
-extension LocationAccuracy {
+extension LocationAccuracy.Listing {
   /// - Parameter changes: The keys of the declarations that the mutant changes.
   init(_ location: FaultLocation?, changes: [String]) {
-    let suspects = location?.suspects ?? []
-    self.init(rank: suspects.firstIndex { changes.contains($0.key) }, places: suspects.map(\.name))
+    let suspects: [Suspect] = location?.suspects ?? []
+    self.init(
+      rank: suspects.firstIndex { $0.withHelpers.contains { changes.contains($0.key) } },
+      places: suspects.map(\.name))
   }
 }
 
 /// How well the bugs in a chapter's differently built answers are located.
 struct LocationCounts: Hashable {
-  var total, named, namedFirst, withFewPlaces, places: Int
+  var total, named, namedFirst, places: Int
 
   var summary: String {
     "Of \(total) bugs in differently built answers, \(named) are named, among \(places) places."
@@ -35,9 +44,9 @@ struct LocationCounts: Hashable {
 
 extension LocationCounts {
   init(_ results: [MutationResult]) {
-    let all = results.compactMap(\.locationAccuracy)
+    let all: [LocationAccuracy.Listing] = results.compactMap(\.locationAccuracy?.listing)
     self.init(
       total: all.count, named: all.count { $0.rank != nil }, namedFirst: all.count { $0.rank == 0 },
-      withFewPlaces: all.count { $0.places.count <= 3 }, places: all.flatMap(\.places).count)
+      places: all.flatMap(\.places).count)
   }
 }

@@ -11,6 +11,9 @@ internal import Platform
 struct MutationReport: Hashable {
   struct CatalogCounts: Hashable {
     var killed, mutants, accepted, variants: Int
+    /// How many mutants change a step's code, and for how many of them "Next" names that step.
+    var owned: Int = 0
+    var directed: Int = 0
   }
 
   struct GeneratedCounts: Hashable {
@@ -47,16 +50,16 @@ struct MutationReport: Hashable {
       }
       let counts = cells.flatMap { $0.components(separatedBy: " of ") }.compactMap { Int($0) }
       switch (titles, counts.count) {
-      case (Self.catalogTitles, 5):
+      case (Self.catalogTitles, 7):
         catalogCounts[chapter] = CatalogCounts(
-          killed: counts[0], mutants: counts[1], accepted: counts[3], variants: counts[4])
+          killed: counts[0], mutants: counts[1], accepted: counts[3], variants: counts[4],
+          owned: counts[6], directed: counts[5])
         if counts[2] > 0 { undetected[chapter] = counts[2] }
       case (Self.catalogTitles, 1) where counts[0] > 0:
         undetected[chapter] = counts[0]
-      case (Self.locationTitles, 5):
+      case (Self.locationTitles, 4):
         locationCounts[chapter] = LocationCounts(
-          total: counts[0], named: counts[1], namedFirst: counts[2], withFewPlaces: counts[3],
-          places: counts[4])
+          total: counts[0], named: counts[1], namedFirst: counts[2], places: counts[3])
       case (Self.generatedTitles, 4):
         generatedCounts[chapter] = GeneratedCounts(
           total: counts[0], killed: counts[1], stillborn: counts[2], equivalent: counts[3])
@@ -66,13 +69,13 @@ struct MutationReport: Hashable {
   }
 
   private static let catalogTitles: [String] = [
-    "Chapter", "Mutants killed", "Undetected", "Variants accepted",
+    "Chapter", "Mutants killed", "Undetected", "Variants accepted", "“Next” is right",
   ]
   private static let generatedTitles: [String] = [
     "Chapter", "Generated", "Killed", "Don't compile", "Explained",
   ]
   private static let locationTitles: [String] = [
-    "Chapter", "Bugs", "Named", "Named first", "At most three places", "Places in all",
+    "Chapter", "Bugs", "Named", "In the first place", "Places in all",
   ]
 
   /// The report as Markdown tables, with a row for each chapter.
@@ -84,10 +87,11 @@ struct MutationReport: Hashable {
         catalog.map { "\($0.killed) of \($0.mutants)" } ?? "not run",
         "\(undetected[chapter.number] ?? 0)",
         catalog.map { "\($0.accepted) of \($0.variants)" } ?? "not run",
+        catalog.map { "\($0.directed) of \($0.owned)" } ?? "not run",
       ]
     }
     let locations = locationCounts.mapValues {
-      [$0.total, $0.named, $0.namedFirst, $0.withFewPlaces, $0.places]
+      [$0.total, $0.named, $0.namedFirst, $0.places]
     }
     let generated = generatedCounts.mapValues {
       [$0.total, $0.killed, $0.stillborn, $0.equivalent]
@@ -116,7 +120,9 @@ struct MutationReport: Hashable {
     for (number, recorded) in locationCounts.sorted(by: { $0.key < $1.key }) {
       let chapterResults = results.filter { $0.mutant.step.id.chapter == number }
       guard LocationCounts(chapterResults).isWorse(than: recorded) else { continue }
-      let missed = chapterResults.filter { $0.locationAccuracy.map { $0.rank == nil } ?? false }
+      let missed = chapterResults.filter {
+        $0.locationAccuracy?.listing.map { $0.rank == nil } ?? false
+      }
       throw WorkbookError(
         "Chapter \(number)'s failures are located less accurately than Tests/Measurements.md "
           + "records. These don't name the changed code: "
@@ -149,10 +155,12 @@ extension MutationReport {
       let located = LocationCounts(chapterResults)
       locationCounts[chapter.number] = located.total > 0 ? located : nil
       let variants = chapterResults.filter(\.mutant.isVariant)
+      let directions: [Bool] = chapterResults.compactMap(\.locationAccuracy?.namesOwner)
       catalogCounts[chapter.number] = CatalogCounts(
         killed: chapterResults.count { $0.status == .killed },
         mutants: chapterResults.count { $0.mutant.brokenRule != nil },
-        accepted: variants.count { $0.status == .accepted }, variants: variants.count)
+        accepted: variants.count { $0.status == .accepted }, variants: variants.count,
+        owned: directions.count, directed: directions.count { $0 })
     }
   }
 

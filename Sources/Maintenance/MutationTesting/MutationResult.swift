@@ -99,10 +99,34 @@ extension StepResult {
     guard let mismatch = violation?.mismatch else {
       return "\(subject) has no expected and actual values."
     }
+    if let word = violation?.laterWord(inChapter: step.id.chapter) {
+      return "\(subject) uses '\(word)', which a later chapter introduces."
+    }
     if mismatch.expected.trimmed.isEmpty { return "\(subject) has an empty expected value." }
     if mismatch.actual.trimmed.isEmpty { return "\(subject) has an empty actual value." }
     guard mismatch.expected == mismatch.actual else { return nil }
     return "\(subject) shows '\(mismatch.actual)' as both expected and actual."
+  }
+}
+
+extension RuleViolation {
+  /// The starts of words that chapters 3 and 4 haven't explained yet.
+  private static let laterWords: [Int: [String]] = [
+    3: ["log", "entry", "entries", "commit", "prevLog", "leaderCommit", "client"] + storageWords,
+    4: storageWords,
+  ]
+  private static let storageWords: [String] = [
+    "fsync", "WAL", "snapshot", "compact", "session", "lease", "configuration", "pre-vote",
+  ]
+
+  /// Returns a word in the message that a learner in the chapter hasn't met, if there's one.
+  fileprivate func laterWord(inChapter chapter: Int) -> String? {
+    guard let stems = Self.laterWords[chapter] else { return nil }
+    let values: [String] = mismatch.map { [$0.expected, $0.actual] } ?? []
+    let texts: [String] =
+      [summary, rule.statement] + values + facts.flatMap { [$0.label, $0.value] }
+    return texts.flatMap { $0.split { !$0.isLetter && $0 != "-" } }
+      .first { stems.contains(where: $0.hasPrefix) }.map(String.init)
   }
 }
 

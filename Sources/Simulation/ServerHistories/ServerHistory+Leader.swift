@@ -71,7 +71,7 @@ extension ServerHistory {
       try await observe()
       try history.expect(
         .quorum, "S1 miscounted its votes.",
-        [Fact("configuration", oldLog.configuration.listed), Fact("votes", voters.listed)],
+        [Fact("servers", oldLog.configuration.listed), Fact("votes", voters.listed)],
         equal: ComparedValue(
           "role", expected: hasQuorum ? .leader : .candidate, actual: report.role))
     }

@@ -21,7 +21,7 @@ extension RandomHistory.Property {
     "A server votes once per term, and only for a log at least as up to date as its own.",
     section: "§5.2, §5.4.1", in: "isUpToDate")
   static let candidacy: Self = Self(
-    "A candidate sends the index and term of its last entry, even if it's compacted.",
+    "A candidate sends the index and term of its last entry.",
     section: "§5.4.1", in: "makeRequestVote")
   static let consistencyCheck: Self = Self(
     "A follower accepts a request if and only if its log matches at prevLogIndex.", section: "§5.3",
@@ -59,7 +59,7 @@ extension RandomHistory.Property {
     "A restarted server has everything it persisted, and nothing it had discarded by then.",
     section: "Figure 2", in: "recover", "replay", "persist")
   static let volatileState: Self = Self(
-    "A server restarts as a follower, and knows of no committed entries beyond a snapshot.",
+    "A server restarts as a follower, and knows only what it had persisted.",
     section: "Figure 2")
   static let compaction: Self = Self(
     "A snapshot replaces exactly the applied entries, and records the state at the last of them.",
@@ -71,8 +71,8 @@ extension RandomHistory.Property {
     "A server uses the latest configuration in its log or snapshot.", section: "dissertation, §4.1",
     in: "configuration")
   static let quorum: Self = Self(
-    "A quorum is more than half of the servers in the latest configuration.",
-    section: "dissertation, §4.1", in: "isQuorum",
+    "A quorum is more than half of the cluster's current servers.",
+    section: "§5.2", in: "isQuorum",
     "receive(_: RequestVote.Reply, from: ServerID, to: RequestVote)")
   static let changes: Self = Self(
     "A leader changes one server at a time, once it has committed an entry from its own term and "

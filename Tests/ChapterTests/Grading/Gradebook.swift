@@ -30,6 +30,7 @@ actor Gradebook {
   private let context: CommandContext
   private var gradings: [Int: ChapterGrading] = [:]
   private var scoreboards: [Int: ChapterScoreboard] = [:]
+  private var reportedFailures: Set<StepID> = []
 
   private init() {
     var style = TextStyle.plain
@@ -58,7 +59,14 @@ actor Gradebook {
     guard candidates.contains(step) else { return nil }
     await grading.start(candidates)
     let result: StepResult = try await grading.unexplainedResult(of: step)
-    return result.status == .todo ? ResultFormatter.unimplementedNote(result) : nil
+    guard result.status == .todo else { return nil }
+    // An earlier step's checks may find a bug in a step that's written but blocked.
+    if !step.functions.isEmpty, !grading.unwrittenSteps.contains(step),
+      try await grading.results(through: step).last?.isFailure == true
+    {
+      return nil
+    }
+    return ResultFormatter.unimplementedNote(result)
   }
 
   /// Returns the steps that are probably blocked, and that wouldn't fail the run if they were.
@@ -110,6 +118,9 @@ actor Gradebook {
       || result.step.id.chapter == 1 && results.allSatisfy { $0.status == .todo }
         && Curriculum.chapters.allSatisfy(hasEveryTodo)
   }
+
+  /// Returns whether this is the first of a step's tests to report its failure.
+  func claimFailure(of id: StepID) -> Bool { reportedFailures.insert(id).inserted }
 
   /// Waits for all of a chapter's steps, if all were selected, and adds them to the report.
   @discardableResult func finish(chapter number: Int) async throws -> [StepResult] {

@@ -48,7 +48,16 @@ struct GradesTrait: TestTrait, TestScoping {
     case .graded(let result, let isFirstFailure):
       // An editor would mark a guessed line as if it were certain.
       let position = result.isPositionGuessed ? nil : result.position
-      fail(Self.description(of: result), at: position, in: test)
+      if await Gradebook.shared.claimFailure(of: step) {
+        // A cluster step's tests have titles that describe only their own examples.
+        let preface: String =
+          result.step.functions.isEmpty
+          ? "The grader tried other clusters too, and one failed.\n" : ""
+        fail(preface + Self.description(of: result), at: position, in: test)
+      } else {
+        fail(
+          "Step \(step) fails, so all of its tests do. The first one says why.", at: nil, in: test)
+      }
       if result.status == .failed, isFirstFailure { await runExample(test, severity: .error) }
     }
   }

@@ -41,13 +41,13 @@ import Testing
 
   @Test func `a run that locates fewer mutants than the recorded one is rejected`() throws {
     var report = sampleReport
-    report.locationCounts[2] = .init(total: 3, named: 2, namedFirst: 1, withFewPlaces: 3, places: 5)
+    report.locationCounts[2] = .init(total: 3, named: 2, namedFirst: 1, places: 5)
     #expect(MutationReport(report.lines) == report)
     func certify(ranks: Int?...) throws {
       let results = ranks.map {
         MutationResult(
           mutant: .reference(for: counterChapter),
-          grade: .results([], LocationAccuracy(rank: $0, places: ["a", "b"])))
+          grade: .results([], LocationAccuracy(listing: .init(rank: $0, places: ["a", "b"]))))
       }
       try report.rejectWorseLocations(in: results)
     }

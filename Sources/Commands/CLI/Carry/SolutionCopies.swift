@@ -38,8 +38,11 @@ struct SolutionCopies {
     var sources: [Int: CarrySource] = [:]
     for earlier in chapter.inheritedFiles.flatMap(\.sourceChapters).compactMap(Curriculum.chapter) {
       let solution = try context.solution(of: earlier)
+      let last: StepID? = chapter.inheritedFiles.first { $0.chapter == earlier.number }?.lastStep
+      let text: String? = last.map { last in solution.replacingBodies { $0.lines(asOf: "\(last)") }
+      }
       sources[earlier.number] = CarrySource(
-        [(earlier.solutionPath, solution.text)], skeleton: solution.skeleton)
+        [(earlier.solutionPath, text ?? solution.text)], skeleton: solution.skeleton)
     }
     let carrier = FunctionCarrier(
       chapter: chapter, learnerFiles: files, solutionFiles: files, sources: sources)

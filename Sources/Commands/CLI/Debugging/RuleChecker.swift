@@ -73,7 +73,8 @@ struct RuleChecker {
     let result = try await launcher.grade(step, of: chapter, target: target)
     guard target == .learner else { return result }
     let submission = Submission(chapter: chapter, context: context)
-    return await FailureExplainer(submission, launcher: launcher, context: context).explain(result)
+    return await FailureExplainer(submission, launcher: launcher, context: context)
+      .explainInPlace(result)
   }
 
   /// Returns the program with full debug information for the learner's code.
@@ -116,10 +117,7 @@ struct RuleChecker {
     var sentences = [
       passes ? "\(style.success("✓")) \(name) passes" : "\(name) can't be checked yet"
     ]
-    if passes, let later = result.unimplementedStepID {
-      sentences[0] += " so far (the remaining checks need step \(later))"
-    }
-    if result.isInterrupted { sentences[0] += " so far (a later step crashed or hung)" }
+    if passes, let note = result.remainingChecksNote { sentences[0] += " so far (\(note))" }
     if isDebugging { sentences[0] += ", so there's no failing run to debug" }
     var commands = [("check \(chapter.number)", "check the whole chapter")]
     let failure = passes ? stepResult : result
@@ -200,7 +198,7 @@ struct RuleChecker {
     let arguments = (result.checkArguments ?? "") + (target == .solution ? " --solution" : "")
     console.write(
       style.advice(
-        (notes + ["Next: fix \(step.heading)."]).joined(separator: " "),
+        (notes + ["Next: fix \(result.stepToFix.heading)."]).joined(separator: " "),
         commands: [
           ("\(arguments) --debug", "stop at breakpoints in this run"),
           ("check \(step.number)", "check your fix"),

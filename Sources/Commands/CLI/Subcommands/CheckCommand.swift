@@ -117,7 +117,7 @@ extension StepResult: Encodable {
     try container.encode(position?.line, forKey: .line)
     try container.encode(location?.suspects.first?.name, forKey: .function)
     try container.encode(isPositionGuessed, forKey: .isGuess)
-    let places = location?.suspects.map {
+    let places = location?.suspects.flatMap(\.withHelpers).map {
       Place(function: $0.name, file: $0.position.file, line: $0.position.line)
     }
     try container.encode(places ?? [], forKey: .suspects)

@@ -44,6 +44,15 @@ struct LocalScopes {
 
   func isWord(_ index: Int) -> Bool { self[index].first?.isLetter == true || self[index] == "_" }
 
+  /// Returns whether a word is an argument's label, or a parameter's label or name.
+  func isLabel(_ index: Int) -> Bool {
+    guard self[parents[index]] == "(" else { return false }
+    if ["(", ","].contains(self[index - 1]) {
+      return self[index + 1] == ":" || isWord(index + 1) && self[index + 2] == ":"
+    }
+    return self[index + 1] == ":" && isWord(index - 1) && ["(", ","].contains(self[index - 2])
+  }
+
   /// Returns the innermost local that a name would refer to at a token.
   func local(_ name: String, at index: Int) -> Local? {
     locals[name]?.filter { $0.index == index || $0.scope.contains(index) }.max {

@@ -1,32 +1,26 @@
 internal import Foundation
 
-/// Which of a learner's functions a check called, and in what order.
+/// Which of a learner's functions a check called, and which of them it called last.
 struct CallTrace: Sendable {
-  /// The positions of a function's first and last calls among all calls, or 0 if it has none.
-  struct Calls: Sendable {
-    let first, last: Int
-  }
-
-  /// The calls of each function that was traced, by key.
-  private let calls: [String: Calls]
+  /// The position of each traced function's last call among all calls, or 0 if it has none.
+  private let lastCalls: [String: Int]
 
   /// The size of the file that a program with this many traced functions writes.
-  static func fileSize(functions count: Int) -> Int { 2 * count * MemoryLayout<Int>.size }
+  static func fileSize(functions count: Int) -> Int { count * MemoryLayout<Int>.size }
 
-  /// Reads that file, in which each function has two integers.
+  /// Reads that file, in which each function has one integer.
   init(_ data: Data, keys: [String]) {
-    let numbers = data.withUnsafeBytes { bytes in
-      (0..<2 * keys.count).map {
+    let numbers: [Int] = data.withUnsafeBytes { bytes in
+      keys.indices.map {
         bytes.loadUnaligned(fromByteOffset: $0 * MemoryLayout<Int>.size, as: Int.self)
       }
     }
-    let all = keys.indices.map { Calls(first: numbers[2 * $0], last: numbers[2 * $0 + 1]) }
-    calls = Dictionary(zip(keys, all)) { $0.last > $1.last ? $0 : $1 }
+    lastCalls = Dictionary(zip(keys, numbers), uniquingKeysWith: max)
   }
 
-  /// Returns a function's calls, or nil if it wasn't traced.
-  subscript(key: String) -> Calls? { calls[key] }
+  /// Returns the position of a function's last call, or 0 if it has none or wasn't traced.
+  func lastCall(of key: String) -> Int { lastCalls[key] ?? 0 }
 
   /// Returns false only if the function is known not to have run.
-  func mayHaveRun(_ key: String) -> Bool { calls[key]?.last != 0 }
+  func mayHaveRun(_ key: String) -> Bool { lastCalls[key] != 0 }
 }

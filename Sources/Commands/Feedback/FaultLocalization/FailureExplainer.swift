@@ -2,7 +2,8 @@ package import Grading
 internal import Platform
 internal import Simulator
 
-/// Adds the likely location and the compiler's warnings to each of a chapter's failures.
+/// Adds the likely location and the compiler's warnings to each of a chapter's failures, and moves
+/// a failure to a later step if that step's code causes it.
 package actor FailureExplainer {
   /// The number of events to show before a crash or hang.
   private static let lastEventCount: Int = 10
@@ -11,6 +12,8 @@ package actor FailureExplainer {
   private let launcher: StepLauncher
   private let context: CommandContext
   private var hasSeenFailure: Bool = false
+  /// The failures that earlier steps' checks found, by the step that owns the faulty code.
+  private var movedFailures: [Step: StepResult] = [:]
   private var warnings: [Diagnostic]?
   // The verdict stands without these details, so an error here isn't worth reporting.
   private lazy var localizer: FaultLocalizer? =
@@ -24,11 +27,32 @@ package actor FailureExplainer {
 
   /// Returns the result with its explanation. Pass the results one at a time, in step order.
   ///
-  /// Only the first failure is shown in full, so only that one is rerun.
+  /// A step that fails because of a later one passes "so far", and the later one fails instead.
   package func explain(_ result: StepResult) async -> StepResult {
+    guard result.isFailure else {
+      guard var moved = movedFailures[result.step] else { return result }
+      (moved.notes, hasSeenFailure) = (result.notes, true)
+      return moved
+    }
+    let explained: StepResult = await explainInPlace(result)
+    // A step that still has a placeholder counts as unwritten, so it can't fail.
+    guard let owner = explained.blamedStep, owner.id > result.step.id,
+      !launcher.unwrittenSteps(of: submission.chapter, target: .learner).contains(owner)
+    else {
+      hasSeenFailure = true
+      return explained
+    }
+    let (interrupted, failure) = explained.moved(to: owner)
+    if movedFailures[owner] == nil { movedFailures[owner] = failure }
+    return interrupted
+  }
+
+  /// Returns the result with its explanation, whichever step's code causes it.
+  ///
+  /// Only the first failure is shown in full, so no later one is rerun.
+  package func explainInPlace(_ result: StepResult) async -> StepResult {
     guard result.isFailure else { return result }
     let isFirst: Bool = !hasSeenFailure
-    hasSeenFailure = true
     async let events: [Fact] = isFirst ? lastEvents(before: result) : []
     var explained: StepResult = await locate(result, byRerunning: isFirst)
     let facts: [Fact] = await events
@@ -47,6 +71,7 @@ package actor FailureExplainer {
         guess, in: result.step, compiler: reruns ? compiler : nil, launcher: launcher)
     {
       result.relocate(to: location)
+      result.blamedStep = submission.chapter.steps.first { $0.number == location.owner }
     }
     return result
   }
@@ -67,9 +92,9 @@ package actor FailureExplainer {
     let events = Array(transcript.lines.filter { !$0.isOutput }.enumerated())
     return events.suffix(Self.lastEventCount).map { index, event in
       let text = event.text.printable(maxLength: 300)
-      // A random history has its own labels, and anything else is labeled with a server.
-      return event.lane.wholeMatch(of: /S\d+/) == nil && !event.lane.isEmpty
-        ? Fact(event.lane, text) : Fact("event \(index + 1)", "\(event.lane) \(text)".trimmed)
+      // A random history numbers its own events, which are only some of these.
+      let lane: String = event.lane.hasPrefix("event ") ? "" : event.lane
+      return Fact("event \(index + 1)", "\(lane) \(text)".trimmed)
     }
   }
 }

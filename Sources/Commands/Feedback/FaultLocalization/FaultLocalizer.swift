@@ -28,7 +28,17 @@ package struct FaultLocalizer: Sendable {
 
   /// Improves a location without running any code.
   package func narrow(_ location: FaultLocation, in step: Step) -> FaultLocation {
-    narrow(location, using: SuspectList(comparison: comparison, step: step, trace: nil))
+    assigning(narrow(location, using: SuspectList(comparison: comparison, trace: nil)), from: step)
+  }
+
+  /// Adds the step that owns the faulty code, if the evidence shows that it isn't the failing one.
+  private func assigning(_ location: FaultLocation, from step: Step) -> FaultLocation {
+    guard location.evidence != .guess,
+      let first = comparison.members(for: location.suspects).first
+    else { return location }
+    var location: FaultLocation = location
+    location.owner = comparison.ownership(of: first).owner(otherThan: step)?.number
+    return location
   }
 
   private func narrow(_ location: FaultLocation, using list: SuspectList) -> FaultLocation {
@@ -53,9 +63,18 @@ package struct FaultLocalizer: Sendable {
     else { return narrow(location, in: step) }
     let (baseline, trace) = try await program.baseline(of: step, check: check)
     guard baseline != .passed else { return narrow(location, in: step) }
-    let list = SuspectList(comparison: comparison, step: step, trace: trace)
-    var candidates = candidates(for: location, trace: trace)
-    guard candidates.count > 1 else { return narrow(location, using: list) }
+    let list = SuspectList(comparison: comparison, trace: trace)
+    return assigning(
+      try await test(location, check: check, of: step, in: program, baseline, list), from: step)
+  }
+
+  /// Replaces each candidate in turn, and blames those that cure the failure.
+  private func test(
+    _ location: FaultLocation, check: Int, of step: Step, in program: HybridProgram,
+    _ baseline: TrialOutcome, _ list: SuspectList
+  ) async throws -> FaultLocation {
+    var candidates = candidates(for: location, trace: list.trace)
+    guard !candidates.isEmpty else { return narrow(location, using: list) }
 
     let tried = Array(candidates.filter(program.canReplace).prefix(Self.maxTrials))
     let effects = try await outcomes(replacingEach: tried, in: program, step, check)
@@ -89,7 +108,7 @@ package struct FaultLocalizer: Sendable {
     if let trace {
       // The grader reads `report` after every event, so its last call says nothing.
       func lastCall(_ member: Member) -> Int {
-        member.declaration.isFunction ? trace[member.key]?.last ?? 0 : 0
+        member.declaration.isFunction ? trace.lastCall(of: member.key) : 0
       }
       others = changed.sorted { lastCall($0) > lastCall($1) }
     }
@@ -106,15 +125,19 @@ package struct FaultLocalizer: Sendable {
     var location = old
     let roots = members.prefix(1) + comparison.members(for: old.suspects)
     let used = Array(roots) + comparison.dependencies(of: Array(roots))
-    let called = comparison.members.filter { list.trace?[$0.key]?.last ?? 0 > 0 }
+    let called = comparison.members.filter { list.trace?.lastCall(of: $0.key) ?? 0 > 0 }
     location.reached = Set((list.trace == nil ? used : called).map(\.key))
     guard let first = members.first else { return location }
     let suspects = list.suspects(blaming: members, areConfirmed: isConfirmed)
     // Keep a crash's exact line if it's in the blamed function or one of its helpers.
     let blamed = ([first] + list.helpers(of: first)).map(\.key)
     if old.evidence == .line, let site = old.suspects.first, blamed.contains(site.key) {
-      let others = suspects.filter { $0.key != site.key }
-      location.suspects = Array(([site] + others).prefix(max(2, suspects.count)))
+      // The line is better evidence than the first value of some property.
+      let others: [Suspect] = suspects.dropFirst().filter { other in
+        other.key != site.key
+          && (other.relation != nil || members.contains { $0.key == other.key })
+      }
+      location.suspects = [site] + others
       return location
     }
     // The solution's version ignores a property that the learner added, so it cures the failure

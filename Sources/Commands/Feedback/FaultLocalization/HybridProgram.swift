@@ -129,8 +129,7 @@ struct HybridProgram: Sendable {
       static func recordCall(_ number: Int) {
         guard let calls else { return }
         callCount += 1
-        if calls[2 * number] == 0 { calls[2 * number] = callCount }
-        calls[2 * number + 1] = callCount
+        calls[number] = callCount
       }
     }
 

@@ -12,7 +12,10 @@ package struct SolutionComparison: Sendable {
     let original: (declaration: Declaration, file: SourceFile)?
     /// Whether the learner has written code here that differs from the solution's.
     let isChanged: Bool
-    let names: NameUsage
+    /// Finding the names takes time, and most members are never asked about.
+    fileprivate let usage: @Sendable () -> NameUsage
+
+    var names: NameUsage { usage() }
 
     var key: String { suspect.key }
     var isAdded: Bool { original == nil }
@@ -22,6 +25,7 @@ package struct SolutionComparison: Sendable {
 
   /// The submission, with the current edition's names.
   package let submission: Submission
+  let regions: [ReferenceSolution.Region]
   private(set) var members: [Member] = []
 
   package init(_ written: Submission, context: CommandContext) throws {
@@ -32,6 +36,7 @@ package struct SolutionComparison: Sendable {
 
   /// - Parameter solved: All of the solution's files, keyed by their paths in `Chapters`.
   package init(_ written: Submission, solution: ReferenceSolution, solved: [String: SourceFile]) {
+    regions = solution.regions
     var files = solved.filter { written.files[$0.key] != nil }
     for (path, text) in written.sources where text != solved[path]?.text {
       files[path] = SourceFile(text)
@@ -48,6 +53,7 @@ package struct SolutionComparison: Sendable {
     }
     let originals = Dictionary(grouping: solved.members, by: \.declaration.title)
     let all = Dictionary(grouping: files.members.map(\.declaration), by: \.name)
+    let index: NameIndex = NameIndex(renamedFiles.filter { !$0.key.isCompatibilityFile })
     for (old, new) in zip(files.members, renamedFiles.members) {
       let declaration = new.declaration
       let namesakes = originals[declaration.title, default: []].filter {
@@ -71,12 +77,21 @@ package struct SolutionComparison: Sendable {
           declaration: declaration,
           original: original.map { ($0.declaration, $0.file) },
           isChanged: !isUntouched && !isSame && !isBare,
-          names: NameUsage(in: declaration)))
+          usage: { [path = new.path] in index.usage(in: declaration, at: path) }))
     }
   }
 
   /// The members that the learner has added, or written differently from the solution.
   package var changes: [Suspect] { members.filter(\.isChanged).map(\.suspect) }
+
+  /// Returns the learner's own functions and computed properties that a step's functions use.
+  package func helpers(of step: Step) -> [(path: String, declaration: Declaration)] {
+    let roots: [Member] = members.filter { member in
+      !member.isAdded && ownership(of: member).writers.contains(step)
+    }
+    return dependencies(of: roots, where: \.isAdded).filter { !$0.declaration.isStoredProperty }
+      .map { ($0.suspect.position.file, $0.declaration) }
+  }
 
   func members(for suspects: [Suspect]) -> [Member] {
     suspects.compactMap { suspect in members.first { $0.key == suspect.key } }
@@ -97,17 +112,6 @@ package struct SolutionComparison: Sendable {
       next += 1
     }
     return Array(found.dropFirst(roots.count))
-  }
-
-  /// Returns the learner's versions of the functions that the steps ask for.
-  func members(implementing steps: some Sequence<Step>) -> [Member] {
-    members.filter { member in
-      guard let function = member.declaration.function else { return false }
-      let step =
-        submission.chapter.step(implementing: function.signature)
-        ?? submission.chapter.step(implementing: member.declaration.title)
-      return !member.isAdded && steps.contains { $0.id == step?.id }
-    }
   }
 }
 

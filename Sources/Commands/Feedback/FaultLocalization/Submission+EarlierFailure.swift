@@ -22,9 +22,10 @@ extension Submission {
       return nil
     }
     // A cluster step runs all of the code.
-    let used =
+    var used =
       result.step.functions.isEmpty
       ? chapter.steps.map(\.id) : steps(implementedBy: location.reached.union(blamed))
+    if let owner = result.blamedStep { used = [owner.id] }
     var launcher = launcher
     launcher.writesPages = false
     for step in chapter.steps where step.id < result.step.id && used.contains(step.id) {

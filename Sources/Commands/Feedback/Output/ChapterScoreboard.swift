@@ -211,6 +211,16 @@ package struct ChapterScoreboard {
         "Next: fix \(earlier.heading). That step fails too, and it may be the cause.",
         commands: [("check \(earlier.number)", "see that failure")])
     }
+    let culprit: Step = stepResult.stepToFix
+    if culprit != stepResult.checkedStep {
+      let selection: String = isSingleStep ? stepResult.checkedStep.number : "\(chapter.number)"
+      return style.advice(
+        "Next: fix \(culprit.heading). The checks for step \(stepResult.checkedStep.number) found "
+          + "a bug in its code.",
+        commands: [
+          ("check \(selection)", "check your fix"), ("hint \(culprit.number)", "if you're stuck"),
+        ])
+    }
     let nextFailure = stepResults.first { $0.isFailure && $0.step != step }
     return style.advice(
       "Next: fix \(step.heading).",
@@ -240,6 +250,10 @@ package struct ChapterScoreboard {
 
   private var stepDoneAdvice: [String] {
     let checkChapter = ("check \(chapter.number)", "check the whole chapter")
+    if let culprit = stepResults.compactMap(\.blamedStep).first {
+      return style.advice(
+        "Next: fix \(culprit.heading).", commands: [(checkChapter.0, "see its failure")])
+    }
     let laterSteps = chapter.steps.drop { $0 != stepResults.last?.step }.dropFirst()
     guard let next = laterSteps.first(where: { !$0.isOptional }) else {
       let rest = laterSteps.first.map {

@@ -109,8 +109,11 @@ extension CounterCluster {
     let isLost = shouldInjectFault(percent: 20)
     let isReplyLost = shouldInjectFault(percent: 20)
     let isDuplicated = shouldInjectFault(percent: 20)
-    if isDuplicated { deliver(request, to: server, peer, after: randomDelay(), isDuplicate: true) }
-    let delivery = isLost ? nil : deliver(request, to: server, peer, after: requestDelay)
+    // Either copy of a duplicated request can arrive first.
+    let hasArrived: SharedVariable<Bool> = SharedVariable(false)
+    if isDuplicated { deliver(request, to: server, peer, after: randomDelay(), hasArrived) }
+    let delivery =
+      isLost ? nil : deliver(request, to: server, peer, after: requestDelay, hasArrived)
     guard let delivery, !isReplyLost, requestDelay + replyDelay <= Self.replyTimeout else {
       try await simulation.clock.sleep(for: Self.replyTimeout)
       record(sender, "no reply from \(peer)")
@@ -125,7 +128,7 @@ extension CounterCluster {
   /// Delivers a request after `delay`, even if the sender has already timed out.
   @discardableResult private func deliver(
     _ request: Count, to server: State, _ id: ServerID, after delay: Duration,
-    isDuplicate: Bool = false
+    _ hasArrived: SharedVariable<Bool>
   ) -> Task<Count.Reply, Never> {
     Task { [self] in
       try? await simulation.clock.sleep(for: delay)
@@ -134,7 +137,9 @@ extension CounterCluster {
         validate(id, counters: server.counts)
         return reply
       }
-      record(id, "receives \(request.value) from \(request.sender)" + (isDuplicate ? " again" : ""))
+      let suffix: String = hasArrived.value ? " again" : ""
+      hasArrived.value = true
+      record(id, "receives \(request.value) from \(request.sender)\(suffix)")
       return reply
     }
   }

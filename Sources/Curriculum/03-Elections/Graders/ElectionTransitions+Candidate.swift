@@ -36,7 +36,7 @@ extension ElectionTransitions {
     given({ !$0.isSingleServer }) {
       TransitionRule(
         "3.4.request", "Figure 2",
-        "The request has the new term, the candidate's ID, and its last log index and term, or 0."
+        "A vote request has the new term and the candidate's ID, as from `makeRequestVote()`."
       )
       .then(.output) {
         RequestVote(
@@ -102,6 +102,15 @@ extension ElectionTransitions {
         "§5.2", "A candidate that can no longer win may become a follower until its timer fires."
       )
       .when(\.concedesElection)
+      // A server that wins without having counted the rejection has the wrong quorum.
+      TransitionRule(
+        "3.5.majority", "§5.2",
+        "A candidate needs votes from more than half of all servers, including itself."
+      )
+      .when { !$0.call.reply.voteGranted }
+      .whenOutcome { $0.after.role == .leader && $0.after.votes == $0.before.votes }
+      .then(.role, is: .candidate)
+      .summary { "\($0.serverID) became the leader with votes from \($0.before.votes.listed)." }
       TransitionRule(
         "3.5.granted-only", "§5.2",
         "A rejection doesn't count as a vote, and changes nothing."

@@ -12,6 +12,7 @@ extension Check {
       log.isEmpty
       ? "A server starts as a follower, with its persisted term and vote."
       : "A server starts as a follower, with its persisted state and nothing committed or applied."
+    let logDescription: String = log.isEmpty ? "" : ", log \(log.shortDescription)"
     return Check("\(step).initial-state", statement, section: "Figure 2", call: "init(setup)") {
       check in
       for vote: ServerID? in [nil, 1, 2] {
@@ -20,11 +21,7 @@ extension Check {
           let report = await harness.server.report
           try check.expect(
             "S1 restarted in the wrong state.",
-            [
-              Fact(
-                "persisted",
-                "term 3, votedFor \(vote.shortDescription), log \(log.shortDescription)")
-            ],
+            [Fact("persisted", "term 3, votedFor \(vote.shortDescription)\(logDescription)")],
             equal: ComparedValue("role", expected: .follower, actual: report.role) {
               $0.rawValue
             },

@@ -116,7 +116,7 @@ extension ElectionsChecks {
           sent.count <= 1 && sent.isSubset(of: validRequests),
           "S1 saw term 5 just as its timer fired, and requested votes for the wrong term.",
           expected: "the same RequestVote to every peer, for term 1 or term 6",
-          actual: sent.map(\.shortDescription).sorted().joined(separator: "; "))
+          actual: sent.map { $0.description(hasLog: false) }.sorted().joined(separator: "; "))
         let report = await harness.server.report
         let ranInTerm6 = sent == [validRequests[1]]
         try check.expect(
@@ -137,7 +137,7 @@ extension ElectionsChecks {
         if let request = harness.voteRequests.first(where: { $0.term > 1 }) {
           throw check.violation(
             "S1 started an election only in term 1, but also requested votes for a higher term.",
-            expected: "requests for term 1 only", actual: request.shortDescription)
+            expected: "requests for term 1 only", actual: request.description(hasLog: false))
         }
         try check.expect(
           await harness.server.report, role: .follower, term: 5,

@@ -97,7 +97,8 @@ extension ElectionsChecks {
           if let wrongRPC = harness.network.sentRPCs.first(where: { $0.message != expected }) {
             throw check.violation(
               "\(id) started an election in term 4, but sent \(wrongRPC.peer) the wrong request.",
-              expected: expected.shortDescription, actual: wrongRPC.message.shortDescription)
+              expected: expected.description(hasLog: false),
+              actual: wrongRPC.message.description(hasLog: false))
           }
         }
       }
@@ -120,7 +121,9 @@ extension ElectionsChecks {
     }
 
     Check(
-      "3.6.every-election", "A new election asks every peer, even if earlier requests are pending."
+      "3.6.every-election",
+      "A new election asks every peer, even if earlier requests are pending, and stops retrying "
+        + "those requests."
     ) { check in
       try check.withServer(State.self, reply: .unreachable(after: .milliseconds(300))) { harness in
         for term in 1...4 {

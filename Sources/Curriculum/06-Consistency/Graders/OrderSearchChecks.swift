@@ -124,6 +124,11 @@ extension ConsistencyChecks {
     }
 
     searchCheck(
+      "6.3.distinct-states",
+      "The search skips a state only if it has seen the same operations leave the same store."
+    ) { StressHistories.slowPuts }
+
+    searchCheck(
       "6.3.budget",
       "A search that exceeds its budget has no result, so it throws BudgetExceeded. "
         + "It must not return nil or an incomplete order.",
@@ -182,6 +187,7 @@ extension ConsistencyChecks {
       ) {
         histories(1) + HistoryEnumerator.sampled(upTo: 4, clients: 2, stalePercent: 30)
           + [[].then([.put(1, "x", 1)] + (1...20).map { _ in .get(2, "x", 0) })]
+          + StressHistories.slowPuts
       },
       searchCheck(
         "6.5.all-keys", "A single order must explain the responses for all keys together.",

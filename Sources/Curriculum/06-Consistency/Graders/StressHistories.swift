@@ -34,6 +34,23 @@ enum StressHistories {
     overlappingPuts(clients).map(\.asPending).then(values.map { .get(clients + 1, "x", $0) })
   }
 
+  /// Two histories in which a slow put overlaps all of another client's operations, and has to
+  /// take effect just before the last one.
+  ///
+  /// Placing it any sooner leaves the same store, so the search visits 140 dead ends that differ
+  /// from the way out only in their counts. A lossy memo confuses one with the other.
+  static var slowPuts: [[ClientOperation]] {
+    [(1, 2), (2, 1)].map { slow, busy in
+      let reads: [ClientOperation] = Array(repeating: .get(busy, "x", 1), count: 140)
+      let ending: [ClientOperation] = [.put(busy, "x", 2), .get(busy, "x", 2), .get(busy, "x", 1)]
+      let session: [ClientOperation] = [].then([.put(busy, "x", 1)] + reads + ending)
+      let put: ClientOperation = ClientOperation(
+        client: slow, .put(key: "x", value: "1"), callTime: -1,
+        returnTime: (session.last?.returnTime ?? 0) + 1, completion: .ok(.done))
+      return ClientHistory([put] + session).normalized
+    }
+  }
+
   /// Returns concurrent, successful swaps, each of which replaces the previous swap's value.
   ///
   /// Before any swap returns, another client reads a value that nobody wrote. At that point, any

@@ -41,7 +41,7 @@ extension Chapter {
       InheritedFile(name: "Sessions.swift", chapter: 7, isAddedAfterRelease: true),
       InheritedFile(
         name: "Reads.swift", chapter: 8,
-        missingNames: ["confirmedRoundAtLastCheck", "checkQuorum"],
+        missingNames: ["confirmedRoundAtLastCheck", "checkQuorum"], lastStep: "8.8",
         isAddedAfterRelease: true),
       InheritedFile(name: "Snapshots.swift", chapter: 9),
     ],

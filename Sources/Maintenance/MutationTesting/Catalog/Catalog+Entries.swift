@@ -80,7 +80,7 @@ extension Catalog {
           var job = GradingJob(
             name: mutant.name, files: files, chapter: chapter, steps: steps,
             extraRuns: mutant.extraRuns, expectedRule: mutant.brokenRule,
-            patchedKeys: isDifferent ? base.map(patched.changedKeys) : nil)
+            patchedKeys: base.map(patched.changedKeys), isDifferentAnswer: isDifferent)
           job.otherAnswers = try otherAnswers(for: mutant, chapter, in: context).filter {
             $0.files != files
           }

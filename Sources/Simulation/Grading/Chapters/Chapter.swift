@@ -103,6 +103,8 @@ public struct InheritedFile: Hashable, Sendable {
   public let origins: [Origin]
   /// Names from the earlier skeleton that this chapter lacks or uses for something else.
   public let missingNames: [String]
+  /// The last step whose work the provided code has, if this chapter can't use the steps after it.
+  package let lastStep: StepID?
   /// Whether the file was added after the chapter's first release, so older checkouts lack it.
   public let isAddedAfterRelease: Bool
 
@@ -131,12 +133,13 @@ public struct InheritedFile: Hashable, Sendable {
 
   public init(
     name: String, chapter: Int?, origins: [Origin] = [], missingNames: [String] = [],
-    isAddedAfterRelease: Bool = false
+    lastStep: StepID? = nil, isAddedAfterRelease: Bool = false
   ) {
     self.name = name
     self.chapter = chapter
     self.origins = origins
     self.missingNames = missingNames
+    self.lastStep = lastStep
     self.isAddedAfterRelease = isAddedAfterRelease
   }
 }

@@ -10,6 +10,8 @@ public struct Check: Sendable {
   private(set) var call: String
   /// Tries out the later steps' handlers that this check depends on, in case they don't work yet.
   package let preparation: (@Sendable (CheckContext) throws -> Void)?
+  /// The latest of those steps, if that's known.
+  package var requiredStep: StepID?
   /// Whether the check generates its own test cases, as opposed to following a script.
   package private(set) var isEngine: Bool = false
   private let body: @Sendable (CheckContext) throws -> String?

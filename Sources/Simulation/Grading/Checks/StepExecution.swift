@@ -27,6 +27,7 @@ extension [Check] {
       fflush(nil)
       _exit(0)
     }
+    if let last = compactMap(\.requiredStep).max() { report(.requires(step: last.description)) }
     for check in self {
       RunLog.beginRun()
       if check.preparation != nil {
@@ -105,6 +106,8 @@ enum ReportLine: Codable, Hashable, Sendable {
   case checking(Rule, call: String)
   /// A check is calling handlers from later steps. If the process exits now, the step still passes.
   case preparing
+  /// The last step whose code the checks are known to need.
+  case requires(step: String)
   case unimplemented(heading: String, path: String, line: Int)
   /// A rule was violated. A later `failed` line, from a shorter run, supersedes this line.
   case failed(RuleViolation)

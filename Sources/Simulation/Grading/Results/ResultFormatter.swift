@@ -14,11 +14,8 @@ public enum ResultFormatter {
   /// Describes what a passing step tested, or what can't be tested yet.
   private static func coverageNote(for result: StepResult) -> String? {
     guard result.status == .passed else { return nil }
-    if result.isInterrupted { return "so far (a later step crashed or hung)" }
-    guard let laterStep = result.unimplementedStepID?.description ?? result.unimplementedStep else {
-      return result.coverage.isEmpty ? nil : result.coverage.joined(separator: ", ")
-    }
-    return "so far (the remaining checks need step \(laterStep))"
+    if let note = result.remainingChecksNote { return "passing so far (\(note))" }
+    return result.coverage.isEmpty ? nil : result.coverage.joined(separator: ", ")
   }
 
   /// Formats a duration, such as "0 s", "250 ms" or "1.5 s".
@@ -78,8 +75,7 @@ public enum ResultFormatter {
     let heading = "\(result.step.number.padded(to: 4)) \(result.step.title)"
     switch result.status {
     case .passed:
-      let prefix = result.unimplementedStep == nil && !result.isInterrupted ? "" : "passing "
-      let coverage = coverageNote(for: result).map { style.dim(", \(prefix)\($0)") } ?? ""
+      let coverage = coverageNote(for: result).map { style.dim(", \($0)") } ?? ""
       return "  \(style.success("✓")) \(heading)\(coverage)"
     case .todo:
       let position = result.position.map { " (\($0))" } ?? ""
@@ -100,7 +96,8 @@ public enum ResultFormatter {
       "\(prefix)\(violation.rule.statement) (\(violation.rule.section))", indent: 9)
     lines += facts(of: violation, style: style)
     if !violation.trace.isEmpty {
-      let table = TraceTable(violation.trace, width: style.width - 11)
+      let table = TraceTable(
+        violation.trace, width: style.width - 11, maxRows: rowLimit(for: violation.trace))
       lines += [""] + table.lines.map { "           " + style.dim($0) } + [""]
     }
     if let diagram = violation.diagram {
@@ -108,6 +105,11 @@ public enum ResultFormatter {
       lines.append("")
     }
     return lines
+  }
+
+  /// Returns how many events to show. Long ones wrap, and would push the location off the screen.
+  private static func rowLimit(for trace: [TaskEvent]) -> Int {
+    trace.suffix(24).count { $0.text.count > 100 } > 4 ? 4 : 24
   }
 
   /// Returns the facts and the expected and actual values, in aligned columns.
@@ -139,17 +141,31 @@ public enum ResultFormatter {
   package static func location(of result: StepResult, style: TextStyle) -> [String] {
     let suspects = result.location?.suspects ?? []
     let opening = result.location?.evidence == .guess ? "The best guess is" : "Look in"
-    let first = suspects.first.map { "\(opening) \($0.name):" }
-    let others = suspects.dropFirst().map {
-      "\($0.name)\($0.relation.map { ", " + $0 } ?? ""): \($0.position)".escapingControlCharacters
+    let first = suspects.first.map { "\(opening) \(title(of: $0)):" }
+    func wrapped(_ text: String?, indent: Int = 9) -> [String] {
+      guard let text = text?.escapingControlCharacters else { return [] }
+      return style.wrapped(text, indent: indent, hanging: indent == 9 ? 9 : indent + 2)
     }
-    func wrapped(_ text: String?) -> [String] {
-      text.map { style.wrapped($0.escapingControlCharacters, indent: 9) } ?? []
+    func rows(of helpers: [Suspect], indent: Int) -> [String] {
+      helpers.flatMap { wrapped("\($0.name): \($0.position)", indent: indent) }
+    }
+    let others: [String] = suspects.dropFirst().flatMap { other in
+      let relation: String = other.relation.map { ", " + $0 } ?? ""
+      return wrapped("\(title(of: other))\(relation): \(other.position)", indent: 11)
+        + rows(of: other.helpers, indent: 13)
     }
     let position = result.position.map { "\($0)    ".escapingControlCharacters } ?? ""
-    let hint = "         \(position)swift run workbook hint \(result.step.number)"
-    return wrapped(first) + [hint] + wrapped(others.isEmpty ? nil : "The bug could also be in:")
-      + others.flatMap { style.wrapped($0, indent: 11, hanging: 13) }
+    let hint = "         \(position)swift run workbook hint \(result.stepToFix.number)"
+    return wrapped(first) + [hint] + rows(of: suspects.first?.helpers ?? [], indent: 11)
+      + wrapped(others.isEmpty ? nil : "The bug could also be in:") + others
+  }
+
+  private static func title(of suspect: Suspect) -> String {
+    switch suspect.helpers.count {
+    case 0: suspect.name
+    case 1: "\(suspect.name) or its helper"
+    default: "\(suspect.name) or its helpers"
+    }
   }
 
   /// Returns the location, and the ways to replay the failure.

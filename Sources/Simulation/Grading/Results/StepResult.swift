@@ -20,7 +20,9 @@ public struct StepResult: Hashable, Sendable {
     case passed, failed, todo, crashed, timeout
   }
 
-  public let step: Step
+  public private(set) var step: Step
+  /// The step whose checks ran. It's an earlier one if its failure was moved to this step.
+  package let checkedStep: Step
   public let status: Status
   /// The rule that was violated, or that was being checked when the code crashed or hung.
   public package(set) var violation: RuleViolation?
@@ -28,6 +30,8 @@ public struct StepResult: Hashable, Sendable {
   public private(set) var position: SourcePosition?
   /// The functions that may have caused a failure. The first one contains `position`.
   package var location: FaultLocation?
+  /// The step that owns the faulty code, if it's known to be another one.
+  package var blamedStep: Step?
   /// An earlier step that also fails, if this step was graded by itself.
   package var earlierFailure: Step?
   /// The heading of the step whose `todo` call was reached during grading.
@@ -45,8 +49,10 @@ public struct StepResult: Hashable, Sendable {
   package var warnings: [String] = []
   /// The number of additional clusters that the learner asked for.
   package var extraRuns: Int = 0
-  /// Whether a passing step's remaining checks were skipped because a later step crashed or hung.
+  /// Whether a passing step's remaining checks were skipped because of a bug in a later step.
   package var isInterrupted: Bool = false
+  /// The last step that a passing step's remaining checks need, if that's known.
+  package var lastRequiredStep: StepID?
 
   public init(
     step: Step, status: Status, violation: RuleViolation? = nil, position: SourcePosition? = nil,
@@ -54,6 +60,7 @@ public struct StepResult: Hashable, Sendable {
     notes: [String] = [], peakMemory: Int? = nil
   ) {
     self.step = step
+    checkedStep = step
     self.status = status
     self.violation = violation
     self.position = position
@@ -75,6 +82,31 @@ public struct StepResult: Hashable, Sendable {
     location = new
   }
 
+  /// The step that "Next", the hint and the suggested diff lead to.
+  package var stepToFix: Step { blamedStep ?? step }
+
+  /// Divides a failure that a later step's code causes into this step's result and that step's.
+  package func moved(to later: Step) -> (interrupted: StepResult, failure: StepResult) {
+    var interrupted: StepResult = StepResult(step: step, status: .passed, notes: notes)
+    (interrupted.isInterrupted, interrupted.blamedStep) = (true, later)
+    var failure: StepResult = self
+    (failure.step, failure.blamedStep, failure.notes) = (later, nil, [])
+    return (interrupted, failure)
+  }
+
+  /// Why a passing step's remaining checks didn't run, or nil if all of them did.
+  package var remainingChecksNote: String? {
+    if isInterrupted {
+      return blamedStep.map { "a bug in step \($0.number) stops the remaining checks" }
+        ?? "a later step crashed or hung"
+    }
+    guard let first = unimplementedStepID?.description ?? unimplementedStep else { return nil }
+    guard let last = lastRequiredStep, let id = unimplementedStepID, id < last else {
+      return "the remaining checks need step \(first)"
+    }
+    return "the remaining checks need steps \(first) to \(last)"
+  }
+
   /// Whether `position` is only a guess at where a failure's bug is.
   package var isPositionGuessed: Bool { position != nil && location?.evidence == .guess }
 
@@ -84,7 +116,7 @@ public struct StepResult: Hashable, Sendable {
   /// The workbook's arguments for rerunning only the failure, such as "check 4.4.stale-term".
   package var checkArguments: String? {
     guard let id = violation?.rule.id else { return nil }
-    return "check " + (StepID(prefixOf: id) == step.id ? id : "\(step.number) \(id)")
+    return "check " + (StepID(prefixOf: id) == checkedStep.id ? id : "\(checkedStep.number) \(id)")
       + (extraRuns > 0 ? " --runs \(extraRuns)" : "")
   }
 

@@ -9,6 +9,10 @@ package struct Suspect: Hashable, Codable, Sendable {
   package let position: SourcePosition
   /// How it's related to the first suspect, such as "which sets votes".
   package var relation: String?
+  /// The learner's own functions that this one ran, which the evidence can't tell apart from it.
+  package var helpers: [Suspect] = []
+
+  package var withHelpers: [Suspect] { [self] + helpers }
 
   /// - Parameter all: Every declaration in the chapter.
   package init(_ declaration: Declaration, path: String, among all: [Declaration]) {
@@ -29,7 +33,7 @@ package struct FaultLocation: Hashable, Codable, Sendable {
     case guess
     /// The code crashed, hung or made a forbidden call in the first suspect.
     case line
-    /// The failure goes away with the solution's version of the first suspect.
+    /// The failure goes away with the solution's version of the first suspect and its helpers.
     case comparison
   }
 
@@ -40,4 +44,6 @@ package struct FaultLocation: Hashable, Codable, Sendable {
   package var check: Int?
   /// The keys of the declarations that the failing check is known to use, once it's been examined.
   package var reached: Set<String> = []
+  /// The number of the step that owns the first suspect, if it's known not to be the failing step.
+  package var owner: String?
 }

@@ -57,12 +57,14 @@ struct FinishedProcess {
     let stepPosition = locator.position(of: step)
     var isPreparing = false
     var missingStep: String?
+    var lastRequiredStep: StepID?
     var (coverage, notes) = ([String](), [String]())
     let lastFailure = report.last { if case .failed = $0 { true } else { false } }
     for line in report {
       switch line {
       case .checking: isPreparing = false
       case .preparing: isPreparing = true
+      case .requires(let step): lastRequiredStep = StepID(step)
       case .coverage(let summary): coverage.append(summary)
       case .note(let note): notes.append(note)
       case .passed(let memory):
@@ -88,6 +90,7 @@ struct FinishedProcess {
         step: step, status: .passed, unimplementedStep: missingStep, printedLines: latestLines,
         notes: notes)
       result.isInterrupted = missingStep == nil
+      result.lastRequiredStep = lastRequiredStep
       return result
     }
     guard let (rule, call) = startedChecks.last else {

@@ -34,7 +34,8 @@ extension HeartbeatChecks {
   }
 
   package var unreachablePeer: Check {
-    makeCheck("unreachable", "An unreachable peer doesn't delay heartbeats to others.") { check in
+    makeCheck("unreachable", "An unreachable peer doesn't delay or stop heartbeats to others.") {
+      check in
       for unreachable in 2...5 {
         let others = (2...5).filter { $0 != unreachable }.map { ServerID($0) }
         try expectSteadyHeartbeats(
@@ -71,7 +72,7 @@ extension HeartbeatChecks {
   package var leadsWithoutReplies: Check {
     makeCheck(
       "missing-replies",
-      "A missing reply changes nothing. Until chapter 8, only a higher term deposes a leader.",
+      "A missing reply changes nothing. Only a higher term makes a leader step down.",
       section: "chapter 3, Sending heartbeats"
     ) { check in
       try check.withServer(State.self) { harness in

@@ -19,6 +19,8 @@ package struct HeartbeatChecks<State: ServerContract> {
     self.reply = reply
   }
 
+  private var hasLog: Bool { State.self is any ReplicationContract.Type }
+
   /// - Parameter section: The source of the rule, in the paper or the workbook.
   func makeCheck(
     _ name: String, _ statement: String, section: String = "§5.2",
@@ -50,7 +52,8 @@ package struct HeartbeatChecks<State: ServerContract> {
               [
                 Fact("S1", await harness.server.report.shortDescription),
                 Fact("sent after", ResultFormatter.describe(sent.time - start)),
-              ], expected: "no message", actual: "\(sent.message.shortDescription) to \(sent.peer)")
+              ], expected: "no message",
+              actual: "\(sent.message.description(hasLog: hasLog)) to \(sent.peer)")
           }
         }
       }
@@ -95,7 +98,7 @@ package struct HeartbeatChecks<State: ServerContract> {
           for sent in harness.sentAppendEntries {
             try check.expect(
               "\(id) is the leader in term 4, but sent \(sent.peer) an incorrect heartbeat.",
-              [Fact("sent", sent.message.fullDescription)],
+              [Fact("sent", describe(sent.message))],
               equal: ComparedValue("term", expected: 4, actual: sent.message.term),
               ComparedValue("leaderID", expected: id, actual: sent.message.leaderID))
           }
@@ -125,8 +128,8 @@ package struct HeartbeatChecks<State: ServerContract> {
   package var sendsOwnTerm: Check {
     makeCheck(
       "own-term",
-      "A request must carry a term in which its sender was the leader, and its entries must match "
-        + "the log that the sender had in that term.",
+      "A request must be built while its sender is still the leader, and carry that term"
+        + (hasLog ? " and entries from the log that it had then." : "."),
       section: "§5.1"
     ) { check in
       let saved = PersistentState(currentTerm: 2, log: [LogEntry(term: 2, command: "a")])
@@ -139,8 +142,8 @@ package struct HeartbeatChecks<State: ServerContract> {
         harness.fireHeartbeatTimer()
         simulation.spawn { await harness.deliverTerm5VoteRequest() }
         await harness.wait(until: .milliseconds(10))
-        try checkMessages(
-          harness.sentAppendEntries, term: 3, await harness.log,
+        try await checkMessages(
+          harness.sentAppendEntries, term: 3, harness,
           "S3 started term 5 while S1 was sending its heartbeats for term 3.", check)
         let report = await harness.server.report
         try check.expect(
@@ -154,8 +157,8 @@ package struct HeartbeatChecks<State: ServerContract> {
           await harness.makeLeader()
           let start = simulation.now
           await harness.run(until: start + .milliseconds(60))
-          try checkMessages(
-            harness.sentAppendEntries.filter { $0.time >= start }, term: term, await harness.log,
+          try await checkMessages(
+            harness.sentAppendEntries.filter { $0.time >= start }, term: term, harness,
             "S1 was elected in term \(term).", check)
           await harness.deliverTerm5VoteRequest()
         }
@@ -173,19 +176,31 @@ package struct HeartbeatChecks<State: ServerContract> {
   }
 
   private func checkMessages(
-    _ messages: [SentRPC<AppendEntries>], term: Term, _ log: Log,
+    _ messages: [SentRPC<AppendEntries>], term: Term, _ harness: ServerHarness<State>,
     _ context: String, _ check: CheckContext
-  ) throws {
-    for sent in messages
-    where sent.message.term != term || sent.message.leaderID != 1 || !sent.isSlice(of: log) {
-      var violation = check.violation(
+  ) async throws {
+    let log: Log = await harness.log
+    let hasSteppedDown: Bool = await harness.server.report.role != .leader
+    for sent in messages {
+      let request: AppendEntries = sent.message
+      if request.term > term {
+        var violation: RuleViolation = check.violation(
+          "\(context) S1 \(hasSteppedDown ? "stepped down, but then" : "then") sent \(sent.peer) "
+            + "a heartbeat for term \(request.term), which it never won.",
+          expected: "no request, or one for term \(term)", actual: describe(request))
+        violation.functions = ["heartbeatIntervalElapsed"]
+        throw violation
+      }
+      try check.expect(
+        request.term == term && request.leaderID == 1 && sent.isSlice(of: log),
         "\(context) S1 then sent \(sent.peer) a request that doesn't match its state as leader.",
-        [Fact("S1's log", log.fullDescription)],
-        expected: "no request, or one from S1 for term \(term) that matches its log",
-        actual: sent.message.fullDescription)
-      // A request from a higher term was built too late, after the leader had stepped down.
-      if sent.message.term > term { violation.functions = ["heartbeatIntervalElapsed"] }
-      throw violation
+        hasLog ? [Fact("S1's log", log.fullDescription)] : [],
+        expected: "a request from S1 for term \(term)" + (hasLog ? " that matches its log" : ""),
+        actual: describe(request))
     }
+  }
+
+  private func describe(_ request: AppendEntries) -> String {
+    hasLog ? request.fullDescription : request.description(hasLog: false)
   }
 }

@@ -16,9 +16,15 @@ extension Describable {
   package static var nilDescription: String { "none" }
 
   /// Returns `shortDescription`, without the fields that are always zero if servers have no log.
-  func description(hasLog: Bool) -> String {
-    if hasLog { return shortDescription }
-    return shortDescription.replacing(", lastLogIndex 0, lastLogTerm 0", with: "")
+  package func description(hasLog: Bool) -> String {
+    hasLog ? shortDescription : shortDescription.withoutEmptyLogFields
+  }
+}
+
+extension String {
+  /// The description of a message, without the fields that describe an empty log.
+  var withoutEmptyLogFields: String {
+    replacing(", lastLogIndex 0, lastLogTerm 0", with: "")
       .replacing(", prevLogIndex 0, prevLogTerm 0, entries [], leaderCommit 0", with: "")
   }
 }

@@ -29,7 +29,8 @@ struct Divergence: Sendable {
   }
 
   private func labeled(_ value: String) -> String {
-    failure.name.isEmpty ? value : "\(failure.name) \(value)"
+    guard failure.name.isEmpty else { return "\(failure.name) \(value)" }
+    return hasLog ? value : value.withoutEmptyLogFields
   }
 
   /// What the server did wrong, for the default summary.

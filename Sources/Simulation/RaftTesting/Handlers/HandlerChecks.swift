@@ -56,9 +56,11 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
         _ rule: Rule, preparing: @escaping @Sendable (CheckContext) throws -> Void,
         grading: @escaping @Sendable (CheckContext) throws -> Void
       ) -> Check {
-        Check(
+        var check: Check = Check(
           rule.id, rule.statement, section: rule.section, call: call,
           preparation: requiredStep > step ? preparing : nil, grading)
+        check.requiredStep = StepID("\(builder.runner.specification.chapter).\(requiredStep)")
+        return check
       }
       let checks = (requiredStep == step ? rules : rules.reversed()).unique.map { rule in
         check(rule) { _ in

@@ -133,7 +133,7 @@ extension InvariantChecker {
         actual: "stored on \(replicas) of \(members.count) \(replicaNoun)")
     }
     report(
-      .committedOnQuorum,
+      .commitsOwnTerm,
       "\(claim), which can still be overwritten: a quorum has it, but not together with an "
         + "entry from the leader's own term.", [id],
       expected: "commitIndex at most \(commits.index)", actual: "commitIndex \(index)")

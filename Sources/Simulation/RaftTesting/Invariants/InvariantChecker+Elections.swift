@@ -17,7 +17,8 @@ extension InvariantChecker {
       let existingLeader = record.leader
       record.leader = existingLeader ?? id
       let voteCount = members.count {
-        record.votes[$0.number - 1] ?? ($0 == id ? state.votedFor : nil) == id
+        record.hasVote(from: $0, for: id)
+          || $0 == id && record.votes[id.number - 1] == nil && state.votedFor == id
       }
       return (existingLeader, voteCount)
     }
@@ -87,6 +88,7 @@ extension InvariantChecker {
     let earlierVote = withTerm(term) { record in
       let earlierVote = record.votes[id.number - 1]
       record.votes[id.number - 1] = earlierVote ?? candidate
+      if !record.hasVote(from: id, for: candidate) { record.extraVotes.append((id, candidate)) }
       return earlierVote
     }
     if let earlierVote, earlierVote != candidate {

@@ -35,10 +35,19 @@ extension InvariantChecker {
       }
     case (let request as AppendEntries, _): checkAppendEntries(request, id, sender, disk: disk)
     case (let reply as AppendEntries.Reply, let request as AppendEntries):
-      if reply.success, reply.term == request.term {
-        let term = request.entries.last?.term ?? request.prevLogTerm
-        checkAcknowledgment(request.lastIndex, term: term, sender: id, request: request, disk: disk)
+      guard reply.success, reply.term == request.term else { break }
+      let (index, term) = (request.lastIndex, request.entries.last?.term ?? request.prevLogTerm)
+      // A host persists whatever is in the log, so the fault can only be in the log itself.
+      if durableLogs[id] == nil, !disk.log.hasEntry(index, term: term),
+        !sender.log.hasEntry(index, term: term)
+      {
+        return report(
+          .acknowledgesOwnLog,
+          "\(id) acknowledged index \(index), but its log doesn't match \(request.sender)'s there.",
+          [id], expected: "a log with term \(term) at index \(index)",
+          actual: "a log that \(sender.log.describeEntry(at: index))")
       }
+      checkAcknowledgment(index, term: term, sender: id, request: request, disk: disk)
     case (let request as InstallSnapshot, _): checkInstallSnapshot(request, id)
     case (let reply as InstallSnapshot.Reply, let request as InstallSnapshot):
       guard reply.term == request.term else { break }
@@ -64,9 +73,8 @@ extension InvariantChecker {
     let members = logs.members(of: id)
     let isLeader = withTerm(term) { record in
       record.leader == id
-        || record.leader == nil
-          && Quorum(of: members.count)
-            .isReached(by: members.count { record.votes[$0.number - 1] == id })
+        || Quorum(of: members.count)
+          .isReached(by: members.count { record.hasVote(from: $0, for: id) })
     }
     if !isLeader {
       report(

@@ -25,10 +25,12 @@ package struct InvariantChecker {
     static let monotonicIndices = Self(6, "commitIndex and lastApplied never decrease")
     static let oneVotePerTerm = Self(7, "one vote per term")
     static let committedOnQuorum = Self(8, "committed entries are on a quorum")
+    static let commitsOwnTerm = Self(8, "only the leader's own term is committed by counting")
     static let accurateMatchIndex = Self(9, "matchIndex never overestimates")
     package static let durableTermAndVote = Self(10, "terms and votes are persisted before sending")
     static let durableEntries = Self(
       10, "entries are persisted before they're sent or acknowledged")
+    static let acknowledgesOwnLog = Self(10, "only entries in the log are acknowledged")
     static let validVote = Self(11, "only valid votes are granted")
     static let messageMatchesSender = Self(12, "messages match their sender's state")
     static let idempotentDelivery = Self(13, "duplicate messages change nothing")
@@ -43,6 +45,8 @@ package struct InvariantChecker {
     var leaderLog: Log?
     /// The vote that each server has sent in a message.
     var votes: [ServerID?]
+    /// Any further votes that a buggy server has granted.
+    var extraVotes: [(voter: ServerID, candidate: ServerID)] = []
     /// For each server, the last index from this term that it persisted while still in this term.
     var storedIndices: [LogIndex]
     /// For each server, the highest index that it has both persisted and acknowledged.
@@ -52,6 +56,10 @@ package struct InvariantChecker {
       votes = Array(repeating: nil, count: servers)
       storedIndices = Array(repeating: 0, count: servers)
       acknowledgedIndices = storedIndices
+    }
+
+    func hasVote(from voter: ServerID, for candidate: ServerID) -> Bool {
+      votes[voter.number - 1] == candidate || extraVotes.contains { $0 == (voter, candidate) }
     }
   }
 

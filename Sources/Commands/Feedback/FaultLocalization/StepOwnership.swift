@@ -1,0 +1,61 @@
+package import Grading
+internal import Platform
+internal import SwiftSource
+
+/// The steps that a function belongs to. A helper belongs to those of the functions that use it.
+package struct StepOwnership: Sendable {
+  /// The steps in which the learner writes or revisits the function, in order.
+  package let writers: [Step]
+  /// The other steps that list it, because their own work may go there in another design.
+  fileprivate let others: [Step]
+
+  package func includes(_ number: String) -> Bool {
+    (writers + others).contains { $0.number == number }
+  }
+
+  /// Returns the step to blame when `step` fails because of the function, if it's another one.
+  func owner(otherThan step: Step) -> Step? {
+    guard !includes(step.number) else { return nil }
+    return writers.last { $0.id < step.id && !$0.isOptional } ?? writers.first
+  }
+}
+
+extension SolutionComparison {
+  /// Returns which steps own a member.
+  func ownership(of member: Member) -> StepOwnership {
+    let users: [Member] = member.isAdded ? users(of: member) : [member]
+    let keys: [String] = users.compactMap(\.original?.declaration.key)
+    let numbers: [String] = regions.filter { keys.contains($0.declaration.key) }.flatMap(\.steps)
+    let functions: [SourceFile.Function] = users.compactMap(\.declaration.function)
+    let steps: [Step] = submission.chapter.steps
+    return StepOwnership(
+      writers: steps.filter { numbers.contains($0.number) },
+      others: steps.filter { step in
+        functions.contains { step.functions.contains(where: $0.matches) }
+      })
+  }
+
+  package func ownership(ofKeys keys: [String]) -> [StepOwnership] {
+    members.filter { keys.contains($0.key) }.map(ownership)
+  }
+
+  /// Returns whether several functions have changed, and one of them belongs to another step.
+  package func hasRivals(to step: Step) -> Bool {
+    let changed: [Member] = members.filter { $0.isChanged && !$0.isAdded }
+    return changed.count > 1 && changed.contains { ownership(of: $0).owner(otherThan: step) != nil }
+  }
+
+  /// Returns the solution's members that use one of the learner's, directly or through helpers.
+  private func users(of added: Member) -> [Member] {
+    var found: [Member] = [added]
+    var pending: [Member] = [added]
+    while let used = pending.popLast() {
+      let users: [Member] = members.filter { user in
+        user.uses(used) && !found.contains { $0.key == user.key }
+      }
+      found += users
+      pending += users.filter(\.isAdded)
+    }
+    return found.filter { !$0.isAdded }
+  }
+}
