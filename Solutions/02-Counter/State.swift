@@ -9,7 +9,7 @@ public actor State: CounterContract {
   let id: ServerID
   /// The other servers in the cluster.
   let peers: [ServerID]
-  /// The network for sending RPCs to peers.
+  /// The network for sending requests to peers.
   let network: any Network
 
   /// The shared counter (2.2 and 2.3).

@@ -88,6 +88,11 @@ import Testing
     }
   }
 
+  @Test func `Saturday reaches step three of chapter 3, and Sunday has time to debug`() {
+    #expect(days[0].flatMap(\.steps).last == "3.3")
+    #expect(days[1].filter { $0.activity == "Slack" }.map(\.time.count).reduce(0, +) >= 45)
+  }
+
   @Test func `the first weekend is two days from 9 to 18, and ends on the finale`() {
     #expect(days.prefix(2).map { $0[0].day } == ["Saturday", "Sunday"])
     for day in days.prefix(2) {

@@ -107,9 +107,16 @@ package struct GradingPipeline: Sendable {
   package static func buildError(_ log: BuildLog) -> WorkbookError {
     let errors = log.errors.map { "  \($0.headline)" }
     let shown = errors.isEmpty ? log.lines.suffix(20).map { "  \($0)" } : errors
+    guard let edited = log.errors.first(where: { $0.file.hasPrefix("Solutions/") })?.file else {
+      return WorkbookError(
+        "The workbook itself failed to build. The errors aren't in any chapter:\n"
+          + shown.joined(separator: "\n"))
+    }
     return WorkbookError(
-      "The workbook itself failed to build. The errors aren't in any chapter:\n"
-        + shown.joined(separator: "\n"))
+      "The reference solution doesn't compile:\n" + shown.joined(separator: "\n")
+        + "\nIf you edited it by mistake, move your code to "
+        + "Chapters/\(edited.trimmingPrefix("Solutions/")). Then restore the solution:\n"
+        + "  git restore \(edited.shellQuoted)")
   }
 
   /// Returns a `todo` result for every step, or nil if the learner has edited the chapter.

@@ -3,104 +3,149 @@ internal import Grading
 internal import Platform
 internal import SwiftSource
 
-/// The learner's declarations that carried functions need, but that can't go in an extension.
+/// The carried declarations that don't go beside the functions that need them.
 ///
-/// Stored properties are added to the later `State.swift`. Types, global functions and extensions
-/// of library types get a file of their own. Nothing is ever removed, since later code may use it.
+/// Stored properties go in a `CarriedBlock` of the later `State.swift`, and the rest in a file of
+/// their own. Both are regenerated each time. An old copy stays only if the chapter still uses it.
 struct CarriedDeclarations: Sendable {
-  static let fileName: String = "CarriedTypes.swift"
+  private struct Item: Sendable {
+    let declaration: Declaration
+    /// The file that it's copied from.
+    let file: SourceFile
+    /// Whether that file is in an earlier chapter, so that this isn't an old copy.
+    let isFresh: Bool
 
-  private typealias Item = (declaration: Declaration, lines: [String], imports: [String])
+    var lines: [String] { file.copy(of: declaration, .visible) }
+    var isProperty: Bool { declaration.owner == "State" && declaration.isStoredProperty }
+    var imports: [String] { file.imports.map { file.lines[$0.line - 1].trimmed } }
+  }
 
   private static let header: String =
-    "// `carry` copies these from your earlier chapters, so make any changes there.\n"
+    "// `carry` copies these from your earlier chapters, so make any changes there."
 
-  private var properties: [Item] = []
-  private var globals: [Item] = []
+  private var items: [Item] = []
 
-  var isEmpty: Bool { properties.isEmpty && globals.isEmpty }
-
-  /// Returns whether a declaration would work unchanged in a later chapter.
-  static func canCarry(_ declaration: Declaration, from source: CarrySource) -> Bool {
-    let alone = SourceFile(source.lines(of: declaration).joined(separator: "\n"))
-    guard alone.problem == nil, alone.outline.count == 1 else { return false }
-    guard declaration.owner != nil else { return true }
-    // The later chapter's initializer wouldn't set a property that has no initial value.
-    let head = declaration.code.prefix { $0 != "{" }
-    return declaration.owner == "State" && declaration.isStoredProperty
-      && (head.contains("=") || declaration.keyword == "var" && head.last?.hasSuffix("?") == true)
+  var isEmpty: Bool { items.isEmpty }
+  var declarations: [Declaration] { items.map(\.declaration) }
+  /// The names of the old copies that stay because the later chapter uses them.
+  var keptNames: [String] {
+    items.filter { !$0.isFresh && $0.declaration.keyword != "extension" }.map(\.declaration.title)
   }
 
-  /// Returns whether another version of the declaration has already been added.
-  func conflicts(with declaration: Declaration) -> Bool {
-    declaration.keyword != "extension"
-      && globals.contains {
-        Self.isSame($0.declaration, declaration) && $0.declaration.code != declaration.code
+  mutating func add(_ helper: Helper) {
+    items.append(Item(declaration: helper.declaration, file: helper.source.file, isFresh: true))
+  }
+
+  /// Keeps the old copies that the later chapter would otherwise be missing.
+  ///
+  /// - Parameters:
+  ///   - old: What was carried before, with the file that each declaration is in.
+  ///   - files: The later chapter's new code, apart from these declarations.
+  mutating func keep(_ old: [(Declaration, SourceFile)], usedBy files: [String: SourceFile]) {
+    let present: [Declaration] =
+      files.values.flatMap { $0.declarations + $0.outline } + declarations
+      + declarations.flatMap(\.members)
+    let keys: Set<String> = Set(present.filter { $0.keyword != "extension" }.map(\.key))
+    var unused: [Item] = old.filter { !keys.contains($0.0.key) || $0.0.keyword == "extension" }
+      .map { Item(declaration: $0, file: $1, isFresh: false) }
+    var users: [Declaration] = files.values.flatMap(\.outline) + declarations
+    while !unused.isEmpty, let user = users.popLast() {
+      var used: [Item] = unused.filter { Self.isUsed($0.declaration, by: user, among: present) }
+      let types: [String] = used.map(\.declaration.qualifiedName)
+      used += unused.filter {
+        $0.declaration.keyword == "extension" && types.contains($0.declaration.name)
       }
-  }
-
-  mutating func add(_ declaration: Declaration, from source: CarrySource) {
-    guard !(properties + globals).contains(where: { Self.isSame($0.declaration, declaration) })
-    else { return }
-    var lines = source.lines(of: declaration)
-    // The functions that use the declaration are now in another file.
-    let keywordLine = declaration.line - 1 - declaration.lines.lowerBound
-    lines[keywordLine].replace(/\b(?:file)?private(?:\(set\))?\s/, with: "")
-    let imports = source.file.imports.map { source.file.lines[$0.line - 1].trimmed }
-    let item = (declaration, lines.map { $0.replacing(/\bfileprivate\s/, with: "") }, imports)
-    if declaration.owner == nil { globals.append(item) } else { properties.append(item) }
-  }
-
-  /// Returns the later chapter with the declarations added.
-  func applied(to submission: Submission) -> Submission {
-    var result = submission
-    let chapter = submission.chapter
-    if !properties.isEmpty, let text = submission.text(at: chapter.statePath) {
-      result.setText(addingProperties(to: SourceFile(text)), at: chapter.statePath)
+      unused.removeAll { item in used.contains { $0.declaration.tokens == item.declaration.tokens }
+      }
+      items += used
+      users += used.map(\.declaration)
     }
-    if !globals.isEmpty {
-      let path = "Chapters/\(chapter.folder)/\(Self.fileName)"
-      let file = SourceFile(submission.text(at: path) ?? Self.header)
-      result.setText(addingGlobals(to: file), at: path)
+    // Keep them in their old order, so that the next run changes nothing.
+    let order: [ArraySlice<Token>] = old.map(\.0.tokens)
+    func rank(_ item: Item) -> Int {
+      item.isFresh ? -1 : order.firstIndex(of: item.declaration.tokens) ?? 0
+    }
+    items.sort { rank($0) < rank($1) }
+  }
+
+  private static func isUsed(
+    _ old: Declaration, by user: Declaration, among present: [Declaration]
+  ) -> Bool {
+    if old.keyword == "extension" {
+      // A conformance can be used without being named, so it stays for as long as its type does.
+      return old.addsConformance && !present.contains { $0.header == old.header }
+        && user.code.contains { $0[...] == old.name.split(separator: ".").last }
+    }
+    let code: [String] = user.tokens.map(\.text)
+    // A function can share its name with a property, as `log(_:)` does with `log`.
+    if old.keyword == "func", present.contains(where: { $0.name == old.name && !$0.isFunction }) {
+      return zip(code, code.dropFirst()).contains { $0 == old.name && $1 == "(" }
+    }
+    guard old.owner == "State", old.isStoredProperty, old.boundNames.count == 1 else {
+      return old.isMentioned(in: code)
+    }
+    return ![old].used(in: user.tokens).isEmpty
+  }
+
+  /// Returns the later chapter with these declarations in place of any earlier ones.
+  func applied(to submission: Submission) -> Submission {
+    var result: Submission = submission
+    let chapter: Chapter = submission.chapter
+    let properties: [Item] = items.filter(\.isProperty)
+    if let file = submission.text(at: chapter.statePath).map(SourceFile.init) {
+      let text: String = CarriedBlock(in: file).text(withProperties: properties.flatMap(\.lines))
+      let present: [String] = file.imports.map(\.name)
+      let imports: [String] = properties.flatMap { zip($0.file.imports, $0.imports) }
+        .filter { !present.contains($0.0.name) }.map(\.1).unique
+      result.setText((imports + [text]).joined(separator: "\n"), at: chapter.statePath)
+    }
+    let others: [Item] = items.filter { !$0.isProperty }
+    if others.isEmpty {
+      result.files[chapter.carriedTypesPath] = nil
+    } else {
+      let imports: [String] = others.flatMap(\.imports).unique.sorted()
+      let parts: [[String]] = [imports, [Self.header]] + others.map(Self.topLevelLines)
+      let text: String = parts.filter { !$0.isEmpty }.joined(separator: [""]).joined(
+        separator: "\n")
+      result.setText(text + "\n", at: chapter.carriedTypesPath)
     }
     return result
   }
 
-  private func addingProperties(to file: SourceFile) -> String {
-    guard let last = file.declarations.last(where: { $0.owner == "State" && $0.isStoredProperty })
-    else { return file.text }
-    var lines = file.lines
-    lines.insert(contentsOf: [""] + properties.flatMap(\.lines), at: last.lines.upperBound + 1)
-    return (Self.imports(of: properties, missingFrom: file) + lines).joined(separator: "\n")
-  }
-
-  private func addingGlobals(to file: SourceFile) -> String {
-    var lines = file.lines.map { [$0] }
-    var added: [String] = []
-    for item in globals {
-      if let old = file.outline.first(where: { Self.isSame($0, item.declaration) }) {
-        for index in old.lines { lines[index] = [] }
-        lines[old.lines.lowerBound] = item.lines
-      } else {
-        added += item.lines + [""]
-      }
+  /// Returns an item's lines, inside an extension if it's a member.
+  private static func topLevelLines(of item: Item) -> [String] {
+    guard let owner = item.declaration.owner else { return item.lines }
+    let block: Declaration? = item.file.block(containing: item.declaration)
+    let clause: [Token] =
+      block?.keyword == "extension" ? Array(block?.tokens.prefix { $0.text != "{" } ?? []) : []
+    guard let first = clause.first, let last = clause.last else {
+      return ["extension \(owner) {"] + item.lines + ["}"]
     }
-    let imports = Self.imports(of: globals, missingFrom: file)
-    let gap = file.imports.isEmpty && !imports.isEmpty ? [""] : []
-    return (imports + gap + lines.joined() + added).joined(separator: "\n")
+    let bytes = Array(item.file.text.utf8)[first.bytes.lowerBound..<last.bytes.upperBound]
+    return [String(decoding: bytes, as: UTF8.self) + " {"] + item.lines + ["}"]
   }
 
-  private static func imports(of items: [Item], missingFrom file: SourceFile) -> [String] {
-    let present = file.imports.map { file.lines[$0.line - 1].trimmed }
-    return items.flatMap(\.imports).unique.filter { !present.contains($0) }
+  /// Returns the record of what was copied into each of the two files, by file name.
+  func records(in result: Submission) -> [String: CarryRecord.File] {
+    var records: [String: CarryRecord.File] = [:]
+    for (path, isProperty) in [
+      (result.chapter.statePath, true), (result.chapter.carriedTypesPath, false),
+    ] {
+      let fresh: [Item] = items.filter { $0.isFresh && $0.isProperty == isProperty }
+      guard !fresh.isEmpty, let text = result.text(at: path) else { continue }
+      let originals: [Declaration] = fresh.map(\.declaration)
+        .flatMap { $0.keyword == "extension" ? $0.members : [$0] }
+      // A copy's digest differs from its original's if a member has lost its access level.
+      let copies: [Declaration] = SourceFile(text).declarations.filter { copy in
+        originals.contains { $0.key == copy.key }
+      }
+      records[String(path.fileName)] = CarryRecord.File(
+        text: text, copies: (originals + copies).map { ($0.key, $0) })
+    }
+    return records
   }
+}
 
-  /// Returns whether two declarations are versions of each other. Extensions must share a member.
-  private static func isSame(_ first: Declaration, _ second: Declaration) -> Bool {
-    guard first.key == second.key else { return false }
-    guard first.keyword == "extension" || second.keyword == "extension" else { return true }
-    return first.code == second.code
-      || first.keyword == second.keyword
-        && !Set(first.members.map(\.key)).isDisjoint(with: second.members.map(\.key))
-  }
+extension Chapter {
+  var carriedTypesPath: String { "Chapters/\(folder)/\(CarriedBlock.typesFileName)" }
 }

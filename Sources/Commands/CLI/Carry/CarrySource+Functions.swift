@@ -36,19 +36,4 @@ extension CarrySource {
     else { return function.name }
     return "\(function.name)(\(type))"
   }
-
-  /// Returns the extensions of the type with this qualified name.
-  func extensions(of type: String?) -> [Declaration] {
-    file.outline.filter { $0.keyword == "extension" && $0.qualifiedName == type }
-  }
-
-  /// Returns the members that `tokens` uses from the learner's extensions of library types.
-  func extensionMembers(usedIn tokens: ArraySlice<Token>) -> [Declaration] {
-    let ownTypes = Set(declarations.filter(\.isType).map(\.qualifiedName))
-    let members = Set(zip(tokens, tokens.dropFirst()).filter { $0.0.text == "." }.map(\.1.text))
-    return additions.filter { addition in
-      guard let owner = addition.owner, members.contains(addition.name) else { return false }
-      return !ownTypes.contains(owner) && !skeleton.contains { $0.owner == owner }
-    }
-  }
 }

@@ -40,13 +40,29 @@ struct CarrySummary {
     if let file = adapted.first?.file {
       lines += style.wrapped("Kept the existing \(titles(of: adapted)) in \(file).", indent: 0)
     }
-    lines += warningLines
+    lines += keptLines + warningLines
     if !backups.isEmpty {
       lines += ["Backups:"] + backups.map { "  \($0)" }
     } else if restored.isEmpty {
       lines.append("The files already had this code. Nothing was changed.")
     }
     return lines + nextSteps(adapting: step)
+  }
+
+  func undoLines(backups: [String]) -> [String] {
+    let outcome: [String] =
+      backups.isEmpty
+      ? ["Chapter \(chapter.number) has no carried functions. Nothing was changed."]
+      : ["Chapter \(chapter.number) has the solution's functions again."] + keptLines + ["Backups:"]
+    return outcome + backups.map { "  \($0)" }
+      + style.advice("Next:", commands: [("check \(chapter.number)", "check your work")])
+  }
+
+  private var keptLines: [String] {
+    let names: [String] = carrier.declarations.keptNames
+    guard !names.isEmpty, carrier.adaptedStep == nil else { return [] }
+    let sentence: String = "Kept \(names.codeList), which chapter \(chapter.number) still uses."
+    return style.wrapped(sentence.escapingControlCharacters, indent: 0)
   }
 
   private var warningLines: [String] {

@@ -14,6 +14,8 @@ struct ChapterCarry {
   private let rewrite: ChapterRewrite
   private let solution: ReferenceSolution
   private let sources: [Int: CarrySource]
+  /// Why each of the other earlier chapters couldn't be read.
+  private let problems: [String]
   /// The learner's files, with the current edition's names, and the solution's, by file name.
   private var learnerFiles: [String: String] = [:]
   private var solutionFiles: [String: String]
@@ -53,14 +55,15 @@ struct ChapterCarry {
       }
     }
     learnerFiles = ChapterRenamer(learnerFiles, chapter: chapter).files
-    if sources.isEmpty, let problem = earlier.problems.last {
-      throw WorkbookError(problem + " Nothing was changed.")
-    }
-    for problem in earlier.problems { context.console.writeError(problem) }
+    problems = earlier.problems
   }
 
   /// Carries what it safely can, and returns the summary's lines.
   func run() async throws -> [String] {
+    if sources.isEmpty, let problem = problems.last {
+      throw WorkbookError(problem + " Nothing was changed.")
+    }
+    for problem in problems where carriesDeclarations { context.console.writeError(problem) }
     var heldBack: [StepID: Regression] = [:]
     var carrier = makeCarrier(holdingBack: heldBack)
     let failing = try await failingSteps(carriedBy: carrier)
@@ -77,7 +80,9 @@ struct ChapterCarry {
     var rewrite = rewrite
     rewrite.proposed = submission(from: carrier)
     // Add to the learner's own files only if the result could be verified.
-    if !carrier.declarations.isEmpty, verifier.foundErrors(in: rewrite.proposed) {
+    if carriesDeclarations, carrier.declarations.applied(to: baseline) != baseline,
+      verifier.foundErrors(in: rewrite.proposed)
+    {
       var cautious = self
       cautious.carriesDeclarations = false
       return try await cautious.run()
@@ -86,17 +91,43 @@ struct ChapterCarry {
     var summary = CarrySummary(carrier: carrier, chapter: chapter, style: context.console.style)
     summary.failingSteps = failing
     summary.isUnverified = verifier.foundErrors(in: rewrite.proposed)
-    summary.removedEdits = removedEdits(by: carrier, record: record)
+    summary.removedEdits =
+      removedEdits(by: carrier, record: record) + removedEdits(in: rewrite.proposed, record: record)
     guard summary.hasCarriedFunctions || !rewrite.changedPaths.isEmpty else {
       throw WorkbookError(summary.nothingCarriedMessage)
     }
     record.files.merge(carrier.record.files) { _, new in new }
+    if carriesDeclarations, adaptedStep == nil {
+      let new: [String: CarryRecord.File] = carrier.declarations.records(in: rewrite.proposed)
+      for name in ["State.swift", CarriedBlock.typesFileName] { record.files[name] = new[name] }
+    }
     rewrite.records = [(CarryRecord.path(for: chapter), Data(try record.json.utf8))]
     let backups = try rewrite.commit()
     return summary.lines(
       adapting: adaptedStep,
       restored: carrier.files.keys.filter { learnerFiles[$0] == nil }.sorted(),
       backups: backups.values.sorted())
+  }
+
+  /// Puts the solution's functions back, and returns the summary's lines.
+  func undo() async throws -> [String] {
+    let carrier: FunctionCarrier = FunctionCarrier(
+      chapter: chapter, learnerFiles: learnerFiles, solutionFiles: solutionFiles, sources: [:],
+      carriesDeclarations: true, startsOver: true)
+    var rewrite: ChapterRewrite = rewrite
+    rewrite.proposed = submission(from: carrier)
+    // A step may fail without the learner's own design, but that's what they asked for.
+    if let regression = try await verifier.regression(
+      from: baseline, to: rewrite.proposed, steps: [])
+    {
+      throw WorkbookError(
+        "Nothing was changed, because chapter \(chapter.number) "
+          + "\(regression.phrase.escapingControlCharacters) with the solution's functions.")
+    }
+    rewrite.records = [(CarryRecord.path(for: chapter), nil)]
+    let backups: [String] = try rewrite.commit().values.sorted()
+    return CarrySummary(carrier: carrier, chapter: chapter, style: context.console.style)
+      .undoLines(backups: backups)
   }
 
   private func makeCarrier(holdingBack heldBack: [StepID: Regression]) -> FunctionCarrier {
@@ -106,7 +137,7 @@ struct ChapterCarry {
   }
 
   private func submission(from carrier: FunctionCarrier) -> Submission {
-    var result = carrier.declarations.applied(to: baseline)
+    var result = carriesDeclarations ? carrier.declarations.applied(to: baseline) : baseline
     for file in chapter.inheritedFiles {
       guard let text = carrier.files[file.name], text != learnerFiles[file.name] else { continue }
       result.setText(text, at: chapter.path(of: file))
@@ -192,12 +223,29 @@ struct ChapterCarry {
         record.files[file.name]?.digest != ContentHash.digest(of: [old])
       else { return nil }
       let (before, after) = (SourceFile(old), SourceFile(text))
-      let kept = Set(after.declarations.map(\.code))
+      let kept = Set((after.declarations + carrier.declarations.declarations).map(\.code))
       let names = file.edited.filter { !kept.contains($0.code) }.map(\.name)
       let comments = after.comments + SourceFile(solutionFiles[file.name] ?? "").comments
       let isIntact =
         names.isEmpty && before.problem == nil && before.comments.allSatisfy(comments.contains)
       return isIntact ? nil : (file.name, names)
+    }
+  }
+
+  /// Returns the carried properties and types whose edits will be overwritten, by file.
+  private func removedEdits(in proposed: Submission, record: CarryRecord)
+    -> [(file: String, names: [String])]
+  {
+    let kept: Set<[String]> = Set(proposed.sourceFiles.values.flatMap(\.declarations).map(\.code))
+    return [chapter.statePath, chapter.carriedTypesPath].compactMap { path in
+      let (name, old) = (String(path.fileName), SourceFile(baseline.text(at: path) ?? ""))
+      let copies: [Declaration] =
+        path == chapter.statePath ? CarriedBlock(in: old).properties : old.separableDeclarations
+      let edited: [Declaration] = copies.filter {
+        !kept.contains($0.code)
+          && record.files[name]?.declarations[$0.key]?.contains($0.digest) != true
+      }
+      return edited.isEmpty ? nil : (name, edited.map(\.name))
     }
   }
 }

@@ -1,3 +1,4 @@
+internal import Curriculum
 internal import Feedback
 internal import Grading
 internal import Platform
@@ -65,10 +66,10 @@ struct FunctionCarrier: Sendable {
   let adaptedStep: StepID?
   /// The keys of the declarations in the whole solution, and in its `State.swift` alone.
   private let solutionKeys, solutionStateKeys: Set<String>
-  /// The declarations in the later chapter's `State.swift` and added files.
+  /// The declarations in the later chapter's `State.swift` and added files, apart from old copies.
   private let ownDeclarations: [Declaration]
   private let heldBack: [StepID: Regression]
-  private let carriesDeclarations: Bool
+  let carriesDeclarations: Bool
   /// The helpers in the files processed so far.
   private var placedHelpers: [Declaration] = []
 
@@ -80,10 +81,11 @@ struct FunctionCarrier: Sendable {
   ///   - adaptedStep: If given, carry only this step's functions that the later chapter changes.
   ///   - heldBack: The steps to skip, with what each one would break.
   ///   - carriesDeclarations: If false, skip the functions that need a property or a type.
+  ///   - startsOver: Whether to discard what the inherited files have now.
   init(
     chapter: Chapter, learnerFiles: [String: String], solutionFiles: [String: String],
     sources: [Int: CarrySource], adaptedStep: StepID? = nil, heldBack: [StepID: Regression] = [:],
-    carriesDeclarations: Bool = false
+    carriesDeclarations: Bool = false, startsOver: Bool = false
   ) {
     self.chapter = chapter
     self.heldBack = heldBack
@@ -94,21 +96,55 @@ struct FunctionCarrier: Sendable {
     solutionKeys = Set(keys.values.joined())
     solutionStateKeys = keys["State.swift"] ?? []
     let inherited = chapter.inheritedFiles
-    let generated =
-      inherited.map(\.name) + (carriesDeclarations ? [CarriedDeclarations.fileName] : [])
-    let ownFiles = learnerFiles.filter { !generated.contains($0.key) }
-    ownDeclarations = ownFiles.sorted { $0.key < $1.key }.flatMap {
-      SourceFile($0.value).declarations
+    var ownFiles = learnerFiles.filter { !inherited.map(\.name).contains($0.key) }
+    if carriesDeclarations {
+      ownFiles[CarriedBlock.typesFileName] = nil
+      ownFiles["State.swift"] = ownFiles["State.swift"].map {
+        CarriedBlock(in: SourceFile($0)).textWithoutBlock
+      }
+    }
+    let parsed: [String: SourceFile] = ownFiles.mapValues(SourceFile.init)
+    ownDeclarations = parsed.sorted { $0.key < $1.key }.flatMap { _, file in
+      file.declarations + file.outline.filter { $0.keyword == "extension" }
     }
     // Process Changed.swift last. It isn't regenerated, so shared helpers belong in other files.
     for file in inherited.filter(\.origins.isEmpty) + inherited.filter({ !$0.origins.isEmpty }) {
-      if files[file.name] == nil { files[file.name] = solutionFiles[file.name] }
+      if files[file.name] == nil || startsOver && !file.name.isCompatibilityFile {
+        files[file.name] = solutionFiles[file.name]
+      }
       if adaptedStep == nil || !file.origins.isEmpty {
         carry(into: file)
       } else {
         recordHelpers(SourceFile(files[file.name] ?? ""))
       }
     }
+    guard carriesDeclarations else { return }
+    let generated: [String] = inherited.map(\.name).filter { !$0.isCompatibilityFile }
+    declarations.keep(
+      oldCopies(in: learnerFiles, inherited: generated),
+      usedBy: parsed.merging(generated.map { ($0, SourceFile(files[$0] ?? "")) }) { $1 })
+  }
+
+  /// Returns the learner's own declarations that the chapter's generated code had before this run.
+  private func oldCopies(in old: [String: String], inherited: [String]) -> [(
+    Declaration, SourceFile
+  )] {
+    let state: SourceFile = SourceFile(old["State.swift"] ?? "")
+    let others = ([CarriedBlock.typesFileName] + inherited).flatMap { name in
+      let file: SourceFile = SourceFile(old[name] ?? "")
+      let types: Set<String> = Set(file.declarations.filter(\.isTypeName).map(\.qualifiedName))
+      // An extension of a carried type stays whole, as does one that adds a conformance.
+      return file.outline.filter { $0.keyword != "import" }.flatMap { block in
+        let isWhole: Bool =
+          !block.isType
+          || (name == CarriedBlock.typesFileName
+            ? block.keyword != "extension" || block.addsConformance || types.contains(block.name)
+            : block.keyword != "extension" && !solutionKeys.contains(block.key))
+        return (isWhole ? [block] : block.members).map { ($0, file) }
+      }
+    }
+    return CarriedBlock(in: state).properties.map { ($0, state) }
+      + others.filter { !solutionKeys.contains($0.0.key) }
   }
 
   /// A function to replace, and its replacement.
@@ -116,7 +152,7 @@ struct FunctionCarrier: Sendable {
     let target: Declaration
     let source: CarrySource
     let function: Declaration
-    let helpers: [Declaration]
+    let helpers: [Helper]
   }
 
   private mutating func carry(into inherited: InheritedFile) {
@@ -164,10 +200,17 @@ struct FunctionCarrier: Sendable {
       let text = applying(moves, to: file, inherited)
       files[name] = text
       let copies = moves.flatMap {
-        [($0.target.key, $0.function)] + $0.helpers.filter(\.isMovable).map { ($0.key, $0) }
+        [($0.target.key, $0.function)]
+          + $0.helpers.filter(\.isSibling).map { ($0.declaration.key, $0.declaration) }
       }
       // An adapted function is meant to differ from its source.
-      if adaptedStep == nil { record.files[name] = CarryRecord.File(text: text, copies: copies) }
+      guard adaptedStep == nil else { return recordHelpers(SourceFile(text)) }
+      // A copy's digest differs from its original's if a member has lost its access level.
+      let written = SourceFile(text).declarations.filter { copy in
+        copies.contains { $0.0 == copy.key }
+      }
+      record.files[name] = CarryRecord.File(
+        text: text, copies: copies + written.filter(\.isType).map { ($0.key, $0) })
     }
     recordHelpers(SourceFile(files[name] ?? ""))
   }
@@ -180,87 +223,32 @@ struct FunctionCarrier: Sendable {
   private func helpers(
     of function: Declaration, original: Declaration, source: CarrySource,
     _ inherited: InheritedFile
-  ) throws(SkipReason) -> [Declaration] {
+  ) throws(SkipReason) -> [Helper] {
     if let type = function.owner, type != "State", !source.keepsLayout(of: type) {
       throw .redesignedType(type)
     }
-    let visible = source.additions.filter { [nil, function.owner, "State"].contains($0.owner) }
+    let number: Int = sources.first { $0.value.names === source.names }?.key ?? 0
+    let ancestors: [Int] =
+      Curriculum.chapter(number)?.inheritedFiles.flatMap(\.sourceChapters) ?? []
+    let search: HelperSearch = HelperSearch(
+      sources: [source] + Set(ancestors).sorted(by: >).compactMap { sources[$0] },
+      solutionKeys: solutionKeys,
+      existing: ownDeclarations + placedHelpers + declarations.declarations,
+      carriesDeclarations: carriesDeclarations)
+    let (helpers, used) = try search.helpers(of: function)
+    if let name = inherited.missingNames.first(where: used.flatMap(\.code).contains) {
+      throw .usesRemovedMember(name)
+    }
     let hooks = source.skeleton.filter {
       $0.isMovable && solutionStateKeys.contains($0.key) && source.step(forKey: $0.key) == nil
     }
-    var uncalledHooks = adaptedStep == nil ? hooks.used(in: original.tokens) : []
-    var (helpers, pending) = ([Declaration](), [function])
-    var visited: Set<Token> = []
-    while let next = pending.popLast() {
-      if let name = inherited.missingNames.first(where: next.code.contains) {
-        throw .usesRemovedMember(name)
-      }
-      for member in source.extensionMembers(usedIn: next.tokens) {
-        guard let existing = ownDeclarations.matching(member).first else {
-          guard carriesDeclarations else {
-            throw .needsExtension(member.title, at: source.position(of: member))
-          }
-          let blocks = source.extensions(of: member.owner).filter { block in
-            block.members.contains { $0.firstToken == member.firstToken }
-              && visited.insert(block.firstToken).inserted
-          }
-          helpers += blocks
-          pending += blocks
-          continue
-        }
-        guard existing.code == member.code else {
-          throw .nameConflict(member.title, at: source.position(of: member))
-        }
-      }
-      let called = uncalledHooks.used(in: next.tokens).map(\.key)
-      uncalledHooks.removeAll { called.contains($0.key) }
-      for helper in visible.used(in: next.tokens)
-      where visited.insert(helper.firstToken).inserted {
-        guard
-          helper.owner == function.owner || helper.owner == nil
-            || function.owner == "PersistingNetwork"
-        else { continue }
-        let isCopied = try needsCopy(helper, in: source)
-        let parts = [helper] + (helper.isMovable ? [] : source.extensions(of: helper.qualifiedName))
-        if isCopied { helpers += parts }
-        // A property that's already there may have a carried type, which has to be kept up to date.
-        let mayUseCarriedType =
-          helper.isStoredProperty && files[CarriedDeclarations.fileName] != nil
-        if isCopied || helper.isMovable || mayUseCarriedType { pending += parts }
-      }
+    let called: [String] = used.flatMap { hooks.used(in: $0.tokens) }.map(\.key)
+    if adaptedStep == nil,
+      let hook = hooks.used(in: original.tokens).first(where: { !called.contains($0.key) })
+    {
+      throw .bypassesHook(hook.title)
     }
-    if let hook = uncalledHooks.first { throw .bypassesHook(hook.title) }
     return helpers
-  }
-
-  /// Returns whether the later chapter lacks the helper. Throws if the helper can't be copied.
-  private func needsCopy(_ helper: Declaration, in source: CarrySource) throws(SkipReason) -> Bool {
-    if helper.isMovable || helper.owner == nil, solutionKeys.contains(helper.key) {
-      throw .nameConflict(helper.title, at: source.position(of: helper))
-    }
-    if helper.isMovable, source.additions.matching(helper).count > 1 {
-      throw .unclear(helper.title, at: source.position(of: helper))
-    }
-    let namesakes = (ownDeclarations + placedHelpers).matching(helper)
-    if let existing = namesakes.first(where: { !$0.isPrivate || !helper.isPrivate }) {
-      // A stored property that differs is reported, but the later chapter may need it to differ.
-      if existing.isStoredProperty, helper.isStoredProperty { return false }
-      guard !existing.isPrivate, existing.code == helper.code else {
-        throw .nameConflict(helper.title, at: source.position(of: helper))
-      }
-      return false
-    }
-    if declarations.conflicts(with: helper) {
-      throw .nameConflict(helper.title, at: source.position(of: helper))
-    }
-    let canCarry = carriesDeclarations && CarriedDeclarations.canCarry(helper, from: source)
-    guard helper.isMovable || canCarry else {
-      // The declaration will be in a different file from the function that uses it.
-      let text = source.file.lines[helper.line - 1].trimmed.replacing(
-        /\b(?:file)?private(?:\(set\))?\s/, with: "")
-      throw .needsDeclaration(helper.title, at: source.position(of: helper), text: text)
-    }
-    return true
   }
 
   /// Returns the file's text with the functions replaced, and their helpers and imports added.
@@ -274,43 +262,38 @@ struct FunctionCarrier: Sendable {
     }
     for move in moves {
       let (target, function) = (move.target, move.function)
-      var newLines = move.source.lines(of: function)
       // Other files and the graders call the function, whatever access it had in its own chapter.
-      if function.isPrivate || target.has("public") && !function.has("public") {
-        let index = function.line - 1 - function.lines.lowerBound
-        newLines[index].replace(
-          /\b(?:private|fileprivate|internal)\s/, with: "", maxReplacements: 1)
-        if target.has("public") {
-          newLines[index].replace(
-            function.keyword, with: "public \(function.keyword)", maxReplacements: 1)
-        }
-      }
+      let newLines: [String] = move.source.file.copy(
+        of: function, target.has("public") ? .madePublic : .visible, named: target.name)
       guard !inherited.origins.isEmpty else {
         replace(target.lines, with: newLines)
         continue
       }
       // Keep this chapter's comment, which says what to change.
-      newLines.removeFirst(function.line - 1 - function.lines.lowerBound)
-      newLines[0] = newLines[0].replacing("func \(function.name)", with: "func \(target.name)")
-      replace(target.line - 1...target.lines.upperBound, with: newLines)
+      let code = newLines.dropFirst(function.firstToken.line - 1 - function.lines.lowerBound)
+      replace(target.firstToken.line - 1...target.lines.upperBound, with: Array(code))
     }
     let existing = file.declarations
-    var seen: Set<[String]> = []
+    var placed: [Helper] = []
     let needed = moves.flatMap { move in move.helpers.map { (helper: $0, move: move) } }
-    for (helper, move) in needed.sorted(by: { $0.helper.line < $1.helper.line })
-    where seen.insert([helper.key] + helper.code).inserted {
-      helpers += helper.keyword == "extension" ? helper.members.map(\.title) : [helper.title]
-      guard helper.isMovable else {
-        declarations.add(helper, from: move.source)
-        continue
-      }
-      let newLines = move.source.lines(of: helper)
-      let siblings = existing.filter { $0.owner == helper.owner }
-      let lastInBlock = siblings.last { $0.ownerBraceIndex == move.target.ownerBraceIndex }
-      if let old = existing.first(where: { $0.key == helper.key }) {
-        replace(old.lines, with: newLines)
-      } else if let last = lastInBlock ?? siblings.last {
-        lines[last.lines.upperBound] += [""] + newLines
+    for (var helper, move) in needed.sorted(by: {
+      $0.helper.declaration.line < $1.helper.declaration.line
+    })
+    where !placed.contains(where: helper.isSame) {
+      placed.append(helper)
+      helper.isShared = needed.contains { $0.helper.isSame(as: helper) && $0.helper.isShared }
+      let declaration: Declaration = helper.declaration
+      helpers += (declaration.keyword == "extension" ? declaration.members : [declaration]).map(
+        \.title)
+      let siblings = existing.filter { $0.owner == declaration.owner }
+      let last =
+        siblings.last { $0.ownerBraceIndex == move.target.ownerBraceIndex } ?? siblings.last
+      if helper.isSibling, let old = existing.first(where: { $0.key == declaration.key }) {
+        replace(old.lines, with: helper.lines)
+      } else if helper.isSibling, let last {
+        lines[last.lines.upperBound] += [""] + helper.lines
+      } else {
+        declarations.add(helper)
       }
     }
     let imports = moves.flatMap { move in

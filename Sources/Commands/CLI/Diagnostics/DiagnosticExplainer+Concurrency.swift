@@ -9,15 +9,20 @@ extension DiagnosticExplainer {
     "allSatisfy", "min", "max",
   ]
 
+  /// How to handle an error that can't propagate. A bare `try?` would carry on after a failure.
+  private var handlingAdvice: String {
+    lineContains("sleep")
+      ? "If the sleep is canceled, stop: `do { try await … } catch { return }`."
+      : "Use `try?` instead, and check for failure: `guard let result = try? … else { … }`."
+  }
+
   /// How to mark a throwing call, which depends on whether the enclosing closure can throw.
   private var tryAdvice: String {
-    let (keywords, optionalKeywords) = isAsync ? ("try await", "try? await") : ("try", "try?")
+    let keywords: String = isAsync ? "try await" : "try"
     let useTry = "This call can throw. Mark it with `\(keywords)`."
-    let useOptionalTry =
-      "This call can throw, but errors can't propagate from here. Use `\(optionalKeywords) …` to "
-      + "get nil on failure."
-    let useEither =
-      "\(useTry) If the closure can't throw, use `\(optionalKeywords) …` to get nil on failure."
+    let useOptionalTry: String =
+      "This call can throw, but errors can't propagate from here. \(handlingAdvice)"
+    let useEither: String = "\(useTry) If the closure can't throw, handle the error inside it."
     guard let closure = enclosingClosures.first else { return useOptionalTry }
     let words = Set(closure)
     if words.contains("addTask") {
@@ -58,7 +63,7 @@ extension DiagnosticExplainer {
       return "Getting the next result can throw. Use `for try await`."
     }
     if mentions("errors thrown from here are not handled") {
-      return "Errors can't propagate from here. Replace `try` with `try?` to get nil on failure."
+      return "Errors can't propagate from here. \(handlingAdvice)"
     }
     if mentions("error is not handled because the enclosing function is not declared 'throws'") {
       return "This function isn't declared to throw. If it's one of your own helpers, add `throws` "
@@ -69,14 +74,15 @@ extension DiagnosticExplainer {
       if isAsyncType.first == true, isAsyncType.last == false {
         return "This closure can't suspend or throw. Start a task inside it: `Task { … }`."
       }
-      return "This closure isn't allowed to throw. Replace `try` with `try?` to get nil on failure."
-        + (chapter == 1
-          ? " If this is a task group, you can use `withThrowingTaskGroup` instead." : "")
+      return chapter == 1 && lineContains("addTask")
+        ? "This task group's children can't throw. Use `withThrowingTaskGroup`, so that their errors "
+          + "propagate."
+        : "This closure isn't allowed to throw. \(handlingAdvice)"
     }
     let isTimerTask = lineContains("Task") && lineContains("timer")
     if mentions("no exact matches in call to initializer"), isTimerTask {
-      return "The task stored in `timer` isn't allowed to throw. Handle the error inside the task, "
-        + "for example with `try?`."
+      return "The task stored in `timer` isn't allowed to throw. If the sleep is canceled, return "
+        + "before the action: `do { try await … } catch { return }`."
     }
     return nil
   }

@@ -17,7 +17,7 @@ extension DiagnosticExplainer {
     // An `Int` in a dictionary is probably a count, so 0 is a sensible default.
     let isCount = quotedNames.last == "Int" && nextToken == "["
     return "This value is optional, so it may be nil. Unwrap it with `if let` or `guard let`"
-      + (isCount ? ", or provide a default: `… ?? 0`." : ".")
+      + (isCount ? ", or give the subscript a default: `[…, default: 0]`." : ".")
   }
 
   private static let numericTypes: Set = [
@@ -38,8 +38,8 @@ extension DiagnosticExplainer {
     }
     guard let type = ordinals.first(where: isUsedAsInteger) else { return nil }
     if type == "LogIndex", mentions("'Strideable'") {
-      return "You can't iterate over a range of log indexes. Use a `while` loop, or iterate over "
-        + "`first.number...last.number`."
+      return "You can't iterate over a range of log indexes. Use a `while` loop, which also works "
+        + "when the range would be empty."
     }
     return "`\(type)` is its own type. You can add or subtract an `Int`, which gives another "
       + "`\(type)`. For anything else, convert with `.number` and `\(type)(…)`."
@@ -72,7 +72,9 @@ extension DiagnosticExplainer {
     guard let expected = mixed.last, Set(mixed).count > 1 else { return nil }
     return mentions("binary operator")
       ? "\(noConversion) Wrap the other operand in `\(mixed[0])(…)`."
-      : "\(noConversion) Wrap this value in `\(expected)(…)`."
+      : "\(noConversion) Wrap this value in `\(expected)(…)`"
+        + (mixed[0] == "Double" && expected == "Int"
+          ? " only if you mean to drop its fraction." : ".")
   }
 
   var conversionAdvice: String? {
@@ -149,7 +151,9 @@ extension DiagnosticExplainer {
       return "Sleep on the injected clock: `clock.sleep(for: …)`."
     }
     if to == "Outcome", from.hasSuffix("Response") || from.hasSuffix("Answer") {
-      return "Wrap the response in `.applied(…)` to make it an `Outcome`."
+      return lineContains("return") && lineContains("apply") && chapter == 4
+        ? "A command has to be committed before it's applied. Propose it, and wait for its `Outcome`."
+        : "Wrap the response in `.applied(…)` to make it an `Outcome`."
     }
     if from.hasPrefix("CheckedContinuation<") || from.contains("CheckedContinuation<Void, Never>"),
       to.contains("CheckedContinuation<")
@@ -222,6 +226,6 @@ extension DiagnosticExplainer {
     }
     return mentions("cannot assign to property")
       ? "`\(name)` is immutable. Create a new value with a different `\(name)`."
-      : "Parameters are constants. Make a mutable copy first: `var copy = \(name)`."
+      : "`\(name)` is a constant. Make a mutable copy first: `var copy = \(name)`."
   }
 }

@@ -22,6 +22,8 @@ struct ChapterDiff {
   let inherited: [CarriedFile]
   /// The files that the learner added, named by their paths within the chapter's folder.
   let added: [(name: String, source: SourceFile)]
+  /// The learner's own functions that the selected step's functions use.
+  var helpers: [(title: String, lines: [String])] = []
 
   init(
     chapter: Chapter, learner: String, solution: ReferenceSolution, inherited: [CarriedFile] = [],
@@ -118,6 +120,10 @@ struct ChapterDiff {
             function.isMissing ? " (missing from your file, or its braces are unbalanced)" : ""
           return style.wrapped(function.name + note, indent: 2)
             + Self.render(function.diff, context: 100, style: style)
+        }
+        + helpers.flatMap { title, lines in
+          style.wrapped(title.escapingControlCharacters, indent: 2)
+            + Self.render(LineDiff(from: lines, to: []), style: style)
         } + [""]
     }
   }

@@ -12,7 +12,7 @@ enum Regression: Hashable, Sendable {
   /// A phrase that can follow "the code".
   var phrase: String {
     switch self {
-    case .compileError(let message): "wouldn't compile (\(message))"
+    case .compileError(let error): "wouldn't compile (\(error.replacing("\n", with: ", ")))"
     case .failingStep(let step): "wouldn't pass step \(step.number)"
     }
   }
@@ -46,7 +46,10 @@ final class RewriteVerifier {
     guard newErrors.isEmpty else {
       let oldErrors = try await compileErrors(in: old)
       if !oldErrors.isEmpty { try await requireWorkingCompiler(for: old.chapter) }
-      return newErrors.first { !oldErrors.contains($0) }.map(Regression.compileError)
+      // An error's second line says where it is, which the change may have altered.
+      let known: [Substring] = oldErrors.map { $0.prefix { $0 != "\n" } }
+      return newErrors.first { !known.contains($0.prefix { $0 != "\n" }) }.map(
+        Regression.compileError)
     }
     let failing = try await failingSteps(among: steps ?? new.chapter.steps, in: new)
     let failedBefore = try await failingSteps(among: failing, in: old)

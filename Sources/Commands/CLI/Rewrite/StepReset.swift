@@ -4,7 +4,7 @@ internal import Grading
 internal import Platform
 internal import SwiftSource
 
-/// Restores the skeleton's code in one step's functions, wherever they are, and nothing else.
+/// Replaces the bodies of a step's functions, wherever they are, and nothing else.
 struct StepReset {
   private let submission: Submission
   private let solution: ReferenceSolution
@@ -26,13 +26,24 @@ struct StepReset {
 
   /// - Throws: `WorkbookError` if it isn't certain where one of the functions starts and ends.
   func resetting(_ step: Step) throws -> Submission {
+    try replacing(solution.regions.filter { $0.step == step.number }) { region, function in
+      // Leave an existing `todo` alone, even if its title is from an earlier edition.
+      let isTodo = function.tokens.callsTodo && function.tokens.count == 6
+      return region.isUntouched(function) || isLegacy && isTodo ? nil : skeleton(of: region)
+    }
+  }
+
+  /// Returns the code with new bodies for some functions. A nil body leaves a function as it is.
+  func replacing(
+    _ regions: [ReferenceSolution.Region],
+    with body: (ReferenceSolution.Region, SourceFile.Function) -> [String]?
+  ) throws -> Submission {
     var bodies: [String: [(function: SourceFile.Function, lines: [String])]] = [:]
-    for region in solution.regions where region.step == step.number {
+    for region in regions {
       for (path, declaration) in try implementations(of: region) {
-        guard let file = files[path], let function = declaration.function else { continue }
-        // Leave an existing `todo` alone, even if its title is from an earlier edition.
-        let isTodo = function.tokens.callsTodo && function.tokens.count == 6
-        if region.isUntouched(function) || isLegacy && isTodo { continue }
+        guard let file = files[path], let function = declaration.function,
+          let newLines = body(region, function)
+        else { continue }
         if let line = file.lineWithMisplacedBrace(in: declaration)
           ?? swallowedLine(in: function, file)
         {
@@ -41,7 +52,7 @@ struct StepReset {
               + "layout at \(path):\(line). Fix the braces or the indentation, and try again.")
         }
         let indent = file.indentation(of: declaration) + file.indentationUnit
-        let lines = skeleton(of: region).map { indent + $0.dropFirst(region.indent.count) }
+        let lines = newLines.map { $0.isEmpty ? "" : indent + $0.dropFirst(region.indent.count) }
         bodies[path, default: []].append((function, lines))
       }
     }

@@ -2,14 +2,22 @@ internal import Feedback
 internal import Foundation
 internal import Grading
 internal import Platform
+internal import SwiftSource
 
 /// Evaluates code with the real compiler and graders.
 struct ToolchainEvaluator: SubmissionEvaluator {
   func compileErrors(in submission: Submission, context: CommandContext) async throws -> [String] {
     let (log, compiles) = try await submission.diagnose(in: context)
     guard !compiles else { return [] }
-    return log.errors.isEmpty
-      ? [log.lines.first ?? "the compiler failed"] : log.errors.map(\.message)
+    guard !log.errors.isEmpty else { return [log.lines.first ?? "the compiler failed"] }
+    let files: [String: SourceFile] = submission.sourceFiles
+    return log.errors.map { error in
+      // This code exists only in memory, so a line number would be no use.
+      let place: Declaration? = files[error.file]?.declarations.last {
+        $0.lines.contains(error.line - 1)
+      }
+      return error.message + (place.map { "\nin \($0.title) in \(error.file.fileName)" } ?? "")
+    }
   }
 
   func passingSteps(among steps: [Step], in submission: Submission, context: CommandContext)

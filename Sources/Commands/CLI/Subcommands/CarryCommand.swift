@@ -6,11 +6,12 @@ internal import Platform
 extension Subcommand {
   static let carry = Subcommand(
     name: "carry", summary: "Copy your code from earlier chapters into a later chapter.",
-    usage: ["<chapter>", "10 --adapt <step>", "[<chapter>] --solution"],
+    usage: ["<chapter> [--undo]", "10 --adapt <step>", "[<chapter>] --solution"],
     arguments: [
       .init("<chapter>", "The chapter that should use your code instead of the solution's.")
     ],
     options: [
+      .init("--undo", "Go back to the solution's functions, keeping your work in the chapter."),
       .init("--adapt <step>", "Copy a function that chapter 10 changes, so you can adapt it."),
       .init(
         "--solution",
@@ -30,9 +31,12 @@ extension Subcommand {
         + "Your own helpers, properties and types are copied too. You can run this "
         + "again at any time: it regenerates the files, but keeps what you've adapted in "
         + "Changed.swift.",
-      "Backups go to .workbook/backups. `reset <chapter>` restores the solution's functions.",
+      "Backups go to .workbook/backups.",
     ]
   ) { arguments, context in
+    if arguments.has("--undo"), let other = ["--adapt", "--solution"].first(where: arguments.has) {
+      throw UsageError("--undo and \(other) can't be used together.")
+    }
     if arguments.gradingTarget == .solution {
       guard arguments.values["--adapt"] == nil else {
         throw UsageError("--adapt and --solution can't be used together.")
@@ -61,8 +65,8 @@ extension Subcommand {
     if arguments.gradingTarget == .solution {
       try SolutionCopies(context: context).regenerateInheritedFiles(of: chapter)
     } else {
-      context.console.write(
-        try await ChapterCarry(into: chapter, adapting: step, context: context).run())
+      let carry: ChapterCarry = try ChapterCarry(into: chapter, adapting: step, context: context)
+      context.console.write(try await arguments.has("--undo") ? carry.undo() : carry.run())
     }
     return 0
   }

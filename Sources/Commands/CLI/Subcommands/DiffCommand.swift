@@ -17,7 +17,8 @@ extension Subcommand {
     notes: [
       "Nothing is built, so this works even if your code doesn't compile. A difference isn't "
         + "necessarily a bug: many correct solutions differ from the reference.",
-      "Each function is shown as of the step, unless you've already extended it for a later one.",
+      "Each function is shown as of the step, unless you've already extended it for a later one. "
+        + "For a single step, the helpers that it uses are shown too.",
       "For code copied by `carry`, the output lists your steps, any edits you've made since, "
         + "and any copies that are out of date. "
         + "Files that you added to the chapter are shown in full.",
@@ -33,7 +34,7 @@ extension Subcommand {
     let addedPaths = context.addedFiles(in: chapter)
     let files = try ([chapter.statePath] + addedPaths).map { ($0, try context.read($0)) }
     let renamer = ChapterRenamer(Dictionary(uniqueKeysWithValues: files), chapter: chapter)
-    let diff = ChapterDiff(
+    var diff = ChapterDiff(
       chapter: chapter, learner: renamer.files[chapter.statePath] ?? "",
       solution: try context.solution(of: chapter),
       inherited: context.carriedFiles(of: chapter),
@@ -46,6 +47,17 @@ extension Subcommand {
     guard !arguments.has("--json") else {
       console.write(try diff.report(for: selection.step).json)
       return 0
+    }
+    if let step = selection.step {
+      let comparison: SolutionComparison = try SolutionComparison(
+        Submission(chapter: chapter, context: context), context: context)
+      let sources: [String: SourceFile] = comparison.submission.sourceFiles
+      diff.helpers = comparison.helpers(of: step).map { path, helper in
+        (
+          "\(helper.title), your helper (\(path.fileName):\(helper.line))",
+          Array(sources[path]?.lines[helper.lines] ?? [])
+        )
+      }
     }
     let lines = diff.lines(for: selection.step, style: style)
     console.write(

@@ -8,24 +8,35 @@ internal import SwiftSource
 extension Subcommand {
   static let reset = Subcommand(
     name: "reset", summary: "Start a chapter or a step over, keeping a backup of your code.",
-    usage: ["<chapter> [--empty]", "<step>"],
+    usage: ["<chapter> [--empty]", "<step>", "<step> --catch-up"],
     arguments: [
       .init("<chapter>", "A chapter to restore to its skeleton."),
       .init("<step>", "A step whose function bodies should be reset to `todo`."),
     ],
     options: [
       .init("--empty", "Keep only the public interface, so you can design the state yourself."),
+      .init(
+        "--catch-up",
+        "Write the solution for every unfinished step through this one, and keep those that pass."),
       .init("--yes", "Ignored. This command never asks for confirmation."),
     ],
     examples: [
       .init("reset 1", "Start chapter 1 over."), .init("reset 1.3", "Redo step 1.3."),
       .init("reset 3 --empty", "Implement chapter 3 with your own design."),
+      .init("reset 4.6 --catch-up", "Join a group that's starting step 4.7."),
     ],
     exitCodes: .standardExitCodes,
     notes: ["Each reset adds a backup to .workbook/backups. Backups are never overwritten."]
   ) { arguments, context in
     let selection = try arguments.selection()
     let resetter = ChapterResetter(chapter: selection.chapter, context: context)
+    if arguments.has("--catch-up") {
+      guard let step = selection.step, !arguments.has("--empty") else {
+        throw UsageError("--catch-up needs a step, such as 4.6, and can't be used with --empty.")
+      }
+      context.console.write(try await resetter.catchUp(through: step))
+      return 0
+    }
     guard arguments.has("--empty") else {
       context.console.write(try selection.step.map(resetter.resetStep) ?? resetter.resetChapter())
       return 0
@@ -75,6 +86,7 @@ struct ChapterResetter {
   private func install(_ files: [(path: String, text: String, label: String)]) throws -> [String] {
     var rewrite = ChapterRewrite(chapter, context: context)
     for file in files { rewrite.proposed.setText(file.text, at: file.path) }
+    rewrite.proposed.files[chapter.carriedTypesPath] = nil
     rewrite.records = [(CarryRecord.path(for: chapter), nil)]
     let backups = try rewrite.commit()
     let unchanged = "\(chapter.statePath) already matches \(files[0].label)."
@@ -88,7 +100,11 @@ struct ChapterResetter {
       return style.wrapped("Reset \(path) to \(label).", indent: 0)
         + (backups[path].map { context.restoreInstructions(for: path, from: $0) } ?? [])
     }
-    return addedFilesNote + lines + nextSteps(hasBackup: !backups.isEmpty)
+    let types: String = chapter.carriedTypesPath
+    let removal: [String]? = backups[types].map {
+      ["Removed \(types)."] + context.restoreInstructions(for: types, from: $0)
+    }
+    return addedFilesNote + lines + (removal ?? []) + nextSteps(hasBackup: !backups.isEmpty)
   }
 
   /// A reminder that the learner's own files remain. They may need code that the reset removed.
@@ -108,13 +124,33 @@ struct ChapterResetter {
     guard !rewrite.changedPaths.isEmpty else {
       return report("\(step.heading) isn't implemented yet. Nothing was changed.")
     }
+    let paths = rewrite.changedPaths.joined(conjunction: "and").escapingControlCharacters
+    return report("Reset \(step.heading) in \(paths).", backupLines: try commit(rewrite))
+  }
+
+  /// Writes the solution for the unfinished steps through `step`.
+  func catchUp(through step: Step) async throws -> [String] {
+    var rewrite: ChapterRewrite = ChapterRewrite(chapter, context: context)
+    _ = try context.read(chapter.statePath)
+    let result = try await CatchUp(rewrite.original, through: step, context: context).result()
+    rewrite.proposed = result.code
+    let (solved, failing) = (result.solved.map(\.id), result.failing.map(\.id))
+    let change: String =
+      solved.isEmpty
+      ? "Nothing was changed." : "Wrote the solution for \(solved.joined(conjunction: "and"))."
+    let outcome: String =
+      failing.isEmpty
+      ? "The code for every step through \(step.number) passes."
+      : "Some of your other code keeps \(failing.joined(conjunction: "and")) from passing."
+    return report("\(change) \(outcome)", backupLines: solved.isEmpty ? [] : try commit(rewrite))
+  }
+
+  /// Writes new function bodies, and returns the instructions for restoring the backups.
+  private func commit(_ rewrite: ChapterRewrite) throws -> [String] {
     // Rewriting a file that isn't valid UTF-8 would corrupt it.
     for path in rewrite.changedPaths { _ = try context.read(path) }
-    let backups = try rewrite.commit().sorted { $0.key < $1.key }
-    let paths = rewrite.changedPaths.joined(conjunction: "and").escapingControlCharacters
-    return report(
-      "Reset \(step.heading) in \(paths).",
-      backupLines: backups.flatMap { context.restoreInstructions(for: $0.key, from: $0.value) })
+    return try rewrite.commit().sorted { $0.key < $1.key }
+      .flatMap { context.restoreInstructions(for: $0.key, from: $0.value) }
   }
 
   private func report(_ sentence: String, backupLines: [String] = []) -> [String] {

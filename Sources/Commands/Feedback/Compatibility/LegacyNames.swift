@@ -56,7 +56,10 @@ package struct LegacyNames {
 
   /// Returns a comment with the old name in place of each current name that's in backticks.
   package func translated(_ comment: String) -> String {
-    renames.reduce(comment) { $0.replacing("`\($1.new.base)`", with: "`\($1.old.base)`") }
+    renames.reduce(comment) { text, rename in
+      text.replacing("`\(rename.new.title)`", with: "`\(rename.old.title)`")
+        .replacing("`\(rename.new.base)`", with: "`\(rename.old.base)`")
+    }
   }
 
   private static func words(in text: String) -> Set<String> {

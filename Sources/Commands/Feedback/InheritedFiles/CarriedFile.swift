@@ -71,6 +71,26 @@ package struct CarriedFile {
     }
   }
 
+  /// Compares the carried properties or types in a file that has no counterpart in the solution.
+  init(
+    name: String, file: SourceFile, copies: [Declaration], sources: [Int: CarrySource],
+    record: CarryRecord.File
+  ) {
+    (self.name, solution, restoredLines) = (name, file, file.lines)
+    for copy in copies {
+      let originals = sources.sorted { $0.key < $1.key }.flatMap { chapter, source in
+        source.additions.filter { $0.key == copy.key && !source.isCopy($0) }
+          .map { (chapter: chapter, source: source, declaration: $0) }
+      }
+      guard let recorded = record.declarations[copy.key], let first = originals.first,
+        !originals.contains(where: { recorded.contains($0.declaration.digest) })
+      else { continue }
+      let diff: LineDiff = LineDiff(
+        from: file.codeLines(of: copy), to: first.source.file.codeLines(of: first.declaration))
+      outdated.append((copy.name, first.chapter, diff))
+    }
+  }
+
   private mutating func restore(_ copy: Declaration, to original: Declaration?) {
     let start = copy.lines.lowerBound
     restoredLines.replaceSubrange(copy.lines, with: original.map { solution.lines[$0.lines] } ?? [])
@@ -114,7 +134,8 @@ extension [CarriedFile] {
 }
 
 extension CommandContext {
-  /// Compares each of a chapter's readable inherited files with its sources.
+  /// Compares each of a chapter's readable inherited files with its sources. The result also has
+  /// the files whose carried properties or types are out of date.
   ///
   /// - Parameter skipsUntouched: Whether to omit the files that were never carried into or edited,
   ///   which saves reading the earlier chapters.
@@ -122,17 +143,27 @@ extension CommandContext {
     let record = CarryRecord.read(for: chapter, context: self)
     lazy var sources = carrySources(for: chapter).sources
     lazy var renamed = Submission(chapter: chapter, context: self).renamed
-    return chapter.inheritedFiles.filter { !$0.name.isCompatibilityFile }.compactMap { file in
-      guard let text = try? read(chapter.path(of: file)),
-        let solution = try? read(chapter.solutionPath(of: file)),
-        !skipsUntouched || text != solution || record.files[file.name] != nil
+    let others: [CarriedFile] = ["State.swift", CarriedBlock.typesFileName].compactMap { name in
+      guard let entry = record.files[name],
+        let file = renamed.text(at: "Chapters/\(chapter.folder)/\(name)").map(SourceFile.init)
       else { return nil }
-      return CarriedFile(
-        file,
-        file: SourceFile(
-          text == solution ? text : renamed.text(at: chapter.path(of: file)) ?? text),
-        solution: SourceFile(solution), sources: sources,
-        record: record.files[file.name])
+      let copies: [Declaration] =
+        name == "State.swift" ? CarriedBlock(in: file).properties : file.separableDeclarations
+      return CarriedFile(name: name, file: file, copies: copies, sources: sources, record: entry)
     }
+    let inherited: [InheritedFile] = chapter.inheritedFiles.filter { !$0.name.isCompatibilityFile }
+    return others.filter { !$0.outdated.isEmpty }
+      + inherited.compactMap { file in
+        guard let text = try? read(chapter.path(of: file)),
+          let solution = try? read(chapter.solutionPath(of: file)),
+          !skipsUntouched || text != solution || record.files[file.name] != nil
+        else { return nil }
+        return CarriedFile(
+          file,
+          file: SourceFile(
+            text == solution ? text : renamed.text(at: chapter.path(of: file)) ?? text),
+          solution: SourceFile(solution), sources: sources,
+          record: record.files[file.name])
+      }
   }
 }

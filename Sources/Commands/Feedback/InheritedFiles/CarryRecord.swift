@@ -9,7 +9,7 @@ package struct CarryRecord: Codable, Hashable {
     /// The digest of the whole file.
     package fileprivate(set) var digest: String
     /// The digests of the copied declarations, by key.
-    fileprivate(set) var declarations: [String: [String]]
+    package fileprivate(set) var declarations: [String: [String]]
 
     package init(text: String, copies: [(key: String, declaration: Declaration)]) {
       digest = ContentHash.digest(of: [text])
@@ -19,7 +19,7 @@ package struct CarryRecord: Codable, Hashable {
     }
   }
 
-  /// The inherited files, by name.
+  /// The files that received copies, by name.
   package var files: [String: File] = [:]
 
   package init() {}

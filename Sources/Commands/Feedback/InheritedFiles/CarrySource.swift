@@ -11,6 +11,9 @@ package struct CarrySource: Sendable {
   package let skeleton: [Declaration]
   /// The declarations that the learner added.
   package let additions: [Declaration]
+  package let names: NameIndex
+  /// The first tokens of the properties that were carried into this chapter from an earlier one.
+  private let carriedProperties: Set<Token>
   /// Whether the code was renamed from the legacy edition.
   private let isLegacy: Bool
   private let skeletonLines: [String]
@@ -26,6 +29,8 @@ package struct CarrySource: Sendable {
       lines.indices.map { SourcePosition(file: file.path, line: $0 + 1) }
     }
     declarations = file.declarations
+    names = NameIndex(["": file])
+    carriedProperties = Set(CarriedBlock(in: file).properties.map(\.firstToken))
     let skeleton = SourceFile(skeleton)
     (self.skeleton, skeletonLines) = (skeleton.declarations, skeleton.lines)
     let provided = Set(skeleton.declarations.flatMap(declarations.matching).map(\.firstToken))
@@ -45,10 +50,10 @@ package struct CarrySource: Sendable {
     positions[declaration.line - 1]
   }
 
-  /// Returns a declaration and its comments, without any `BEGIN` and `END` markers.
-  package func lines(of declaration: Declaration) -> [String] {
-    file.lines[declaration.lines.lowerBound..<declaration.line]
-      + file.lines[declaration.line..<declaration.lines.upperBound + 1].withoutMarkers
+  /// Returns whether a declaration is itself a copy, which `carry` put in this chapter.
+  package func isCopy(_ declaration: Declaration) -> Bool {
+    carriedProperties.contains(declaration.firstToken)
+      || position(of: declaration).file.fileName == CarriedBlock.typesFileName
   }
 
   /// The skeleton's properties, initializers, and provided functions that the learner has changed.
@@ -76,7 +81,7 @@ extension InheritedFile {
 }
 
 extension ArraySlice<String> {
-  var withoutMarkers: [String] {
+  package var withoutMarkers: [String] {
     filter { !$0.trimmed.hasPrefix("// BEGIN ") && !$0.trimmed.hasPrefix("// END ") }
   }
 }

@@ -90,4 +90,29 @@ import Testing
     #expect(workbook.output.text.contains("\nElections.swift: edited here\n"))
     #expect(workbook.output.text.collapsingWhitespace.contains("- if votes.count > 2 {"))
   }
+  @Test func `a step's diff shows the helpers that it uses, and no others`() async throws {
+    let workbook = try CarryFixture.makeWorkbook([(quorum, "hasWon()")])
+    defer { workbook.remove() }
+    try workbook.write(
+      "extension State {\n  func hasWon() -> Bool { votes.count > half }\n  var half: Int { 1 }\n"
+        + "  func unused() {}\n}\n", to: helpers)
+    #expect(await workbook.run("diff 3.5") == 0)
+    #expect(
+      workbook.output.text.contains(
+        "half, your helper (Helpers.swift:3)\n    - var half: Int { 1 }"))
+    #expect(!workbook.output.text.contains("unused"))
+  }
+
+  @Test func `an edit to a carried type is reported when it's overwritten`() async throws {
+    let workbook = try CarryFixture.makeWorkbook([(quorum, "\(quorum), Event.vote == .vote")])
+    defer { workbook.remove() }
+    try workbook.write("enum Event {\n  case vote\n}\n", to: helpers)
+    #expect(await workbook.run("carry 4") == 0)
+    let types: String = "Chapters/04-Replication/CarriedTypes.swift"
+    try workbook.write(workbook.read(types).replacing("vote", with: "vote, commit"), to: types)
+    #expect(await workbook.run("carry 4") == 0)
+    #expect(workbook.output.text.contains("in CarriedTypes.swift (`Event`) were removed."))
+    #expect(await workbook.run("reset 4") == 0)
+    #expect(!workbook.exists(types))
+  }
 }

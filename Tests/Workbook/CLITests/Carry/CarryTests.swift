@@ -5,6 +5,7 @@ import SwiftSource
 import Testing
 
 @testable import CommandSupport
+@testable import Feedback
 
 @Suite(.concurrent) struct CarryTests {
   private let elections = CarryFixture.elections
@@ -179,8 +180,9 @@ import Testing
     })
     for _ in 1...2 { #expect(await workbook.run("carry 4", with: evaluator) == 0) }
     let after = try workbook.read(replication.statePath)
-    #expect(after.ranges(of: "\n\n  var asked = 0\n").count == (passes ? 1 : 0))
-    #expect(after.replacing("\n\n  var asked = 0", with: "") == before)
+    let block: CarriedBlock = CarriedBlock(in: SourceFile(after))
+    #expect(block.properties.map(\.code) == (passes ? [["var", "asked", "=", "0"]] : []))
+    #expect(block.textWithoutBlock == before)
     #expect(try workbook.read(path).contains("asked += 1") == passes)
   }
 

@@ -87,6 +87,55 @@ import Testing
     #expect(scoreboard.nextSteps.first?.hasPrefix("Next: fix 3.1") == true)
   }
 
+  @Test(
+    .fastPath,
+    arguments: [
+      "_ = (commitIndex + 1).number...log.lastIndex.number",
+      "nextIndex = nextIndex.mapValues { $0 + 1 }",
+    ])
+  func `a bug in a later step fails that step, and no earlier one`(_ bug: String) async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try workbook.withProducts()
+    var chapter: Chapter = try workbook.chapter(4)
+    let line: String = "    let matchIndexes = ("
+    let submission: Submission = try answer(
+      to: chapter, edits: [line: "    \(bug)\n\(line)"], in: context)
+    chapter.steps = Array(chapter.steps[4...5])
+    let result: ChapterResult = try await context.withSubmissions([submission]) { [chapter] in
+      try await GradingPipeline($0, drawsDiagrams: false).grade(chapter)
+    }
+    #expect(result.stepResults.map(\.isFailure) == [false, true])
+    #expect(result.stepResults.first?.blamedStep?.number == "4.6")
+    let advice: [String] = ChapterScoreboard(chapter: chapter, result: result, style: .plain)
+      .nextSteps
+    #expect(advice.first?.hasPrefix("Next: fix 4.6") == true)
+    #expect(advice.contains { $0.contains("hint 4.6") })
+  }
+
+  @Test func `a failure moves to a later step that passes its own checks`() throws {
+    let steps: [Step] = Curriculum.chapters[3].steps
+    let violation: RuleViolation = Rule("4.3.rule", "A rule.", section: "§1")
+      .violation("It happened.", expected: "1", actual: "2")
+    let (interrupted, failure) = StepResult(step: steps[2], status: .failed, violation: violation)
+      .moved(to: steps[5])
+    #expect(ResultFormatter.headline(for: interrupted).contains("a bug in step 4.6 stops"))
+    #expect(failure.step == steps[5] && failure.checkArguments == "check 4.3.rule")
+  }
+
+  @Test(arguments: [
+    ("func f(term: Int) { print(term) }", false), ("func f() { let term = 1; print(term) }", false),
+    ("func f() { g(term: 1) }", false), ("func f(r: RequestVote) { print(r.term) }", false),
+    ("func f() { for term in [1] { print(term) } }", false), ("func f() { print(term) }", true),
+    ("func f(term: Int) { self.term = term }", true),
+    ("func f() { if let term { print(term) } }", true),
+  ])
+  func `a name counts only if it refers to the declaration`(_ code: String, _ refers: Bool) {
+    let file: SourceFile = SourceFile("actor State {\n  var term: Int?\n  \(code)\n}")
+    let usage: NameUsage = NameIndex(["": file]).usage(in: file.declarations[2], at: "")
+    #expect(usage.refers(to: file.declarations[1]) == refers)
+  }
+
   @Test(.fastPath) func `a nested helper is named, and one that didn't run isn't`() async throws {
     let helpers = """
         func outer() { if peers.count > 99 { unused() } else { inner() } }
@@ -100,7 +149,10 @@ import Testing
         "    votedFor = nil\n": "    outer()\n",
         "  public var report:": helpers + "  public var report:",
       ])
-    #expect(result.location?.suspects.map(\.name) == ["observe(_:)", "outer()", "inner()"])
+    #expect(result.location?.suspects.map(\.name) == ["observe(_:)"])
+    #expect(result.location?.suspects.first?.helpers.map(\.name) == ["outer()", "inner()"])
+    #expect(
+      ResultFormatter.lines(for: result).contains("         Look in observe(_:) or its helpers:"))
   }
 
   @Test(.fastPath) func `a property that the learner added leads to its writer, as a guess`()
