@@ -48,17 +48,31 @@ struct CarriedDeclarations: Sendable {
     let keys: Set<String> = Set(present.filter { $0.keyword != "extension" }.map(\.key))
     var unused: [Item] = old.filter { !keys.contains($0.0.key) || $0.0.keyword == "extension" }
       .map { Item(declaration: $0, file: $1, isFresh: false) }
+    let oldTypes: [Declaration] = old.map(\.0).filter { $0.isTypeName && $0.keyword != "extension" }
     var users: [Declaration] = files.values.flatMap(\.outline) + declarations
+    func keep(where isKept: (Declaration) -> Bool) {
+      let kept: [Item] = unused.filter { isKept($0.declaration) }
+      unused.removeAll { isKept($0.declaration) }
+      items += kept
+      users += kept.map(\.declaration)
+    }
+    // Tokens can't show whether a library type's conformance to a library protocol is used.
+    keep { block in
+      block.addsConformance && !present.contains { $0.header == block.header }
+        && !oldTypes.contains { block.header.contains($0.name) }
+    }
     while !unused.isEmpty, let user = users.popLast() {
-      var used: [Item] = unused.filter { Self.isUsed($0.declaration, by: user, among: present) }
-      let types: [String] = used.map(\.declaration.qualifiedName)
-      used += unused.filter {
-        $0.declaration.keyword == "extension" && types.contains($0.declaration.name)
+      let isKeptType: Bool =
+        oldTypes.contains { $0.tokens == user.tokens } && !keys.contains(user.key)
+      keep { old in
+        guard old.keyword == "extension" else { return Self.isUsed(old, by: user, among: present) }
+        // Only a protocol's members can be used without naming it.
+        let extendsProtocol: Bool = oldTypes.contains {
+          $0.keyword == "protocol" && $0.name == old.name && !keys.contains($0.key)
+        }
+        return isKeptType && old.header.contains(user.name)
+          || extendsProtocol && old.members.contains { $0.isMentioned(in: user.code) }
       }
-      unused.removeAll { item in used.contains { $0.declaration.tokens == item.declaration.tokens }
-      }
-      items += used
-      users += used.map(\.declaration)
     }
     // Keep them in their old order, so that the next run changes nothing.
     let order: [ArraySlice<Token>] = old.map(\.0.tokens)
@@ -71,11 +85,6 @@ struct CarriedDeclarations: Sendable {
   private static func isUsed(
     _ old: Declaration, by user: Declaration, among present: [Declaration]
   ) -> Bool {
-    if old.keyword == "extension" {
-      // A conformance can be used without being named, so it stays for as long as its type does.
-      return old.addsConformance && !present.contains { $0.header == old.header }
-        && user.code.contains { $0[...] == old.name.split(separator: ".").last }
-    }
     let code: [String] = user.tokens.map(\.text)
     // A function can share its name with a property, as `log(_:)` does with `log`.
     if old.keyword == "func", present.contains(where: { $0.name == old.name && !$0.isFunction }) {

@@ -16,7 +16,9 @@ import Testing
   {
     let workbook = try TestWorkbook()
     for chapter in Curriculum.chapters[2...8] {
-      var text = try TestWorkbook.solution(of: chapter)
+      // Chapter 10's copy of chapter 8 leaves out the lease.
+      var text: String = try TestWorkbook.reference(for: chapter)
+        .replacingBodies { $0.lines(asOf: chapter.number == 8 ? "8.8" : "10.1") }
       for edit in edits where edit.chapter == chapter.number {
         #expect(text.components(separatedBy: edit.old).count == 2, "\(edit.old)")
         text = text.replacing(edit.old, with: edit.new)

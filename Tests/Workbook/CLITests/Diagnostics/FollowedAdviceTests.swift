@@ -29,6 +29,7 @@ import Testing
     """
 
   private static let tick: String = """
+    counts[id] = counts.values.max()
     counts[id, default: 0] += 1
     return counts[id, default: 0]
     """
