@@ -59,8 +59,7 @@ extension ClusterRunner {
         try await migration.run(for: server)
         done.signal()
       } catch {
-        logToStandardError("\(StorageError(error))")
-        exit(74)
+        fail("\(StorageError(error))", code: 74)
       }
     }
     done.wait()

@@ -1,6 +1,5 @@
 internal import CLI
 internal import Curriculum
-internal import Dashboard
 internal import Feedback
 internal import Foundation
 internal import Grading

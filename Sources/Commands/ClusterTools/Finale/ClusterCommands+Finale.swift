@@ -1,7 +1,6 @@
 internal import CLI
 internal import Feedback
 internal import Grading
-internal import Platform
 
 extension ClusterCommands {
   static func finale(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {

@@ -1,4 +1,3 @@
-internal import CLI
 internal import Feedback
 internal import Grading
 internal import Platform
@@ -50,18 +49,17 @@ extension Finale {
   private mutating func writeUntilCompacted() throws {
     let progress = ProgressIndicator("writing …", console: console)
     defer { progress.end() }
-    let writesBefore = writeCount
-    var writes: Int { writeCount - writesBefore }
     while let status = cluster.statuses.first(where: { $0.snapshot == nil }) {
-      guard writes < Self.maxWrites else {
+      guard writeCount < Self.maxWrites else {
         throw cluster.violation(
-          "S\(status.server) took no snapshot during \(writes) writes to \(Self.keyCount) keys.",
+          "S\(status.server) took no snapshot during \(writeCount) writes to "
+            + "\(Self.keyCount) keys.",
           "Log compaction keeps a log from growing forever.", "§7",
           expected: "at least one snapshot", actual: "no snapshot")
       }
       try writeBatch()
     }
-    reportPass("\(writes) writes were acknowledged, and every log has been compacted.")
+    reportPass("\(writeCount) writes were acknowledged, and every log has been compacted.")
   }
 
   /// Replaces one of the original servers, preferring the leader, while another server is down.

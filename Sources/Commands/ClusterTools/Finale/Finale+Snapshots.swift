@@ -1,4 +1,3 @@
-internal import CLI
 internal import Feedback
 
 /// Chapter 9's finale, in which a server starts late and has to catch up from a snapshot.
@@ -30,12 +29,11 @@ extension Finale {
   private mutating func compactLogsWithCrashes() async throws {
     let progress = ProgressIndicator("writing …", console: console)
     defer { progress.end() }
-    let (servers, writesBefore) = (cluster.runningServers, writeCount)
-    var writes: Int { writeCount - writesBefore }
+    let servers = cluster.runningServers
     // The snapshot indexes observed on each server.
     var snapshotIndexes: [Int: Set<Int>] = [:]
     var crashCount = 0
-    while writes < Self.maxWrites,
+    while writeCount < Self.maxWrites,
       servers.contains(where: { snapshotIndexes[$0, default: []].count < Self.targetCompactions })
     {
       let server = servers[crashCount % servers.count]
@@ -51,15 +49,15 @@ extension Finale {
     }
     if let server = servers.first(where: { snapshotIndexes[$0] == nil }) {
       throw cluster.violation(
-        "S\(server) took no snapshot during \(writes) writes to \(Self.keyCount) keys, "
+        "S\(server) took no snapshot during \(writeCount) writes to \(Self.keyCount) keys, "
           + "so its log grows forever.",
         "Steps 9.3 and 9.5: `persist` takes a snapshot whenever `isSnapshotDue` returns true.",
         "§7", expected: "at least one snapshot", actual: "no snapshot")
     }
     let minCompactions = snapshotIndexes.values.map(\.count).min() ?? 0
     reportPass(
-      "\(writes) writes to \(Self.keyCount) keys were acknowledged despite \(crashCount) crashes. "
-        + "Every log was compacted at least \(minCompactions) times.")
+      "\(writeCount) writes to \(Self.keyCount) keys were acknowledged despite \(crashCount) "
+        + "crashes. Every log was compacted at least \(minCompactions) times.")
   }
 
   mutating func writeBatch() throws {

@@ -1,4 +1,3 @@
-internal import CLI
 internal import Contracts
 internal import Feedback
 internal import Grading

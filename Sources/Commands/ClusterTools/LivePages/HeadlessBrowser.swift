@@ -1,4 +1,3 @@
-internal import CLI
 internal import Feedback
 package import Foundation
 

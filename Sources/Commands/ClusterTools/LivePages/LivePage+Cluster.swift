@@ -1,5 +1,4 @@
 internal import Contracts
-internal import Dashboard
 internal import Platform
 internal import Raft
 internal import Server

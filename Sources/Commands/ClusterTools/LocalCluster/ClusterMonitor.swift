@@ -1,4 +1,3 @@
-internal import Dashboard
 internal import Foundation
 internal import Platform
 internal import Synchronization

@@ -1,5 +1,4 @@
 internal import Foundation
-internal import Platform
 internal import Synchronization
 
 /// A server can't tell an empty folder from a first start, but the cluster can.

@@ -41,15 +41,21 @@ extension LocalCluster {
   }
 
   /// Returns sentences that say whose code is at fault, and the commands that show why.
+  ///
+  /// This grades every learner's answer, because a symptom can appear on a correct server, such as
+  /// a follower that has trusted a buggy leader.
   private func blame() async -> (verdict: String, tips: [(String, String)]) {
     guard answers.count > 1 else { return ("", [checkTip(for: 1)]) }
-    let failures = await failingAnswers()
-    guard !failures.isEmpty else {
-      return ("Every answer passes `check`, so the grader can't tell whose code is at fault. ", [])
+    var verdict: String = ""
+    var tips: [(String, String)] = []
+    for answer in answers {
+      guard let owner = answer.owner,
+        let failure = try? await answer.session(for: owner).grade(nil).first(where: \.isFailure)
+      else { continue }
+      verdict += "\(owner.name)'s answer fails step \(failure.step.heading). "
+      tips.append((owner.checkCommand(failure.step.number), "locate the bug"))
     }
-    return (
-      failures.map { "\($0.owner.name)'s answer fails step \($0.step.heading). " }.joined(),
-      failures.map { ($0.owner.checkCommand($0.step.number), "locate the bug") }
-    )
+    guard tips.isEmpty else { return (verdict, tips) }
+    return ("Every answer passes `check`, so the grader can't tell whose code is at fault. ", [])
   }
 }

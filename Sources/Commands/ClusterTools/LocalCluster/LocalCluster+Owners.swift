@@ -1,6 +1,3 @@
-internal import Feedback
-internal import Grading
-
 /// Whose code each server runs, in a cluster with several answers.
 extension LocalCluster {
   func answer(of server: Int) -> Answer { answers[(server - 1) % answers.count] }
@@ -25,19 +22,5 @@ extension LocalCluster {
   var roster: String? {
     guard answers.count > 1 else { return nil }
     return namingOwners(in: "The servers are \(members.map { "S\($0)" }.joined(separator: ", ")).")
-  }
-
-  /// Grades every learner's answer, and returns the first failing step of each one that has one.
-  ///
-  /// A symptom can appear on a correct server, such as a follower that has trusted a buggy leader.
-  func failingAnswers() async -> [(owner: Answer.Owner, step: Step)] {
-    var failures: [(owner: Answer.Owner, step: Step)] = []
-    for answer in answers {
-      guard let owner = answer.owner,
-        let failure = try? await answer.session(for: owner).grade(nil).first(where: \.isFailure)
-      else { continue }
-      failures.append((owner, failure.step))
-    }
-    return failures
   }
 }

@@ -211,22 +211,21 @@ package final class LocalCluster: Sendable {
     let initialMembers = (1...plan.serverCount).map { "\($0)" }.joined(separator: ",")
     let milliseconds = { (time: Duration) in "\(Int(time / .milliseconds(1)))" }
     let timeouts = [Self.electionTimeout.lowerBound, Self.electionTimeout.upperBound]
-    let traceArguments = trace.map {
-      ["--trace", $0.makeFile(for: server).path, "--trace-start", "\($0.startTime)"]
+    var arguments: [String] = [
+      "node", "\(plan.chapter.number)", "--subject", answer(of: server).target.rawValue,
+      "--id", "\(server)", "--data", plan.folder(of: server).path,
+      "--peers", peers.joined(separator: ","), "--client", "127.0.0.1:\(ports[server - 1].client)",
+      "--election-timeout", timeouts.map(milliseconds).joined(separator: "-"),
+      "--heartbeat", milliseconds(Self.heartbeatInterval), "--faults",
+    ]
+    if plan.spareCount > 0 { arguments += ["--initial-configuration", initialMembers] }
+    if plan.simulatesPowerFailure { arguments.append("--power-failures") }
+    if let trace {
+      let file: URL = trace.makeFile(for: server)
+      arguments += ["--trace", file.path, "--trace-start", "\(trace.startTime)"]
     }
-    let releaseArguments: [String] = plan.writtenBy.map { ["--written-by", $0] } ?? []
-    let arguments =
-      [
-        "node", "\(plan.chapter.number)", "--subject", answer(of: server).target.rawValue, "--id",
-        "\(server)",
-        "--data", plan.folder(of: server).path,
-        "--peers", peers.joined(separator: ","), "--client",
-        "127.0.0.1:\(ports[server - 1].client)",
-        "--election-timeout", timeouts.map(milliseconds).joined(separator: "-"),
-        "--heartbeat", milliseconds(Self.heartbeatInterval), "--faults",
-      ] + (plan.spareCount > 0 ? ["--initial-configuration", initialMembers] : [])
-      + (plan.simulatesPowerFailure ? ["--power-failures"] : []) + (traceArguments ?? [])
-    return arguments + releaseArguments
+    if let release = plan.writtenBy { arguments += ["--written-by", release] }
+    return arguments
   }
 
   /// Runs one server process, and records how it exited.

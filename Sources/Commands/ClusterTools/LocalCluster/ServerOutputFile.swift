@@ -1,5 +1,4 @@
 internal import Foundation
-internal import Platform
 
 /// The file that receives whatever one server prints, across its restarts.
 struct ServerOutputFile: Sendable {

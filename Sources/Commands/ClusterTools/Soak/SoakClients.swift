@@ -43,16 +43,15 @@ final class SoakClients: Sendable {
       let index = startedCount.add(1, ordering: .relaxed).oldValue
       count += 1
       let operation = Self.operation(index, "\(number)-\(count)", lastReadValues, using: &rng)
-      let completed = record(operation, client: clientID) {
-        store.attempt(operation, timeout: Self.timeout)
-      }.operation
-      if case .ok(.value(let value)) = completed.completion {
-        lastReadValues[operation.key] = value
-      }
+      let send = { store.attempt(operation, timeout: Self.timeout) }
+      switch record(operation, client: clientID, send) {
+      case .answered(.value(let value)): lastReadValues[operation.key] = value
+      case .answered: break
+      case .retryable, .rejected: store.moveToNextServer()
       // An operation with an unknown outcome may take effect at any later time. Switch to a new
       // client ID, so that each client in the history has only one operation in flight.
-      if completed.completion == .unknown { clientID += Self.count }
-      if completed.completion == .failed { store.moveToNextServer() }
+      case .unknown, .mismatched: clientID += Self.count
+      }
       Thread.sleep(forTimeInterval: Double.random(in: 0..<0.02, using: &rng))
     }
   }
@@ -74,7 +73,7 @@ final class SoakClients: Sendable {
   /// Calls `send`, and adds the operation to the history with its timing and outcome.
   private func record(
     _ operation: KeyValue.Operation, client: Int, _ send: () -> StoreClient.Response
-  ) -> (operation: ClientOperation, response: StoreClient.Response) {
+  ) -> StoreClient.Response {
     let callTime = MonotonicClock.nanoseconds
     let response = send()
     let returnTime = MonotonicClock.nanoseconds
@@ -87,7 +86,7 @@ final class SoakClients: Sendable {
     let finished = ClientOperation(
       client: client, operation, callTime: callTime, returnTime: returnTime, completion: outcome)
     operations.withLock { $0.append(finished) }
-    return (finished, response)
+    return response
   }
 
   /// Reads every key one last time, so that the history exposes any lost write.
@@ -97,8 +96,8 @@ final class SoakClients: Sendable {
     let store = StoreClient(ports: ports)
     for key in Set(history.operations.map(\.operation.key)).sorted() {
       let get = KeyValue.Operation.get(key: key)
-      let read = record(get, client: 0) { store.run(get, timeout: .seconds(15)) }
-      if let reason = read.response.reason { return (key, reason) }
+      let response = record(get, client: 0) { store.run(get, timeout: .seconds(15)) }
+      if let reason = response.reason { return (key, reason) }
     }
     return nil
   }
