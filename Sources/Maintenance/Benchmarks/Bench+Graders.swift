@@ -1,9 +1,7 @@
-internal import CLI
 internal import Curriculum
 internal import Feedback
 internal import Grading
 internal import Platform
-internal import Simulator
 
 extension Bench {
   func graderMetrics() async throws -> [Metric] {

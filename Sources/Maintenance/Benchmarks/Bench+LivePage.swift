@@ -1,5 +1,4 @@
 internal import ClusterTools
-internal import Dashboard
 internal import Foundation
 internal import Grading
 internal import Networking

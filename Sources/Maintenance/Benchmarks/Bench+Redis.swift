@@ -1,4 +1,3 @@
-internal import CLI
 internal import ClusterTools
 internal import Contracts
 internal import Curriculum

@@ -1,6 +1,5 @@
 internal import Grading
 internal import Platform
-internal import Simulator
 
 extension Bench {
   private typealias Cost = (microseconds: Double, memory: Int)

@@ -4,7 +4,6 @@ internal import Curriculum
 internal import Foundation
 internal import Grading
 internal import Platform
-internal import Synchronization
 
 /// Measures the benefits and costs of snapshots (chapter 9).
 extension Bench {
@@ -51,7 +50,7 @@ extension Bench {
       )
       _ = try await benchmark(load, on: cluster)
       let threads = ClientThreads()
-      let maxLatency = Mutex(Duration.zero)
+      let maxLatency = Locked(Duration.zero)
       threads.start(1) { _ in
         let client = StoreClient(ports: cluster.clientPorts)
         while threads.shouldContinue {
@@ -69,7 +68,7 @@ extension Bench {
       try await cluster.restart(3)
       while cluster.status(of: 3)?.snapshot == nil { try await Task.sleep(for: .milliseconds(20)) }
       try await threads.finish()
-      let stall = Metric.Value.milliseconds(maxLatency.withLock { $0 })
+      let stall = Metric.Value.milliseconds(maxLatency.value)
       return Metric("slowest write while 10 MB snapshots are saved and sent", stall)
     }
   }

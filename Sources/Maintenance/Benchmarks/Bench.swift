@@ -4,13 +4,12 @@ package import Feedback
 internal import Foundation
 internal import Grading
 internal import Platform
-internal import Synchronization
 
 /// The benchmarks that the `bench` command runs.
 final class Bench: Sendable {
   let context: CommandContext
   /// The runners built so far, by chapter number.
-  private let runners = Mutex<[Int: URL]>([:])
+  private let runners: Locked<[Int: URL]> = Locked([:])
   /// How many runs of `redis-benchmark` have failed and been repeated.
   let retryCount: Locked<Int> = Locked(0)
 
@@ -18,7 +17,7 @@ final class Bench: Sendable {
 
   /// Returns the chapter's runner, building it on first use.
   func runner(for chapter: Chapter) async throws -> URL {
-    if let runner = runners.withLock({ $0[chapter.number] }) { return runner }
+    if let runner = runners.value[chapter.number] { return runner }
     let program = try await GradingPipeline(context, hostsServers: true)
       .runner(for: chapter, target: .solution).get()
     runners.withLock { $0[chapter.number] = program.executable }
@@ -107,8 +106,7 @@ final class Bench: Sendable {
 
   /// Calls `body` with an empty folder, and deletes the folder afterward.
   func withTemporaryFolder<Result>(_ body: (URL) async throws -> Result) async throws -> Result {
-    let folder = FileManager.default.temporaryDirectory
-      .appendingPathComponent("workbook-bench-\(UUID().uuidString)")
+    let folder = URL.temporaryDirectory.appendingPathComponent("workbook-bench-\(UUID())")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
     return try await body(folder)
@@ -130,7 +128,9 @@ package enum BenchCommand {
     }
     // This takes by far the longest, so it runs last, where no other failure can waste it.
     if isAll || arguments.has("--feedback") {
-      let metrics = try await bench.feedbackLoopMetrics()
+      let metrics = try await bench.withTemporaryFolder {
+        try await FeedbackLoop(bench: bench, folder: $0).metrics()
+      }
       parts.insert(.init(title: "feedback loop", figures: metrics), at: 0)
     }
     let report = BenchReport(

@@ -1,17 +1,9 @@
-internal import CLI
 internal import Curriculum
 internal import Feedback
 internal import Foundation
 internal import Grading
 internal import Platform
 internal import SwiftSource
-
-/// Measures how long learners and maintainers wait for a result after an edit.
-extension Bench {
-  func feedbackLoopMetrics() async throws -> [Metric] {
-    try await withTemporaryFolder { try await FeedbackLoop(bench: self, folder: $0).metrics() }
-  }
-}
 
 /// Times the workbook's commands in a fresh clone and compares them with a baseline.
 ///
@@ -44,7 +36,7 @@ struct FeedbackLoop {
     _ = try await timeBaseline()
     let baseline = try await median(runs: 5, timeBaseline)
     let coldStart = try await timeFirstResult()
-    let firstChapterTest = try await measureFirstChapterTest(relativeTo: coldStart)
+    let firstTest: Duration = try await timeChapterTest()
     let (tasks, replication) = (Curriculum.chapters[0], Bench.replicationChapter)
     return [
       Metric(
@@ -52,11 +44,10 @@ struct FeedbackLoop {
       Metric(
         "clone to first result", .ratio(coldStart / baseline, digits: 0), .seconds(coldStart),
         isRecorded: true),
-      firstChapterTest,
-      try await compare("`CHAPTER=3 swift test`", rounds: 5, target: 30) {
-        try edit(step: "3.1", chapter: Curriculum.chapters[2])
-        return try await time("env", ["CHAPTER=3", "swift", "test"], in: cloneFolder)
-      },
+      Metric(
+        "first `CHAPTER=3 swift test` vs. first result", .ratio(firstTest / coldStart, digits: 2),
+        .seconds(firstTest), target: .atMost(2), isRecorded: true),
+      try await compare("`CHAPTER=3 swift test`", rounds: 5, target: 30, timeChapterTest),
       // `CHAPTER=3` leaves the forwarder at `executable`. This restores the CLI for the rows below.
       try await compare("`swift run workbook check 1.1`", rounds: 5, target: 9) {
         try edit(step: "1.1", chapter: tasks)
@@ -81,12 +72,9 @@ struct FeedbackLoop {
     return try await cloneTime + timeWorkbook("check", "1.1")
   }
 
-  private func measureFirstChapterTest(relativeTo coldStart: Duration) async throws -> Metric {
+  private func timeChapterTest() async throws -> Duration {
     try edit(step: "3.1", chapter: Curriculum.chapters[2])
-    let time = try await time("env", ["CHAPTER=3", "swift", "test"], in: cloneFolder)
-    return Metric(
-      "first `CHAPTER=3 swift test` vs. first result", .ratio(time / coldStart, digits: 2),
-      .seconds(time), target: .atMost(2), isRecorded: true)
+    return try await time("env", ["CHAPTER=3", "swift", "test"], in: cloneFolder)
   }
 
   /// Times the workbook's own tests, not counting their build.

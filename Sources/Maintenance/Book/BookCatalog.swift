@@ -1,4 +1,3 @@
-internal import CLI
 internal import Curriculum
 internal import Feedback
 internal import Foundation
@@ -57,7 +56,7 @@ struct BookCatalog {
         let invitation = "**In your browser:** watch the reference solution handle \(link)."
         try text.insert(invitation, below: "## Watch it run")
       }
-      chapters[chapters.count - 1].link(toNext: text)
+      chapters[chapters.count - 1].text += "\n**Next:** <doc:\(name)>\n"
       chapters.append(text)
       hints.append(hintPage)
     }

@@ -1,7 +1,6 @@
 package import CLI
 package import Feedback
 internal import Foundation
-internal import Platform
 
 /// The implementation of `book`, which serves the website or writes it to a folder.
 package enum BookCommand {

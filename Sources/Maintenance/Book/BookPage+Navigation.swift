@@ -19,9 +19,4 @@ extension BookPage {
       text.insert(contentsOf: "\n\(link)\n", at: end)
     }
   }
-
-  /// Ends the page with a link to the one that follows it.
-  mutating func link(toNext page: BookPage) {
-    text += "\n**Next:** <doc:\(page.name)>\n"
-  }
 }

@@ -168,8 +168,7 @@ struct EntrySample: Hashable {
   /// Returns up to `count` random elements, in their original order.
   func draw<Element>(from elements: [Element]) -> [Element] {
     var rng = SeededGenerator(seed: seed)
-    let chosenIndices = Set(elements.indices.shuffled(using: &rng).prefix(count))
-    return elements.indices.filter(chosenIndices.contains).map { elements[$0] }
+    return elements.indices.shuffled(using: &rng).prefix(count).sorted().map { elements[$0] }
   }
 }
 

@@ -1,6 +1,5 @@
 internal import CLI
 internal import Feedback
-internal import Foundation
 internal import Grading
 internal import Platform
 internal import SwiftSource

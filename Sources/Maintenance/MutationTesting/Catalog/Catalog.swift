@@ -1,7 +1,5 @@
-internal import CLI
 internal import Curriculum
 internal import Feedback
-internal import Foundation
 internal import Grading
 internal import Platform
 

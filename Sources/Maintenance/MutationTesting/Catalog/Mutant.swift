@@ -1,5 +1,4 @@
 internal import Grading
-internal import SwiftSource
 
 /// A catalog entry: a change to the solution, and the result that grading it must produce.
 struct Mutant: Hashable, Sendable {

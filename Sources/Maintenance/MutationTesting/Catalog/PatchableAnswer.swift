@@ -1,5 +1,4 @@
 internal import Grading
-internal import Platform
 internal import SwiftSource
 
 /// A chapter's files, joined so that a diff can apply to any of them.

@@ -1,4 +1,3 @@
-internal import CLI
 internal import Feedback
 internal import Grading
 internal import Platform
@@ -80,11 +79,9 @@ struct GeneratedMutant: Sendable {
   /// Returns every change and its operator's name, in source order.
   private static func changes(in body: FunctionBody) -> [(String, FunctionBody.Change)] {
     let allChanges = MutationOperator.all.flatMap { mutation in
-      mutation.changes(body).map { (name: mutation.name, change: $0) }
+      mutation.changes(body).map { (mutation.name, $0) }
     }
-    // Break ties by operator order, since sorting isn't guaranteed to be stable.
-    return allChanges.enumerated().sorted {
-      ($0.element.change.start, $0.offset) < ($1.element.change.start, $1.offset)
-    }.map(\.element)
+    // Sorting is stable, so the order of the operators breaks ties.
+    return allChanges.sorted { $0.1.start < $1.1.start }
   }
 }

@@ -1,14 +1,13 @@
 /// Operators that delete, negate or reorder statements and conditions.
 extension MutationOperator {
-  /// Returns whether the check at `index` follows an `await`, and so rechecks the state.
-  private static func isRecheck(_ index: Int, in body: FunctionBody) -> Bool {
-    body.contains("await", in: 0..<index)
+  /// Returns "drop-recheck" if the check follows an `await`, and so rechecks the state.
+  private static func kind(ofDropping check: Range<Int>, in body: FunctionBody) -> String? {
+    body.contains("await", in: 0..<check.lowerBound) ? "drop-recheck" : nil
   }
 
   static let dropGuard = MutationOperator(name: "drop-guard") { body in
     body.conditionLists.filter { $0.keyword == "guard" }.map { list in
-      let isRecheck = isRecheck(list.statement.lowerBound, in: body)
-      return body.change(list.statement, to: "", kind: isRecheck ? "drop-recheck" : nil)
+      body.change(list.statement, to: "", kind: kind(ofDropping: list.statement, in: body))
     }
   }
 
@@ -18,7 +17,7 @@ extension MutationOperator {
       let parts = list.conditions
       guard parts.count > 1 else { return [] }
       return parts.indices.map { index in
-        let kind = isRecheck(parts[index].lowerBound, in: body) ? "drop-recheck" : nil
+        let kind = kind(ofDropping: parts[index], in: body)
         // Replace this condition and its neighbor with just the neighbor.
         let neighbor = index + 1 < parts.count ? index + 1 : index - 1
         let span = parts[min(index, neighbor)].lowerBound..<parts[max(index, neighbor)].upperBound
