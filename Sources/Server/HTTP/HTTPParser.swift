@@ -47,7 +47,6 @@ struct HTTPParser {
       guard let end = try endOfHead() else { return nil }
       partialRequest = try HTTPRequest(head: bytes[readOffset..<end], bodyLimit: bodyLimit)
       readOffset = end
-      scanOffset = end
       let hasExpectHeader = partialRequest?.headers["expect"]?.lowercased() == "100-continue"
       expectsContinue = hasExpectHeader && bufferedByteCount < partialRequest?.contentLength ?? 0
     }
@@ -58,7 +57,6 @@ struct HTTPParser {
     expectsContinue = false
     request.body = Array(bytes[readOffset..<readOffset + request.contentLength])
     readOffset += request.contentLength
-    scanOffset = readOffset
     return request
   }
 

@@ -2,7 +2,6 @@ internal import Contracts
 package import Networking
 internal import Platform
 internal import Synchronization
-internal import Tracing
 
 /// The real clock, disk, event loop, and randomness that a hosted server runs on.
 package final class HostEnvironment: Sendable {
@@ -37,31 +36,11 @@ package final class HostEnvironment: Sendable {
     keyComparison = try KeyComparison.load(for: settings)
     storage = try NodeStorage.open(
       settings, chapter, managesOwnFiles: managesOwnFiles, onRepair: log, onFailure: onFailure)
-    tracer = try Self.makeTracer(settings, chapter, log)
+    tracer = try NodeTracer(settings, chapter: chapter, log: log)
     outbox = Outbox(loop, storage, tracer, onFailure: onFailure)
     traffic = TrafficRecorder(
       server: settings.id, tracer: tracer, startTime: MonotonicClock.nanoseconds)
     self.rng = Mutex(rng)
-  }
-
-  private static func makeTracer(
-    _ settings: NodeSettings, _ chapter: Int, _ log: @escaping @Sendable (String) -> Void
-  ) throws(StorageError) -> NodeTracer? {
-    let roleLogger =
-      settings.logsRoleChanges ? RoleChangeLogger(server: settings.id, log: log) : nil
-    guard let trace = settings.trace else {
-      return roleLogger.map {
-        NodeTracer(
-          nil, $0, server: settings.id, initialConfiguration: settings.initialConfiguration)
-      }
-    }
-    let header = Trace.Header(
-      chapter: chapter, servers: settings.servers.count, seed: nil, scenario: "\(settings.id)")
-    let file = try TraceFile(
-      trace.file, server: settings.id, header: header,
-      startTime: trace.start ?? MonotonicClock.nanoseconds)
-    return NodeTracer(
-      file, roleLogger, server: settings.id, initialConfiguration: settings.initialConfiguration)
   }
 
   var clock: ServerClock {

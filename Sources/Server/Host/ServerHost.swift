@@ -81,16 +81,13 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
     } onEnd: {
       host.value?.scheduleTraceUpdate()
     }
-    let (id, initialConfiguration) = (
-      environment.settings.id, environment.settings.initialConfiguration
-    )
+    let settings = environment.settings
     server = Server(
       ServerSetup(
-        id: id, peers: initialConfiguration.filter { $0 != id }, network: network,
-        electionTimer: electionTimer,
-        heartbeatTimer: heartbeatTimer, persistedState: storage.initialState,
-        directory: storage.folder,
-        initialConfiguration: initialConfiguration, clock: environment.clock))
+        id: settings.id, peers: settings.initialConfiguration.filter { $0 != settings.id },
+        network: network, electionTimer: electionTimer, heartbeatTimer: heartbeatTimer,
+        persistedState: storage.initialState, directory: storage.folder,
+        initialConfiguration: settings.initialConfiguration, clock: environment.clock))
     host.withLock { $0 = self }
     if let commits = commands?.commits(server) {
       // Clients get their responses from `submit`, so nothing needs the commit stream. Cancel it,
@@ -138,20 +135,18 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
     then completion: @escaping @Sendable (AnyMessage) -> Void
   ) {
     let messageID = TrafficRecorder.messageID(requestID: requestID, requester: peer, isReply: false)
+    // Nothing else can run on the actor between the handler's return and the reading of its state.
+    @Sendable func handle(on server: isolated Server) async throws {
+      tracer?.observe(server.report)
+      tracer?.recordDelivery(request, messageID, from: peer)
+      guard let reply = try await server.route(request) else { return }
+      let handledRequest = NodeTracer.HandledRequest(
+        request: request, reply: reply, peer: peer, messageID: messageID)
+      tracer?.observe(server.report, after: handledRequest)
+      outbox.send(afterPersisting: server.report.persistent) { completion(reply) }
+    }
     Task(executorPreference: loop) { [self] in
-      do {
-        try await server.handleRequest(request) { server in
-          tracer?.observe(server.report)
-          tracer?.recordDelivery(request, messageID, from: peer)
-        } then: { [self] server, reply in
-          let handledRequest = NodeTracer.HandledRequest(
-            request: request, reply: reply, peer: peer, messageID: messageID)
-          tracer?.observe(server.report, after: handledRequest)
-          outbox.send(afterPersisting: server.report.persistent) { completion(reply) }
-        }
-      } catch {
-        storage.folder?.fail(error)
-      }
+      do { try await handle(on: server) } catch { storage.folder?.fail(error) }
     }
   }
 
@@ -217,16 +212,19 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
     _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void
   ) {
     guard let execute = bypassingLog ? commands?.serve : commands?.submit else { return }
+    // Nothing else can run on the actor between the command's outcome and the reading of the state.
+    @Sendable func run(on server: isolated Server, client: Int?) async {
+      let outcome = await execute(server, command)
+      if let tracer, let client {
+        tracer.observe(server.report)
+        tracer.recordOutcome(command, outcome, client: client)
+      }
+      outbox.send(afterPersisting: server.report.persistent) { completion(outcome) }
+    }
     Task(executorPreference: loop) { [self] in
       let client = tracer?.recordSubmission(command)
       if client != nil { scheduleTraceUpdate() }
-      await server.executeCommand(command, using: execute) { [self] server, outcome in
-        if let tracer, let client {
-          tracer.observe(server.report)
-          tracer.recordOutcome(command, outcome, client: client)
-        }
-        outbox.send(afterPersisting: server.report.persistent) { completion(outcome) }
-      }
+      await run(on: server, client: client)
     }
   }
 }
@@ -255,26 +253,5 @@ extension ServerHost {
         }
       }
     }
-  }
-}
-
-extension ServerContract {
-  /// Routes a request to its handler. Some handlers persist the server's state themselves.
-  ///
-  /// If there's a reply, `completion` receives it before anything else can run on the actor.
-  fileprivate func handleRequest(
-    _ request: AnyMessage, prepare: @Sendable (isolated Self) -> Void,
-    then completion: @Sendable (isolated Self, AnyMessage) -> Void
-  ) async throws {
-    prepare(self)
-    if let reply = try await route(request) { completion(self, reply) }
-  }
-
-  /// Executes a command and calls `completion` before anything else can run on the actor.
-  fileprivate func executeCommand(
-    _ command: Command, using execute: @Sendable (isolated Self, Command) async -> Outcome,
-    then completion: @Sendable (isolated Self, Outcome) -> Void
-  ) async {
-    completion(self, await execute(self, command))
   }
 }

@@ -16,9 +16,8 @@ struct ConfigurationTracker {
     let log = state.log
     // By the Log Matching Property, if the last scanned entry is unchanged, so are earlier entries.
     if log.term(at: lastScanned.index) != lastScanned.term {
-      (servers, lastScanned.index) = (
-        state.snapshot?.configuration ?? initialConfiguration, log.baseIndex
-      )
+      servers = state.snapshot?.configuration ?? initialConfiguration
+      lastScanned.index = log.baseIndex
     }
     let newEntries = log.suffix(from: lastScanned.index.next)
     servers = newEntries.reversed().lazy.compactMap(\.command.configuration).first ?? servers

@@ -69,9 +69,9 @@ final class OutgoingLink: @unchecked Sendable {
     let requestID = environment.traffic.nextRequestID()
     pendingRPCs[requestID] = rpc
     if unreachableSince == nil { unreachableSince = MonotonicClock.nanoseconds }
-    let loss = transmit(rpc.request, requestID: requestID)
-    environment.traffic.recordSent(rpc.request, requestID, to: peer, loss)
     let snapshot = (rpc.request.base as? InstallSnapshot)?.snapshot
+    let loss = transmit(rpc.request, requestID: requestID, snapshot: snapshot)
+    environment.traffic.recordSent(rpc.request, requestID, to: peer, loss)
     let sentBytes = loss == nil ? snapshot?.data.count ?? 0 : 0
     let timeout = limits.replyTimeout + Int64(sentBytes) * limits.timeoutPerSnapshotByte
     environment.loop.after(timeout) { [weak self] in self?.timeOut(requestID) }
@@ -84,11 +84,9 @@ final class OutgoingLink: @unchecked Sendable {
   }
 
   /// Sends a request. Returns the reason if the request is lost, or nil otherwise.
-  private func transmit(_ request: AnyMessage, requestID: Int) -> LossReason? {
+  private func transmit(_ request: AnyMessage, requestID: Int, snapshot: Snapshot?) -> LossReason? {
     guard isEstablished, let queue else { return isPartitioned ? .cut : .down }
-    let snapshot = (request.base as? InstallSnapshot)?.snapshot
-    let isSnapshot = snapshot != nil
-    guard !queue.isFull, !isSnapshot || snapshotInFlight == nil else { return .dropped }
+    guard !queue.isFull, snapshot == nil || snapshotInFlight == nil else { return .dropped }
     // Check this first. Encoding such a snapshot for every heartbeat would stall the event loop.
     if let snapshot, let warning = limits.warning(forSnapshotOfSize: snapshot.data.count) {
       environment.logThrottled("oversized \(peer)", "Can't send a snapshot to \(peer). \(warning)")
@@ -102,7 +100,7 @@ final class OutgoingLink: @unchecked Sendable {
       return .dropped
     }
     guard queue.send(frame) else { return .dropped }
-    if isSnapshot { snapshotInFlight = requestID }
+    if snapshot != nil { snapshotInFlight = requestID }
     return nil
   }
 
@@ -179,12 +177,6 @@ extension OutgoingLink {
     connection?.limitSilence(to: max(limits.silenceTimeout, minimum))
   }
 
-  private func handleDisconnect(_ error: SystemError? = nil) {
-    if error?.isConnectionRefused == true { isDown = true }
-    disconnect()
-    scheduleReconnect()
-  }
-
   private func disconnect() {
     attempt += 1
     connection?.close()
@@ -194,10 +186,11 @@ extension OutgoingLink {
     if isPartitioned { isDown = false }
   }
 
-  /// Retries with exponential backoff and jitter.
-  private func scheduleReconnect() {
+  /// Drops the connection and retries with exponential backoff and jitter.
+  private func handleDisconnect(_ error: SystemError? = nil) {
+    if error?.isConnectionRefused == true { isDown = true }
+    disconnect()
     guard !isStopped, !isPartitioned else { return }
-    attempt += 1
     let delay = environment.randomDelay(in: backoff / 2...backoff)
     backoff = min(backoff * 2, limits.backoff.upperBound)
     environment.loop.after(delay) { [weak self, thisAttempt = attempt] in

@@ -54,26 +54,27 @@ final class TrafficRecorder: @unchecked Sendable {
 
   /// Records an outgoing request or reply. `loss` is non-nil if the message couldn't be sent.
   func recordSent(_ message: AnyMessage, _ requestID: Int, to peer: ServerID, _ loss: LossReason?) {
-    let kind = message.kind
-    let requester = kind.isReply ? peer : id
-    let globalID = Self.messageID(requestID: requestID, requester: requester, isReply: kind.isReply)
+    let isReply = message.kind.isReply
+    let requester = isReply ? peer : id
+    let globalID = Self.messageID(requestID: requestID, requester: requester, isReply: isReply)
     store(message, messageID: globalID, peer: peer, loss: loss)
     let request = Self.messageID(requestID: requestID, requester: requester, isReply: false)
-    tracer?.recordSend(message, globalID, to: peer, inReplyTo: kind.isReply ? request : nil, loss)
+    tracer?.add(.sent(message, globalID, from: id, to: peer, inReplyTo: isReply ? request : nil))
+    if let loss { tracer?.add(.lost(globalID, from: id, to: peer, loss)) }
   }
 
   /// Records an incoming reply and whether its RPC was still waiting.
   func recordReceived(_ reply: AnyMessage, _ requestID: Int, from peer: ServerID, isAwaited: Bool) {
     guard let tracer else { return }
     let globalID = Self.messageID(requestID: requestID, requester: id, isReply: true)
-    guard isAwaited else { return tracer.recordLoss(globalID, from: peer, to: id, .unawaited) }
+    guard isAwaited else { return tracer.add(.lost(globalID, from: peer, to: id, .unawaited)) }
     let request = Self.messageID(requestID: requestID, requester: id, isReply: false)
     tracer.recordDelivery(reply, globalID, from: peer, inReplyTo: request)
   }
 
   func recordTimeout(_ requestID: Int, peer: ServerID) {
-    tracer?.recordTimeout(
-      Self.messageID(requestID: requestID, requester: id, isReply: false), peer: peer)
+    let globalID = Self.messageID(requestID: requestID, requester: id, isReply: false)
+    tracer?.add(Trace.Event(.unreachable, id, peer: peer, number: globalID) { _ in })
   }
 
   private func store(_ message: AnyMessage, messageID: Int, peer: ServerID, loss: LossReason?) {

@@ -15,14 +15,11 @@ extension RaftNode {
       throw .error("CROSSSLOT Keys in request don't hash to the same slot")
     }
     let combiner = MultiKeyResponse(call, keyCount: keys.count)
-    var subcommands: [(RedisCommand.Call, KeyValue.Operation)] = []
-    for key in keys {
+    let operations = try keys.map { key throws(RedisValue) in operation(try parseKey(key)) }
+    for (key, operation) in zip(keys, operations) {
       var subcommand = call
       subcommand.arguments = [call.arguments[0], key]
       subcommand.respond = { combiner.add($0) }
-      subcommands.append((subcommand, operation(try parseKey(subcommand))))
-    }
-    for (subcommand, operation) in subcommands {
       do throws(RedisValue) {
         try submit(operation, subcommand, checksExistenceOnly: true)
       } catch {

@@ -97,8 +97,6 @@ private struct RedisTopology {
       let number = "\(id.number)"
       return String(repeating: "0", count: 40 - number.count) + number
     }
-
-    var role: String { isMaster ? "master" : "slave" }
   }
 
   /// The Redis version that these responses imitate.
@@ -164,7 +162,7 @@ private struct RedisTopology {
   var nodes: RedisValue {
     let master = members.first?.nodeID ?? "-"
     let lines = members.map { member in
-      let flags = (member.id == localID ? "myself," : "") + member.role
+      let flags = (member.id == localID ? "myself," : "") + (member.isMaster ? "master" : "slave")
       let slots = member.isMaster ? " \(HashSlot.all.lowerBound)-\(HashSlot.all.upperBound)" : ""
       return "\(member.nodeID) \(member.address)@\(member.address.port) \(flags) "
         + "\(member.isMaster ? "-" : master) 0 0 \(term.number) "

@@ -5,7 +5,7 @@ extension RedisCommand {
   /// The key-value commands. The operation on each key is a single log entry, so it's atomic.
   static let storeCommands = [
     RedisCommand("GET key", "readonly", "fast") { node, call throws(RedisValue) in
-      try node.submit(.get(key: node.parseKey(call)), call)
+      try node.submit(.get(key: node.parseKey(call.arguments[1])), call)
     },
     RedisCommand("SET key value [NX | IFEQ value]", "write") { node, call throws(RedisValue) in
       try node.submit(try node.parseSet(call), call)
@@ -22,15 +22,15 @@ extension RedisCommand {
 extension RaftNode {
   private static let maxKeySize = 4 << 10
 
-  func parseKey(_ call: RedisCommand.Call) throws(RedisValue) -> String {
-    guard call.arguments[1].count <= Self.maxKeySize else {
+  func parseKey(_ bytes: [UInt8]) throws(RedisValue) -> String {
+    guard bytes.count <= Self.maxKeySize else {
       throw .error("ERR A key can't exceed \(Self.maxKeySize) bytes.")
     }
-    return storedString(call.arguments[1])
+    return storedString(bytes)
   }
 
   fileprivate func parseSet(_ call: RedisCommand.Call) throws(RedisValue) -> KeyValue.Operation {
-    let key = try parseKey(call)
+    let key = try parseKey(call.arguments[1])
     let value = storedString(call.arguments[2])
     switch (call.arguments.count, call.arguments.count > 3 ? call.keyword(at: 3) : "") {
     case (3, _): return .put(key: key, value: value)

@@ -1,6 +1,5 @@
 internal import Foundation
 internal import Platform
-internal import Raft
 
 /// Which Unicode spellings a cluster treats as the same key. A cluster never changes this.
 enum KeyComparison: Sendable {

@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Platform
 internal import Raft
 internal import Synchronization
 internal import Tracing
@@ -22,14 +23,23 @@ final class NodeTracer: Sendable {
   /// Caps the `applied` events per `observe` call, since a restart reapplies the whole log.
   private static let maxAppliedEvents = 1_000
 
-  init(
-    _ file: TraceFile?, _ roleLogger: RoleChangeLogger?, server id: ServerID,
-    initialConfiguration: [ServerID]
-  ) {
-    self.id = id
-    self.initialConfiguration = initialConfiguration
-    self.file = file
-    self.roleLogger = roleLogger
+  /// Starts the server's trace, or returns nil if both tracing and role logging are off.
+  init?(
+    _ settings: NodeSettings, chapter: Int, log: @escaping @Sendable (String) -> Void
+  ) throws(StorageError) {
+    guard settings.trace != nil || settings.logsRoleChanges else { return nil }
+    id = settings.id
+    initialConfiguration = settings.initialConfiguration
+    roleLogger = settings.logsRoleChanges ? RoleChangeLogger(server: settings.id, log: log) : nil
+    if let trace = settings.trace {
+      let header = Trace.Header(
+        chapter: chapter, servers: settings.servers.count, seed: nil, scenario: "\(settings.id)")
+      file = try TraceFile(
+        trace.file, server: settings.id, header: header,
+        startTime: trace.start ?? MonotonicClock.nanoseconds)
+    } else {
+      file = nil
+    }
     let report = ServerReport(persistent: PersistentState())
     trackedState = Mutex(State(lastReport: report, durableState: Trace.State(report.persistent)))
   }
@@ -44,7 +54,8 @@ final class NodeTracer: Sendable {
     add(.started(id, report, initialConfiguration: initialConfiguration))
   }
 
-  private func add(_ event: @autoclosure () -> Trace.Event) { file?.add { event().at($0) } }
+  /// Adds an event to the trace file, if there is one, with the current time.
+  func add(_ event: @autoclosure () -> Trace.Event) { file?.add { event().at($0) } }
 
   private func setLastMessageID(_ id: Int?) { trackedState.withLock { $0.lastMessageID = id } }
 
@@ -119,23 +130,6 @@ final class NodeTracer: Sendable {
   }
 
   // MARK: - Messages
-
-  /// Records an outgoing message. If the message couldn't be sent, records the loss too.
-  func recordSend(
-    _ message: AnyMessage, _ messageID: Int, to peer: ServerID, inReplyTo request: Int? = nil,
-    _ loss: LossReason?
-  ) {
-    add(.sent(message, messageID, from: id, to: peer, inReplyTo: request))
-    if let loss { recordLoss(messageID, from: id, to: peer, loss) }
-  }
-
-  func recordLoss(_ messageID: Int, from: ServerID, to: ServerID, _ loss: LossReason) {
-    add(.lost(messageID, from: from, to: to, loss))
-  }
-
-  func recordTimeout(_ messageID: Int, peer: ServerID) {
-    add(Trace.Event(.unreachable, id, peer: peer, number: messageID) { _ in })
-  }
 
   /// Records an incoming message with its contents, in case the sender dies before tracing it.
   func recordDelivery(

@@ -30,13 +30,12 @@ struct FrameReader {
   /// - Throws: If the input is malformed. The reader can't recover, so close the connection.
   mutating func next() throws(MalformedDataError) -> PeerMessage? {
     guard bufferedByteCount >= PeerMessage.lengthSize else { return nil }
-    var reader = ByteReader(bytes[readOffset..<readOffset + PeerMessage.lengthSize])
-    let length = Int(try reader.readFixed32())
+    let bodyStart = readOffset + PeerMessage.lengthSize
+    let length = Int(UInt32(bytes[readOffset..<bodyStart]))
     guard length <= limit else {
       throw MalformedDataError("a message of \(length) bytes exceeds the limit of \(limit)")
     }
     guard bufferedByteCount >= PeerMessage.lengthSize + length else { return nil }
-    let bodyStart = readOffset + PeerMessage.lengthSize
     let message = try PeerMessage(bytes[bodyStart..<bodyStart + length])
     readOffset = bodyStart + length
     return message

@@ -12,12 +12,8 @@ struct ParsedLog {
 
   /// Returns the file header: "raft log", the version, the server ID, and their checksum.
   static func header(server id: ServerID, version: UInt32 = WriteAheadLog.version) -> [UInt8] {
-    var writer = ByteWriter()
-    for byte in Self.magic { writer.put(byte: byte) }
-    writer.put(fixed: version)
-    writer.put(fixed: UInt32(truncatingIfNeeded: id.number))
-    writer.put(fixed: Checksum.of(writer.bytes[...]))
-    return writer.bytes
+    let fields: [UInt8] = magic + version.bytes + UInt32(truncatingIfNeeded: id.number).bytes
+    return fields + checksum(fields).bytes
   }
 
   private static let magic = Array("raft log".utf8)

@@ -39,7 +39,7 @@ public final class Connection: Pollable, @unchecked Sendable {
 
   /// Whether to read incoming bytes. Turning this off applies backpressure to the peer.
   public var isReading = true {
-    didSet { if isReading != oldValue { loop.update(self) } }
+    didSet { if isReading != oldValue { loop.poller.update(self) } }
   }
 
   var wantsToRead: Bool { !hasReachedEOF && (phase == .closing || (phase == .open && isReading)) }
@@ -50,7 +50,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     descriptor = try Socket.startConnecting(to: address)
     self.loop = loop
     phase = .connecting
-    loop.register(self)
+    loop.poller.add(self)
   }
 
   init(acceptedDescriptor descriptor: Int32, loop: EventLoop) {
@@ -59,7 +59,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     phase = .open
     Socket.configure(descriptor)
     Socket.disableNagle(descriptor)
-    loop.register(self)
+    loop.poller.add(self)
   }
 
   deinit { if phase != .closed { Foundation.close(descriptor) } }
@@ -98,7 +98,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     guard phase == .open else { return close() }
     phase = .closing
     onBytes = nil
-    loop.update(self)
+    loop.poller.update(self)
     scheduleWrite()
     loop.after(1_000_000_000) { [weak self] in self?.close() }
   }
@@ -107,7 +107,7 @@ public final class Connection: Pollable, @unchecked Sendable {
   public func close() {
     guard phase != .closed else { return }
     phase = .closed
-    loop.unregister(self)
+    loop.poller.remove(self)
     Foundation.close(descriptor)
     (onOpen, onBytes, onEnd) = (nil, nil, nil)
     (outputBuffer, writeOffset) = ([], 0)
@@ -141,7 +141,7 @@ extension Connection {
     if let error = Socket.connectError(of: descriptor) { return fail(with: error) }
     phase = .open
     Socket.disableNagle(descriptor)
-    loop.update(self)
+    loop.poller.update(self)
     onOpen?()
   }
 
@@ -162,7 +162,7 @@ extension Connection {
   private func handleEOF() {
     hasReachedEOF = true
     if phase == .closing { return close() }
-    loop.update(self)
+    loop.poller.update(self)
     onEnd?(nil)
   }
 
@@ -190,6 +190,6 @@ extension Connection {
       outputBuffer.removeFirst(writeOffset)
       writeOffset = 0
     }
-    if isBlocked != wasBlocked { loop.update(self) }
+    if isBlocked != wasBlocked { loop.poller.update(self) }
   }
 }

@@ -23,7 +23,7 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
   private var endOfTurnCallbacks: [() -> Void] = []
   private var pendingWriters: [Connection] = []
   private var timers = TimerHeap<() -> Void>()
-  private var poller = Poller()
+  var poller = Poller()
   private let wakePipe: WakePipe
   private var isRunning = false
   /// A scratch buffer that all the loop's connections read into.
@@ -46,9 +46,9 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
   public func run() {
     Self.current.value = self
     isRunning = true
-    while isRunning { runTurn(mayWait: true) }
+    while isRunning { runTurn() }
     // Run one last turn for the work that's already queued. Any work left after that is dropped.
-    runTurn(mayWait: false)
+    runTurn()
     // Any remaining sockets and timers refer to this loop and would keep it alive forever.
     poller.removeAll()
     (timers, endOfTurnCallbacks, pendingWriters, readyWork) = (TimerHeap(), [], [], [])
@@ -104,14 +104,7 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
 
   /// Runs `body` once at the end of the current turn. Call this only on the loop's thread.
   public func atEndOfTurn(_ body: @escaping () -> Void) { endOfTurnCallbacks.append(body) }
-}
 
-// MARK: - Socket registration
-
-extension EventLoop {
-  func register(_ pollable: any Pollable) { poller.add(pollable) }
-  func unregister(_ pollable: any Pollable) { poller.remove(pollable) }
-  func update(_ pollable: any Pollable) { poller.update(pollable) }
   func scheduleWrite(_ connection: Connection) { pendingWriters.append(connection) }
 }
 
@@ -121,13 +114,13 @@ extension EventLoop {
   /// A limit that stops work from starving socket I/O by endlessly scheduling more work.
   private static let maxBatchesPerTurn = 64
 
-  private func runTurn(mayWait: Bool) {
+  private func runTurn() {
     drainInbox()
     runReadyWork()
     runEndOfTurnCallbacks()
     flushWrites()
     let isIdle = readyWork.isEmpty && endOfTurnCallbacks.isEmpty && pendingWriters.isEmpty
-    let readySockets = poller.wait(nanoseconds: mayWait && isRunning && isIdle ? pollTimeout : 0)
+    let readySockets = poller.wait(nanoseconds: isRunning && isIdle ? pollTimeout : 0)
     for (pollable, events) in readySockets { Poller.dispatch(pollable, events) }
     runDueTimers()
   }

@@ -29,12 +29,12 @@ public final class Listener: Pollable, @unchecked Sendable {
 
   deinit { if !isClosed { Foundation.close(descriptor) } }
 
-  public func start() { loop.register(self) }
+  public func start() { loop.poller.add(self) }
 
   public func close() {
     guard !isClosed else { return }
     isClosed = true
-    loop.unregister(self)
+    loop.poller.remove(self)
     onConnection = nil
     Foundation.close(descriptor)
   }
@@ -56,11 +56,11 @@ public final class Listener: Pollable, @unchecked Sendable {
   /// Backs off briefly after `accept` fails, such as when the process is out of descriptors.
   private func pauseAccepting() {
     isPaused = true
-    loop.update(self)
+    loop.poller.update(self)
     loop.after(100_000_000) { [weak self] in
       guard let self, !isClosed else { return }
       isPaused = false
-      loop.update(self)
+      loop.poller.update(self)
     }
   }
 }

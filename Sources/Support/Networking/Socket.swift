@@ -15,10 +15,22 @@ enum Socket {
     _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
   }
 
-  static func make(family: Int32) throws(SystemError) -> Int32 {
-    let descriptor = socket(family, streamType, 0)
+  /// Creates a socket and calls `setUp` to bind or connect it. Closes the socket if that fails.
+  private static func make(
+    for address: SocketAddress.Resolved, _ operation: String,
+    setUp: (Int32, UnsafePointer<sockaddr>, socklen_t) -> Bool
+  ) throws(SystemError) -> Int32 {
+    let descriptor = socket(address.family, streamType, 0)
     guard descriptor >= 0 else { throw .last("creating a socket") }
     configure(descriptor)
+    let isSetUp = address.bytes.withUnsafeBytes {
+      setUp(descriptor, $0.baseAddress!.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))
+    }
+    guard isSetUp else {
+      let error = SystemError.last(operation)
+      close(descriptor)
+      throw error
+    }
     return descriptor
   }
 
@@ -52,15 +64,9 @@ enum Socket {
   /// Returns a listening socket and the port it's bound to.
   static func makeListener(address: SocketAddress) throws(SystemError) -> (Int32, port: Int) {
     let resolved = try address.resolved(allowingDNS: true)
-    let descriptor = try make(family: resolved.family)
-    setOption(descriptor, SOL_SOCKET, SO_REUSEADDR)
-    let bindResult = resolved.bytes.withUnsafeBytes {
-      bind(descriptor, $0.baseAddress!.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))
-    }
-    guard bindResult == 0, listen(descriptor, 1024) == 0 else {
-      let error = SystemError.last("listening on \(address)")
-      close(descriptor)
-      throw error
+    let descriptor = try make(for: resolved, "listening on \(address)") { descriptor, name, size in
+      setOption(descriptor, SOL_SOCKET, SO_REUSEADDR)
+      return bind(descriptor, name, size) == 0 && listen(descriptor, 1024) == 0
     }
     return (descriptor, port(of: descriptor))
   }
@@ -78,17 +84,9 @@ enum Socket {
 
   /// Starts connecting. The outcome is known once the socket becomes writable.
   static func startConnecting(to address: SocketAddress.Resolved) throws(SystemError) -> Int32 {
-    let descriptor = try make(family: address.family)
-    let result = address.bytes.withUnsafeBytes {
-      connect(
-        descriptor, $0.baseAddress!.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))
+    try make(for: address, "connecting") { descriptor, name, size in
+      connect(descriptor, name, size) == 0 || errno == EINPROGRESS || errno == EINTR
     }
-    guard result == 0 || errno == EINPROGRESS || errno == EINTR else {
-      let error = SystemError.last("connecting")
-      close(descriptor)
-      throw error
-    }
-    return descriptor
   }
 
   /// Returns the error from a connection attempt, or nil if it succeeded.
