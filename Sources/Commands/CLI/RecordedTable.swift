@@ -1,5 +1,4 @@
 package import Feedback
-internal import Foundation
 internal import Platform
 
 /// A generated table between two markers in Tests/Measurements.md.
@@ -26,11 +25,11 @@ package struct RecordedTable {
   /// Replaces the table, and prints whether the file changed.
   package func write(_ newLines: [String], in context: CommandContext) throws {
     var (lines, range) = try locate(in: context)
-    let oldLines = lines
-    lines.replaceSubrange(range, with: [""] + newLines + [""])
-    guard lines != oldLines else {
+    let table = [""] + newLines + [""]
+    guard !lines[range].elementsEqual(table) else {
       return context.console.writeError("\(Self.path) is already up to date.")
     }
+    lines.replaceSubrange(range, with: table)
     try context.write(lines.joined(separator: "\n"), to: Self.path)
     context.console.writeError("Updated \(Self.path).")
   }

@@ -1,6 +1,5 @@
 internal import Curriculum
 package import Feedback
-internal import Foundation
 package import Grading
 package import Platform
 
@@ -105,17 +104,15 @@ package struct GradingPipeline: Sendable {
 
   /// Returns the error for a build failure outside the chapters' code.
   package static func buildError(_ log: BuildLog) -> WorkbookError {
-    let errors = log.errors.map { "  \($0.headline)" }
-    let shown = errors.isEmpty ? log.lines.suffix(20).map { "  \($0)" } : errors
+    let lines = log.errors.isEmpty ? Array(log.lines.suffix(20)) : log.errors.map(\.headline)
+    let shown = lines.map { "  \($0)" }.joined(separator: "\n")
     guard let edited = log.errors.first(where: { $0.file.hasPrefix("Solutions/") })?.file else {
       return WorkbookError(
-        "The workbook itself failed to build. The errors aren't in any chapter:\n"
-          + shown.joined(separator: "\n"))
+        "The workbook itself failed to build. The errors aren't in any chapter:\n\(shown)")
     }
     return WorkbookError(
-      "The reference solution doesn't compile:\n" + shown.joined(separator: "\n")
-        + "\nIf you edited it by mistake, move your code to "
-        + "Chapters/\(edited.trimmingPrefix("Solutions/")). Then restore the solution:\n"
+      "The reference solution doesn't compile:\n\(shown)\nIf you edited it by mistake, move your "
+        + "code to Chapters/\(edited.trimmingPrefix("Solutions/")). Then restore the solution:\n"
         + "  git restore \(edited.shellQuoted)")
   }
 

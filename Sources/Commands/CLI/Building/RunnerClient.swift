@@ -52,8 +52,7 @@ package struct RunnerClient: Sendable {
       // Several parts may stop at the same `todo`, so report it only once.
       if output.status != .exited(0), output.lines == lastError { continue }
       lastError = output.status == .exited(0) ? [] : output.lines
-      let console = context.console
-      console.write(format(output, of: request, style: console.style) + [""])
+      context.console.write(format(output, of: request, style: context.console.style) + [""])
     }
     return 0
   }

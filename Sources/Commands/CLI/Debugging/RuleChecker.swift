@@ -1,5 +1,4 @@
 internal import Feedback
-internal import Foundation
 internal import Grading
 internal import Platform
 
@@ -34,7 +33,6 @@ struct RuleChecker {
   let context: CommandContext
 
   private var console: Console { context.console }
-  private var isDebugging: Bool { action.isDebugging }
 
   /// Checks `rule`, or the step's first failing rule if that's nil, and returns the exit code.
   func check(_ rule: RuleSelection?) async throws -> Int32 {
@@ -44,7 +42,7 @@ struct RuleChecker {
       try show(try await pipeline.grade(chapter, step: step, target: target))
       return 1
     }
-    if isDebugging { program = try await debuggable(program) }
+    if action.isDebugging { program = try await debuggable(program) }
     var launcher = StepLauncher(
       program: program, root: context.outputRoot ?? context.root, extraRuns: extraRuns,
       files: target == .solution ? [:] : Submission(chapter: chapter, context: context).sources
@@ -112,13 +110,13 @@ struct RuleChecker {
     let passes = result.status == .passed
     if action == .reportAsJSON || result.status == .todo {
       try show(.graded([result]))
-      return passes && !isDebugging ? 0 : 1
+      return passes && !action.isDebugging ? 0 : 1
     }
     var sentences = [
       passes ? "\(style.success("✓")) \(name) passes" : "\(name) can't be checked yet"
     ]
     if passes, let note = result.remainingChecksNote { sentences[0] += " so far (\(note))" }
-    if isDebugging { sentences[0] += ", so there's no failing run to debug" }
+    if action.isDebugging { sentences[0] += ", so there's no failing run to debug" }
     var commands = [("check \(chapter.number)", "check the whole chapter")]
     let failure = passes ? stepResult : result
     if let other = failure.violation?.rule.id, let arguments = failure.checkArguments {
@@ -129,7 +127,7 @@ struct RuleChecker {
       ResultFormatter.notes(of: result, style: style, namingStep: true)
         + style.advice(sentences.map { $0 + "." }.joined(separator: " "), commands: commands))
     // An editor must not start its debugger if there's nothing to debug.
-    return passes && !isDebugging ? 0 : 1
+    return passes && !action.isDebugging ? 0 : 1
   }
 
   private func show(_ result: ChapterResult) throws {
@@ -157,7 +155,7 @@ struct RuleChecker {
         "The grader found this by reading your code, so there's no run.", indent: 0)
       return 1
     }
-    if isDebugging {
+    if action.isDebugging {
       var request = launcher.request(for: step, of: chapter, target: target)
       request.options.merge([.debug: run, .report: "/dev/null"])
       let session = DebugSession(program: launcher.program, request: request, context: context)

@@ -145,12 +145,11 @@ extension DiagnosticExplainer {
       return "A `Mutex` can't be copied, so tasks can't share a local one. Return each task's "
         + "result instead, or store the mutex in a property."
     }
-    let isClosure = mentions("passing closure as a 'sending' parameter")
     if let shared, isDeclared(String(shared), with: "let") {
       return "`\(shared)` isn't `Sendable`, so tasks can't share it. Create it inside the task, "
         + "and return the result."
     }
-    return isClosure
+    return mentions("passing closure as a 'sending' parameter")
       ? "This closure runs concurrently with your function and captures one of its variables. "
         + "If the variable never changes, make it a `let`. Otherwise, return the result from the "
         + "closure."

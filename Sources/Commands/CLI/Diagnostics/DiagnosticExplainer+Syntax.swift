@@ -248,12 +248,10 @@ extension DiagnosticExplainer {
     if mentions("generic parameter", "could not be inferred"), lineContains("continuation") {
       return "The real error is inside this closure, where a value has the wrong type."
     }
-    if mentions("type annotation missing in pattern"), line.contains(",") {
-      return
-        "Swift functions throw errors instead of returning them. Write `let text = try await …`."
-    }
     if mentions("type annotation missing in pattern") {
-      return "Give the variable an initial value: `var total = 0`."
+      return line.contains(",")
+        ? "Swift functions throw errors instead of returning them. Write `let text = try await …`."
+        : "Give the variable an initial value: `var total = 0`."
     }
     if mentions("closure captures", "before it is declared") {
       return "`\(quotedNames.first ?? "It")` is declared later in the function. Move this code "

@@ -33,17 +33,13 @@ extension Subcommand {
     }
     let addedPaths = context.addedFiles(in: chapter)
     let files = try ([chapter.statePath] + addedPaths).map { ($0, try context.read($0)) }
-    let renamer = ChapterRenamer(Dictionary(uniqueKeysWithValues: files), chapter: chapter)
+    let renamed = ChapterRenamer(Dictionary(uniqueKeysWithValues: files), chapter: chapter).files
+    let folder = "Chapters/\(chapter.folder)/"
     var diff = ChapterDiff(
-      chapter: chapter, learner: renamer.files[chapter.statePath] ?? "",
+      chapter: chapter, learner: renamed[chapter.statePath] ?? "",
       solution: try context.solution(of: chapter),
       inherited: context.carriedFiles(of: chapter),
-      added: addedPaths.map {
-        (
-          String($0.trimmingPrefix("Chapters/\(chapter.folder)/")),
-          SourceFile(renamer.files[$0] ?? "")
-        )
-      })
+      added: addedPaths.map { (String($0.trimmingPrefix(folder)), SourceFile(renamed[$0] ?? "")) })
     guard !arguments.has("--json") else {
       console.write(try diff.report(for: selection.step).json)
       return 0

@@ -47,7 +47,7 @@ struct HintProvider {
         "You've started every step of chapter \(chapter.number), so name the step that you need a "
           + "hint for.", commands: [("check \(chapter.number)", "find out which step is failing")])
     }
-    let hints = try hints(for: step)
+    let hints = Array(StepSections(try context.read(chapter.hintsPath))[step].dropFirst())
     guard hints.count == Self.titles.count else {
       throw WorkbookError("\(chapter.hintsPath) needs three hints for \(step.heading).")
     }
@@ -73,11 +73,6 @@ struct HintProvider {
     let code = stride(from: 1, to: parts.count, by: 2).map { parts[$0] } + step.functions
     return LegacyNames(chapter, context: context)?
       .lines(code: code.joined(separator: " "), style: style) ?? []
-  }
-
-  /// Returns the lines of each hint for `step` in the chapter's Hints.md.
-  private func hints(for step: Step) throws -> [[String]] {
-    Array(StepSections(try context.read(chapter.hintsPath))[step].dropFirst())
   }
 
   private func footer(_ level: Int, step: Step, isSaved: Bool, isLevelExplicit: Bool) -> [String] {

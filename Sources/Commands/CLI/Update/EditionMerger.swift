@@ -1,7 +1,5 @@
 internal import Feedback
 internal import Grading
-internal import Platform
-internal import SwiftSource
 
 /// Merges a chapter and verifies the result, moving it to the current edition if that's safe.
 struct EditionMerger {

@@ -1,4 +1,3 @@
-internal import Curriculum
 internal import Feedback
 internal import Foundation
 internal import Grading

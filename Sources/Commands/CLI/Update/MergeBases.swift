@@ -27,7 +27,6 @@ struct MergeBases {
   /// had.
   init(in old: CommandContext, includesReleases: Bool = false) async {
     self.old = old
-    guard old.fileExists(".git") else { return }
     let history = await git(["reflog", "--format=%H"])?.unique ?? []
     let remotes = await git(["rev-parse", "--remotes"]) ?? []
     for commit in (["HEAD"] + history.prefix(20) + history.suffix(1)).unique {
@@ -44,10 +43,7 @@ struct MergeBases {
 
   /// Whether the older copy has stashed changes, which may hold the learner's answers.
   var hasStash: Bool {
-    get async {
-      guard old.fileExists(".git") else { return false }
-      return await git(["rev-parse", "--verify", "refs/stash"]) != nil
-    }
+    get async { await git(["rev-parse", "--verify", "refs/stash"]) != nil }
   }
 
   /// Returns, for each of the learner's files, the known starter file that's most like it.
@@ -72,12 +68,11 @@ struct MergeBases {
       }
       if let saved = try? old.read(Self.path(for: path)) { candidates.append(saved) }
       let own = Self.distinctLines(of: text)
-      base[path] =
-        candidates.unique.map { (text: $0, lines: Self.distinctLines(of: $0)) }.max {
-          (own.intersection($0.lines).count, -$0.lines.count) < (
-            own.intersection($1.lines).count, -$1.lines.count
-          )
-        }?.text
+      func score(_ candidate: String) -> (Int, Int) {
+        let lines = Self.distinctLines(of: candidate)
+        return (own.intersection(lines).count, -lines.count)
+      }
+      base[path] = candidates.unique.map { ($0, score($0)) }.max { $0.1 < $1.1 }?.0
     }
     return base
   }
@@ -102,8 +97,9 @@ struct MergeBases {
     Set(SourceFile(text).lines.map(\.trimmed))
   }
 
-  /// Returns the output of a Git command, or nil if it fails or Git isn't installed.
+  /// Returns the output of a Git command, or nil if it fails or there's no Git or no repository.
   private func git(_ arguments: [String]) async -> [String]? {
+    guard old.fileExists(".git") else { return nil }
     let output = try? await old.program("git", arguments).output()
     return output?.status == .exited(0) ? output?.lines : nil
   }

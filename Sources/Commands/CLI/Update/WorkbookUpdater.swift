@@ -30,12 +30,8 @@ struct WorkbookUpdater {
     }
     (old, new) = (context.withRoot(root), context)
     let name = ".workbook/backups/update-\(context.clock.timestamp())"
-    var (path, number) = (name, 1)
-    while context.fileExists(path) {
-      number += 1
-      path = "\(name)-\(number)"
-    }
-    backupFolder = path
+    let candidates = (1...).lazy.map { $0 == 1 ? name : "\(name)-\($0)" }
+    backupFolder = candidates.first { !context.fileExists($0) } ?? name
     summary = UpdateSummary(source: folder)
   }
 
@@ -95,10 +91,7 @@ struct WorkbookUpdater {
     }
     guard !edited.contains(where: chapter.paths.contains) else { return .skipped }
     // `reset` leaves added files alone, so they mustn't block the update.
-    for path in edited {
-      try current[path]?.writeIfChanged(to: new.url("\(backupFolder)/replaced/\(path)"))
-      summary.replacedFiles.append(path)
-    }
+    for path in edited { try backUpReplaced(current[path], at: path) }
     let recordPath = CarryRecord.path(for: chapter)
     var record = try? Data(contentsOf: old.url(recordPath))
     var bases = update.base
@@ -107,10 +100,7 @@ struct WorkbookUpdater {
       bases = bases.filter { $0.key == chapter.statePath && update.legacyReason != nil }
     }
     rewrite.records =
-      [(recordPath, record)]
-      + bases.map { path, text in
-        (MergeBases.path(for: path), Data(text.utf8))
-      }
+      [(recordPath, record)] + bases.map { (MergeBases.path(for: $0), Data($1.utf8)) }
     try rewrite.commit(makesBackups: false)
     return .updated
   }
@@ -129,24 +119,23 @@ struct WorkbookUpdater {
         summary.keptExperiments.append(path)
         continue
       }
-      if current != contents { try copyExperiment(contents, to: path, replacing: current) }
+      if current != contents {
+        try backUpReplaced(current, at: path)
+        try contents.writeIfChanged(to: new.url("\(backupFolder)/\(path)"))
+        try contents.writeIfChanged(to: new.url(path))
+        summary.backupFolder = backupFolder
+        summary.hasCopiedExperiments = true
+      }
       digests[path] = digest(contents)
       try new.write(digests.json + "\n", to: Self.experimentsRecord)
     }
   }
 
-  /// Writes one of the learner's tests, and backs up both it and any file that it replaces.
-  private mutating func copyExperiment(_ contents: Data, to path: String, replacing current: Data?)
-    throws
-  {
-    if let current {
-      try current.writeIfChanged(to: new.url("\(backupFolder)/replaced/\(path)"))
-      summary.replacedFiles.append(path)
-    }
-    try contents.writeIfChanged(to: new.url("\(backupFolder)/\(path)"))
-    try contents.writeIfChanged(to: new.url(path))
-    summary.backupFolder = backupFolder
-    summary.hasCopiedExperiments = true
+  /// Backs up this copy's version of a file, if it has one, before the update replaces it.
+  private mutating func backUpReplaced(_ contents: Data?, at path: String) throws {
+    guard let contents else { return }
+    try contents.writeIfChanged(to: new.url("\(backupFolder)/replaced/\(path)"))
+    summary.replacedFiles.append(path)
   }
 
   /// Copies the entries of a folder that this copy lacks.

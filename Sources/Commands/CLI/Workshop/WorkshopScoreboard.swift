@@ -98,12 +98,9 @@ struct WorkshopScoreboard {
 
   private func marks(for learner: LearnerProgress, chapter: Chapter) -> String {
     let result = learner.results.first { $0.chapter == chapter }?.result
+    if case .problem = result { return String(repeating: "?", count: chapter.steps.count) }
     return chapter.steps.map { step in
-      switch result {
-      case .graded(let stepResults): mark(stepResults.first { $0.step == step }?.status)
-      case .problem: "?"
-      case nil: mark(nil)
-      }
+      mark(result?.stepResults.first { $0.step == step }?.status)
     }.joined()
   }
 

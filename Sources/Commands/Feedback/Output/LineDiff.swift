@@ -40,19 +40,14 @@ package struct LineDiff: Hashable {
       while lines[position].sign == "+" { position += 1 }
       position += 1
     }
-    let shown = lines.indices.filter { index in
+    let isShown = lines.indices.map { index in
       lines[max(0, index - context)...min(lines.count - 1, index + context)]
         .contains { $0.sign != " " }
     }
-    var result: [(Character, String)] = []
-    var last = -1
-    for index in shown {
-      if index > last + 1 { result.append((" ", "…")) }
-      last = index
-      result.append(lines[index])
-    }
-    if last < lines.count - 1, last >= 0 { result.append((" ", "…")) }
-    return result
+    guard isShown.contains(true) else { return [] }
+    // The first line of each gap becomes its ellipsis.
+    return lines.indices.filter { $0 == 0 || isShown[$0] || isShown[$0 - 1] }
+      .map { isShown[$0] ? lines[$0] : (sign: " ", text: "…") }
   }
 
   /// Removes comment lines, and collapses the runs of blank lines that this leaves behind.
