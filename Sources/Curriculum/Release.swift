@@ -11,7 +11,6 @@ package struct Release: Hashable, Sendable {
     Release(version: "0.5", commit: "970ec953"),
   ]
 
-  /// Returns the release with the given version number or commit hash.
   package static func named(_ name: String) -> Release? {
     all.first { name == $0.version || name.hasPrefix($0.commit.prefix(7)) }
   }

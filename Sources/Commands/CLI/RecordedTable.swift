@@ -4,9 +4,7 @@ internal import Platform
 /// A generated table between two markers in Tests/Measurements.md.
 package struct RecordedTable {
   package static let path = "Tests/Measurements.md"
-  /// The table that `certify --record` writes.
   package static let mutationResults = RecordedTable(name: "certify")
-  /// The table that `bench --record` writes.
   package static let benchmarkResults = RecordedTable(name: "bench")
 
   let name: String

@@ -10,7 +10,6 @@ struct ComposeProject {
   let serverCount: Int
   let chapter: Chapter
   let target: GradingTarget
-  /// The output folder and the workbook's root.
   let folder, root: URL
 
   /// The first server's client port on the host. The other servers use consecutive ports.
@@ -25,7 +24,6 @@ struct ComposeProject {
 
   private var isInsideWorkbook: Bool { folder.path.hasPrefix(root.path + "/") }
 
-  /// The output folder's path, relative to the workbook root if the folder is inside it.
   private var path: String {
     isInsideWorkbook ? String(folder.path.dropFirst(root.path.count + 1)) : folder.path
   }
@@ -130,7 +128,6 @@ struct ComposeProject {
     ]
   }
 
-  /// Writes the files to `folder`, and returns their paths.
   func write() throws -> [String] {
     let files = [
       ("Dockerfile", dockerfile), ("Dockerfile.dockerignore", Self.dockerignore),

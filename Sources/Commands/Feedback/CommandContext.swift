@@ -12,7 +12,6 @@ package struct CommandContext: Sendable {
   package var environment: [String: String]
   /// The running executable. The package's other products are in the same folder.
   package var executable: URL?
-  /// The folder that the command was run from.
   var currentDirectory: URL = URL(fileURLWithPath: FileManager.default.currentDirectoryPath)
   /// The folder that holds the learner's Swift files, if it isn't `root`. Set by `--of`.
   package var learnerRoot: URL?
@@ -57,7 +56,6 @@ package struct CommandContext: Sendable {
     return context
   }
 
-  /// Converts a path relative to the workbook root into a file URL.
   package func url(_ path: String) -> URL {
     let isLearnerFile = path.hasPrefix("Chapters/") && !path.hasSuffix(".md")
     let overrideRoot = isLearnerFile ? learnerRoot : path.hasPrefix(".workbook/") ? outputRoot : nil

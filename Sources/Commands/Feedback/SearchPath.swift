@@ -8,7 +8,6 @@ package struct SearchPath {
     folders = environment["PATH", default: ""].split(separator: ":")
   }
 
-  /// Returns the first of the named programs that's installed.
   package func find(_ names: String...) -> URL? {
     names.lazy.flatMap { name in folders.map { URL(fileURLWithPath: "\($0)/\(name)") } }
       .first { FileManager.default.isExecutableFile(atPath: $0.path) }

@@ -39,7 +39,6 @@ extension Bench {
     return Metric(name, memory, target: .atMost(67))
   }
 
-  /// Times chapter 6's linearizability checker in an unoptimized build.
   private func linearizabilityCheck() async throws -> Metric {
     let (_, lines) = try await timeRunner(chapter: 6, [.operations: 1000])
     guard let milliseconds = lines.last.flatMap({ Double($0) }) else {

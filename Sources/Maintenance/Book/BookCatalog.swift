@@ -39,7 +39,6 @@ struct BookCatalog {
   let basePath: String
   let cloneURL: CloneURL?
 
-  /// Returns the catalog's files, keyed by name.
   func files() throws -> [String: String] {
     var chapters = [try page("Chapters/00-Introduction/README.md", named: "Introduction")]
     var hints: [BookPage] = []

@@ -61,7 +61,6 @@ struct BookPage {
     }.joined(separator: "/")
   }
 
-  /// Inserts a paragraph below a heading.
   mutating func insert(_ paragraph: String, below heading: String) throws {
     guard let range = text.firstRange(of: "\n\(heading)\n") else {
       throw WorkbookError("\(path): The site needs the heading '\(heading)'.")

@@ -46,7 +46,6 @@ struct SiteBuilder {
     try FileManager.default.copyAsCurrentUser(URL(fileURLWithPath: path).realPath, to: template)
   }
 
-  /// Returns the archive of a module's API reference.
   private func reference(for module: String) async throws -> Site {
     let folder = context.url("Sources/\(module)")
     let sources = TargetFiles(in: folder, path: folder.path).swiftFiles
@@ -102,9 +101,10 @@ struct SiteBuilder {
     let index = try JSONSerialization.data(
       withJSONObject: ["interfaceLanguages": ["swift": [book]]], options: .sortedKeys)
     site[Self.indexPath] = String(decoding: index, as: UTF8.self)
+    let css: String = try context.read("Sources/Maintenance/book.css")
     for (path, text) in site where path.hasSuffix(".html") {
       site[path] = text.replacingOccurrences(of: "favicon.ico", with: "favicon.svg")
-        .replacingOccurrences(of: "</head>", with: "<style>\(SiteStyles.css)</style></head>")
+        .replacingOccurrences(of: "</head>", with: "<style>\(css)</style></head>")
     }
     site["theme-settings.json"] = "{}"
     // Without this file, GitHub Pages skips operators' pages, whose names start with "_".

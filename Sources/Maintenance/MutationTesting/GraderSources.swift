@@ -81,7 +81,6 @@ struct GraderSources {
     return roots + [entryPoint, "Solutions/\(chapter.folder)"] + Self.certifierRoots
   }
 
-  /// Returns the sources of one of the workbook's modules.
   func folders(ofModule module: String) throws -> [String] {
     if let chapter = Curriculum.chapters.first(where: {
       module == "Curriculum\($0.folder.prefix(2))"

@@ -131,8 +131,6 @@ struct MutationReport: Hashable {
   }
 }
 
-// MARK: - Recording
-
 extension MutationReport.Revision {
   /// Describes the working tree. Returns nil outside a git repository.
   init?(context: CommandContext) async throws {

@@ -47,7 +47,6 @@ public struct NodeSettings: Sendable {
     self.folder = folder
   }
 
-  /// Returns the address on which a server accepts clients, if known.
   func clientAddress(of id: ServerID) -> SocketAddress? {
     servers[id]?.client ?? (id == self.id ? clientListenAddress : nil)
   }

@@ -30,7 +30,6 @@ protocol AnyServerHost: AnyObject, Sendable {
   func submit(
     _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void)
   var electionTimer: HostTimer { get }
-  /// Stops delivering events to the server.
   func stop()
 }
 

@@ -40,7 +40,6 @@ final class OutgoingLink: @unchecked Sendable {
   private(set) var isDown = false
   private var isStopped = false
 
-  /// Whether an injected partition blocks this link.
   var isPartitioned = false {
     didSet {
       guard isPartitioned != oldValue else { return }

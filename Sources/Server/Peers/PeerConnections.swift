@@ -92,8 +92,6 @@ final class PeerConnections: @unchecked Sendable {
     for link in outgoingLinks.values { link.stop() }
   }
 
-  // MARK: - Incoming connections
-
   private func accept(_ connection: Connection, host: any AnyServerHost) {
     let pendingCount = incomingLinks.values.count { $0.peer == nil }
     guard pendingCount < environment.limits.maxPendingHandshakes else { return connection.close() }

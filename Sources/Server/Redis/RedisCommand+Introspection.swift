@@ -43,7 +43,6 @@ extension RedisCommand {
     }
   }
 
-  /// Returns the keys among a command's arguments.
   private static func keys(in arguments: [[UInt8]]) throws(RedisValue) -> ArraySlice<[UInt8]> {
     guard let command = arguments.first.flatMap(named) else {
       throw .error("ERR Invalid command specified")

@@ -68,7 +68,6 @@ struct RedisCommand: Sendable {
 }
 
 extension RaftNode {
-  /// Executes a command from a Redis client.
   func execute(
     _ arguments: [[UInt8]], for client: RedisClient,
     then respond: @escaping RedisClient.ResponseHandler
@@ -87,8 +86,6 @@ extension RaftNode {
     }
   }
 }
-
-// MARK: - Connection commands
 
 extension RedisCommand {
   /// The commands that clients send when they connect. The responses imitate a Redis Cluster node.

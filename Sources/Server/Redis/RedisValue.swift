@@ -17,7 +17,6 @@ package enum RedisValue: Error, Hashable {
 
   package static func text(_ text: String) -> RedisValue { .bytes(Array(text.utf8)) }
 
-  /// Returns a command, which is an array of bulk strings.
   package static func command(_ arguments: [[UInt8]]) -> RedisValue { .array(arguments.map(bytes)) }
 
   /// The value encoded as RESP2.

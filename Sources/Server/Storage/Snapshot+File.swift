@@ -18,7 +18,6 @@ extension Snapshot {
     return try Snapshot(bytes[4...])
   }
 
-  /// Atomically replaces the folder's snapshot with this snapshot.
   func store(in folder: URL) throws {
     let bytes = bytes
     try DurableFile.replace("snapshot", in: folder) { try $0.append(checksum(bytes).bytes + bytes) }

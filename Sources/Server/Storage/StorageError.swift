@@ -86,7 +86,6 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 extension FileLock {
-  /// Creates a server's folder if necessary and locks it for this process.
   package static func lockServerFolder(_ folder: URL) throws -> FileLock {
     try DurableFile.createDirectory(folder)
     guard let lock = try FileLock(folder.appendingPathComponent(".lock")) else {

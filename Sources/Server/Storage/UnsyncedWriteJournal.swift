@@ -55,8 +55,6 @@ final class UnsyncedWriteJournal {
   /// Rewriting right after the first power failure would hide how the server handled a torn write.
   var forcesRewrite: Bool { record.startCount % 2 == 1 }
 
-  // MARK: - Recording
-
   func didCreate(_ file: DurableFile, as name: String) throws {
     record.syncedLengths[try file.inode] = 0
     if record.changedNames[name] == nil { record.changedNames[name] = false }
@@ -91,8 +89,6 @@ final class UnsyncedWriteJournal {
   }
 
   private func write() throws { try file.append(Array(try JSONEncoder().encode(record)) + [10]) }
-
-  // MARK: - Simulating the power failure
 
   private func url(_ name: String) -> URL { folder.appendingPathComponent(name) }
   private func backupURL(_ name: String) -> URL { url(".kept-" + name) }

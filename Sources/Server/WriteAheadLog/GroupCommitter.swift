@@ -91,7 +91,6 @@ final class GroupCommitter: @unchecked Sendable {
     for completion in completions { completion(nil) }
   }
 
-  /// Fails every pending and future save.
   private func fail(_ error: any Error) {
     let completions = queue.withLock { queue in
       queue.failure = error

@@ -281,7 +281,6 @@ extension LinearizationSearch {
     return needed
   }
 
-  /// Returns whether the state has an unused indeterminate operation of this kind.
   private func isAvailable(_ kind: Int, in state: LinearizationState) -> Bool {
     state.usedKinds.count { $0 == kind } < callCounts[kind]
   }

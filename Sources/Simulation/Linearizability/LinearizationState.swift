@@ -8,7 +8,6 @@ struct LinearizationState: Hashable {
   /// The sorted kinds of the indeterminate operations that have been linearized.
   var usedKinds: [Int] = []
 
-  /// Returns the states that no other state dominates.
   static func removingDominated(_ states: Set<Self>) -> [Self] {
     let sorted = states.sorted { $0.precedes($1) }
     // Pruning is quadratic, so skip it for large sets.

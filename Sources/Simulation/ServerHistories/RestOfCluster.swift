@@ -25,7 +25,6 @@ struct RestOfCluster {
   var committedCount: Int = 0
   /// The number of entries that the leader knows to be committed.
   var leaderCommit: Int = 0
-  /// The highest term that any server has reached.
   var highestTerm: Term = 1
   /// The logs of earlier leaders, which some servers may still hold.
   private(set) var pastLogs: [[LogEntry]] = []

@@ -121,8 +121,6 @@ extension ServerHistory {
     return append.shortDescription + changes.joined()
   }
 
-  // MARK: - Votes
-
   /// Sends S1 a request from a candidate that holds a prefix of some leader's log.
   func requestVote(using rng: inout SeededGenerator) async throws {
     let source = rng.pick(from: cluster.pastLogs.suffix(2) + [cluster.log, log])

@@ -23,8 +23,6 @@ extension ServerHistory {
     try expectLog(oldLog, suspect ?? property, "Taking a snapshot changed the entries after it.")
   }
 
-  // MARK: - Requests from the leader
-
   func overlapProperty(of request: AppendEntries) -> RandomHistory.Property {
     if request.lastIndex <= report.log.baseIndex { return .oldRequest }
     return request.lastIndex < report.log.lastIndex ? .delayedRequest : .overlap
@@ -143,8 +141,6 @@ extension ServerHistory {
       ComparedValue("snapshot index", expected: max(own, required), actual: own))
     hasInstalled = hasInstalled || report.persistent.snapshot != before.persistent.snapshot
   }
-
-  // MARK: - Replies from peers
 
   /// Has the leader compact its log, and back up until its slowest peer gets a snapshot.
   func catchUpSlowestPeer(using rng: inout SeededGenerator) async throws {

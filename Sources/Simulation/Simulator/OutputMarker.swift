@@ -13,7 +13,6 @@ package enum OutputMarker {
     return "\u{1E}event\t\(event.time.nanoseconds)\t\(event.lane)\t\(text)\n"
   }
 
-  /// Returns the marker that follows the text of a `print`.
   static func marker(printedBy lane: String, at nanoseconds: Int64) -> String {
     "\u{1E}print\t\(nanoseconds)\t\(lane)\t\n"
   }

@@ -20,7 +20,6 @@ struct SleepQueue {
     return heap.insert(wake, due: due)
   }
 
-  /// Removes and returns the sleeper that's due first.
   mutating func popFirst() -> Sleeper? {
     defer { updateNextDue() }
     return heap.popFirst()?.action

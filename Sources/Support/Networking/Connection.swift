@@ -126,8 +126,6 @@ public final class Connection: Pollable, @unchecked Sendable {
   }
 }
 
-// MARK: - Event loop callbacks
-
 extension Connection {
   func handleReadiness(readable: Bool, writable: Bool) {
     if phase == .connecting { return finishConnecting() }

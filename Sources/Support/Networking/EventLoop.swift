@@ -26,7 +26,6 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
   var poller = Poller()
   private let wakePipe: WakePipe
   private var isRunning = false
-  /// A scratch buffer that all the loop's connections read into.
   let readBuffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 256 << 10, alignment: 16)
 
   /// Creates a loop, or throws if the process is out of file descriptors.
@@ -107,8 +106,6 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
 
   func scheduleWrite(_ connection: Connection) { pendingWriters.append(connection) }
 }
-
-// MARK: - Running a turn
 
 extension EventLoop {
   /// A limit that stops work from starving socket I/O by endlessly scheduling more work.

@@ -61,7 +61,6 @@ enum Socket {
     setOption(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY)
   }
 
-  /// Returns a listening socket and the port it's bound to.
   static func makeListener(address: SocketAddress) throws(SystemError) -> (Int32, port: Int) {
     let resolved = try address.resolved(allowingDNS: true)
     let descriptor = try make(for: resolved, "listening on \(address)") { descriptor, name, size in

@@ -62,7 +62,6 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     return SocketAddress("\(current.family == AF_INET6 ? "[::]" : "0.0.0.0"):\(port)") ?? self
   }
 
-  /// An address family and the bytes of a `sockaddr`.
   struct Resolved: Sendable {
     let family: Int32
     let bytes: [UInt8]

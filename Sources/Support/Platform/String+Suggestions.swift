@@ -12,7 +12,6 @@ extension String {
       .min { $0.distance < $1.distance }?.word
   }
 
-  /// Returns the edit distance, counting a swap of adjacent characters as one edit.
   private static func editDistance(_ first: String, _ second: String) -> Int {
     let (a, b) = (Array(first), Array(second))
     var rows = [Array(0...b.count)]

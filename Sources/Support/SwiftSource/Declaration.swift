@@ -33,7 +33,6 @@ package struct Declaration: Sendable {
   package var key: String { "\(owner ?? "").\(function?.signature ?? name)" }
   /// The text of each token, without comments or formatting.
   package var code: [String] { tokens.code }
-  /// Whether the body is empty or calls `todo`.
   package var isUnimplemented: Bool { tokens.callsTodo || function?.tokens.count == 2 }
 
   package var isStoredProperty: Bool {

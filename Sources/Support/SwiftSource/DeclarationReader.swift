@@ -117,8 +117,6 @@ struct DeclarationReader {
     return first
   }
 
-  // MARK: - Functions
-
   /// The tokens that end a signature: its body's brace or, in a protocol, whatever comes next.
   private static let signatureEnds: Set = ["{", "}", "func", "init", "var", "associatedtype"]
 

@@ -12,7 +12,6 @@ struct Lexer {
   private var braceDepth: Int = 0
   private var stringDepth: Int = 0
   private(set) var tokens: [Token] = []
-  /// The byte range of each comment.
   private(set) var comments: [Range<Int>] = []
   private(set) var problem: SourceProblem?
 
@@ -44,7 +43,6 @@ struct Lexer {
     position + offset < count ? bytes[position + offset] : 0
   }
 
-  /// The kind of the next character, and its length in bytes.
   private var next: (kind: Kind, length: Int) {
     let byte = peek()
     guard byte < 0x80 else { return nextNonASCII }
@@ -69,7 +67,6 @@ struct Lexer {
     String(decoding: bytes[start..<end], as: UTF8.self)
   }
 
-  /// The number of characters before `position` on its line.
   private var column: Int {
     isLineASCII ? position - lineStart : text(from: lineStart, to: position).count
   }

@@ -29,7 +29,6 @@ extension SourceFile {
     find(name).map(body)
   }
 
-  /// Returns the lines between a function's braces.
   package func body(of function: Function) -> [String] {
     let (first, last) = (lines[function.openBraceLine - 1], lines[function.closeBraceLine - 1])
     let (start, end) = columns(of: function)

@@ -12,7 +12,6 @@ public struct SourceFile: Sendable {
     let labeledName: String
     /// The name with labels and types, such as `receive(_: RequestVote)`, to distinguish overloads.
     package let signature: String
-    /// The parameters' names inside the body.
     package let parameterNames: [String]
     /// The code between the parameters and the body, such as effects and the result type.
     package let result: [String]
@@ -113,7 +112,6 @@ public struct SourceFile: Sendable {
     return lines + [String(decoding: bytes[start...], as: UTF8.self)]
   }
 
-  /// Returns the whitespace at the start of a declaration's first line.
   package func indentation(of declaration: Declaration) -> String {
     String(lines[declaration.firstToken.line - 1].prefix(while: \.isWhitespace))
   }
@@ -150,7 +148,6 @@ public struct SourceFile: Sendable {
     return found.map { functions[$0] }
   }
 
-  /// Returns the index of the bracket that matches the opening bracket at `open`.
   package static func closingBracket(for open: Int, in tokens: [Token]) -> Int? {
     let pair = tokens[open].text == "(" ? ("(", ")") : ("{", "}")
     var (depth, index) = (0, open)

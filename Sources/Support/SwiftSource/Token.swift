@@ -10,7 +10,6 @@ public struct Token: Hashable, Sendable {
   public let column: Int
   /// The token's position in the file's UTF-8 bytes.
   package internal(set) var bytes: Range<Int>
-  /// The line on which the token ends.
   var lastLine: Int
   /// The source of a string or regex literal, without its indentation.
   var contents: String?

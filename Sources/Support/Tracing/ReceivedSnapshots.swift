@@ -5,7 +5,6 @@ public import Raft
 /// A server's report shows that its log was compacted, but not why. Tracking the requests reveals
 /// whether the server installed a leader's snapshot or took its own.
 public struct ReceivedSnapshots: Sendable {
-  /// The requests by message number.
   private var sentRequests: [Int: InstallSnapshot] = [:]
   private var receivedRequests: [ServerID: [InstallSnapshot]] = [:]
 

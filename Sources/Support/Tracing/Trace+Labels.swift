@@ -29,7 +29,6 @@ extension Trace.Event {
     return "accepts\(command) at index \(after?.lastIndex.description ?? "?")"
   }
 
-  /// A description of the changes to the log and the commit index.
   private var logChangeLabel: String? {
     guard let before else { return nil }
     let after = after ?? before

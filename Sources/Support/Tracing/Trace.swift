@@ -137,7 +137,6 @@ public struct Trace: Hashable, Sendable {
     /// A request timed out.
     case unreachable
     case timerSet, timerStopped
-    /// The timer was fired early, as by a call to `fire()`.
     case timerFiredManually = "timerFired"
     case timerExpired = "timerElapsed"
     /// The host called the handler named by `detail`, and `message` is its reply.

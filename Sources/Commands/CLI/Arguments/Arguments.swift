@@ -72,7 +72,6 @@ package struct Arguments: Hashable {
     try value("--seed", "a nonnegative integer") { UInt64($0) }
   }
 
-  /// Returns the chapter or step named by the first positional argument.
   package func selection(among chapters: [Chapter] = Curriculum.chapters) throws -> ChapterSelection
   {
     guard let argument = positionals.first else {

@@ -18,7 +18,6 @@ extension Subcommand.HelpEntry {
   static let chapterArgument = Self("<chapter>", "A chapter number, such as 1.")
   static let stepArgument = Self("<step>", "A step number, such as 1.3.")
 
-  /// Returns a `--chapter` option that accepts any of `chapters`.
   static func chapter(among chapters: [Chapter], note: String = "") -> Self {
     let choices = "The chapter to run: \(chapters.choiceDescription).\(note)"
     return Self("--chapter <n>", "\(choices) (default: \(Chapter.defaultNumber))")

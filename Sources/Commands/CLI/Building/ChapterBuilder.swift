@@ -131,8 +131,6 @@ package struct ChapterBuilder: Sendable {
     hostsServers ? chapter.serverRunnerName : chapter.runnerName
   }
 
-  // MARK: - Skipping `swift build`
-
   /// Builds a product, and records which sources it was built from.
   private func build(_ product: String, activity: String) async throws -> Result<URL, BuildLog> {
     // Take the fingerprint first, so that an edit during the build makes the product stale.

@@ -76,7 +76,6 @@ package struct PackageBuilder: Sendable {
     return .success(try await findProducts(with: swift).appendingPathComponent(product))
   }
 
-  /// Runs `swift build` once.
   private func attemptBuild(
     _ product: String, with swift: URL, onProgress: @escaping @Sendable (String) -> Void
   ) async throws -> ChildProcess.Output {

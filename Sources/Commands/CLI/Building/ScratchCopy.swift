@@ -42,7 +42,6 @@ struct ScratchCopy: Sendable {
     folder = freeFolder
   }
 
-  /// Replaces the Swift files of the submission's chapter.
   func install(_ submission: Submission) throws {
     for path in Self.files(in: "Chapters/\(submission.chapter.folder)", root: folder)
     where Self.isLearnerFile(path) && submission.files[path] == nil {

@@ -10,14 +10,12 @@ internal import SwiftSource
 struct CarriedDeclarations: Sendable {
   private struct Item: Sendable {
     let declaration: Declaration
-    /// The file that it's copied from.
     let file: SourceFile
     /// Whether that file is in an earlier chapter, so that this isn't an old copy.
     let isFresh: Bool
 
     var lines: [String] { file.copy(of: declaration, .visible) }
     var isProperty: Bool { declaration.owner == "State" && declaration.isStoredProperty }
-    var imports: [String] { file.imports.map { file.lines[$0.line - 1].trimmed } }
   }
 
   private static let header: String =
@@ -25,7 +23,6 @@ struct CarriedDeclarations: Sendable {
 
   private var items: [Item] = []
 
-  var isEmpty: Bool { items.isEmpty }
   var declarations: [Declaration] { items.map(\.declaration) }
   /// The names of the old copies that stay because the later chapter uses them.
   var keptNames: [String] {
@@ -103,25 +100,22 @@ struct CarriedDeclarations: Sendable {
     let properties: [Item] = items.filter(\.isProperty)
     if let file = submission.text(at: chapter.statePath).map(SourceFile.init) {
       let text: String = CarriedBlock(in: file).text(withProperties: properties.flatMap(\.lines))
-      let present: [String] = file.imports.map(\.name)
-      let imports: [String] = properties.flatMap { zip($0.file.imports, $0.imports) }
-        .filter { !present.contains($0.0.name) }.map(\.1).unique
+      let imports: [String] = properties.flatMap { $0.file.importLines(missingFrom: file) }.unique
       result.setText((imports + [text]).joined(separator: "\n"), at: chapter.statePath)
     }
     let others: [Item] = items.filter { !$0.isProperty }
     if others.isEmpty {
       result.files[chapter.carriedTypesPath] = nil
     } else {
-      let imports: [String] = others.flatMap(\.imports).unique.sorted()
-      let parts: [[String]] = [imports, [Self.header]] + others.map(Self.topLevelLines)
-      let text: String = parts.filter { !$0.isEmpty }.joined(separator: [""]).joined(
-        separator: "\n")
+      let imports: [String] = others.flatMap { $0.file.importLines(missingFrom: SourceFile("")) }
+      let parts: [[String]] =
+        [imports.unique.sorted(), [Self.header]] + others.map(Self.topLevelLines)
+      let text: String = parts.joined(separator: [""]).joined(separator: "\n")
       result.setText(text + "\n", at: chapter.carriedTypesPath)
     }
     return result
   }
 
-  /// Returns an item's lines, inside an extension if it's a member.
   private static func topLevelLines(of item: Item) -> [String] {
     guard let owner = item.declaration.owner else { return item.lines }
     let block: Declaration? = item.file.block(containing: item.declaration)
@@ -137,19 +131,12 @@ struct CarriedDeclarations: Sendable {
   /// Returns the record of what was copied into each of the two files, by file name.
   func records(in result: Submission) -> [String: CarryRecord.File] {
     var records: [String: CarryRecord.File] = [:]
-    for (path, isProperty) in [
-      (result.chapter.statePath, true), (result.chapter.carriedTypesPath, false),
-    ] {
-      let fresh: [Item] = items.filter { $0.isFresh && $0.isProperty == isProperty }
-      guard !fresh.isEmpty, let text = result.text(at: path) else { continue }
-      let originals: [Declaration] = fresh.map(\.declaration)
-        .flatMap { $0.keyword == "extension" ? $0.members : [$0] }
-      // A copy's digest differs from its original's if a member has lost its access level.
-      let copies: [Declaration] = SourceFile(text).declarations.filter { copy in
-        originals.contains { $0.key == copy.key }
-      }
-      records[String(path.fileName)] = CarryRecord.File(
-        text: text, copies: (originals + copies).map { ($0.key, $0) })
+    for path in [result.chapter.statePath, result.chapter.carriedTypesPath] {
+      let isBlock: Bool = path == result.chapter.statePath
+      let copies = items.filter { $0.isFresh && $0.isProperty == isBlock }
+        .flatMap(\.declaration.parts).map { ($0.key, $0) }
+      guard !copies.isEmpty, let text = result.text(at: path) else { continue }
+      records[String(path.fileName)] = CarryRecord.File(text: text, copies: copies)
     }
     return records
   }

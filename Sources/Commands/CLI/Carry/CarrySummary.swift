@@ -100,7 +100,6 @@ struct CarrySummary {
     return (rows + helpers).flatMap { style.wrapped($0, indent: 2, hanging: 4) }
   }
 
-  /// One paragraph for each skip reason, listing the affected functions.
   private var skippedLines: [String] {
     let skipped = carrier.functions.filter { $0.skipReason != .alreadyAdapted }.compactMap {
       function in

@@ -69,7 +69,7 @@ struct FunctionCarrier: Sendable {
   /// The declarations in the later chapter's `State.swift` and added files, apart from old copies.
   private let ownDeclarations: [Declaration]
   private let heldBack: [StepID: Regression]
-  let carriesDeclarations: Bool
+  private let carriesDeclarations: Bool
   /// The helpers in the files processed so far.
   private var placedHelpers: [Declaration] = []
 
@@ -126,9 +126,9 @@ struct FunctionCarrier: Sendable {
   }
 
   /// Returns the learner's own declarations that the chapter's generated code had before this run.
-  private func oldCopies(in old: [String: String], inherited: [String]) -> [(
-    Declaration, SourceFile
-  )] {
+  private func oldCopies(in old: [String: String], inherited: [String])
+    -> [(Declaration, SourceFile)]
+  {
     let state: SourceFile = SourceFile(old["State.swift"] ?? "")
     let others = ([CarriedBlock.typesFileName] + inherited).flatMap { name in
       let file: SourceFile = SourceFile(old[name] ?? "")
@@ -147,7 +147,6 @@ struct FunctionCarrier: Sendable {
       + others.filter { !solutionKeys.contains($0.0.key) }
   }
 
-  /// A function to replace, and its replacement.
   private struct Move {
     let target: Declaration
     let source: CarrySource
@@ -204,13 +203,7 @@ struct FunctionCarrier: Sendable {
           + $0.helpers.filter(\.isSibling).map { ($0.declaration.key, $0.declaration) }
       }
       // An adapted function is meant to differ from its source.
-      guard adaptedStep == nil else { return recordHelpers(SourceFile(text)) }
-      // A copy's digest differs from its original's if a member has lost its access level.
-      let written = SourceFile(text).declarations.filter { copy in
-        copies.contains { $0.0 == copy.key }
-      }
-      record.files[name] = CarryRecord.File(
-        text: text, copies: copies + written.filter(\.isType).map { ($0.key, $0) })
+      if adaptedStep == nil { record.files[name] = CarryRecord.File(text: text, copies: copies) }
     }
     recordHelpers(SourceFile(files[name] ?? ""))
   }
@@ -219,7 +212,6 @@ struct FunctionCarrier: Sendable {
     placedHelpers += file.declarations.filter { !solutionKeys.contains($0.key) }
   }
 
-  /// Returns the learner's own declarations that have to be copied with a function.
   private func helpers(
     of function: Declaration, original: Declaration, source: CarrySource,
     _ inherited: InheritedFile
@@ -276,15 +268,12 @@ struct FunctionCarrier: Sendable {
     let existing = file.declarations
     var placed: [Helper] = []
     let needed = moves.flatMap { move in move.helpers.map { (helper: $0, move: move) } }
-    for (var helper, move) in needed.sorted(by: {
-      $0.helper.declaration.line < $1.helper.declaration.line
-    })
-    where !placed.contains(where: helper.isSame) {
+      .sorted { $0.helper.declaration.line < $1.helper.declaration.line }
+    for (var helper, move) in needed where !placed.contains(where: helper.isSame) {
       placed.append(helper)
       helper.isShared = needed.contains { $0.helper.isSame(as: helper) && $0.helper.isShared }
       let declaration: Declaration = helper.declaration
-      helpers += (declaration.keyword == "extension" ? declaration.members : [declaration]).map(
-        \.title)
+      helpers += declaration.parts.map(\.title)
       let siblings = existing.filter { $0.owner == declaration.owner }
       let last =
         siblings.last { $0.ownerBraceIndex == move.target.ownerBraceIndex } ?? siblings.last
@@ -296,10 +285,7 @@ struct FunctionCarrier: Sendable {
         declarations.add(helper)
       }
     }
-    let imports = moves.flatMap { move in
-      move.source.file.imports.filter { !file.imports.map(\.name).contains($0.name) }
-        .map { move.source.file.lines[$0.line - 1].trimmed }
-    }.unique
+    let imports: [String] = moves.flatMap { $0.source.file.importLines(missingFrom: file) }.unique
     return (imports + lines.joined()).joined(separator: "\n")
   }
 }

@@ -17,6 +17,10 @@ struct Helper: Sendable {
   }
 
   var lines: [String] { source.file.copy(of: declaration, isShared ? .visible : .none) }
+
+  func isSame(as other: Helper) -> Bool {
+    source.names === other.source.names && declaration.firstToken == other.declaration.firstToken
+  }
 }
 
 /// Finds everything of the learner's that has to be copied along with a function.
@@ -33,9 +37,9 @@ struct HelperSearch {
   let carriesDeclarations: Bool
 
   /// Returns the declarations to copy, and all of the code that the function uses.
-  func helpers(of function: Declaration) throws(SkipReason) -> (
-    copies: [Helper], used: [Declaration]
-  ) {
+  func helpers(of function: Declaration) throws(SkipReason)
+    -> (copies: [Helper], used: [Declaration])
+  {
     var found: [Helper] = [Helper(declaration: function, source: sources[0], isShared: false)]
     var next: Int = 0
     // Nothing has to name a conformance in order to use it.
@@ -126,8 +130,8 @@ struct HelperSearch {
       throw .unclear(declaration.title, at: position)
     }
     let staysPrivate: Bool = declaration.isPrivate && !helper.isShared
-    if let namesake = existing.matching(declaration).first(where: { !$0.isPrivate || !staysPrivate }
-    ) {
+    let namesakes: [Declaration] = existing.matching(declaration)
+    if let namesake = namesakes.first(where: { !$0.isPrivate || !staysPrivate }) {
       // A stored property that differs is reported, but the later chapter may need it to differ.
       if namesake.isStoredProperty, isProperty { return false }
       guard !namesake.isPrivate, namesake.codeWithoutAccessLevels == code else {
@@ -141,12 +145,6 @@ struct HelperSearch {
     }
     let line: String? = helper.lines.first { !$0.trimmed.hasPrefix("//") }
     throw .needsDeclaration(declaration.title, at: position, text: line?.trimmed ?? "")
-  }
-}
-
-extension Helper {
-  func isSame(as other: Helper) -> Bool {
-    source.names === other.source.names && declaration.firstToken == other.declaration.firstToken
   }
 }
 

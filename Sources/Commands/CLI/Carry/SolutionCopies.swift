@@ -27,7 +27,6 @@ struct SolutionCopies {
     report(updated)
   }
 
-  /// Updates the inherited files in one chapter's solution.
   func regenerateInheritedFiles(of chapter: Chapter) throws {
     report(try updateInheritedFiles(of: chapter))
   }

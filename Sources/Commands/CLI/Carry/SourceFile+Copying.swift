@@ -1,4 +1,5 @@
 internal import Feedback
+internal import Platform
 internal import SwiftSource
 
 extension SourceFile {
@@ -23,10 +24,8 @@ extension SourceFile {
       edits = declaration.removals(of: levels.union(["private", "fileprivate"]), in: bytes)
     }
     if access == .madePublic, !declaration.has("public") {
-      let first: Token =
-        declaration.modifiers.last { $0.text == "nonisolated" || $0.text == "mutating" }
-        ?? declaration.tokens[declaration.tokens.startIndex]
-      edits.append((first.bytes.lowerBound..<first.bytes.lowerBound, "public "))
+      let keyword: Int = declaration.tokens[declaration.tokens.startIndex].bytes.lowerBound
+      edits.append((keyword..<keyword, "public "))
     }
     if let name, name != declaration.name, let token = declaration.tokens.dropFirst().first {
       edits.append((token.bytes, name))
@@ -41,10 +40,14 @@ extension SourceFile {
     return SourceFile(copy).lines[...].withoutMarkers
   }
 
+  func importLines(missingFrom other: SourceFile) -> [String] {
+    imports.filter { !other.imports.map(\.name).contains($0.name) }.map {
+      lines[$0.line - 1].trimmed
+    }
+  }
+
   /// Returns the bytes of a declaration's lines, or only its own if it shares them with other code.
-  private func extent(of declaration: Declaration)
-    -> (range: Range<Int>, indent: String)
-  {
+  private func extent(of declaration: Declaration) -> (range: Range<Int>, indent: String) {
     let before: Token? = tokens[..<(declaration.tokens.startIndex - declaration.modifiers.count)]
       .last
     let after: Token? = tokens[declaration.tokens.endIndex...].first

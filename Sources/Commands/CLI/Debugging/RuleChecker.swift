@@ -86,8 +86,6 @@ struct RuleChecker {
       .mapError(GradingPipeline.buildError).get()
   }
 
-  // MARK: - Rules that don't fail
-
   private func ruleIDs(using launcher: StepLauncher, step: Step?) async throws -> [String] {
     let request = RunnerRequest(.rules, chapter, step: step, [.format: "ids"])
     return try await launcher.output(for: request.arguments).split(separator: "\n").map(String.init)
@@ -139,8 +137,6 @@ struct RuleChecker {
       legacyNames: LegacyNames(chapter, context: context))
     console.write(scoreboard.lines + [""] + scoreboard.nextSteps)
   }
-
-  // MARK: - The failing run
 
   private func examine(_ result: StepResult, _ launcher: StepLauncher) async throws -> Int32 {
     guard action != .reportAsJSON else {

@@ -106,7 +106,6 @@ extension CompileErrorAnalyzer {
     }
   }
 
-  /// Returns the protocol requirements named in an error's notes.
   private func requirements(of error: Diagnostic) -> [String] {
     error.notes.compactMap { note in
       note.message.firstMatch(of: /protocol requires (?:\w+ )+'([^']+)'/).map { String($0.1) }

@@ -88,7 +88,6 @@ struct CompileErrorAnalyzer {
     ].contains(where: error.message.hasPrefix)
   }
 
-  /// Returns an error for the first of the chapter's files that has a missing or extra brace.
   private func braceErrors(_ errors: [Diagnostic]) -> [CompileError] {
     for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
       guard log.errors.contains(where: { $0.file == path }), let text = try? context.read(path),

@@ -157,7 +157,6 @@ extension DiagnosticExplainer {
         + "result from the closure, and update the variable in the enclosing function."
   }
 
-  /// Returns whether the last `let` with this name before the error creates a `Mutex`.
   private func isLocalMutex(_ name: String) -> Bool {
     let start = tokens.indices.prefix(index).dropFirst()
       .last { tokens[$0].text == name && tokens[$0 - 1].text == "let" }

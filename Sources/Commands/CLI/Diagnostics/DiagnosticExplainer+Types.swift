@@ -24,7 +24,6 @@ extension DiagnosticExplainer {
     "Int", "Double", "UInt8", "UInt32", "UInt64", "Int64", "Float",
   ]
 
-  /// The quoted names, with any optional type replaced by the type that it wraps.
   private var unwrappedTypes: [String] {
     quotedNames.map { $0.hasSuffix("?") ? String($0.dropLast()) : $0 }
   }
@@ -55,7 +54,6 @@ extension DiagnosticExplainer {
         || unwrappedTypes.contains(where: Self.numericTypes.contains))
   }
 
-  /// Advice for mixing numeric types.
   var numericAdvice: String? {
     let types = unwrappedTypes
     let noConversion = "Swift doesn't convert between numeric types implicitly."

@@ -48,7 +48,6 @@ struct DiagnosticExplainer {
 
   func mentions(_ parts: String...) -> Bool { parts.allSatisfy(message.contains) }
 
-  /// The types and names that the message puts in quotes.
   var quotedNames: [String] {
     message.replacing("n't", with: "nt").matches(of: /'([^']*)'/).map { String($0.1) }
   }
@@ -74,7 +73,6 @@ struct DiagnosticExplainer {
       .contains { $0.text == keyword && $1.text == name }
   }
 
-  /// The tokens before the error on the same line.
   var precedingTokens: [String] { tokens(before: index, onLine: lineNumber) }
 
   private func tokens(before index: Int, onLine line: Int) -> [String] {

@@ -65,8 +65,6 @@ struct ChapterDiff {
     "\(region.indent)<\(region.heading)>"
   }
 
-  // MARK: - Text output
-
   func lines(for selectedStep: Step?, style: TextStyle) -> [String] {
     var lines: [String] = []
     let shown = steps.filter { selectedStep == nil || $0.step == selectedStep }
@@ -137,8 +135,6 @@ struct ChapterDiff {
       return wrapped.map { sign == "-" ? style.failure($0) : sign == "+" ? style.success($0) : $0 }
     }
   }
-
-  // MARK: - JSON output
 
   struct Report: Encodable {
     struct StepSummary: Encodable {

@@ -78,8 +78,6 @@ struct SystemInfo: Sendable {
   }
 }
 
-// MARK: - Diagnoses
-
 extension SystemInfo {
   var diagnoses: [Diagnosis] {
     [

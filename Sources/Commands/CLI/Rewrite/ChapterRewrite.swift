@@ -7,7 +7,6 @@ internal import Platform
 struct ChapterRewrite {
   /// The chapter's files when the rewrite began.
   let original: Submission
-  /// The files that the chapter will have.
   var proposed: Submission
   /// The files in `.workbook` that must change along with the chapter. A nil value deletes one.
   var records: [(path: String, data: Data?)] = []

@@ -4,7 +4,6 @@ internal import Grading
 internal import Platform
 
 extension CommandContext {
-  /// Returns instructions for restoring a file from its backup.
   func restoreInstructions(for file: String, from backup: String) -> [String] {
     let paths = [backup, file].map { displayPath(of: url($0)).shellQuoted }
     // Don't wrap the command, so that it can be copied and pasted.

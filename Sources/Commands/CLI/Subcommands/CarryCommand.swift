@@ -73,7 +73,6 @@ extension Subcommand {
 }
 
 extension CommandContext {
-  /// Returns the contents of the solution's files, keyed by file name.
   func solutionFiles(of chapter: Chapter) throws -> [String: String] {
     let names = ["State.swift"] + chapter.inheritedFiles.map(\.name)
     return Dictionary(uniqueKeysWithValues: zip(names, try chapter.solutionPaths.map(read)))

@@ -181,7 +181,6 @@ extension Subcommand {
     return port ?? 0
   }
 
-  /// Returns the runner options that select the output formats.
   private static func outputOptions(
     from arguments: Arguments, chapter: Chapter, _ page: URL?
   ) throws -> RunOptions {

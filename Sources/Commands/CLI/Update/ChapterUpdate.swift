@@ -20,7 +20,6 @@ struct ChapterUpdate {
 
   var chapter: Chapter { original.chapter }
 
-  /// The chapter as it should be after the update.
   var result: Submission { (try? merge.get()).map(original.applying) ?? original }
 
   /// Why the files couldn't be merged, or nil if they could.

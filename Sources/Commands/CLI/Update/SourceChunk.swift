@@ -41,7 +41,6 @@ struct SourceChunk {
     .map { indent + $0 }
   }
 
-  /// Splits a well-formed file into chunks.
   static func split(_ file: SourceFile) -> [SourceChunk] {
     var splitter = Splitter(file: file)
     for declaration in file.outline { splitter.addTopLevel(declaration) }

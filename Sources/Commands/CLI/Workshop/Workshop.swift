@@ -17,7 +17,6 @@ final class Workshop: Sendable {
     }
   }
 
-  /// A snapshot of a learner's chapter and its result.
   private struct GradedChapter {
     var snapshot: Snapshot?
     var result: ChapterResult

@@ -88,8 +88,6 @@ struct Finale {
         cluster.namingOwners(in: text), label: "    \(console.style.success("✓"))", column: 6))
   }
 
-  // MARK: - Leaders
-
   func leader(isFirst: Bool = false) async throws -> ServerStatus {
     let progress = ProgressIndicator("waiting for a leader …", console: console)
     defer { progress.end() }

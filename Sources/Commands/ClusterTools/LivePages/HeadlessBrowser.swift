@@ -12,7 +12,6 @@ package struct HeadlessBrowser: Sendable {
     executable = found
   }
 
-  /// Returns the options for a browser that keeps its profile inside `folder`.
   package func options(profileIn folder: URL) -> [String] {
     // Even without a window, these features slow down every launch.
     let unusedFeatures: [String] = [

@@ -34,7 +34,6 @@ public final class LivePage: @unchecked Sendable {
   // The remaining properties are used only on the event loop's thread.
 
   private let templateValues: [String: Data]
-  /// The accepted values of the `Host` header.
   private let allowedHosts: Set<String>
   private let token: String
   private var rng: any RandomNumberGenerator
@@ -117,8 +116,6 @@ public final class LivePage: @unchecked Sendable {
     }.joined()
   }
 }
-
-// MARK: - Requests
 
 extension LivePage {
   private typealias Responder = @Sendable (HTTPResponse) -> Void

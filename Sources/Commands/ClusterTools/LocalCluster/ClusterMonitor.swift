@@ -123,7 +123,6 @@ extension LocalCluster {
     state(of: server) == .running ? ServerStatus.fetch(port: clientPorts[server - 1]) : nil
   }
 
-  /// The statuses of all servers that are running and responding.
   package var statuses: [ServerStatus] { runningServers.compactMap { status(of: $0) } }
 
   /// The leader that a quorum recognizes and can reach. The leader counts toward that quorum.

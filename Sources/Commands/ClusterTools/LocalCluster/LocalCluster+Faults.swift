@@ -34,7 +34,6 @@ extension LocalCluster {
     await processes.withLock { $0[server - 1].task }?.value
   }
 
-  /// Restarts a server from its persistent state.
   package func restart(_ server: Int) async throws {
     guard !isRemoved(server) else { throw removedError(server) }
     switch state(of: server) {

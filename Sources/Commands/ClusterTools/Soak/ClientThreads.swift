@@ -10,7 +10,6 @@ package final class ClientThreads: Sendable {
 
   package var shouldContinue: Bool { !isStopped.load(ordering: .sequentiallyConsistent) }
 
-  /// Starts `count` clients, numbered from 1.
   package func start(_ count: Int, _ work: @escaping @Sendable (_ client: Int) -> Void) {
     runningCount.store(count, ordering: .sequentiallyConsistent)
     for client in 1...count {

@@ -81,7 +81,6 @@ struct Soak: Sendable {
     if let change { timeline.record(try await finish(change), at: MonotonicClock.nanoseconds) }
   }
 
-  /// Injects the faults, and returns a description of them.
   private func inject(_ faults: [SoakRound.Fault]) async throws -> String {
     var healthyServers = cluster.runningServers
     let leader = cluster.leader?.server

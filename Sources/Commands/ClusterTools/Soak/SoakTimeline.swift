@@ -30,7 +30,6 @@ final class SoakTimeline: Sendable {
     events.withLock { $0.append(Event(time: time, text: text)) }
   }
 
-  /// Adds the operations involved in a failure.
   func add(_ operations: [ClientOperation]) {
     for operation in operations {
       let milliseconds = (operation.returnTime - operation.callTime) / 1_000_000

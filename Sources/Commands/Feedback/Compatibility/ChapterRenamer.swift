@@ -57,7 +57,6 @@ extension Declaration {
 }
 
 extension [Declaration] {
-  /// Returns whether one of these is the renamed member, under its old name.
   func hasOldName(of rename: Rename) -> Bool {
     contains { $0.title == rename.old.title && $0.ownerName == rename.owner }
   }

@@ -119,7 +119,6 @@ struct LocalScopes {
     }
   }
 
-  /// Returns the end of the enclosing `switch` case or block.
   private func endOfCase(around index: Int) -> Int {
     let end = closer(of: parents[index])
     return (index..<end).first {

@@ -4,7 +4,6 @@ internal import SwiftSource
 struct TokenRenamer {
   private let file: SourceFile
   private let code: LocalScopes
-  /// The renames, by their old base names.
   private let renames: [String: [Rename]]
   /// The declarations in all of the chapter's files.
   private let declarations: [Declaration]
@@ -184,7 +183,6 @@ struct TokenRenamer {
     code.arguments(in: open).map { code[$0 + 1] == ":" ? code[$0] : "_" }
   }
 
-  /// Returns the rename for a label in a tuple or in a call to a memberwise initializer.
   private func memberwiseRename(at index: Int) -> Rename? {
     let owner = isTupleLabel(index) ? "()" : code[code.parents[index] - 1]
     return renames[code[index]]?.first {

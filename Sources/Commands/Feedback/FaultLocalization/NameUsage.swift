@@ -135,7 +135,6 @@ package struct NameUsage: Sendable {
     return words[2] == ":" ? words[1] : nil
   }
 
-  /// Returns whether the words after a name assign to it, or to a part of it.
   private static func isWrite(_ following: ArraySlice<String>) -> Bool {
     var rest = following.prefix(40)
     while let word = rest.popFirst() {

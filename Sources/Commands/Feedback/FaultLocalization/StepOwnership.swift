@@ -21,7 +21,6 @@ package struct StepOwnership: Sendable {
 }
 
 extension SolutionComparison {
-  /// Returns which steps own a member.
   func ownership(of member: Member) -> StepOwnership {
     let users: [Member] = member.isAdded ? users(of: member) : [member]
     let keys: [String] = users.compactMap(\.original?.declaration.key)

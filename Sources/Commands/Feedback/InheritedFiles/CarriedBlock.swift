@@ -56,10 +56,15 @@ package struct CarriedBlock {
   }
 }
 
+extension Declaration {
+  /// An extension's members, or else the declaration itself.
+  package var parts: [Declaration] { keyword == "extension" ? members : [self] }
+}
+
 extension SourceFile {
   /// The top-level declarations, with each extension's members in place of the extension.
   package var separableDeclarations: [Declaration] {
-    outline.flatMap { $0.keyword == "extension" ? $0.members : [$0] }
+    outline.flatMap(\.parts)
       .filter { $0.keyword != "import" && !$0.keyword.hasPrefix("#") && $0.firstToken.isActive }
   }
 }

@@ -6,16 +6,16 @@ package import SwiftSource
 /// What `carry` last copied into a chapter, which tells an edited copy from an outdated one.
 package struct CarryRecord: Codable, Hashable {
   package struct File: Codable, Hashable {
-    /// The digest of the whole file.
     package fileprivate(set) var digest: String
     /// The digests of the copied declarations, by key.
     package fileprivate(set) var declarations: [String: [String]]
 
     package init(text: String, copies: [(key: String, declaration: Declaration)]) {
       digest = ContentHash.digest(of: [text])
-      declarations = Dictionary(copies.map { ($0.key, [$0.declaration.digest]) }) {
-        ($0 + $1).unique
-      }
+      // A copy's digest differs from its original's if a member has lost its access level.
+      let written = SourceFile(text).declarations.filter { copies.map(\.key).contains($0.key) }
+      let all: [(String, Declaration)] = copies + written.map { ($0.key, $0) }
+      declarations = Dictionary(all.map { ($0, [$1.digest]) }) { ($0 + $1).unique }
     }
   }
 

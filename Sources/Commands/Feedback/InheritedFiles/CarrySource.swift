@@ -7,14 +7,12 @@ package struct CarrySource: Sendable {
   /// `State.swift` and the files that the learner added, one after another.
   package let file: SourceFile
   package let declarations: [Declaration]
-  /// The declarations in that chapter's skeleton.
   package let skeleton: [Declaration]
   /// The declarations that the learner added.
   package let additions: [Declaration]
   package let names: NameIndex
   /// The first tokens of the properties that were carried into this chapter from an earlier one.
   private let carriedProperties: Set<Token>
-  /// Whether the code was renamed from the legacy edition.
   private let isLegacy: Bool
   private let skeletonLines: [String]
   /// The original position of each line in `file`.

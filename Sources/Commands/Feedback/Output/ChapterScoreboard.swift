@@ -118,7 +118,6 @@ package struct ChapterScoreboard {
     return ["  `\(style.commandLine(for: "check \(step.number)"))` shows what your code printed."]
   }
 
-  /// The chapter's heading and progress on one line.
   package var summary: String { heading(progress: progress) }
 
   /// The notes of every step, for display under the summary.
@@ -137,7 +136,6 @@ package struct ChapterScoreboard {
       + (optional > 0 ? ", plus \(optional) optional" : "")
   }
 
-  /// Returns a short row for a step that's blocked by another step on this scoreboard.
   private func blockedRow(_ stepResult: StepResult) -> String? {
     guard stepResult.isBlockedByAnotherStep, let blocker = stepResult.unimplementedStepID,
       stepResults.contains(where: { $0.step.id == blocker })

@@ -6,7 +6,6 @@ internal import Synchronization
 package final class Console: Sendable {
   package typealias Sink = @Sendable (String) -> Void
 
-  /// The style for results.
   package let style: TextStyle
   let errorStyle: TextStyle
   /// Whether results go to a terminal that can be redrawn.
@@ -79,7 +78,6 @@ package final class Console: Sendable {
 
   package func write(_ line: String = "") { write([line]) }
 
-  /// Writes `text`, wrapped to the console's width.
   package func writeWrapped(_ text: String, indent: Int = 2) {
     write(style.wrapped(text, indent: indent))
   }
@@ -94,7 +92,6 @@ package final class Console: Sendable {
     }
   }
 
-  /// Clears the screen if the output is a terminal.
   package func clear() {
     if isInteractive { output("\u{1B}[2J\u{1B}[3J\u{1B}[H") }
   }
@@ -128,8 +125,6 @@ package final class Console: Sendable {
     }
   }
 }
-
-// MARK: - Pinned panel
 
 extension Console {
   /// The number of rows to leave below the panel for commands and their output.

@@ -92,7 +92,6 @@ private struct DiagnosticParser {
 
   init(root: URL) { rootPrefix = root.path.hasSuffix("/") ? root.path : root.path + "/" }
 
-  /// Returns the number of the source line that `line` quotes, if any.
   func quotedLineNumber(in line: String) -> Int? {
     (try? quotedLine.prefixMatch(in: line)).flatMap { Int($0.1) }
   }
@@ -117,7 +116,6 @@ private struct DiagnosticParser {
       file: String(file), line: line, column: column, kind: kind, message: String(match.5))
   }
 
-  /// Parses a note that's drawn below the source line at `position`.
   func parseInlineNote(_ line: String, at position: SourcePosition) -> Diagnostic? {
     guard let match = try? inlineNote.wholeMatch(in: line) else { return nil }
     return Diagnostic(

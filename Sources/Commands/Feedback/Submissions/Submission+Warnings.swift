@@ -26,7 +26,6 @@ extension Submission {
     return (BuildLog(lines: lines, root: folder), status == .exited(0))
   }
 
-  /// Returns the compiler's warnings about the submission's own files.
   func warnings(for program: ChapterProgram, in context: CommandContext) async -> [Diagnostic] {
     var log: BuildLog? = SubmissionCompiler.log(of: program)
     // SwiftPM reports a warning only when it recompiles the file.

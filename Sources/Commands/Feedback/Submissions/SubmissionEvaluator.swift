@@ -5,7 +5,6 @@ package protocol SubmissionEvaluator: Sendable {
   /// Returns the compiler's error messages, or an empty array if the code compiles.
   func compileErrors(in submission: Submission, context: CommandContext) async throws -> [String]
 
-  /// Returns those of the steps that pass.
   func passingSteps(among steps: [Step], in submission: Submission, context: CommandContext)
     async throws -> [Step]
 }

@@ -129,8 +129,6 @@ extension WorkbookError {
   static var interrupted: WorkbookError { WorkbookError("Interrupted()") }
 }
 
-// MARK: - Time
-
 extension TasksEnvironment {
   var now: Duration { simulation.now }
   var clock: VirtualClock { simulation.clock }

@@ -83,8 +83,6 @@ final class CounterCluster<State: CounterContract>: Sendable {
   }
 }
 
-// MARK: - Network
-
 extension CounterCluster {
   private struct Endpoint: Network {
     let from: ServerID
@@ -156,8 +154,6 @@ extension CounterCluster {
 
   private func record(_ id: ServerID, _ text: String) { simulation.record("\(id)", text) }
 }
-
-// MARK: - Invariants
 
 extension CounterCluster {
   private func inspect(_ id: ServerID) async {

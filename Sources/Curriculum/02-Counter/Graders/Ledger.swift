@@ -88,8 +88,6 @@ private struct LedgerAccount: Account {
   func write(_ balance: Int) async { await ledger.write(balance, to: id, task) }
 }
 
-// MARK: - Account operations
-
 extension Ledger {
   fileprivate func acquire(_ number: Int, _ task: Int) async throws {
     // Suspend even if the lock is free, so that another task has a chance to acquire it first.

@@ -19,7 +19,6 @@ final class LockMonitor<State: CounterContract>: Sendable {
   /// cleanup work after a task's last `await`, and that work would add a job to every schedule.
   let state: State
   let simulation: Simulation
-  /// The tasks that have acquired the lock, in order.
   let acquisitionOrder = SharedVariable<[Int]>([])
   /// When each task's latest call to `acquire()` returned.
   let acquisitionTimes: SharedVariable<[Int: Duration]> = SharedVariable([:])
@@ -142,7 +141,6 @@ extension Simulation {
     if wait > .zero { try? await clock.sleep(for: wait) }
   }
 
-  /// Runs `task`, cancels it at the given second, and waits for it to finish.
   func runAndCancel(
     atSecond second: Int, onCancel: () -> Void, _ task: @escaping @Sendable () async -> Void
   ) async {

@@ -85,8 +85,6 @@ extension CounterChecks {
   }
 }
 
-// MARK: - A schedule that loses an update
-
 extension CounterChecks {
   private static func lostUpdateInterleaving() throws -> [CounterEvent] {
     let simulation = Simulation(schedule: .inOrder, limits: .grading)

@@ -57,7 +57,6 @@ public enum RealThreads {
     group.wait()
   }
 
-  /// Formats a number with thousands separators, as in "400,000".
   private static func formatted(_ number: Int) -> String {
     var digits = Array(String(number))
     for index in stride(from: digits.count - 3, to: 0, by: -3) { digits.insert(",", at: index) }

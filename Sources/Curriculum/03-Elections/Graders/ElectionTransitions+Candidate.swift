@@ -184,12 +184,10 @@ extension ElectionTransitions {
 extension Transition<VoteReplyCall> {
   var hasHigherTerm: Bool { call.reply.term > before.currentTerm }
 
-  /// Whether the reply grants a vote in the current election.
   var isValidVote: Bool {
     before.role == .candidate && call.request.term == before.currentTerm && call.reply.voteGranted
   }
 
-  /// The candidate's votes, including the vote in this reply.
   var expectedVotes: Set<ServerID> { before.votes.union([call.peer]) }
   package var winsElection: Bool {
     isValidVote && Quorum(of: clusterSize).isReached(by: expectedVotes)

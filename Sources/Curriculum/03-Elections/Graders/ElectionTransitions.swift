@@ -232,7 +232,6 @@ extension ElectionTransitions {
 }
 
 extension TransitionRule<AppendEntries> {
-  /// Requires the server to accept the heartbeat, as a follower in the sender's term.
   fileprivate func followsSender() -> Self {
     stating("After a heartbeat that isn't stale, the server is a follower in the sender's term.")
       .then(.role, is: .follower)

@@ -157,8 +157,6 @@ extension ClusterHarness {
   }
 }
 
-// MARK: - Message counts
-
 extension ClusterHarness {
   func checkRPCBytes() async throws {
     let leader = try await waitForLeader("after the cluster started")

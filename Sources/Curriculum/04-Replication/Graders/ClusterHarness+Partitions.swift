@@ -83,7 +83,6 @@ extension ClusterHarness {
     try await expectOverwritten(lost)
   }
 
-  /// Waits for the first leader, replicates one command to every server, and returns that leader.
   private func electLeaderAndCommit() async throws -> ServerID {
     let leader = try await waitForLeader("after the cluster started")
     try await replicate("all")

@@ -24,7 +24,6 @@ extension ReplicationChecks {
     }
   }
 
-  /// Applies random operations to a store.
   private static func runOperations(in history: RandomHistory, focus: StoreFocus) throws {
     var setup = history.setup
     var (keys, values) = (["color", "Color"], ["", "red", "blue"])

@@ -17,7 +17,6 @@ extension ServerHarness where State: ReplicationContract {
     self.init(simulation, servers: servers, saved: saved) { _, _ in .unreachable() }
   }
 
-  /// Passes a command to S1's `propose` handler and returns the result.
   @discardableResult
   func propose(_ command: Command) async -> ProposalResult {
     simulation.record("client", "proposes \(command.text.abbreviated)")
@@ -29,7 +28,6 @@ extension ServerHarness where State: ReplicationContract {
     }
   }
 
-  /// Submits a command to S1 and waits for the outcome.
   func submit(_ command: Command, to server: isolated State) async -> Outcome {
     remember(command, for: server)
     return await server.submit(command)

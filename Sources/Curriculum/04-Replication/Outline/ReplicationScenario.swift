@@ -48,7 +48,6 @@ public enum ReplicationScenario: String, Hashable, Sendable, CaseIterable {
   case briefIsolation = "brief-isolation"
   /// Links fail in only one direction.
   case oneWayLinks = "one-way"
-  /// The leader is paused for a while.
   case pausedLeader = "paused-leader"
   /// Two servers become candidates at the same moment, and each then receives a command.
   case tiedElection = "tied-election"

@@ -150,7 +150,6 @@ extension RandomHistory.Property {
 }
 
 extension WALChange {
-  /// Returns the gap that applying this change would leave in `log`, if any.
   fileprivate func gap(in log: Log) -> LogGapError? {
     guard case .entries(_, let index) = self, index > log.lastIndex else { return nil }
     return LogGapError(after: log.lastIndex, before: index.next)

@@ -14,7 +14,6 @@ enum DisksChecks<State: DisksContract>: ClusterGrader {
   typealias Server = State
   typealias Scenario = DisksScenario
 
-  /// Returns a step's checks, adding `runs` extra cluster runs to step 5.10.
   static func checks(for step: StepID, extraRuns runs: Int) -> [Check] {
     ownChecks(for: step, extraRuns: runs)
       + State.serverHistories(

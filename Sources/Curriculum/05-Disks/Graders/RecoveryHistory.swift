@@ -24,7 +24,6 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
   private var property: RandomHistory.Property
   /// Whether an fsync has failed, which leaves garbage in the unsynced part of the file.
   private var hasLostWrites: Bool = false
-  /// Whether the running server has called `compactWAL`.
   private var hasRewritten: Bool = false
   /// The violation to report instead of any later one, because a call ignored a disk error.
   private var ignoredError: RuleViolation?

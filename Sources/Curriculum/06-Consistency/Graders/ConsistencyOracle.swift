@@ -7,7 +7,6 @@ internal import RaftTesting
 /// It uses the cluster tests' linearizability checker, a search with no step limit, and single
 /// passes over the history. Tests compare both the oracle and the solution with brute force.
 package enum ConsistencyOracle {
-  /// Returns whether `first` completed before `second` was called.
   package static func isBefore(_ first: ClientOperation, _ second: ClientOperation) -> Bool {
     first.response != nil && first.returnTime < second.callTime
   }

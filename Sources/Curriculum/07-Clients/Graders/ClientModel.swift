@@ -52,14 +52,12 @@ final class ClientModel: ClientTransport, @unchecked Sendable {
   private(set) var sendCount: Int = 0
   /// The first violation. It's stored because the client would swallow an error from `send`.
   private(set) var violation: (any Error)?
-  /// The latest call for each request.
   private(set) var callsByRequest: [ClientRequest: Call] = [:]
 
   /// The servers that have handled a request since the client was last idle.
   private(set) var recentLeaders: Set<ServerID> = []
   /// The servers that the latest call may start with, or empty if it may start with any.
   private(set) var expectedLeaders: Set<ServerID> = []
-  /// The servers at which any attempt has timed out.
   private(set) var silentServers: Set<ServerID> = []
   /// Whether the latest attempt succeeded.
   private var isLeaderKnown: Bool = false

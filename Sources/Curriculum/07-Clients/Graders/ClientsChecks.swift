@@ -13,7 +13,6 @@ enum ClientsChecks<State: ClientsContract>: ClusterGrader, ExplorationProvider {
   typealias Server = VariantNode<SessionVariant<State>>
   typealias Scenario = ClientsScenario
 
-  /// Returns a step's checks, adding `runs` extra cluster runs to step 7.6.
   static func checks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
     case "7.1": sessionHistories(step: step) + [nonnegativeIDCheck]

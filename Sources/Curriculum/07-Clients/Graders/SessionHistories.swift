@@ -5,7 +5,6 @@ internal import Simulator
 
 /// Random histories for steps 7.1 to 7.3.
 extension ClientsChecks {
-  /// Returns a check for each of the step's stages.
   static func sessionHistories(step: StepID) -> [Check] {
     let stages: [SessionStage] =
       switch step {

@@ -45,7 +45,6 @@ final class ReadHistory<State: ReadsContract>: @unchecked Sendable {
   /// The terms that S1 has won, and the last index that it had before it won the latest.
   private(set) var termsWon: [Term] = []
   private(set) var lastInheritedIndex: LogIndex = 0
-  /// The highest term in any message that S1 has received.
   var highestTerm: Term = 0
   var round: Int = 0
   var isHeartbeatDue: Bool = false
@@ -53,7 +52,6 @@ final class ReadHistory<State: ReadsContract>: @unchecked Sendable {
   var heartbeatEffect: RecordedTimer.Effect?
   /// Whether S1 has received a reply to a round from an earlier term.
   var hasOldReply: Bool = false
-  /// The latest request that each peer has acknowledged.
   var acknowledged: [ServerID: HeldNetwork.RPC] = [:]
   /// The latest round that each peer has acknowledged.
   var answered: [ServerID: Int] = [:]

@@ -13,7 +13,6 @@ enum ReadsChecks<State: ReadsContract>: ClusterGrader {
   typealias Server = State
   typealias Scenario = ReadsScenario
 
-  /// Returns a step's checks, adding `runs` extra cluster runs to step 8.7.
   static func checks(for step: StepID, extraRuns runs: Int) -> [Check] {
     switch step {
     case "8.1", "8.2": [histories(step, .anything, count: 100)]

@@ -21,7 +21,6 @@ extension SnapshotsContract {
     }
   }
 
-  /// Describes what each of a disk's files holds.
   func fileFacts(of contents: DiskContents) -> [Fact] {
     let facts = contents.files.map { Fact("on disk", "\($0.name): \(describeFile($0.bytes))") }
     return facts.isEmpty ? [Fact("on disk", "no files")] : facts

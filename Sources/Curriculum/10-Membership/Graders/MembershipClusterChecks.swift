@@ -195,13 +195,11 @@ extension Load {
 }
 
 extension Cluster {
-  /// The leader with the highest term.
   var latestLeader: ServerID? {
     servers.filter { state(of: $0)?.role == .leader }
       .max { state(of: $0)?.currentTerm ?? 0 < state(of: $1)?.currentTerm ?? 0 }
   }
 
-  /// Returns whether the latest configuration in a server's log is committed.
   fileprivate func hasCommittedConfiguration(_ id: ServerID) -> Bool {
     guard let log = state(of: id)?.log else { return false }
     let offset = log.entries.lastIndex { $0.command.configuration != nil }

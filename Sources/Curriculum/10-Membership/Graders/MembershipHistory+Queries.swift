@@ -79,8 +79,6 @@ extension MembershipHistory {
       expected: expected)
   }
 
-  // MARK: - Votes
-
   /// Checks `hasActiveLeader()`, and returns its result.
   func checkHearsLeader() async throws -> Bool {
     let hasActiveLeader = await server.hasActiveLeader()

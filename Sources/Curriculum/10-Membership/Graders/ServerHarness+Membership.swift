@@ -6,7 +6,6 @@ internal import Tracing
 
 /// Setup for chapter 10's checks. S2 starts as the leader of term 9, with entries from term 8.
 extension ServerHarness where State: MembershipContract {
-  /// Has S2 append `commands` to S1's log, with `commit` as `leaderCommit`.
   func replicate(_ commands: [Command], commitIndex commit: Int = 0) async {
     let log = await log
     await deliver(
@@ -72,7 +71,6 @@ extension ServerHarness where State: MembershipContract {
     }
   }
 
-  /// Proposes a configuration change, and returns whether S1 accepted it.
   func requestChange(to servers: [ServerID]) async -> Bool {
     let proposal = await invoke(handler: "propose") { $0.propose(Command(configuration: servers)) }
     try? await server.persist()

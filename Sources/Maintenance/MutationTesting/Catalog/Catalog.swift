@@ -17,7 +17,6 @@ internal import Platform
 /// Tests/Workbook/README.md describes the whole format.
 struct Catalog: Sendable {
   private(set) var mutants: [Mutant] = []
-  /// The errors in the file, sorted by line.
   private(set) var errors: [CatalogError] = []
 
   private enum Section: String {
@@ -153,7 +152,6 @@ struct Catalog: Sendable {
     }
   }
 
-  /// Reads a line that belongs to the `run` line above it.
   private mutating func readRunOption(_ key: String, _ value: String, at position: SourcePosition) {
     guard var experiment = mutants[mutants.count - 1].experiments.popLast() else {
       return addError("'\(key)' needs a 'run' line before it", at: position)

@@ -4,7 +4,6 @@ internal import Grading
 struct EquivalentMutants: Sendable {
   static let path = "Tests/Mutants/equivalent.md"
 
-  /// The explanations by mutant ID.
   private(set) var reasons: [String: String] = [:]
   private(set) var errors: [CatalogError] = []
 

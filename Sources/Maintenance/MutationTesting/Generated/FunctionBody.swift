@@ -37,7 +37,6 @@ struct FunctionBody: Sendable {
   let lines: [String]
   let lexemes: [Lexeme]
 
-  /// Parses the body's tokens, given all the lines of its file.
   init(_ tokens: some Sequence<Token>, lines: [String]) {
     self.lines = lines
     var lexemes: [Lexeme] = []
@@ -66,7 +65,6 @@ struct FunctionBody: Sendable {
     Position(line: lexemes[index].line, column: lexemes[index].columns.lowerBound)
   }
 
-  /// Returns the position just after a lexeme.
   func end(of index: Int) -> Position {
     let lexeme = lexemes[index]
     guard text(at: index).hasPrefix("\"") else {

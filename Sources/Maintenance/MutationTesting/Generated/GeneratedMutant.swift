@@ -17,7 +17,6 @@ struct GeneratedMutant: Sendable {
   /// The complete mutated file.
   let source: String
 
-  /// Returns a job that grades the mutant together with the chapter's other solution files.
   func job(solutionFiles: [String: String]) -> GradingJob {
     var files = solutionFiles
     files[chapter.statePath] = source
@@ -26,7 +25,6 @@ struct GeneratedMutant: Sendable {
     return GradingJob(name: id, files: files, chapter: chapter, steps: steps)
   }
 
-  /// Formats the mutant's position and ID, followed by a note and its diff.
   func lines(_ note: String, style: TextStyle) -> [String] {
     style.wrapped("\(position): \(id) \(note)".trimmed, indent: 0, hanging: 2)
       + diff.lines(context: 0).map { sign, text in

@@ -72,7 +72,6 @@ extension MutationOperator {
       .map { body.change($0, to: "") }
   }
 
-  /// Deletes one operand of `&&` or `||`.
   static let dropOperand = MutationOperator(name: "drop-operand") { body in
     body.lexemes.indices.filter { ["&&", "||"].contains(body.lexemes[$0].text) }
       .flatMap { index -> [FunctionBody.Change] in

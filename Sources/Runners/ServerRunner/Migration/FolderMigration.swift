@@ -60,8 +60,6 @@ struct FolderMigration: Sendable {
     return owner == "\(server) of chapter \(chapter)"
   }
 
-  // MARK: - Planning
-
   private struct Plan {
     var origin: FolderFormat?
     /// The files to replace, in order.
@@ -148,9 +146,6 @@ struct FolderMigration: Sendable {
     .unusable(file: folder.path, reason: reason)
   }
 
-  // MARK: - Writing
-
-  /// Replaces a file, and keeps a hidden copy of the original.
   private func replace(_ name: String, with bytes: [UInt8]) throws {
     let backup = ".original-\(name)"
     if !FileManager.default.fileExists(atPath: folder.appending(path: backup).path),

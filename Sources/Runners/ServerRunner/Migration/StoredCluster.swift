@@ -16,7 +16,6 @@ struct StoredCluster<State: SnapshotsContract> {
   /// Whether every server's folder is visible, which isn't the case in a container.
   private(set) var isComplete: Bool = true
 
-  /// Whether the `cluster` command created the folders.
   private let isLocalCluster: Bool
   /// The learner's compiled code, which only release 0.3 left under this name.
   private let library: Data?

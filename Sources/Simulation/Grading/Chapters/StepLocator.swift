@@ -90,7 +90,6 @@ struct StepLocator {
     return matches.allSatisfy(\.function.tokens.callsTodo)
   }
 
-  /// Returns the position of one of the step's functions that's still the skeleton's placeholder.
   func placeholderPosition(in step: Step) -> SourcePosition? {
     placeholders.filter { $0.step == step.number }.flatMap { region in
       functions(named: region.function).filter { region.isPlaceholder($0.function) }

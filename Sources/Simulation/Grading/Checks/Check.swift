@@ -49,7 +49,6 @@ public struct Check: Sendable {
     state is any LegacyContract.Type ? onViolation { throw Advice(note: note) } : self
   }
 
-  /// Returns a check that calls `handler` instead of reporting a violation.
   package func onViolation(_ handler: @escaping @Sendable () throws -> Void) -> Check {
     Check(rule, call: call) {
       if try !passes() { try handler() }

@@ -19,7 +19,6 @@ package struct CheckContext: Sendable {
   package let rule: Rule
   package let call: String
 
-  /// Returns a violation of the rule being checked.
   package func violation(
     _ summary: String, _ facts: [Fact] = [], expected: String, actual: String
   ) -> RuleViolation {
@@ -64,7 +63,6 @@ package struct CheckContext: Sendable {
     if !coverage.isComplete { try runSeeds(400, onDeadlock: onDeadlock, body) }
   }
 
-  /// Runs `body` under seeds 1 to `count`.
   package func runSeeds(
     _ count: UInt64, onDeadlock: DeadlockPolicy = .violatesRule,
     replay: ((UInt64) -> String)? = nil,

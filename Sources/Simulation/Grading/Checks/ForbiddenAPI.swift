@@ -48,7 +48,6 @@ package struct ForbiddenAPI: Sendable {
     return start == 0 || (tokens[start - 1].text != "." && tokens[start - 1].text != "func")
   }
 
-  /// Returns whether the call at `start` has an argument with this label.
   private func hasArgument(_ label: String, _ tokens: [Token], at start: Int) -> Bool {
     guard let open = tokens[start...].firstIndex(where: { $0.text == "(" }),
       let close = SourceFile.closingBracket(for: open, in: tokens)

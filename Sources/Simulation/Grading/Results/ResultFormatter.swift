@@ -5,7 +5,6 @@ internal import Tracing
 
 /// Formats step results for the terminal and for test output.
 public enum ResultFormatter {
-  /// Describes a step that's unimplemented or blocked by an unimplemented step.
   package static func unimplementedNote(_ result: StepResult) -> String {
     result.blockedDescription ?? (result.step.isOptional ? "optional, " : "")
       + "not implemented yet"
@@ -168,7 +167,6 @@ public enum ResultFormatter {
     }
   }
 
-  /// Returns the location, and the ways to replay the failure.
   private static func nextSteps(after result: StepResult, style: TextStyle) -> [String] {
     let replay = result.violation?.replayCommand.map { "Replay: \($0)" }
     let page = result.violation?.pagePath.map {

@@ -27,7 +27,6 @@ public struct Rule: Hashable, Codable, Sendable {
     ].map(\.id) + ["grader.crashed"]
   }
 
-  /// Returns a violation of this rule.
   package func violation(
     _ summary: String, _ facts: [Fact] = [], expected: String, actual: String,
     at time: Duration? = nil, showsClientOperations: Bool = false

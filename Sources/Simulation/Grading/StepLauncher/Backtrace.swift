@@ -23,14 +23,12 @@ struct Backtrace {
         Self.maxFrames))
   }
 
-  /// The innermost position in a chapter or solution.
   var chapterPosition: SourcePosition? {
     // The files of a loaded submission have relative paths.
     let pattern = /.*[ \/]((?:Chapters|Solutions)\/\d\d-\w+\/.*\.swift):(\d+)/
     return positions(in: frames, matching: pattern).first
   }
 
-  /// Returns the innermost position in one of the given test files.
   func position(inTests paths: [String]) -> SourcePosition? {
     // Line 0 is compiler-generated code.
     positions(in: frames, matching: /.*[ \/](Tests\/.*\.swift):(\d+)/)

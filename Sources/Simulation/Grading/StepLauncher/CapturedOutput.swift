@@ -50,7 +50,6 @@ package struct CapturedOutput: Sendable {
     return rest[..<(rest.range(of: Self.runPrefix)?.lowerBound ?? rest.endIndex)]
   }
 
-  /// The output of the last run that printed anything.
   package var latestOutput: Data {
     let last = output(ofRun: nil)
     // Only the last marker can belong to a silent run.

@@ -67,7 +67,6 @@ public struct CrashLog: Sendable {
     return trimmed.isEmpty ? "a fatal error without a message" : trimmed
   }
 
-  /// Returns the position from the first error message that refers to one of `paths`.
   private static func positionInErrorMessage(in text: String, among paths: [String])
     -> SourcePosition?
   {

@@ -14,7 +14,6 @@ struct FinishedProcess {
   var wholeOutput: CapturedOutput?
 
   private var runs: CapturedOutput { wholeOutput ?? CapturedOutput(Data(output.utf8)) }
-  /// What the last run with any output printed.
   private var latestLines: [String] { CrashLog.printedLines(in: runs.latestOutput) }
 
   /// Returns what one run printed. The default is the run in which the process ended.

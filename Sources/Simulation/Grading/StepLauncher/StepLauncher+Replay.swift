@@ -6,7 +6,6 @@ extension StepLauncher {
   /// The maximum size of a replay's output, which includes every event of a long run.
   package static let replayOutputLimit: Int = 128 << 20
 
-  /// Returns the request that grades a step.
   package func request(for step: Step, of chapter: Chapter, target: GradingTarget) -> RunnerRequest
   {
     RunnerRequest(

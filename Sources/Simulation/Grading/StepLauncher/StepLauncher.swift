@@ -31,7 +31,6 @@ public struct StepLauncher: Sendable {
   /// The wall-clock limit for a runner. It's only a backstop, and says nothing about the code.
   public static let timeout: Duration = .seconds(900)
 
-  /// The error for a runner that reaches `timeout`.
   package static var timeoutError: any Error {
     WorkbookError(
       "The run was stopped without a result, because it got too little CPU time. Your machine may "

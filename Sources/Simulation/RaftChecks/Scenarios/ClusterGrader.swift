@@ -11,7 +11,6 @@ package protocol ClusterGrader: SimulationProvider, SendableMetatype {
 }
 
 extension ClusterGrader {
-  /// Scenarios, each with the cluster sizes to run it on.
   package typealias ScenarioMatrix = [(Scenario, servers: ClosedRange<Int>)]
 
   /// Returns a check that runs each scenario at each size. A failure may cite another rule.
@@ -95,7 +94,6 @@ extension ClusterGrader {
       .grade()
   }
 
-  /// Runs the scenario named in `options`, and returns its output for display.
   package static func simulate(_ options: RunOptions) throws -> RunOutput? {
     let servers = options.number(.servers, default: 3)
     guard let scenario = Scenario(rawValue: options[.faults] ?? "none"),

@@ -129,7 +129,6 @@ extension ClusterHarness {
 // MARK: - Commands
 
 extension ClusterHarness {
-  /// Proposes a command, and expects the leader to accept it.
   package func propose(_ command: Command, to leader: ServerID) async throws -> AcceptedCommand {
     let proposal = await cluster.propose(command, to: leader)
     guard case .accepted(let index, let term)? = proposal else {

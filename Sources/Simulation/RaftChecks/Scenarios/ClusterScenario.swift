@@ -16,7 +16,6 @@ where RawValue == String {
   /// Overrides the default options for hosts, network and disks.
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64)
 
-  /// Returns the scenario's random faults, if it has any.
   func faultPlan(servers count: Int, seed: UInt64) -> FaultPlan
 
   /// Runs the scenario on a cluster that has just started.
@@ -73,7 +72,6 @@ package struct ClusterProperties: Sendable {
     [election, agreement, recovery, linearizability, safety, quorum ?? safety, hostContract]
   }
 
-  /// Converts an invariant violation to a violation of the corresponding rule.
   func violation(for invariant: InvariantViolation, facts: [Fact] = []) -> RuleViolation {
     // If an Election Safety violation names only one server, that server won without a quorum.
     let rule = invariant.number == 1 && invariant.servers.count == 1 ? quorum ?? safety : safety

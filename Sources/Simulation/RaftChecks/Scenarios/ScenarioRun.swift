@@ -37,7 +37,6 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
   var selection: FaultSelection?
   /// Messages to drop that would otherwise be delivered.
   var dropped: DroppedMessages
-  /// The faults given with `--inject`.
   var manualFaults: ManualFaults?
 
   init(
@@ -124,7 +123,6 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     try grade(execute(tracing: false), learnerID: learnerID)
   }
 
-  /// Throws the failure in a result of this run, if any.
   @discardableResult
   func grade(_ result: Result, learnerID: ServerID? = nil) throws -> ClusterOutcome {
     if let leak = result.outcome.leaks.first { throw leak }
@@ -163,7 +161,6 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
 // MARK: - Output
 
 extension ScenarioRun {
-  /// Returns the run as a narration or a diagram, followed by its outcome.
   func narration(of result: Result, asDiagram: Bool = false, width: Int) -> [String] {
     let outcome = result.outcome
     let style = TextStyle(width: width, usesColor: false)

@@ -216,7 +216,6 @@ extension HeartbeatChecks {
 }
 
 extension ServerHarness {
-  /// Returns the times at which the server sent AppendEntries or InstallSnapshot to `peer`.
   fileprivate func heartbeatTimes(for peer: ServerID) -> [Duration] {
     network.sentRPCs.filter {
       $0.peer == peer && ($0.message.base is AppendEntries || $0.message.base is InstallSnapshot)

@@ -109,7 +109,6 @@ struct World: Sendable {
     2 * members.count(where: faultyServers.contains) < members.count
   }
 
-  /// Returns the percentage of worlds that have a feature.
   private func percentage(with feature: Feature, hasSnapshots: Bool) -> Int {
     switch feature {
     case .steadyWrites: hasLog ? 20 : 0

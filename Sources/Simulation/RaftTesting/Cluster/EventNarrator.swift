@@ -7,7 +7,6 @@ internal import Tracing
 ///
 /// Unlike `ClusterNarrator`, it includes every message, since any of them can lead to a `print`.
 final class EventNarrator {
-  /// The description of each message that has been sent, by number.
   private var messages: [Int: String] = [:]
 
   func narrate(_ event: Trace.Event) {

@@ -43,7 +43,6 @@ package final class SimulatedMachine: @unchecked Sendable {
   package var isUp: Bool { incarnation != nil }
   var isRunning: Bool { isUp && !isPaused }
 
-  /// Starts a new incarnation from the disk.
   func start() {
     guard incarnation == nil, cluster != nil else { return }
     incarnationCount += 1
@@ -125,7 +124,6 @@ package final class SimulatedMachine: @unchecked Sendable {
     incarnation?.consumer.resume()
   }
 
-  /// Fires the election timer early, if it's running.
   func forceElection() {
     if isRunning { incarnation?.electionTimer.fireIfRunning() }
   }

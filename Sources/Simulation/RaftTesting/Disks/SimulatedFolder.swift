@@ -73,8 +73,6 @@ public final class SimulatedFolder: DataDirectory, @unchecked Sendable {
     return points
   }
 
-  // MARK: - Operations
-
   nonisolated(nonsending) public func read(_ file: String) async throws -> [UInt8]? {
     let bytes = contents[file]
     onUse(.bytesRead, bytes?.count ?? 0)
@@ -126,8 +124,6 @@ public final class SimulatedFolder: DataDirectory, @unchecked Sendable {
       self.onSync()
     }
   }
-
-  // MARK: - Faults and latency
 
   private var currentFault: OperationFault?
 

@@ -73,7 +73,6 @@ extension FaultPlan {
       }
     }
 
-    /// Crashes one server, or occasionally every server, and schedules the restarts.
     private mutating func addCrash() {
       for id in rng.int(in: 0...9) == 0 ? servers : [randomServer()] {
         add(.crash(id), repairedBy: .restart(id), after: 1...1_000)

@@ -32,7 +32,6 @@ struct NetworkModel {
     return base + delays[sender.number - 1]
   }
 
-  /// Sets the extra delay on a server's messages, and returns whether the delay changed.
   mutating func setExtraDelay(for id: ServerID, to delay: Int64) -> Bool {
     defer { delays[id.number - 1] = delay }
     return delays[id.number - 1] != delay
@@ -42,8 +41,6 @@ struct NetworkModel {
 
   mutating func flipCoin() -> Bool { rng.nextIndex(below: 2) == 0 }
 }
-
-// MARK: - Partitions
 
 extension NetworkModel {
   private func linkIndex(_ from: ServerID, _ to: ServerID) -> Int {

@@ -50,7 +50,6 @@ package struct ClusterHistory: Sendable {
     var reply: AppendEntries.Reply?
   }
 
-  /// The server's RequestVote for one term, and the replies.
   package struct Election: Hashable, Sendable {
     let request: RequestVote
     package var replies: [ServerID: RequestVote.Reply] = [:]
@@ -198,7 +197,6 @@ package struct EventPath: Hashable, Sendable {
 package struct ExecutionPrefix: Sendable {
   package private(set) var path: EventPath
   package private(set) var history: ClusterHistory
-  /// The persistent state that the server started with.
   let saved: PersistentState
   /// The server's state after the last call.
   package var report: ServerReport

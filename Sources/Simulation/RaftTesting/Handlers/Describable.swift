@@ -101,7 +101,6 @@ extension ServerReport: Describable {
   /// Whether there's anything to say about the log. In chapter 3, there never is.
   private var usesLog: Bool { !log.isEmpty || commitIndex > 0 }
 
-  /// The fields that are relevant to the server's role.
   private func fieldDescriptions(includingLog: Bool) -> [String] {
     var parts = [
       role.rawValue + (role == .candidate ? " with votes from " + votes.listed : ""),

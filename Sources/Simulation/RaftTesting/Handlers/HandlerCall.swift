@@ -7,7 +7,6 @@ package import Raft
 package protocol HandlerCall: Hashable, Sendable, Describable {
   associatedtype Output: Sendable
 
-  /// Makes the call on the model.
   func perform(on server: inout ModelServer) -> Output
 
   /// Updates the history with what the call and its result reveal about the cluster.
@@ -20,8 +19,6 @@ package protocol HandlerCall: Hashable, Sendable, Describable {
 extension HandlerCall {
   package func record(_: Output, serverState _: ServerReport, in _: inout ClusterHistory) {}
 }
-
-// MARK: - Elections
 
 package struct ObserveCall: HandlerCall {
   package let term: Term
@@ -102,8 +99,6 @@ package struct AppendReplyCall: HandlerCall {
     "\(peer)'s reply to \(request.shortDescription): \(reply.shortDescription)"
   }
 }
-
-// MARK: - Replication
 
 /// A comparison of a candidate's log with the server's own.
 package struct IsUpToDateCall: HandlerCall {

@@ -18,10 +18,8 @@ package protocol HandlerChapter: Sendable {
     after prefix: ExecutionPrefix, upTo step: Int, using rng: inout SeededGenerator
   ) -> HandlerEvent?
 
-  /// Adds the test cases for the generator's step.
   static func generateCases(_ generator: inout TestCaseGenerator<Server>)
 
-  /// The states that random walks start from.
   static var randomWalkStarts: [InitialState] { get }
 }
 

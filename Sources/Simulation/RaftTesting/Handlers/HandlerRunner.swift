@@ -12,7 +12,6 @@ struct HandlerRunner<Server: ServerContract>: Sendable {
   /// The step being graded. The rules of later steps aren't enforced yet.
   let step: Int
 
-  /// Runs `path` and returns its first divergence, if any.
   func run(_ path: EventPath) async -> Divergence? { await confirmedDivergence(execute(path)) }
 
   /// Checks only `event`. The prefix is shared by many cases and has already been validated.
@@ -113,7 +112,6 @@ struct HandlerRunner<Server: ServerContract>: Sendable {
     return nil
   }
 
-  /// Returns the divergence with any unnecessary events removed.
   func shrink(_ divergence: Divergence) async -> Divergence {
     var shortest = divergence
     var index = divergence.path.events.count - 2

@@ -47,7 +47,6 @@ extension Transition {
     after.role == .leader ? electionTimer != .fired : electionTimer == nil && isElectionTimerRunning
   }
 
-  /// Whether the server is the leader or has a running election timer.
   package var keepsElectionTimerRunning: Bool {
     leavesElectionTimerUnchanged || after.role != .leader && electionTimer == .restarted
   }

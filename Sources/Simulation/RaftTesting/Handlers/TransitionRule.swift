@@ -232,7 +232,6 @@ extension TransitionRule {
       .keepsElectionTimerRunning().leavesHeartbeatTimerUnchanged()
   }
 
-  /// Requires the state and both timers to be unchanged.
   package func changesNothing() -> Self {
     keepsState().keepsLeader().leavesElectionTimerUnchanged().leavesHeartbeatTimerUnchanged()
   }

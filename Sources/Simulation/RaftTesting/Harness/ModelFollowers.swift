@@ -14,7 +14,6 @@ package final class ModelFollowers: Sendable {
     servers = Mutex(Dictionary(uniqueKeysWithValues: zip(peers, followers)))
   }
 
-  /// Delivers a request to `peer`, and returns its reply.
   package func reply(
     _ message: AnyMessage, _ peer: ServerID, after delay: Duration = .zero, withHints: Bool = false
   ) -> ScriptedPeers.Reply {

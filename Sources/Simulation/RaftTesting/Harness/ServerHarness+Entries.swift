@@ -30,7 +30,6 @@ extension ServerHarness {
 }
 
 extension SentRPC<AppendEntries> {
-  /// Returns whether the request is a contiguous slice of `log`.
   package func isSlice(of log: Log) -> Bool {
     var index = message.prevLogIndex
     guard log.term(at: index) == message.prevLogTerm else { return false }

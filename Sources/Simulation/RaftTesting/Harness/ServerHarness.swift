@@ -113,7 +113,6 @@ package struct ServerHarness<State: ServerContract>: Sendable {
     await deliver(RequestVote(term: 5, candidateID: 3))
   }
 
-  /// Delivers a peer's request, and returns the server's reply.
   @discardableResult
   package func deliver<R: RaftRequest>(_ request: R) async -> R.Reply? {
     let message = AnyMessage(request)

@@ -59,7 +59,6 @@ extension InvariantChecker {
     if didGrow { updateCommitted(server: id, term: saved.currentTerm, log: log) }
   }
 
-  /// Works out what's committed in `term`, using the configurations in this server's log.
   private mutating func updateCommitted(server id: ServerID, term: Term, log: Log) {
     let stored = withTerm(term) { $0.storedIndices }
     let configurations = logs.configurations(of: id)

@@ -38,7 +38,6 @@ extension InvariantChecker {
     checkLeaderCompleteness(id, state)
   }
 
-  /// Checks that a leader's log contains every entry committed in an earlier term.
   private mutating func checkLeaderCompleteness(_ id: ServerID, _ state: ServerState) {
     guard let last = commits.lastEntry(beforeTerm: state.currentTerm),
       !state.log.hasEntry(last.index, term: last.term)

@@ -127,7 +127,6 @@ extension InvariantChecker {
     }
   }
 
-  /// Checks that a request is a contiguous slice of the leader's log.
   private mutating func checkEntries(_ request: AppendEntries, _ id: ServerID, against log: Log) {
     let previous = request.prevLogIndex
     guard log.hasEntry(previous, term: request.prevLogTerm) else {

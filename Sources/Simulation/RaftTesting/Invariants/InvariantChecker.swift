@@ -38,7 +38,6 @@ package struct InvariantChecker {
     static let recoverableDisk = Self(15, "a server can recover from its disk")
   }
 
-  /// What has been observed about one term.
   struct TermRecord {
     var leader: ServerID?
     /// The leader's log when it was last observed as leader.
@@ -69,7 +68,6 @@ package struct InvariantChecker {
   /// The terms whose `leaderLog` is kept. Older logs aren't needed, because no server still sends
   /// messages in those terms.
   private var recentTerms: [Term] = []
-  /// The highest term in which each server has sent a message.
   var highestSentTerms: [Term]
   package var logs: LogHistory
   var commits = CommitHistory()
@@ -108,8 +106,6 @@ package struct InvariantChecker {
     }
   }
 }
-
-// MARK: - Server state
 
 extension InvariantChecker {
   /// Checks the state that a server recovered when it started.
@@ -160,7 +156,6 @@ extension InvariantChecker {
     checkIndices(id, from: before, to: after)
   }
 
-  /// Records a change to a server's durable state.
   mutating func recordSave(_ id: ServerID, _ disk: PersistentState) {
     if durableLogs[id] != nil { durableLogs[id] = disk.log }
     recordStored(id, disk)

@@ -28,7 +28,6 @@ package struct LogHistory {
     case differentPrefix(ServerID)
   }
 
-  /// A configuration and the index at which it takes effect.
   package typealias Configuration = (from: LogIndex, servers: [ServerID])
 
   /// A server's most recently observed log. This record is kept when the server restarts.
@@ -69,7 +68,6 @@ package struct LogHistory {
     }
   }
 
-  /// Replaces the configurations that a snapshot covers with the snapshot's configuration.
   mutating func restore(_ id: ServerID, from snapshot: Snapshot) {
     let last = snapshot.lastIncludedIndex
     observedLogs[id.number - 1].configurations.removeAll { $0.from <= last }

@@ -20,7 +20,6 @@ package struct ModelCluster: Hashable, Sendable {
   /// The server under test.
   package let serverID: ServerID
   package let peers: [ServerID]
-  /// Every server, ordered by ID.
   private var members: [ModelServer]
   package private(set) var leaderTerms: [Term: LeaderTerm] = [:]
   /// The RequestVote from each election so far.
@@ -38,7 +37,6 @@ package struct ModelCluster: Hashable, Sendable {
     set { members[id.number - 1] = newValue }
   }
 
-  /// Each server's persistent state and commit index.
   package var disks: [ServerReport] {
     ([serverID] + peers).map {
       ServerReport(persistent: self[$0].report.persistent, commitIndex: self[$0].report.commitIndex)

@@ -193,7 +193,6 @@ extension ModelServer {
     log = Log(log.suffix(from: index.next), baseIndex: index, baseTerm: term)
   }
 
-  /// Records that a peer's log matches the leader's up to `index`.
   private mutating func recordMatch(_ index: LogIndex, for peer: ServerID) {
     let match = max(report.matchIndex[peer] ?? 0, index)
     report.matchIndex[peer] = match

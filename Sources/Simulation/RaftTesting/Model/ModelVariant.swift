@@ -6,7 +6,6 @@ public import Raft
 /// A variant implements only the handlers that it changes. For example, `VariantNode<VotesTwice>`
 /// is correct except that it votes twice.
 public protocol ModelVariant: Sendable {
-  /// The state machine that commands are applied to.
   associatedtype Store: StateMachine = KeyValue.Store
 
   init()

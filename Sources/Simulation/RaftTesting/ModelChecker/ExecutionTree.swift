@@ -11,7 +11,6 @@ enum SearchMove: Hashable, Sendable {
   case propose(ServerID, Command)
   /// The message with this number arrives. A reply's handler also gets the original request.
   case receive(ServerID, Int)
-  /// The server crashes and restarts from its disk.
   case restart(ServerID)
 
   var server: ServerID {
@@ -51,7 +50,6 @@ extension SearchHandlers where Server: ReplicationContract {
 /// One server's state after a particular sequence of calls. Confined to the simulation's thread.
 final class ExecutionNode: @unchecked Sendable {
   let server: ServerID
-  /// The persistent state that this incarnation started with.
   let disk: PersistentState
   let restarts: Int
   let state: ServerState
@@ -116,7 +114,6 @@ final class ExecutionTree<Server: ServerContract>: @unchecked Sendable {
 
   var acceptsCommands: Bool { handlers.propose != nil }
 
-  /// Returns the node for a server that has just started from `disk`.
   func root(_ id: ServerID, from disk: PersistentState, restarts: Int) async -> ExecutionNode {
     let cached = roots[disk]?.first { $0.server == id && $0.restarts == restarts }
     if let cached { return cached }
@@ -206,7 +203,6 @@ final class ExecutionTree<Server: ServerContract>: @unchecked Sendable {
     }
   }
 
-  /// Calls the handler for a move, and returns the messages that the server sends as a result.
   private func perform(
     _ move: SearchMove, on server: isolated Server, _ timers: RecordedTimers, restarts: Int
   ) -> ([SentMessage], HostCall?) {

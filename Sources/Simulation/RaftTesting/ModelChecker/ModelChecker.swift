@@ -36,7 +36,6 @@ package struct SearchSetup: Sendable {
 /// A call that neither changes the report nor sends a new message is treated as a no-op.
 package struct ModelChecker<Server: ServerContract>: Sendable {
   package struct Result: Sendable {
-    /// The number of distinct states visited.
     package var stateCount = 0
     /// The depth to which every state was visited.
     package var depth = 0
@@ -45,7 +44,6 @@ package struct ModelChecker<Server: ServerContract>: Sendable {
     package var counterexample: Counterexample?
   }
 
-  /// A shortest path to an invariant violation.
   package struct Counterexample: Sendable {
     package let violation: InvariantViolation
     package let stepCount: Int

@@ -131,8 +131,6 @@ struct ReplicationExplorer<Server: ReplicationContract> {
   }
 }
 
-// MARK: - Events to test
-
 extension ReplicationExplorer {
   private func electionEvents(after prefix: ExecutionPrefix) -> [HandlerEvent] {
     let term = prefix.report.currentTerm

@@ -137,7 +137,6 @@ extension Transition {
   /// The match index of every server, including the leader, in descending order.
   private var sortedMatchIndexes: [LogIndex] { after.sortedMatchIndexes(for: peers) }
 
-  /// The highest index stored on a quorum.
   fileprivate var quorumIndex: LogIndex { sortedMatchIndexes.quorumValue }
 
   /// The highest index stored on at least half of the servers.

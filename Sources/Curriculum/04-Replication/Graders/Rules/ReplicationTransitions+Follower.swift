@@ -148,7 +148,6 @@ extension ReplicationTransitions {
 extension Transition<AppendEntries> {
   fileprivate var isFromCurrentLeader: Bool { call.term >= before.currentTerm }
 
-  /// Whether the log matches the leader's at `prevLogIndex`.
   fileprivate var passesConsistencyCheck: Bool {
     before.log.term(at: call.prevLogIndex) == call.prevLogTerm
   }
