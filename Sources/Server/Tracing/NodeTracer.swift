@@ -59,8 +59,6 @@ final class NodeTracer: Sendable {
 
   private func setLastMessageID(_ id: Int?) { trackedState.withLock { $0.lastMessageID = id } }
 
-  // MARK: - State changes
-
   /// A request that a handler has just processed, and its reply.
   struct HandledRequest {
     let request: AnyMessage
@@ -107,8 +105,6 @@ final class NodeTracer: Sendable {
     }
   }
 
-  // MARK: - Timers and clients
-
   func recordTimer(_ kind: Trace.Kind, _ timer: TimerKind, dueIn period: Int64? = nil) {
     if kind == .timerExpired { setLastMessageID(nil) }
     file?.add { time in .timer(kind, timer, server: id, due: period.map { time + $0 }).at(time) }
@@ -128,8 +124,6 @@ final class NodeTracer: Sendable {
   func recordOutcome(_ command: Command, _ outcome: Outcome, client: Int) {
     add(.answered(id, command, outcome, number: client))
   }
-
-  // MARK: - Messages
 
   /// Records an incoming message with its contents, in case the sender dies before tracing it.
   func recordDelivery(

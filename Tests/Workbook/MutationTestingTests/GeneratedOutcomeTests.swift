@@ -64,7 +64,7 @@ import Testing
     let problem = try #require(GeneratedOutcome.survived.problem)
     #expect(
       mutant.lines(problem, style: .plain) == [
-        "Solutions/01-Tasks/State.swift:98: 1.6-boolean-89d1 survived. Add a check, or explain in",
+        "Solutions/01-Tasks/State.swift:100: 1.6-boolean-89d1 survived. Add a check, or explain in",
         "  Tests/Mutants/equivalent.md why it's equivalent.",
         "    - guard fulfilledValue == nil else { return false }",
         "    + guard fulfilledValue == nil else { return true }",
@@ -84,7 +84,7 @@ import Testing
     #expect(await workbook.run("certify 1 --generate --list --only 1.6-boolean-89d1") == 0)
     #expect(
       workbook.output.text == """
-        Solutions/01-Tasks/State.swift:98: 1.6-boolean-89d1 is explained: Because.
+        Solutions/01-Tasks/State.swift:100: 1.6-boolean-89d1 is explained: Because.
             - guard fulfilledValue == nil else { return false }
             + guard fulfilledValue == nil else { return true }
         1 mutant

@@ -15,7 +15,8 @@ import Testing
 
   private var sampleReport: MutationReport {
     var report = MutationReport()
-    report.catalogCounts[2] = .init(killed: 7, mutants: 8, accepted: 1, variants: 1)
+    report.catalogCounts[2] = .init(
+      killed: 7, mutants: 8, accepted: 1, variants: 1, owned: 6, directed: 5)
     report.generatedCounts[2] = .init(total: 17, killed: 12, stillborn: 3, equivalent: 2)
     report.catalogCounts[3] = .init(killed: 9, mutants: 9, accepted: 0, variants: 0)
     report.undetected[2] = 3
@@ -26,9 +27,9 @@ import Testing
   @Test func `the table has a row for each chapter, even one that hasn't run`() throws {
     let lines = sampleReport.lines
     #expect(lines[0].hasPrefix("| Chapter | Mutants killed | Undetected | Variants accepted |"))
-    #expect(lines[2] == "| 1 Tasks | not run | 0 | not run |")
-    #expect(lines[3] == "| 2 Counter | 7 of 8 | 3 | 1 of 1 |")
-    #expect(lines[4] == "| 3 Elections | 9 of 9 | 0 | 0 of 0 |")
+    #expect(lines[2] == "| 1 Tasks | not run | 0 | not run | not run |")
+    #expect(lines[3] == "| 2 Counter | 7 of 8 | 3 | 1 of 1 | 5 of 6 |")
+    #expect(lines[4] == "| 3 Elections | 9 of 9 | 0 | 0 of 0 | 0 of 0 |")
     #expect(lines.dropLast(2).last == "| 2 Counter | 17 | 12 | 3 | 2 |")
     #expect(lines.last == "Last full run: commit `0123abc`, with uncommitted changes.")
     #expect(lines.count == 8 + Curriculum.chapters.count)
@@ -58,7 +59,8 @@ import Testing
 
   @Test func `a run replaces only the rows of the chapters that it covers`() throws {
     var report = sampleReport
-    report.catalogCounts[1] = .init(killed: 1, mutants: 1, accepted: 1, variants: 1)
+    report.catalogCounts[1] = .init(
+      killed: 1, mutants: 1, accepted: 1, variants: 1, owned: 6, directed: 5)
     let mutants = try GeneratedMutant.all(
       for: counterChapter, solution: TestWorkbook.reference(for: counterChapter))
     let stepMutants = mutants.filter { $0.step.number == "2.1" }
@@ -74,7 +76,9 @@ import Testing
       report.generatedCounts[2] == .init(total: 5, killed: 2, stillborn: 1, equivalent: 1))
     report.record([MutationResult](), chapters: [counterChapter])
     #expect(report.catalogCounts[2] == .init(killed: 0, mutants: 0, accepted: 0, variants: 0))
-    #expect(report.catalogCounts[1] == .init(killed: 1, mutants: 1, accepted: 1, variants: 1))
+    #expect(
+      report.catalogCounts[1]
+        == .init(killed: 1, mutants: 1, accepted: 1, variants: 1, owned: 6, directed: 5))
     #expect(report.lastFullRun == sampleReport.lastFullRun)
   }
 

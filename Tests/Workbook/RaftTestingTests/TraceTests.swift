@@ -198,8 +198,7 @@ private struct NotFound: Error {
 
   @Test func `a false acknowledgment points to the reply`() throws {
     let (trace, event, violation) = try violatingRun(
-      VariantNode<AcknowledgesBlindly>.self, 3,
-      "entries are persisted before they're sent or acknowledged")
+      VariantNode<AcknowledgesBlindly>.self, 3, "only entries in the log are acknowledged")
     let reply = try sendEvent(for: event, in: trace)
     #expect([event.server] == violation.servers)
     #expect(reply.message?.base is AppendEntries.Reply)

@@ -44,8 +44,6 @@ struct CompileErrorAnalyzer {
     return accountingForEditions(distinct)
   }
 
-  // MARK: - Provided files
-
   private var unchangedProvidedFiles: [String] {
     ((try? context.starterFiles(of: chapter)) ?? [])
       .filter { $0.path != chapter.statePath && (try? context.read($0.path)) == $0.text }
@@ -62,8 +60,6 @@ struct CompileErrorAnalyzer {
     return error
   }
 
-  // MARK: - Explanations
-
   private func explained(_ error: Diagnostic, among all: [Diagnostic]) -> CompileError {
     let explainer = DiagnosticExplainer(error, allErrors: all, chapter: chapter.number, context)
     return CompileError(
@@ -77,8 +73,6 @@ struct CompileErrorAnalyzer {
     let lines = (try? SourceFile(context.read(position.file)).lines) ?? []
     return lines.indices.contains(position.line - 1) ? lines[position.line - 1] : ""
   }
-
-  // MARK: - Syntax errors
 
   /// Returns whether the error may have caused the parser to misread the code that follows.
   private func isSyntaxError(_ error: Diagnostic) -> Bool {
@@ -110,8 +104,6 @@ struct CompileErrorAnalyzer {
     }
     return []
   }
-
-  // MARK: - Redeclarations
 
   /// Returns an error if two files declare the same name, which suggests a stray copy of a file.
   private func redeclarationError(_ error: Diagnostic) -> CompileError? {

@@ -75,8 +75,8 @@ extension DiagnosticExplainer {
         return "This closure can't suspend or throw. Start a task inside it: `Task { … }`."
       }
       return chapter == 1 && lineContains("addTask")
-        ? "This task group's children can't throw. Use `withThrowingTaskGroup`, so that their errors "
-          + "propagate."
+        ? "This task group's children can't throw. Use `withThrowingTaskGroup`, so that their "
+          + "errors propagate."
         : "This closure isn't allowed to throw. \(handlingAdvice)"
     }
     let isTimerTask = lineContains("Task") && lineContains("timer")

@@ -150,7 +150,8 @@ extension DiagnosticExplainer {
     }
     if to == "Outcome", from.hasSuffix("Response") || from.hasSuffix("Answer") {
       return lineContains("return") && lineContains("apply") && chapter == 4
-        ? "A command has to be committed before it's applied. Propose it, and wait for its `Outcome`."
+        ? "A command has to be committed before it's applied. Propose it, and wait for its "
+          + "`Outcome`."
         : "Wrap the response in `.applied(…)` to make it an `Outcome`."
     }
     if from.hasPrefix("CheckedContinuation<") || from.contains("CheckedContinuation<Void, Never>"),

@@ -15,7 +15,7 @@ struct CatchUp {
   init(_ submission: Submission, through last: Step, context: CommandContext) throws {
     if let names = LegacyNames(submission) {
       throw WorkbookError(
-        "The solution's code doesn't fit your edition, so nothing was changed. \(names.updateAdvice)"
+        "The solution doesn't fit your edition, so nothing was changed. \(names.updateAdvice)"
       )
     }
     (original, self.last, verifier) = (submission, last, RewriteVerifier(context))

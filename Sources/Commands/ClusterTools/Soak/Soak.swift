@@ -129,8 +129,6 @@ struct Soak: Sendable {
       expected: "a leader", actual: "no leader")
   }
 
-  // MARK: - Checks
-
   /// Checks that the history is linearizable, and that the leader has every acknowledged write.
   func checkHistory() throws {
     let history = clients.history

@@ -32,12 +32,18 @@ package struct FaultLocalizer: Sendable {
   }
 
   /// Adds the step that owns the faulty code, if the evidence shows that it isn't the failing one.
-  private func assigning(_ location: FaultLocation, from step: Step) -> FaultLocation {
-    guard location.evidence != .guess,
-      let first = comparison.members(for: location.suspects).first
+  ///
+  /// - Parameter isCured: Whether replacing the first suspect cures the failure, even if it's a guess.
+  private func assigning(_ location: FaultLocation, from step: Step, isCured: Bool = false)
+    -> FaultLocation
+  {
+    guard let first = comparison.members(for: location.suspects).first,
+      let owner = comparison.ownership(of: first).owner(otherThan: step),
+      // A cluster step has no code, so the likeliest earlier step is the better direction.
+      location.evidence != .guess || isCured && step.functions.isEmpty && owner.id < step.id
     else { return location }
     var location: FaultLocation = location
-    location.owner = comparison.ownership(of: first).owner(otherThan: step)?.number
+    location.owner = owner.number
     return location
   }
 
@@ -64,17 +70,17 @@ package struct FaultLocalizer: Sendable {
     let (baseline, trace) = try await program.baseline(of: step, check: check)
     guard baseline != .passed else { return narrow(location, in: step) }
     let list = SuspectList(comparison: comparison, trace: trace)
-    return assigning(
-      try await test(location, check: check, of: step, in: program, baseline, list), from: step)
+    let (tested, isCured) = try await test(location, check, of: step, in: program, baseline, list)
+    return assigning(tested, from: step, isCured: isCured)
   }
 
   /// Replaces each candidate in turn, and blames those that cure the failure.
   private func test(
-    _ location: FaultLocation, check: Int, of step: Step, in program: HybridProgram,
+    _ location: FaultLocation, _ check: Int, of step: Step, in program: HybridProgram,
     _ baseline: TrialOutcome, _ list: SuspectList
-  ) async throws -> FaultLocation {
+  ) async throws -> (FaultLocation, isCured: Bool) {
     var candidates = candidates(for: location, trace: list.trace)
-    guard !candidates.isEmpty else { return narrow(location, using: list) }
+    guard !candidates.isEmpty else { return (narrow(location, using: list), false) }
 
     let tried = Array(candidates.filter(program.canReplace).prefix(Self.maxTrials))
     let effects = try await outcomes(replacingEach: tried, in: program, step, check)
@@ -84,9 +90,9 @@ package struct FaultLocalizer: Sendable {
       let ranked = try await ranked(cures, in: program, step)
       // If the first guess couldn't be replaced, it hasn't been ruled out.
       let untried = candidates.prefix(1).filter { !program.canReplace($0) }
-      return blaming(ranked + untried, isConfirmed: true, insteadOf: location, using: list)
+      return (blaming(ranked + untried, isConfirmed: true, insteadOf: location, using: list), true)
     }
-    if location.evidence == .line { return narrow(location, using: list) }
+    if location.evidence == .line { return (narrow(location, using: list), false) }
     func effect(_ member: Member) -> Effect { effects[member.suspect] ?? .inconclusive }
     candidates.sort { effect($0) > effect($1) }
     if effect(candidates[0]) <= .inconclusive,
@@ -94,7 +100,7 @@ package struct FaultLocalizer: Sendable {
     {
       candidates = group
     }
-    return blaming(candidates, isConfirmed: false, insteadOf: location, using: list)
+    return (blaming(candidates, isConfirmed: false, insteadOf: location, using: list), false)
   }
 
   /// Returns the changed members that could explain a failure, most likely first.

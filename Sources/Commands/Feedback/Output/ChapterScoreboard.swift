@@ -214,7 +214,8 @@ package struct ChapterScoreboard {
       let selection: String = isSingleStep ? stepResult.checkedStep.number : "\(chapter.number)"
       return style.advice(
         "Next: fix \(culprit.heading). The checks for step \(stepResult.checkedStep.number) found "
-          + "a bug in its code.",
+          + (stepResult.isPositionGuessed
+            ? "a bug that's probably in its code." : "a bug in its code."),
         commands: [
           ("check \(selection)", "check your fix"), ("hint \(culprit.number)", "if you're stuck"),
         ])

@@ -120,8 +120,6 @@ struct FunctionBody: Sendable {
   }
 }
 
-// MARK: - Brackets and statements
-
 extension FunctionBody {
   private static let openers: Set<String> = ["(", "[", "{"]
   private static let closers: Set<String> = [")", "]", "}"]

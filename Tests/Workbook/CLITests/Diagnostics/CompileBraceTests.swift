@@ -31,7 +31,7 @@ import Testing
         let mismatch = try #require(
           BraceMismatch(source: lines.joined(separator: "\n"), reference: text))
         // A nested function counts as part of its enclosing function.
-        let name = function.hasPrefix("search(") ? "order" : function.prefix { $0 != "(" }
+        let name: String = source.declaration(containingLine: index)?.name ?? function
         #expect(
           mismatch.message.contains(", in `\(name)`")
             || mismatch.message.contains("ends `\(name)`"))
@@ -75,8 +75,8 @@ import Testing
       return contents
       """)
     #expect(
-      lines[0] == "Chapters/01-Tasks/State.swift:52: A `}` is missing above this line, in "
-        + "`readSequentially`. The `{` on line 46 is never closed.")
+      lines[0] == "Chapters/01-Tasks/State.swift:54: A `}` is missing above this line, in "
+        + "`readSequentially`. The `{` on line 48 is never closed.")
     #expect(lines[1] == "public func readConcurrently(")
   }
 
@@ -93,8 +93,8 @@ import Testing
       """)
     #expect(
       lines[0]
-        == "Chapters/01-Tasks/State.swift:50: There's an extra `}` in `readSequentially`. The `}` on "
-        + "line 49 ends the function."
+        == "Chapters/01-Tasks/State.swift:52: There's an extra `}` in `readSequentially`. The `}` on "
+        + "line 51 ends the function."
     )
     #expect(lines[1] == "return contents")
   }
@@ -113,7 +113,7 @@ import Testing
     #expect(lines[1] == "public func load(_ name: String) async throws -> String {")
     #expect(
       lines[0].hasSuffix(
-        "missing above this line, in `readAll`. The `{` on line 61 is never closed."))
+        "missing above this line, in `readAll`. The `{` on line 63 is never closed."))
   }
 
   @Test func `the report points to a missing brace before else in step 3.2`() async throws {
@@ -132,9 +132,9 @@ import Testing
 
   @Test(arguments: [
     ("print(\"hello)", nil),
-    ("print(\"hello\"\nlet x = 1", "The `(` on line 45 is never closed."),
+    ("print(\"hello\"\nlet x = 1", "The `(` on line 47 is never closed."),
     ("print(\"hello\"))", "There's an extra `)`."),
-    ("/* print(\"hello\")", "The comment starts on line 45. Close it with `*/`."),
+    ("/* print(\"hello\")", "The comment starts on line 47. Close it with `*/`."),
   ])
   func `an unbalanced delimiter is reported first`(_ code: String, _ explanation: String?)
     async throws

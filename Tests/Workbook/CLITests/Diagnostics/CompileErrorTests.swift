@@ -65,16 +65,16 @@ import Testing
   @Test(arguments: [
     (
       "func readConcurrently", "func readTogether",
-      "4: readConcurrently is missing, but chapter 1 requires it. Run `swift run workbook diff 1` to see "
+      "6: readConcurrently is missing, but chapter 1 requires it. Run `swift run workbook diff 1` to see "
         + "its signature."
     ),
     (
       "func value() async ->", "func value() async throws ->",
-      "85: value() can't throw, because it must always return a result. Remove `throws`."
+      "87: value() can't throw, because it must always return a result. Remove `throws`."
     ),
     (
       "func restartTimer() {", "func restartTimer() async {",
-      "117: restartTimer() can't be `async`. It's a handler, so it must run from start to finish "
+      "119: restartTimer() can't be `async`. It's a handler, so it must run from start to finish "
         + "without suspending."
     ),
   ])
@@ -97,7 +97,7 @@ import Testing
     defer { workbook.remove() }
     for style in ["swift", "llvm"] {
       let lines = try await errorLines(tasks, workbook, style: style)
-      #expect(lines[0].hasPrefix("\(tasks.statePath):59: error: "))
+      #expect(lines[0].hasPrefix("\(tasks.statePath):61: error: "))
       #expect(
         lines.dropFirst() == [
           "return nil", "^", "… and 1 more error, which may be caused by this one.",
@@ -164,7 +164,7 @@ import Testing
     let lines = try await errorLines(tasks, workbook)
     #expect(
       lines[0]
-        == "Chapters/01-Tasks/\(name):4: `State` is declared both here and in State.swift. Swift "
+        == "Chapters/01-Tasks/\(name):6: `State` is declared both here and in State.swift. Swift "
         + "compiles every .swift file in this folder, so if \(name) is a copy, move it somewhere "
         + "else."
     )
