@@ -82,13 +82,13 @@ struct CarriedDeclarations: Sendable {
   private static func isUsed(
     _ old: Declaration, by user: Declaration, among present: [Declaration]
   ) -> Bool {
-    let code: [String] = user.tokens.map(\.text)
     // A function can share its name with a property, as `log(_:)` does with `log`.
     if old.keyword == "func", present.contains(where: { $0.name == old.name && !$0.isFunction }) {
-      return zip(code, code.dropFirst()).contains { $0 == old.name && $1 == "(" }
+      return zip(user.tokens, user.tokens.dropFirst())
+        .contains { $0.text == old.name && $1.text == "(" && $0.line == $1.line }
     }
     guard old.owner == "State", old.isStoredProperty, old.boundNames.count == 1 else {
-      return old.isMentioned(in: code)
+      return old.isMentioned(in: user.tokens.map(\.text))
     }
     return ![old].used(in: user.tokens).isEmpty
   }

@@ -115,4 +115,13 @@ import Testing
     #expect(await workbook.run("reset 4") == 0)
     #expect(!workbook.exists(types))
   }
+  @Test func `a helper that shares a property's name isn't mistaken for it`() async throws {
+    let workbook = try CarryFixture.makeWorkbook([("votes = [id]", "votes = [id]; log(1)")])
+    defer { workbook.remove() }
+    try workbook.write("extension State {\n  func log(_ number: Int) {}\n}\n", to: helpers)
+    #expect(await workbook.run("carry 4") == 0)
+    #expect(try workbook.read(CarryFixture.path).contains("func log("))
+    #expect(await workbook.run("carry 4 --undo") == 0)
+    #expect(!workbook.exists("Chapters/04-Replication/CarriedTypes.swift"))
+  }
 }
