@@ -228,8 +228,6 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
   }
 }
 
-// MARK: - Tracing
-
 extension ServerHost {
   private func traceExpiry(_ kind: TimerKind, server: isolated Server) {
     guard let tracer else { return }

@@ -183,8 +183,6 @@ package final class LocalCluster: Sendable {
   /// The servers that exited without being killed, earliest first.
   let unexpectedExits = Mutex<[ServerExit]>([])
 
-  // MARK: - Processes
-
   func launch(_ server: Int) {
     checkForLostData(of: server)
     let child = answer(of: server).program.process(

@@ -33,7 +33,7 @@ package struct FaultLocalizer: Sendable {
 
   /// Adds the step that owns the faulty code, if the evidence shows that it isn't the failing one.
   ///
-  /// - Parameter isCured: Whether replacing the first suspect cures the failure, even if it's a guess.
+  /// - Parameter isCured: Whether replacing the first suspect cures the failure.
   private func assigning(_ location: FaultLocation, from step: Step, isCured: Bool = false)
     -> FaultLocation
   {

@@ -57,6 +57,6 @@ extension Rule {
     "4.10.linearizable",
     "Responses are linearizable, as if one store ran the commands one at a time.", section: "§8")
   static let safety = Rule(
-    "4.10.safe", "No fault can lose a committed entry or make servers commit different entries.",
+    "4.10.safe", "No fault can lose a committed entry or break any other safety invariant.",
     section: "Figure 3, §5.4.3")
 }

@@ -48,7 +48,7 @@ extension ReplicationChecks {
   /// Catches a server that copies or scans the log to apply an entry, or that stops applying early.
   static var thousandsCheck: Check {
     Check(
-      "4.7.long-log", "The cost of applying an entry doesn't depend on the log's length.",
+      "4.7.long-log", "Every committed entry is applied, at a cost that's the same in any log.",
       section: "chapter 4, Applying entries", call: "receive(request)"
     ) { check in
       try check.withServer(State.self) { harness in
