@@ -20,16 +20,14 @@ struct Deck {
     }
   }
 
-  /// Returns every lecture and opener.
+  /// Returns every lecture.
   static func all() throws -> [Deck] {
     try Page.files(in: folder, withExtension: "md").filter { $0 != "\(folder)/README.md" }
       .map { Deck(try Page($0)) }
   }
 
-  /// The file's name, such as `03-Elections.md`.
+  /// The file's name, such as `Lecture3-Raft.md`.
   var name: String { String(page.path.dropFirst(Self.folder.count + 1)) }
-
-  var isLecture: Bool { name.hasPrefix("Lecture") }
 }
 
 /// One slide of a deck.

@@ -7,15 +7,13 @@ import Testing
 
 /// Checks the mentor's slides in `Solutions/Slides`.
 @Suite(.concurrent) struct SlideTests {
-  @Test func `there are four lectures, and an opener for every chapter`() throws {
+  @Test func `there are four lectures, each of 16 to 20 slides`() throws {
     let decks = try Deck.all()
-    #expect(decks.count { $0.isLecture } == 4)
-    let openers = decks.filter { !$0.isLecture }.map(\.name)
-    #expect(openers == Curriculum.chapters.map { "\($0.folder).md" })
+    #expect(decks.count == 4)
     let index = try Page("\(Deck.folder)/README.md").links
     for deck in decks {
       #expect(index.contains(deck.name[...]), "The slides' README doesn't link to \(deck.name).")
-      #expect((deck.isLecture ? 16...20 : 5...6).contains(deck.slides.count), "\(deck.name)")
+      #expect((16...20).contains(deck.slides.count), "\(deck.name)")
     }
   }
 

@@ -65,7 +65,13 @@ import Testing
       #expect(minutes <= Double(row.time.count), "\(path)")
       deckCount += 1
     }
-    #expect(deckCount == Curriculum.chapters.count + 4)
+    #expect(try deckCount == Deck.all().count)
+  }
+
+  @Test func `the guided tour has ten minutes before chapter 3`() throws {
+    let earlierRows = rows.prefix { !$0.steps.contains("3.1") }
+    let tour = try #require(earlierRows.first { $0.activity.contains("/tour.html") })
+    #expect(tour.time.count >= 10)
   }
 
   @Test func `each chapter has a debrief after its last step`() throws {
