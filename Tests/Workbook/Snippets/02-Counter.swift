@@ -6,6 +6,7 @@ import Raft
 actor Examples {
   let peers: [ServerID] = []
   let account: any Account
+  var total: any Account { account }
   let lastTicket: any IntMutex
 
   init(account: any Account, lastTicket: any IntMutex) {
