@@ -8,6 +8,8 @@ public import Testing
 
 extension TestCluster {
   /// Splits the network, replacing any earlier partition. The unlisted servers form one more group.
+  ///
+  /// Groups may overlap. Links that `blockLink` blocked are restored.
   public func partition(_ groups: [ServerID]..., sourceLocation: SourceLocation = #_sourceLocation)
   {
     let listed = Array(groups.joined())

@@ -25,7 +25,7 @@ public struct TestCluster: Sendable {
   /// - Parameters:
   ///   - spares: How many more servers to start outside the configuration (chapter 10).
   ///   - logTerms: For each server, the term of every entry in its log. The servers start in the
-  ///     highest of these terms.
+  ///     highest of these terms (chapters 4 and 8).
   ///   - electionTimeout: The range of election timeouts, in milliseconds.
   ///   - heartbeatInterval: The time between heartbeats, in milliseconds.
   public init(
@@ -165,6 +165,8 @@ public struct TestCluster: Sendable {
   public func report(of id: ServerID) -> ServerReport? { cluster.state(of: id)?.report }
 
   /// Returns the commands in a server's log, committed or not. If it's down, they're from its disk.
+  ///
+  /// A submitted "cas" appears as "swap" or "create".
   public func log(of id: ServerID, sourceLocation: SourceLocation = #_sourceLocation) -> [String] {
     validate([id], at: sourceLocation)
     let log = report(of: id)?.log ?? cluster.durableState(of: id)?.log
