@@ -12,12 +12,16 @@ package struct RecordedTable {
   private var startMarker: String { "<!-- \(name) --record -->" }
   private var endMarker: String { "<!-- end of \(name) --record -->" }
 
-  package static func row(_ cells: [String]) -> String { "| \(cells.joined(separator: " | ")) |" }
+  /// Returns a Markdown table in which every column but the first is aligned to the right.
+  package static func table(_ titles: [String], _ rows: [[String]]) -> [String] {
+    let alignments: [String] = ["---"] + Array(repeating: "---:", count: titles.count - 1)
+    return ([titles, alignments] + rows).map { "| \($0.joined(separator: " | ")) |" }
+  }
 
   /// Returns the table's current lines. Throws a `WorkbookError` if its markers are missing.
   package func lines(in context: CommandContext) throws -> [String] {
     let (lines, range) = try locate(in: context)
-    return lines[range].filter { !$0.isEmpty }
+    return Array(lines[range])
   }
 
   /// Replaces the table, and prints whether the file changed.

@@ -39,7 +39,7 @@ struct Throughput {
     Metric(
       "CPU time per write, \(cluster)", .ratio(serverCPUTime / clientCPUTime, to: "the client's"),
       .init(number: serverCPUTime / .microseconds(1), unit: "µs"), target: .atMost(limit),
-      isRecorded: true)
+      table: "CPU time per write")
   }
 }
 
@@ -97,7 +97,7 @@ extension Bench {
   /// The row that keeps a retry from hiding a failure.
   var retryMetric: Metric {
     let count = Metric.Value(number: Double(retryCount.value), unit: "")
-    return Metric("runs that failed and were retried", count, isRecorded: true)
+    return Metric("runs that failed and were retried", count, table: "Errors")
   }
 
   /// Measures the write throughput of three cluster types, with one Redis server as a baseline.
@@ -106,18 +106,17 @@ extension Bench {
   func writeThroughput() async throws -> [Metric] {
     let unpipelined = Workload(clientCount: 1_000, requestCount: 100_000)
     let pipelined = Workload(clientCount: 100, pipelineDepth: 16, requestCount: 100_000)
-    return try await writeThroughput(unpipelined, named: "writes", limitsCPU: true)
-      + writeThroughput(pipelined, named: "pipelined writes (`-c 100 -P 16`)")
+    return try await writeThroughput(unpipelined, in: "Writes", limitsCPU: true)
+      + writeThroughput(pipelined, in: "Pipelined writes (`-c 100 -P 16`)")
   }
 
-  private func writeThroughput(_ workload: Workload, named label: String, limitsCPU: Bool = false)
+  private func writeThroughput(_ workload: Workload, in table: String, limitsCPU: Bool = false)
     async throws -> [Metric]
   {
+    let label: String = table.prefix(1).lowercased() + table.dropFirst()
     let redisRate = try await redisThroughput(workload)
-    var metrics =
-      redisRate.map {
-        [Metric("\(label), 1 Redis with appendfsync always", .rate($0), isRecorded: true)]
-      } ?? []
+    let redisName: String = "\(label), 1 Redis with appendfsync always"
+    var metrics: [Metric] = redisRate.map { [Metric(redisName, .rate($0), table: table)] } ?? []
     // Each limit is about 1.4 times the measured ratio, so noise passes and a doubling fails.
     for (chapter, suffix, cpuLimit) in [
       (Self.replicationChapter, "", 5.0),
@@ -126,11 +125,8 @@ extension Bench {
     ] {
       let name = "\(label), 3 servers" + suffix
       let run: Throughput = try await throughput(workload, chapter: chapter)
-      let rate: Double = run.rate
-      let ratio = redisRate.map { Metric.Value.ratio(rate / $0, to: "Redis", digits: 2) }
-      metrics.append(
-        ratio.map { Metric(name, .rate(rate), $0, isRecorded: true) }
-          ?? Metric(name, .rate(rate), isRecorded: true))
+      let ratio = redisRate.map { Metric.Value.ratio(run.rate / $0, to: "Redis", digits: 2) }
+      metrics.append(Metric(name, .rate(run.rate), ratio, table: table))
       if limitsCPU { metrics.append(run.cpuMetric(of: "3 servers" + suffix, limit: cpuLimit)) }
     }
     return metrics
@@ -147,8 +143,8 @@ extension Bench {
     ).rate
     let ratio = Metric.Value.ratio(readIndexRate / logReadRate, to: "log reads", digits: 2)
     return [
-      Metric("reads through the log, 3 servers", .rate(logReadRate), isRecorded: true),
-      Metric("reads with ReadIndex, 3 servers", .rate(readIndexRate), ratio, isRecorded: true),
+      Metric("reads through the log, 3 servers", .rate(logReadRate), table: "Reads"),
+      Metric("reads with ReadIndex, 3 servers", .rate(readIndexRate), ratio, table: "Reads"),
     ]
   }
 

@@ -94,7 +94,7 @@ extension Bench {
       try await cluster.restart(leader)
     }
     return Metric(
-      "failover after the leader is killed, median", .seconds(times.median), isRecorded: true)
+      "failover after the leader is killed, median", .seconds(times.median), table: "Failures")
   }
 
   /// Measures how long a restarted server takes to apply the log left by the earlier benchmarks.

@@ -1,4 +1,5 @@
 internal import CLI
+internal import Foundation
 internal import Grading
 internal import Platform
 
@@ -51,34 +52,44 @@ struct BenchReport: Encodable {
       + parts.flatMap { part in ["", style.bold(part.title)] + part.figures.map(line) }
   }
 
-  /// Formats the recorded metrics as a Markdown table.
+  /// Formats the recorded metrics as Markdown, with a heading for each section.
   ///
-  /// - Parameter previousTable: The table recorded earlier. Sections that weren't measured this
-  ///   time are kept, unless the machine, the build or the columns have changed.
-  func markdown(mergingInto previousTable: [String] = []) -> [String] {
-    let heading = TextStyle(width: 100, usesColor: false).wrapped(header, indent: 0)
-    let columns = RecordedTable.row(["Metric", "Result"])
-    var blocks =
-      previousTable.starts(with: heading) && previousTable.contains(columns)
-      ? Self.blocks(of: previousTable) : []
-    for part in parts {
-      let cells = part.figures.filter(\.isRecorded).map { [$0.name, $0.formattedValues] }
-      guard !cells.isEmpty else { continue }
-      let rows = ([["**\(part.title)**", ""]] + cells).map(RecordedTable.row)
-      if let index = blocks.firstIndex(where: { $0[0] == rows[0] }) {
-        blocks[index] = rows
+  /// - Parameter previousLines: What was recorded earlier. Sections that weren't measured this time
+  ///   are kept, unless the machine or the build has changed.
+  func markdown(mergingInto previousLines: [String] = []) -> [String] {
+    let heading: String = TextStyle(width: 100, usesColor: false).wrapped(header, indent: 0)
+      .joined(separator: "\n")
+    var blocks: [String] = previousLines.joined(separator: "\n").components(separatedBy: "### ")
+      .map(\.trimmed)
+    if blocks.first != heading { blocks = [heading] }
+    for part in parts where !part.tables.isEmpty {
+      let title: String = part.title.prefix(1).uppercased() + part.title.dropFirst()
+      let block: String = ([title] + part.tables).joined(separator: "\n")
+      if let index = blocks.firstIndex(where: { $0.hasPrefix(title + "\n") }) {
+        blocks[index] = block
       } else {
-        blocks.append(rows)
+        blocks.append(block)
       }
     }
-    return heading + ["", columns, RecordedTable.row(["---", "---:"])] + blocks.joined()
+    return blocks.joined(separator: "\n\n### ").components(separatedBy: "\n")
   }
+}
 
-  /// Splits a recorded table into sections, each starting with its title row.
-  private static func blocks(of table: [String]) -> [[String]] {
-    table.reduce(into: []) { blocks, line in
-      if line.hasPrefix("| **") { blocks.append([]) }
-      if !blocks.isEmpty { blocks[blocks.count - 1].append(line) }
+extension BenchReport.Section {
+  /// The section's tables, each after a blank line. A row's name doesn't repeat its table's title.
+  fileprivate var tables: [String] {
+    var seen: Set<String> = []
+    return figures.compactMap(\.table).filter { seen.insert($0).inserted }.flatMap { title in
+      let metrics: [Metric] = figures.filter { $0.table == title }
+      // Sorting puts the ratios last, because their titles start with "×".
+      let columns: [String] = Set(metrics.flatMap(\.values).map(\.column)).sorted()
+      let rows: [[String]] = metrics.map { metric in
+        let repeatsTitle: Bool = metric.name.lowercased().hasPrefix(title.lowercased())
+        let name = metric.name.dropFirst(repeatsTitle ? title.count : 0).drop(while: ":, ".contains)
+        return [String(name)]
+          + columns.map { column in metric.values.first { $0.column == column }?.figure ?? "" }
+      }
+      return [""] + RecordedTable.table([title] + columns, rows)
     }
   }
 }

@@ -27,11 +27,11 @@ struct FeedbackLoop {
   let folder: URL
 
   private var clock: ContinuousClock { .continuous }
-  private var cloneFolder: URL { folder.appendingPathComponent("workbook") }
-  private var executable: String { cloneFolder.appending(path: ".build/debug/workbook").path }
+  private var clone: CommandContext { bench.context.withRoot(folder.appending(path: "workbook")) }
+  private var executable: String { clone.url(".build/debug/workbook").path }
 
   func metrics() async throws -> [Metric] {
-    try write(Self.baselineProgram, to: folder.appendingPathComponent("main.swift"))
+    try Data(Self.baselineProgram.utf8).write(to: folder.appendingPathComponent("main.swift"))
     // The first compilation may have to fill the module cache.
     _ = try await timeBaseline()
     let baseline = try await median(runs: 5, timeBaseline)
@@ -39,14 +39,14 @@ struct FeedbackLoop {
     let firstTest: Duration = try await timeChapterTest()
     let (tasks, replication) = (Curriculum.chapters[0], Bench.replicationChapter)
     return [
+      Metric("baseline: `\(Self.baselineCommand)`", .seconds(baseline, digits: 3), table: "Task"),
       Metric(
-        "baseline: `\(Self.baselineCommand)`", .seconds(baseline, digits: 3), isRecorded: true),
+        "clone to first result", .ratio(coldStart / baseline, to: "baseline", digits: 0),
+        .seconds(coldStart), table: "Task"),
       Metric(
-        "clone to first result", .ratio(coldStart / baseline, digits: 0), .seconds(coldStart),
-        isRecorded: true),
-      Metric(
-        "first `CHAPTER=3 swift test` vs. first result", .ratio(firstTest / coldStart, digits: 2),
-        .seconds(firstTest), target: .atMost(2), isRecorded: true),
+        "first `CHAPTER=3 swift test`",
+        .ratio(firstTest / coldStart, to: "first result", digits: 2), .seconds(firstTest),
+        target: .atMost(2), table: "Task"),
       try await compare("`CHAPTER=3 swift test`", rounds: 5, target: 30, timeChapterTest),
       // `CHAPTER=3` leaves the forwarder at `executable`. This restores the CLI for the rows below.
       try await compare("`swift run workbook check 1.1`", rounds: 5, target: 9) {
@@ -66,7 +66,7 @@ struct FeedbackLoop {
   // MARK: - Measurements
 
   private func timeFirstResult() async throws -> Duration {
-    let arguments = ["clone", "--quiet", bench.context.root.path, cloneFolder.path]
+    let arguments = ["clone", "--quiet", bench.context.root.path, clone.root.path]
     let cloneTime = try await time("git", arguments, in: folder)
     try edit(step: "1.1", chapter: Curriculum.chapters[0])
     return try await cloneTime + timeWorkbook("check", "1.1")
@@ -74,19 +74,19 @@ struct FeedbackLoop {
 
   private func timeChapterTest() async throws -> Duration {
     try edit(step: "3.1", chapter: Curriculum.chapters[2])
-    return try await time("env", ["CHAPTER=3", "swift", "test"], in: cloneFolder)
+    return try await time("env", ["CHAPTER=3", "swift", "test"], in: clone.root)
   }
 
   /// Times the workbook's own tests, not counting their build.
   private func measureOwnTests(relativeTo coldStart: Duration) async throws -> Metric {
     // Undo the edits, or the tests of the skeletons would be skipped.
-    try await bench.run("git", ["checkout", "--quiet", "."], in: cloneFolder)
+    try await bench.run("git", ["checkout", "--quiet", "."], in: clone.root)
     let swift = ["OWN_TESTS=1", "swift"]
-    try await bench.run("env", swift + ["build", "--build-tests"], in: cloneFolder)
-    let time = try await time("env", swift + ["test", "--skip-build"], in: cloneFolder)
+    try await bench.run("env", swift + ["build", "--build-tests"], in: clone.root)
+    let time = try await time("env", swift + ["test", "--skip-build"], in: clone.root)
     return Metric(
-      "own tests, once built, vs. first result", .ratio(time / coldStart), .seconds(time),
-      target: .atMost(5.5), isRecorded: true)
+      "own tests, once built", .ratio(time / coldStart, to: "first result"), .seconds(time),
+      target: .atMost(5.5), table: "Task")
   }
 
   /// Warms up, then alternates between the baseline and `measure` and compares their medians.
@@ -102,9 +102,9 @@ struct FeedbackLoop {
       return try await measure()
     }
     return Metric(
-      "edit to result: \(command)", .ratio(time / baselines.median), .seconds(time),
-      .seconds(baselines.median, label: "baseline", digits: 3), target: .atMost(target),
-      isRecorded: true)
+      "edit to result: \(command)", .ratio(time / baselines.median, to: "baseline"),
+      .seconds(time), .seconds(baselines.median, label: "baseline", digits: 3),
+      target: .atMost(target), table: "Edit to result")
   }
 
   /// Measures the time from an edit until a whole chapter has been graded.
@@ -114,7 +114,7 @@ struct FeedbackLoop {
     let number = "\(chapter.number)"
     return try await compare("`.build/debug/workbook check \(number)`", rounds: 3, target: target) {
       try edit(step: step, chapter: chapter)
-      return try await time(executable, ["check", number], in: cloneFolder)
+      return try await time(executable, ["check", number], in: clone.root)
     }
   }
 
@@ -125,7 +125,7 @@ struct FeedbackLoop {
     try edit(step: step, chapter: chapter)
     let (output, continuation) = AsyncStream<String>.makeStream()
     // Run the executable directly: on Linux, the baseline hangs while a `swift run` is active.
-    let child = bench.makeProcess(executable, ["watch", step], in: cloneFolder)
+    let child = bench.makeProcess(executable, ["watch", step], in: clone.root)
     let watcher = Task {
       defer { continuation.finish() }
       // Without a timeout, a save that `watch` misses would hang the benchmark.
@@ -171,9 +171,9 @@ struct FeedbackLoop {
     _ = try await timeWorkbook("certify", "4.5")
     _ = try await timeWorkbook("check", "4", "--solution")
     let checkTime = try await median(runs: 3) { try await timeWorkbook("check", "4", "--solution") }
-    let grader = cloneFolder.appendingPathComponent(Self.graderPath)
+    let grader: String = try clone.read(Self.graderPath)
     let number = Self.uniqueNumber()
-    try write(read(grader) + "\nfunc edit\(number)() -> Int { \(number) }\n", to: grader)
+    try clone.write(grader + "\nfunc edit\(number)() -> Int { \(number) }\n", to: Self.graderPath)
     let time = try await timeWorkbook("certify", "4.5")
     return Metric(
       "grader edit to result: `certify 4.5` vs. `check 4 --solution`", .ratio(time / checkTime),
@@ -184,9 +184,8 @@ struct FeedbackLoop {
 
   /// Saves the reference solution as the learner's file, with a new statement in `step`.
   private func edit(step: String, chapter: Chapter) throws {
-    let edited = try Self.editing(
-      step: step, in: chapter.solution { try read(cloneFolder.appending(path: $0)) })
-    try write(edited, to: cloneFolder.appending(path: chapter.statePath))
+    let edited = try Self.editing(step: step, in: clone.solution(of: chapter))
+    try clone.write(edited, to: chapter.statePath)
   }
 
   /// Returns the solution with a unique statement at the start of `step`.
@@ -205,17 +204,6 @@ struct FeedbackLoop {
   /// Returns a random number, so that no cache, even from an earlier run, has seen the edit.
   private static func uniqueNumber() -> Int { .random(in: 0...Int.max) }
 
-  private func read(_ file: URL) throws -> String {
-    guard let text = try? String(contentsOf: file, encoding: .utf8) else {
-      throw WorkbookError("Can't read \(file.path), which the benchmark needs to edit.")
-    }
-    return text
-  }
-
-  private func write(_ text: String, to file: URL) throws {
-    try Data(text.utf8).write(to: file, options: .atomic)
-  }
-
   // MARK: - Timing
 
   private func timeBaseline() async throws -> Duration {
@@ -223,7 +211,7 @@ struct FeedbackLoop {
   }
 
   private func timeWorkbook(_ arguments: String...) async throws -> Duration {
-    try await time("swift", ["run", "workbook"] + arguments, in: cloneFolder)
+    try await time("swift", ["run", "workbook"] + arguments, in: clone.root)
   }
 
   private func time(_ program: String, _ arguments: [String], in folder: URL) async throws

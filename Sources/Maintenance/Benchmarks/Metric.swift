@@ -29,16 +29,16 @@ struct Metric: Encodable {
   /// The target's description, and whether it was met. Both are nil if there is no target.
   private(set) var wanted: String?
   private(set) var isMet: Bool?
-  /// Whether `bench --record` publishes the metric. The others only appear in the terminal.
-  let isRecorded: Bool
+  /// The title of the table in which `bench --record` publishes the metric, if it does.
+  let table: String?
 
   private enum CodingKeys: CodingKey { case name, values, wanted, isMet }
 
-  init(_ name: String, _ values: Value..., target: Target? = nil, isRecorded: Bool = false) {
+  init(_ name: String, _ values: Value?..., target: Target? = nil, table: String? = nil) {
     self.name = name
-    self.values = values
-    self.isRecorded = isRecorded
-    guard let target, let first = values.first else { return }
+    self.values = values.compactMap { $0 }
+    self.table = table
+    guard let target, let first = self.values.first else { return }
     let (comparison, number, isMet) =
       switch target {
       case .under(let bound): ("under", bound, first.number < bound)
@@ -52,8 +52,16 @@ struct Metric: Encodable {
 }
 
 extension Metric.Value: CustomStringConvertible {
+  var figure: String { String(format: "%.\(digits)f", number) }
+
+  /// The title of the value's column in a table, so that no column mixes units or baselines.
+  var column: String {
+    let titles = ["s": "Seconds", "µs": "Microseconds", "per second": "Per second", "": "Count"]
+    return titles[unit, default: unit] + (label.map { " (\($0))" } ?? "")
+  }
+
   var description: String {
-    (label.map { "\($0): " } ?? "") + String(format: "%.\(digits)f", number)
+    (label.map { "\($0): " } ?? "") + figure
       + (unit.isEmpty || unit.hasPrefix("×") ? unit : " \(unit)")
   }
 

@@ -90,13 +90,11 @@ struct MutationReport: Hashable {
         catalog.map { "\($0.directed) of \($0.owned)" } ?? "not run",
       ]
     }
-    let locations = locationCounts.mapValues {
-      [$0.total, $0.named, $0.namedFirst, $0.places]
-    }
+    let locations = locationCounts.mapValues { [$0.total, $0.named, $0.namedFirst, $0.places] }
     let generated = generatedCounts.mapValues {
       [$0.total, $0.killed, $0.stillborn, $0.equivalent]
     }
-    return Self.table(Self.catalogTitles, rows)
+    return RecordedTable.table(Self.catalogTitles, rows)
       + Self.optionalTable(Self.locationTitles, locations)
       + Self.optionalTable(Self.generatedTitles, generated)
       + (lastFullRun.map { ["", $0.summary] } ?? [])
@@ -107,12 +105,7 @@ struct MutationReport: Hashable {
     let rows = Curriculum.chapters.compactMap { chapter in
       counts[chapter.number].map { ["\(chapter.number) \(chapter.title)"] + $0.map(String.init) }
     }
-    return rows.isEmpty ? [] : [""] + table(titles, rows)
-  }
-
-  private static func table(_ titles: [String], _ rows: [[String]]) -> [String] {
-    let alignments = ["---"] + Array(repeating: "---:", count: titles.count - 1)
-    return ([titles, alignments] + rows).map(RecordedTable.row)
+    return rows.isEmpty ? [] : [""] + RecordedTable.table(titles, rows)
   }
 
   /// Throws if the results of a whole chapter are located less accurately than the recorded ones.

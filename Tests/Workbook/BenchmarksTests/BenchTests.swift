@@ -24,7 +24,7 @@ import Testing
           figures: [
             Metric(
               "watch", .ratio(3.354), .seconds(.milliseconds(500)), target: .atMost(3.5),
-              isRecorded: true),
+              table: "Task"),
             Metric("memory", .megabytes(123_400_000), target: .under(100)),
           ]),
         .init(
@@ -78,10 +78,40 @@ import Testing
       report.markdown() == [
         "Abacus 7, 2 cores, 25 GB, Debian 12. Swift 6.3.1, debug build.",
         "",
-        "| Metric | Result |",
+        "### Graders",
+        "",
+        "| Task | Seconds | × |",
+        "| --- | ---: | ---: |",
+        "| watch | 0.50 | 3.4 |",
+      ])
+  }
+
+  @Test func `each unit and each baseline has a column of its own`() {
+    let time: Metric.Value = .seconds(.seconds(2))
+    let baseline: Metric.Value = .seconds(.milliseconds(250), label: "baseline", digits: 3)
+    let figures: [Metric] = [
+      Metric("clone", .ratio(8, to: "baseline"), time, table: "Task"),
+      Metric("edit: `watch`", .ratio(8, to: "baseline"), time, baseline, table: "Edit"),
+      Metric("tests, once built", .ratio(1, to: "first result"), time, table: "Task"),
+      Metric("writes, 3 servers", .rate(900), nil, table: "Writes"),
+    ]
+    let report = BenchReport(
+      machine: machine, toolchain: "Swift 6.3.1", build: "debug",
+      parts: [.init(title: "feedback loop", figures: figures)])
+    #expect(
+      report.markdown().dropFirst(4) == [
+        "| Task | Seconds | × baseline | × first result |",
+        "| --- | ---: | ---: | ---: |",
+        "| clone | 2.00 | 8.0 |  |",
+        "| tests, once built | 2.00 |  | 1.0 |",
+        "",
+        "| Edit | Seconds | Seconds (baseline) | × baseline |",
+        "| --- | ---: | ---: | ---: |",
+        "| `watch` | 2.00 | 0.250 | 8.0 |",
+        "",
+        "| Writes | Per second |",
         "| --- | ---: |",
-        "| **graders** |  |",
-        "| watch | 3.4×, 0.50 s |",
+        "| 3 servers | 900 |",
       ])
   }
 
@@ -90,23 +120,27 @@ import Testing
     let builds = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "debug",
       parts: [
-        .init(title: "builds", figures: [Metric("edit", .milliseconds(3_060), isRecorded: true)])
+        .init(title: "builds", figures: [Metric("edit", .milliseconds(3_060), table: "Task")])
       ])
-    let mergedTable = builds.markdown(mergingInto: oldTable)
-    #expect(mergedTable == oldTable + ["| **builds** |  |", "| edit | 3060.0 ms |"])
-    #expect(report.markdown(mergingInto: mergedTable) == report.markdown() + mergedTable.suffix(2))
+    let added: [String] = [
+      "", "### Builds", "", "| Task | ms |", "| --- | ---: |", "| edit | 3060.0 |",
+    ]
+    // In the file, a blank line separates the results from each marker.
+    let mergedTable = builds.markdown(mergingInto: [""] + oldTable + [""])
+    #expect(mergedTable == oldTable + added)
+    #expect(report.markdown(mergingInto: mergedTable) == report.markdown() + added)
   }
 
   @Test func `recording drops the results of a different build`() {
     let release = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "release",
       parts: [
-        .init(title: "builds", figures: [Metric("edit", .milliseconds(3_060), isRecorded: true)])
+        .init(title: "builds", figures: [Metric("edit", .milliseconds(3_060), table: "Task")])
       ])
     #expect(release.markdown(mergingInto: report.markdown()) == release.markdown())
   }
 
-  @Test func `recording drops a table with different columns`() {
+  @Test func `recording drops a table that belongs to no section`() {
     let oldTable = [report.markdown()[0], "| metric | measured | wanted |", "| **builds** |  |  |"]
     #expect(report.markdown(mergingInto: oldTable) == report.markdown())
   }

@@ -90,7 +90,8 @@ import Testing
     try workbook.write(prefix + "old\n" + suffix, to: "Tests/Measurements.md")
     try RecordedTable.mutationResults.write(["new", "lines"], in: workbook.context)
     #expect(try workbook.read("Tests/Measurements.md") == prefix + "\nnew\nlines\n\n" + suffix)
-    #expect(try RecordedTable.mutationResults.lines(in: workbook.context) == ["new", "lines"])
+    let lines: [String] = try RecordedTable.mutationResults.lines(in: workbook.context)
+    #expect(lines == ["", "new", "lines", ""])
     try RecordedTable.mutationResults.write(["new", "lines"], in: workbook.context)
     #expect(
       workbook.errors.text
