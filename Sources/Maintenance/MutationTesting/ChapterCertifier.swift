@@ -156,8 +156,8 @@ final class ChapterCertifier: Sendable {
         try Task.checkCancellation()
         // If there's no error message, the compiler itself died, and the entry isn't at fault.
         guard let error = log.errors.first else {
-          throw WorkbookError(
-            "Can't build \(job.name):\n\(log.lines.suffix(20).joined(separator: "\n"))")
+          let output: String = log.lines.suffix(20).joined(separator: "\n")
+          throw WorkbookError("Can't build \(job.name):\n\(output)\n\(GradingPipeline.buildAdvice)")
         }
         let outcome = Outcome.compileError(Self.describe(error, in: job))
         try cache.store(outcome, for: key)

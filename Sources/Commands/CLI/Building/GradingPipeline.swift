@@ -102,18 +102,22 @@ package struct GradingPipeline: Sendable {
     }
   }
 
+  /// The advice in every message about a build failure outside the chapters' code.
+  package static let buildAdvice: String = "See “If it doesn't build” in Chapters/Setup.md."
+
   /// Returns the error for a build failure outside the chapters' code.
   package static func buildError(_ log: BuildLog) -> WorkbookError {
     let lines = log.errors.isEmpty ? Array(log.lines.suffix(20)) : log.errors.map(\.headline)
     let shown = lines.map { "  \($0)" }.joined(separator: "\n")
     guard let edited = log.errors.first(where: { $0.file.hasPrefix("Solutions/") })?.file else {
       return WorkbookError(
-        "The workbook itself failed to build. The errors aren't in any chapter:\n\(shown)")
+        "The workbook itself failed to build. The errors aren't in any chapter:\n\(shown)\n"
+          + buildAdvice)
     }
     return WorkbookError(
       "The reference solution doesn't compile:\n\(shown)\nIf you edited it by mistake, move your "
         + "code to Chapters/\(edited.trimmingPrefix("Solutions/")). Then restore the solution:\n"
-        + "  git restore \(edited.shellQuoted)")
+        + "  git restore \(edited.shellQuoted)\nStill failing? \(buildAdvice)")
   }
 
   /// Returns a `todo` result for every step, or nil if the learner has edited the chapter.

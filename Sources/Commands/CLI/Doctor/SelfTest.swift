@@ -98,7 +98,7 @@ struct SelfTest {
   private static func buildFailure(_ topic: String, _ message: String) -> Diagnosis {
     let lines = message.split(separator: "\n").map(String.init)
     return Diagnosis(
-      topic, .error, lines.first ?? "", remedy: "See the report for the build output.",
+      topic, .error, lines.first ?? "", remedy: GradingPipeline.buildAdvice,
       details: Array(lines.dropFirst()))
   }
 
@@ -125,8 +125,7 @@ struct SelfTest {
     guard solution.status == .ok else { return }
     report(await checkBuildPath(for: chapter))
     for (step, bug) in zip(steps, bugs) {
-      let position = SourcePosition(
-        file: chapter.statePath, line: Self.line(of: bug.code, in: text))
+      let position = Self.position(of: bug.code, in: text, chapter.statePath)
       switch try await grade(chapter, step: step, state: text) {
       case .success(.graded(let results)):
         report(Self.diagnose(bug.topic, results[0], expectedStatus: bug.status, position: position))
@@ -138,8 +137,8 @@ struct SelfTest {
     report(try await checkCompileError(in: chapter, skeleton))
   }
 
-  private static func line(of code: String, in text: String) -> Int {
-    text.components(separatedBy: code)[0].count { $0 == "\n" } + 1
+  private static func position(of code: String, in text: String, _ path: String) -> SourcePosition {
+    SourcePosition(file: path, line: text.components(separatedBy: code)[0].count { $0 == "\n" } + 1)
   }
 
   static func diagnose(
@@ -183,7 +182,7 @@ struct SelfTest {
     let topic = "compile error"
     let code = "nonsense(3)"
     let text = skeleton.replacing("todo(\"\(chapter.steps[0].heading)\")", with: code)
-    let position = SourcePosition(file: chapter.statePath, line: Self.line(of: code, in: text))
+    let position = Self.position(of: code, in: text, chapter.statePath)
     switch try await grade(chapter, step: chapter.steps[0], state: text) {
     case .success(.problem(.doesNotCompile(let errors))) where errors.first?.position == position:
       return Diagnosis(topic, .ok, "Reported on the right line.")
@@ -232,27 +231,25 @@ struct SelfTest {
   private func checkTests(_ swiftTest: ChildProcess) async throws -> Diagnosis {
     try await check(
       "tests", swiftTest, success: "`swift test` works.",
-      remedy: "Until `swift test` works, use `swift run workbook check`. On a Mac, the tests may "
-        + "need Xcode. See “If it doesn't build” in Chapters/Setup.md.")
+      remedy: "Until `swift test` works, use `swift run workbook check`. "
+        + GradingPipeline.buildAdvice)
   }
 
   private func checkFinale() async throws -> Diagnosis {
-    let tools: URL
     do {
-      tools = try await ChapterBuilder(context).executable(.clusters)
+      let child = ChildProcess(
+        executable: try await ChapterBuilder(context).executable(.clusters),
+        arguments: ["finale", "--solution"], environment: context.environment,
+        directory: context.root)
+      return try await check("finale", child, success: "A five-server cluster met every guarantee.")
     } catch let error as WorkbookError {
       return Self.buildFailure("finale", error.description)
     }
-    let child = ChildProcess(
-      executable: tools, arguments: ["finale", "--solution"], environment: context.environment,
-      directory: context.root)
-    return try await check(
-      "finale", child, success: "A five-server cluster met every guarantee.",
-      remedy: "Please send the report.")
   }
 
   private func check(
-    _ topic: String, _ child: ChildProcess, success: String, remedy: String
+    _ topic: String, _ child: ChildProcess, success: String,
+    remedy: String = "Please send the report."
   ) async throws -> Diagnosis {
     let progress = ProgressIndicator("checking \(topic) …", console: context.console)
     defer { progress.end() }

@@ -6,7 +6,6 @@ internal import Platform
 /// The properties of this machine that the workbook depends on.
 struct SystemInfo: Sendable {
   var machine: MachineInfo
-  var isMac: Bool
   /// The output of `swift --version`, or nil if it failed.
   var swiftVersionOutput: String?
   /// The minimum Swift version, such as "6.3".
@@ -29,12 +28,6 @@ struct SystemInfo: Sendable {
     "swift_task_getMainExecutor_hook", "swift_task_isCurrentExecutorWithFlags",
   ]
 
-  #if os(macOS)
-    private static let isMac = true
-  #else
-    private static let isMac = false
-  #endif
-
   static func collect(in context: CommandContext) async -> SystemInfo {
     /// Returns a program's output, or nil if the program is missing or fails.
     func output(of program: String, _ argument: String) async -> String? {
@@ -48,10 +41,9 @@ struct SystemInfo: Sendable {
     let toolsVersion = manifest?.firstMatch(of: /swift-tools-version: ?([\d.]+)/)?.1
     let disk = try? manager.attributesOfFileSystem(forPath: root.path)
     return SystemInfo(
-      machine: .current, isMac: Self.isMac,
-      swiftVersionOutput: await output(of: "swift", "--version"),
+      machine: .current, swiftVersionOutput: await output(of: "swift", "--version"),
       requiredSwiftVersion: String(toolsVersion ?? ""),
-      developerFolder: Self.isMac ? await output(of: "xcode-select", "-p") : nil,
+      developerFolder: await output(of: "xcode-select", "-p"),
       gitVersionOutput: await output(of: "git", "--version"),
       freeDiskBytes: (disk?[.systemFreeSize] as? NSNumber)?.intValue, root: root,
       home: manager.homeDirectoryForCurrentUser.realPath,
@@ -79,6 +71,15 @@ struct SystemInfo: Sendable {
 }
 
 extension SystemInfo {
+  private var isMac: Bool { machine.system.hasPrefix("macOS") }
+
+  /// How to switch to Xcode, or nil if it's already selected or this isn't a Mac.
+  private var xcodeAdvice: String? {
+    guard isMac, developerFolder?.contains("/CommandLineTools") ?? true else { return nil }
+    return "Install Xcode 26.4 or later, open it once, and run "
+      + "`sudo xcode-select --switch /Applications/Xcode.app`."
+  }
+
   var diagnoses: [Diagnosis] {
     [
       machineDiagnosis, compilerDiagnosis, runtimeDiagnosis, gitDiagnosis, diskDiagnosis,
@@ -95,11 +96,8 @@ extension SystemInfo {
   }
 
   private var compilerDiagnosis: Diagnosis {
-    let installAdvice =
-      isMac
-      ? "Install Xcode 26.4 or later, which requires macOS 26.2. On an earlier macOS, run "
-        + "`xcode-select --install`, then install Swift from swift.org/install."
-      : "Install Swift from swift.org/install."
+    let source: String = isMac ? "Xcode 26.4 or later" : "Swift from swift.org/install"
+    let installAdvice: String = xcodeAdvice ?? "Install \(source)."
     guard let match = swiftVersionOutput?.firstMatch(of: /Swift version (\d+(?:\.\d+)*)/) else {
       return Diagnosis(
         "Swift", .error, "`swift --version` failed.", remedy: installAdvice,
@@ -111,11 +109,11 @@ extension SystemInfo {
         "Swift", .error, "\(version) is too old. The workbook requires \(requiredSwiftVersion).",
         remedy: installAdvice)
     }
-    let origin = developerFolder.map { ", with the tools in \($0)" } ?? ""
-    guard isMac, developerFolder == nil else { return Diagnosis("Swift", .ok, version + origin) }
+    let message: String = version + (developerFolder.map { ", with the tools in \($0)" } ?? "")
+    guard let xcodeAdvice else { return Diagnosis("Swift", .ok, message) }
     return Diagnosis(
-      "Swift", .error, "\(version), but the macOS command line tools are missing.",
-      remedy: "Run `xcode-select --install`.")
+      "Swift", developerFolder == nil ? .error : .warning, message,
+      remedy: "Without Xcode, builds and tests can fail. \(xcodeAdvice)")
   }
 
   private var runtimeDiagnosis: Diagnosis {
@@ -158,14 +156,11 @@ extension SystemInfo {
         remedy: "Copy the workbook to a folder that you own, and run the command there.")
     }
     let iCloudFolders = ["Desktop", "Documents", "Library/Mobile Documents"]
-    let isInCloud =
-      isMac
-      && iCloudFolders.contains { root.path.hasPrefix(home.appendingPathComponent($0).path + "/") }
-    guard isInCloud else { return Diagnosis("folder", .ok, root.path) }
+    let isInCloud = iCloudFolders.contains { root.path.hasPrefix("\(home.path)/\($0)/") }
+    guard isMac, isInCloud else { return Diagnosis("folder", .ok, root.path) }
     return Diagnosis(
       "folder", .warning, "\(root.path) may be synced with iCloud.",
-      remedy: "macOS may refuse to sign programs built there. If a build fails with “detritus not "
-        + "allowed”, move the folder out of Desktop and Documents.")
+      remedy: "If a build fails with “detritus not allowed”, move the clone to your home folder.")
   }
 
   private var networkDiagnosis: Diagnosis {

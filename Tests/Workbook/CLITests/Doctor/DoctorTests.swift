@@ -14,9 +14,8 @@ import Testing
   private func info(_ change: (inout SystemInfo) -> Void = { _ in }) -> SystemInfo {
     var info = SystemInfo(
       machine: MachineInfo(processor: "Abacus 7", cores: 2, memory: 8 << 30, system: "macOS 26.2"),
-      isMac: true, swiftVersionOutput: "Apple Swift version 6.3 (swiftlang-6.3.0.1 clang-1700)",
-      requiredSwiftVersion: "6.3",
-      developerFolder: "/Library/Developer/CommandLineTools",
+      swiftVersionOutput: "Apple Swift version 6.3 (swiftlang-6.3.0.1 clang-1700)",
+      requiredSwiftVersion: "6.3", developerFolder: "/Applications/Xcode.app/Contents/Developer",
       gitVersionOutput: "git version 2.50.1",
       freeDiskBytes: 100_000_000_000, root: home.appendingPathComponent("raft"), home: home,
       isWritable: true)
@@ -34,7 +33,7 @@ import Testing
     #expect(
       report.text == """
           ✓ machine           Abacus 7, 2 cores, 9 GB, macOS 26.2
-          ✓ Swift             6.3, with the tools in /Library/Developer/CommandLineTools
+          ✓ Swift             6.3, with the tools in /Applications/Xcode.app/Contents/Developer
           ✓ runtime           Has the hooks that the simulator needs.
           ✓ git               2.50.1
           ✓ disk              100 GB free.
@@ -51,7 +50,7 @@ import Testing
         { $0.swiftVersionOutput = "Swift version 6.2.3 (x)" }
       ),
       ("`swift --version` failed.", { $0.swiftVersionOutput = nil }),
-      ("Run `xcode-select --install`.", { $0.developerFolder = nil }),
+      ("Without Xcode", { $0.developerFolder = nil }),
       ("~/raft, which isn't writable", { $0.isWritable = false }),
       ("Update to macOS 15.4", { $0.missingRuntimeSymbols = ["swift_task_getMainExecutor_hook"] }),
       ("700 MB free.", { $0.freeDiskBytes = 700_000_000 }),
@@ -83,11 +82,58 @@ import Testing
       #expect(report.text.contains(message), "\(report.text)")
     }
     let linux = info {
-      $0.isMac = false
+      $0.machine = MachineInfo(processor: "", cores: 2, memory: 8 << 30, system: "Debian 12")
       $0.developerFolder = nil
       $0.root = $0.home.appendingPathComponent("Desktop/raft")
     }
     #expect(report(linux).isAllOK)
+  }
+
+  @Test(arguments: [
+    ("6.3", Optional("/Library/Developer/CommandLineTools"), Diagnosis.Status.warning, true),
+    ("6.1", "/Library/Developer/CommandLineTools", .error, true), ("6.3", nil, .error, true),
+    ("6.1", "/Applications/Xcode.app/Contents/Developer", .error, false),
+    ("6.3", "/Applications/Xcode-beta.app/Contents/Developer", .ok, false),
+  ])
+  func `a Mac that hasn't selected Xcode is told how to`(
+    version: String, folder: String?, status: Diagnosis.Status, namesSwitch: Bool
+  ) async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try workbook.withProducts()
+    try workbook.writeScript("echo Apple Swift version \(version)", to: "bin/swift")
+    try workbook.writeScript(folder.map { "echo \($0)" } ?? "exit 2", to: "bin/xcode-select")
+    var mac: SystemInfo = await SystemInfo.collect(in: context)
+    (mac.machine, mac.requiredSwiftVersion) = (info().machine, "6.3")
+    let swift: Diagnosis = try #require(mac.diagnoses.first { $0.topic == "Swift" })
+    let command: String = "`sudo xcode-select --switch /Applications/Xcode.app`"
+    #expect(swift.status == status)
+    #expect((swift.remedy ?? "").contains(command) == namesSwitch)
+  }
+
+  @Test func `the advice for a failed build names the heading of a table`() throws {
+    let advice = try #require(GradingPipeline.buildAdvice.firstMatch(of: /“(.+)” in (\S+\.md)/))
+    let context = CommandContext(root: TestWorkbook.repositoryRoot, console: .silent)
+    #expect(try context.read(String(advice.2)).contains("# \(advice.1)\n\n| Symptom |"))
+  }
+
+  @Test(arguments: ["error: link command failed", "/w/Solutions/a.swift:1:1: error: expected '}'"])
+  func `a build error outside the chapters ends with that advice`(line: String) {
+    let log: BuildLog = BuildLog(lines: [line], root: URL(fileURLWithPath: "/w"))
+    #expect(GradingPipeline.buildError(log).description.hasSuffix(GradingPipeline.buildAdvice))
+  }
+
+  @Test(arguments: ["check 1", "simulate 3", "book", "finale", "doctor"])
+  func `a command that fails to build gives that advice`(command: String) async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try workbook.withProducts()
+    try workbook.writeScript(
+      "[ $1 = --version ] && echo Swift version 99 || { echo 'error: no SDK'; exit 1; }",
+      to: "bin/swift")
+    #expect(await workbook.run(command, in: context) == 1)
+    let text: String = workbook.output.text + workbook.errors.text
+    #expect(text.collapsingWhitespace.contains(GradingPipeline.buildAdvice), "\(text)")
   }
 
   @Test func `the report hides the home folder and keeps the end of a program's output`() {
@@ -165,6 +211,7 @@ import Testing
     try workbook.writeScript("echo 'no macros'; exit 1", to: "bin/swift")
     let failure = try await selfTest.checkSampleTest()
     #expect(failure.status == .error && failure.details.contains("no macros"))
+    #expect(failure.remedy?.hasSuffix(GradingPipeline.buildAdvice) == true)
   }
 
   @Test func `a chapter's tests run on its solution, without a scratch copy`() async throws {
