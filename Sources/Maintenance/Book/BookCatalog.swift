@@ -2,6 +2,7 @@ internal import Curriculum
 internal import Feedback
 internal import Foundation
 internal import Grading
+internal import Platform
 
 /// Assembles the DocC catalog from the workbook's Markdown pages and figures.
 struct BookCatalog {
@@ -16,24 +17,12 @@ struct BookCatalog {
     9: ("a follower that catches up from a snapshot", "--faults follower-offline"),
     10: ("the replacement of every server", "--faults replaced --servers 6"),
   ]
-  /// The site's path for each file that it serves as is, keyed by its path in the workbook.
-  static let copies: [String: String] = ["Chapters/00-Introduction/tour.html": "tour.html"]
+  static let tourPath: String = "Chapters/00-Introduction/tour.html"
   /// The guides that follow Setup in the sidebar.
   private static let guides: [String] = [
     "Summary", "Assumptions", "Testing", "Asyncio", "Debugging", "Tolerances", "Clusters",
     "Glossary",
   ]
-  private static let directives: String = """
-    @Metadata {
-      @TechnologyRoot
-    }
-    @Options(scope: global) {
-      @AutomaticArticleSubheading(disabled)
-      @AutomaticSeeAlso(disabled)
-      @AutomaticTitleHeading(disabled)
-      @TopicsVisualStyle(hidden)
-    }
-    """
 
   let context: CommandContext
   let basePath: String
@@ -67,11 +56,8 @@ struct BookCatalog {
     let guides = try [setup] + Self.guides.map { try page("Chapters/\($0).md", named: $0) }
     let home = try homePage(topics: ["Chapters": chapters, "Guides": guides, "Hints": hints])
     let pages = [home, updating] + chapters + hints + guides
-    let copies: [String: String] = Self.copies.mapValues { "\(basePath)/\($0)" }
     var files: [String: String] = [:]
-    for page in pages {
-      files["\(page.name).md"] = try page.translated(among: pages, copies: copies)
-    }
+    for page in pages { files["\(page.name).md"] = try page.translated(among: pages, url: url) }
     for chapter in chapters {
       let figures = context.url(chapter.path).deletingLastPathComponent().appending(path: "figures")
       files.merge(try Site(contentsOf: figures).filter { $0.key.hasSuffix(".svg") }) { $1 }
@@ -93,8 +79,32 @@ struct BookCatalog {
     for (title, pages) in topics {
       lines += ["\n### \(title)\n"] + pages.map { "- <doc:\($0.name)>" }
     }
-    home.text += "\n" + (lines + ["", Self.directives]).joined(separator: "\n")
+    home.text += "\n" + lines.joined(separator: "\n") + "\n\n"
+    home.text += try context.read("Sources/Maintenance/book-directives.txt")
     return home
+  }
+
+  /// Fills in the links to the book in a chapter's run or, if `chapter` is nil, in the tour.
+  func linking(_ html: String, backTo chapter: Int?) throws -> String {
+    let folder: String = chapter.map { Curriculum.chapters[$0 - 1].folder } ?? "00-Introduction"
+    let (nav, start) = (#"<nav id="site"></nav>"#, #"href="../01-Tasks/README.md""#)
+    // Chapter 6's run is a client history, whose page has no marker.
+    let html: String = html.replacing("<body>\n<h1>", with: "<body>\n\(nav)\n<h1>")
+    let markers: [String] = chapter == nil ? [nav, start] : [nav]
+    if let marker = markers.first(where: { html.ranges(of: $0).count != 1 }) {
+      throw WorkbookError("\(folder): The site needs \(marker) exactly once in the HTML page.")
+    }
+    let label: Substring = try context.read("Chapters/\(folder)/README.md").dropFirst(2)
+      .prefix { $0 != "\n" }.replacing("&", with: "&amp;").replacing("<", with: "&lt;")
+    let book: String = "\(basePath)/documentation/workbook"
+    let link: String = #"<a href="\#(book)/\#(folder.dropFirst(3).lowercased())/">← \#(label)</a>"#
+    return html.replacing(nav, with: #"<nav id="site">\#(link)</nav>"#)
+      .replacing(start, with: #"href="\#(book)/tasks/""#)
+  }
+
+  private func url(of path: String) -> String? {
+    if path == Self.tourPath { return "\(basePath)/tour.html" }
+    return context.fileExists(path) ? cloneURL?.files.map { "\($0)/\(path)" } : nil
   }
 
   private func runLink(for chapter: Chapter) -> String? {

@@ -12,24 +12,29 @@ struct BookPage {
   /// Returns the text with DocC's links in place of relative ones.
   ///
   /// - Parameters:
-  ///   - pages: The site's pages. A link to a file that the site lacks becomes text that names it.
-  ///   - copies: The URL of each file that the site serves as is, keyed by its path.
+  ///   - pages: The site's pages.
+  ///   - url: Returns the URL of any other file. A link to a file without one becomes plain text.
   /// - Throws: `WorkbookError` for a broken anchor, or for HTML, which DocC would silently drop.
-  func translated(among pages: [BookPage], copies: [String: String]) throws -> String {
+  func translated(among pages: [BookPage], url: (String) -> String?) throws -> String {
     // Code is matched too, so that anything in it that looks like a link is skipped.
-    let syntax = /(?s)```.*?```|`[^`]*`|(<[A-Za-z]+[ >])|(!?)\[([^\[\]]*)\]\(([^)\s:]+)\)/
+    let syntax = /(?s)```.*?```|`([^`]*)`|(<[A-Za-z]+[ >])|(!?)\[([^\[\]]*)\]\(([^)\s]+)\)/
     // DocC would show the backticks of code in a heading.
     let text = text.replacing(/\n##+ [^\n]+/) { $0.0.filter { $0 != "`" } }
     return try text.replacing(syntax) { match in
-      if let tag = match.1 { throw WorkbookError("\(path): The site can't show HTML: \(tag)") }
-      guard let label = match.3?.replacing("\n", with: " "), let link = match.4,
-        !link.hasPrefix("/")
+      if let tag = match.2 { throw WorkbookError("\(path): The site can't show HTML: \(tag)") }
+      if let code = match.1, code.hasSuffix(".md"), code.contains("/") {
+        let page: String? = pages.first { $0.path == code }.map { "doc:\($0.name)" }
+        if let link = page ?? url(String(code)) { return "[\(match.0)](\(link))" }
+      }
+      guard let label = match.4?.replacing("\n", with: " "), let link = match.5,
+        !link.hasPrefix("/"), !link.contains(":")
       else { return String(match.0) }
       let parts = link.split(separator: "#", omittingEmptySubsequences: false)
-      let target = parts[0].isEmpty ? path : resolve(parts[0])
-      if match.2 == "!" { return "![\(label)](\(URL(fileURLWithPath: target).lastPathComponent))" }
-      if let url = copies[target] { return "[\(label)](\(url)\(link.dropFirst(parts[0].count)))" }
+      let file: URL = URL(fileURLWithPath: "/\(path)/../\(parts[0])").standardized
+      if match.3 == "!" { return "![\(label)](\(file.lastPathComponent))" }
+      let target: String = parts[0].isEmpty ? path : String(file.path.dropFirst())
       guard let page = pages.first(where: { $0.path == target }) else {
+        if let url = url(target) { return "[\(label)](\(url)\(link.dropFirst(parts[0].count)))" }
         return label.contains(target) ? String(label) : "\(label) (`\(target)`)"
       }
       guard let fragment = parts.count == 1 ? "" : page.fragment(forAnchor: parts[1]) else {
@@ -55,10 +60,22 @@ struct BookPage {
     heading.replacing(" ", with: "-").filter { $0.isLetter || $0.isNumber || "-_".contains($0) }
   }
 
-  private func resolve(_ link: Substring) -> String {
-    link.split(separator: "/").reduce(path.split(separator: "/").dropLast()) { names, name in
-      name == ".." ? names.dropLast() : name == "." ? names : names + [name]
-    }.joined(separator: "/")
+  /// The headings that start with a step's number.
+  private var steps: [(number: Substring, heading: Substring)] {
+    text.matches(of: /\n###? ((\d+\.\d+) [^\n]+)/).map { ($0.2, $0.1) }
+  }
+
+  /// Lists the chapter's steps, and ends each one with a link to its hints.
+  mutating func linkSteps(to hints: BookPage) throws {
+    let list: [String] = steps.map { "- [\($0.heading)](#\(Self.slug($0.heading.lowercased())))" }
+    try insert(list.joined(separator: "\n"), below: "## The steps")
+    try insert("Every step has [three hints](Hints.md).", below: "## The steps")
+    for (number, heading) in hints.steps {
+      guard let start = text.range(of: "\n### \(number) ")?.upperBound else { continue }
+      let end: String.Index = text[start...].firstRange(of: /\n###?\s/)?.lowerBound ?? text.endIndex
+      let link: String = "[Hints for step \(number)](Hints.md#\(Self.slug(heading.lowercased())))"
+      text.insert(contentsOf: "\n\(link)\n", at: end)
+    }
   }
 
   mutating func insert(_ paragraph: String, below heading: String) throws {

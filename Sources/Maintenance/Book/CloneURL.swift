@@ -1,22 +1,28 @@
 internal import CLI
 internal import Platform
 
-/// The web address of the repository that the site's readers clone.
+/// The address of the repository that the site's readers clone.
 struct CloneURL {
   let address: String
   /// The folder that `git clone` creates.
   let folder: Substring
+  /// The URL for browsing the files, or nil if the address isn't in the style of GitHub's.
+  let files: String?
 
-  /// - Throws: `UsageError` unless the text is an HTTPS address that needs no escaping.
+  /// - Throws: `UsageError` unless the text is an HTTPS or SSH address that needs no escaping.
   init(_ text: String) throws {
-    // The address is published as a link and a shell command, so it can't have a password either.
-    let syntax: Regex<(Substring, Substring)> =
-      #/https://\w[\w.-]*(?::\d+)?(?:/[\w~][\w.-]*)*/(\w[\w.-]*?)(?:\.git)?/?/#
-    guard text.allSatisfy(\.isASCII), let match = text.wholeMatch(of: syntax) else {
-      throw UsageError("--clone-url must have the form https://HOST/OWNER/REPOSITORY.")
+    let https: String = text.replacing(#/^(?:ssh://(?:git@)?([^:/]+)(?::\d+)?/|git@([^:/]+):)/#) {
+      "https://\($0.1 ?? $0.2 ?? "")/"
     }
-    address = text
-    folder = match.1
+    // The address is published as a link and a shell command, so it can't have credentials either.
+    let syntax: Regex<(Substring, Substring, Substring)> =
+      #/(https://\w[\w.-]*(?::\d+)?(?:/[\w~][\w.-]*)*/(\w[\w.-]*?))(?:\.git)?/?/#
+    guard text.allSatisfy(\.isASCII), let match = https.wholeMatch(of: syntax) else {
+      throw UsageError("--clone-url must have the form https://HOST/PATH or git@HOST:PATH.")
+    }
+    (address, folder) = (text, match.2)
+    files = match.1.wholeMatch(of: #/https://(?!bitbucket\.org|ssh\.)[^/]+/\w[^/]*/[^/]+/#)
+      .map { "\($0.0)/blob/HEAD" }
   }
 }
 
@@ -38,6 +44,7 @@ extension BookPage {
       // The list item or section ends without a block. Indenting keeps a new one inside the item.
       return "\(opening)```".replacing("\n", with: "\n   ") + $0.0
     }
-    text = "\(text[..<range.lowerBound])[\(words)](\(url.address))\(rest)"
+    let link: String = url.address.hasPrefix("https:") ? "[\(words)](\(url.address))" : words
+    text = "\(text[..<range.lowerBound])\(link)\(rest)"
   }
 }

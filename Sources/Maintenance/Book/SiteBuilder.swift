@@ -18,17 +18,17 @@ struct SiteBuilder {
 
   func build() async throws -> Site {
     defer { try? FileManager.default.removeItem(at: scratch) }
-    let catalog = try BookCatalog(context: context, basePath: basePath, cloneURL: cloneURL).files()
-    try catalog.write(to: scratch.appending(path: "Workbook.docc"))
+    let catalog = BookCatalog(context: context, basePath: basePath, cloneURL: cloneURL)
+    try catalog.files().write(to: scratch.appending(path: "Workbook.docc"))
     #if os(Linux)
       try await copyTemplate()
     #endif
     var archives = [try await convert("Workbook", ["Workbook.docc"])]
     for module in Self.modules { archives.append(try await reference(for: module)) }
     var site = try merge(archives)
-    for (source, path) in BookCatalog.copies { site[path] = try context.read(source) }
+    site["tour.html"] = try catalog.linking(context.read(BookCatalog.tourPath), backTo: nil)
     for chapter in BookCatalog.runs.keys.sorted() {
-      site["runs/\(chapter).html"] = try await simulate(chapter)
+      site["runs/\(chapter).html"] = try await catalog.linking(simulate(chapter), backTo: chapter)
     }
     return site
   }
@@ -94,10 +94,13 @@ struct SiteBuilder {
       return root
     }
     var book = roots[0]
+    // DocC's router doesn't know this path, so it leaves the link to the browser.
+    let tourURL: String = "\(basePath)/tour.html"
+    let tour: [String: Any] = ["title": "Guided tour", "type": "article", "path": tourURL]
     let heading: [String: Any] = ["title": "API reference", "type": "groupMarker"]
     // A node of type "module" would replace the whole sidebar while one of its pages is open.
     let modules = roots.dropFirst().map { $0.merging(["type": "collection"]) { $1 } }
-    book["children"] = (book["children"] as? [[String: Any]] ?? []) + [heading] + modules
+    book["children"] = [tour] + (book["children"] as? [[String: Any]] ?? []) + [heading] + modules
     let index = try JSONSerialization.data(
       withJSONObject: ["interfaceLanguages": ["swift": [book]]], options: .sortedKeys)
     site[Self.indexPath] = String(decoding: index, as: UTF8.self)
@@ -109,12 +112,7 @@ struct SiteBuilder {
     site["theme-settings.json"] = "{}"
     // Without this file, GitHub Pages skips operators' pages, whose names start with "_".
     site[".nojekyll"] = ""
-    site["index.html"] = """
-      <!doctype html><html lang="en"><title>A Raft workbook in Swift</title>
-      <link rel="icon" href="favicon.svg">
-      <meta http-equiv="refresh" content="0; url=documentation/workbook/">
-      <a href="documentation/workbook/">Read the workbook</a></html>
-      """
+    site["index.html"] = try context.read("Sources/Maintenance/book-index.html")
     return site
   }
 

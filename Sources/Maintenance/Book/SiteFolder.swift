@@ -1,3 +1,4 @@
+internal import Feedback
 internal import Foundation
 internal import Platform
 
@@ -50,10 +51,7 @@ extension Site {
 
   func write(to folder: URL) throws {
     for (path, text) in self {
-      let file = folder.appending(path: path)
-      try FileManager.default.createDirectory(
-        at: file.deletingLastPathComponent(), withIntermediateDirectories: true)
-      try Data(text.utf8).write(to: file)
+      try Data(text.utf8).writeIfChanged(to: folder.appending(path: path))
     }
   }
 }

@@ -17,10 +17,9 @@ final class SiteServer: Sendable {
 
   /// Binds the port, or any free port if `port` is 0.
   init(port: Int) throws {
-    guard var loopback = SocketAddress("127.0.0.1:0") else {
+    guard let loopback = SocketAddress("127.0.0.1:\(port)") else {
       preconditionFailure("the loopback address must parse")
     }
-    loopback.port = port
     do {
       loop = try EventLoop()
       listener = try Listener(address: loopback, loop: loop)

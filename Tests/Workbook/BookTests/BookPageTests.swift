@@ -79,18 +79,44 @@ import Testing
     #expect(throws: WorkbookError.self) { try edited("Text") { try $0.explainCloning(from: url) } }
   }
 
+  @Test func `an SSH address is in the command, but isn't a link`() throws {
+    let text: String = try edited("Clone this repository.\n```sh\n") {
+      try $0.explainCloning(from: CloneURL("git@a.org:b/c.git"))
+    }
+    #expect(text == "Clone the workbook's repository.\n```sh\ngit clone git@a.org:b/c.git\ncd c\n")
+  }
+
+  @Test(
+    arguments: [
+      "https://github.com/", "git@github.com:", "ssh://git@github.com/", "ssh://github.com:22/",
+    ], ["a/b.c", "a/b.c.git", "a/b.c/"])
+  func `a GitHub-style address says where to browse the files`(host: String, path: String) throws {
+    #expect(try CloneURL(host + path).files == "https://github.com/a/b.c/blob/HEAD")
+  }
+
+  @Test(arguments: [
+    "https://example.org/a", "https://example.org/a/b/c", "https://example.org/~a/b",
+    "git@example.org:a.git", "git@bitbucket.org:a/b.git", "ssh://git@ssh.github.com:443/a/b",
+  ])
+  func `any other address doesn't`(text: String) throws {
+    #expect(try CloneURL(text).files == nil)
+  }
+
   @Test(arguments: ["/a/b.c-d", "/a/b.c-d.git", ":8443/~a/e/b.c-d/"])
   func `the folder is the one that Git creates`(ending: String) throws {
     #expect(try CloneURL("https://example.org\(ending)").folder == "b.c-d")
   }
 
   @Test(arguments: [
-    "", "a/b", "http://example.org/a", "git@example.org:a/b", "https://example.org/",
+    "", "a/b", "http://example.org/a", "example.org:a/b", "https://example.org/",
     "https://me:secret@example.org/a", "https://example.org/a b", "https://example.org/a;b",
     "https://example.org/a)", "https://example.org/a\n", "https://example.org/..",
-    "https://example.org/é",
+    "https://example.org/é", "https://secret@example.org/a/b", "ssh://git:secret@example.org/a/b",
+    "secret@example.org:a/b", "ssh://secret@example.org/a/b", "git@secret@example.org:a/b",
+    "https://example.org/a/b?token=secret", "git@example.org:a;b", "git@-example.org:a/b",
   ])
   func `an address that can't be published as is gets rejected`(text: String) {
-    #expect(throws: UsageError.self) { try CloneURL(text) }
+    let error: UsageError? = #expect(throws: UsageError.self) { try CloneURL(text) }
+    #expect(error?.message.contains("secret") == false)
   }
 }

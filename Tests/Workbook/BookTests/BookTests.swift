@@ -17,8 +17,16 @@ import Testing
     let other = BookPage(
       path: "Chapters/Other.md", name: "Other",
       text: "# The title\n\n## A–B\n\n### 3.2 What's `await`? (optional)\n")
-    return try page.translated(
-      among: [page, other], copies: ["Chapters/tour.html": "/base/tour.html"])
+    let urls: [String: String] = [
+      "Chapters/tour.html": "/base/tour.html", "Tests/b.md": "https://example.org/b.md",
+    ]
+    return try page.translated(among: [page, other]) { urls[$0] }
+  }
+
+  private func catalog(cloneURL: String? = nil) throws -> BookCatalog {
+    let context = CommandContext(root: TestWorkbook.repositoryRoot, console: .silent)
+    return BookCatalog(
+      context: context, basePath: "/base", cloneURL: try cloneURL.map(CloneURL.init))
   }
 
   @Test(arguments: [
@@ -33,6 +41,10 @@ import Testing
     ("[a](../tour.html#stop=3)", "[a](/base/tour.html#stop=3)"),
     ("[your code](State.swift)", "your code (`Chapters/01-Tasks/State.swift`)"),
     ("[`Tests/a.md`](../../Tests/a.md)", "`Tests/a.md`"),
+    ("[b](../../Tests/b.md#c)", "[b](https://example.org/b.md#c)"),
+    ("[`Tests/b.md`](../../Tests/b.md)", "[`Tests/b.md`](https://example.org/b.md)"),
+    ("`Tests/b.md`", "[`Tests/b.md`](https://example.org/b.md)"),
+    ("`Chapters/Other.md`", "[`Chapters/Other.md`](doc:Other)"),
   ])
   func `links and headings are translated`(link: String, expected: String) throws {
     #expect(try translated(link) == expected)
@@ -40,6 +52,7 @@ import Testing
 
   @Test(arguments: [
     "[a](https://example.org/a.md#b)", "`calls[0](x)`", "```swift\nlet a: Set<Int> = b[0](c)\n```",
+    "`Tests/a.md`", "`cat Tests/b.md`", "```\n`Tests/b.md`\n```", "[`Tests/b.md`](https://a.org)",
   ])
   func `code and external links are left alone`(text: String) throws {
     #expect(try translated(text) == text)
@@ -72,6 +85,48 @@ import Testing
     let examples: Site = try Site(contentsOf: context.url("Chapters/Examples"))
     let chapters: String = ["Tasks.md", "Counter.md"].compactMap { files[$0] }.joined()
     #expect(examples.filter { !chapters.contains($0.value) }.keys.sorted() == [])
+  }
+
+  @Test func `with an address, every path to a page is a link`() throws {
+    let text: String = try catalog(cloneURL: "git@example.org:a/b.git").files().values.joined()
+    #expect(text.matches(of: /`[\w.-]+\/[\w.\/-]+\.md`(?!\]\()/).map(\.0) == [])
+    let files: String = "https://example.org/a/b/blob/HEAD"
+    #expect(text.contains("](\(files)/Solutions/03-Elections/Commentary.md)"))
+    #expect(text.contains("](\(files)/Tests/Mutants/03-Elections.md)"))
+  }
+
+  @Test(arguments: [nil, "https://example.org/raft.git"])
+  func `without an address to browse, a path stays text`(cloneURL: String?) throws {
+    let text: String = try #require(catalog(cloneURL: cloneURL).files()["Elections.md"])
+    #expect(text.contains(" (`Tests/Mutants/03-Elections.md`)") && !text.contains("/blob/"))
+  }
+
+  @Test func `the tour links to the introduction and to chapter 1`() throws {
+    let catalog: BookCatalog = try catalog()
+    let tour: String = try catalog.linking(catalog.context.read(BookCatalog.tourPath), backTo: nil)
+    let book: String = "/base/documentation/workbook"
+    #expect(tour.contains(#"<nav id="site"><a href="\#(book)/introduction/">← Raft in pictures<"#))
+    #expect(tour.contains(#"href="\#(book)/tasks/""#) && !tour.contains("../01-Tasks"))
+  }
+
+  @Test(arguments: ["Trace/trace.html", "History/history.html"])
+  func `a run links back to its chapter, with the title escaped`(template: String) throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write("# Chapter 3: <A> & B\n\nText", to: "Chapters/03-Elections/README.md")
+    let html: String = try catalog().context.read("Sources/Support/Dashboard/Resources/\(template)")
+    let run: String = try BookCatalog(context: workbook.context, basePath: "", cloneURL: nil)
+      .linking(html, backTo: 3)
+    let link: String = #"<a href="/documentation/workbook/elections/">← Chapter 3: &lt;A> &amp; B"#
+    #expect(run.contains("<body>\n<nav id=\"site\">\(link)</a></nav>\n"))
+  }
+
+  @Test(arguments: [(0, 1, 3), (2, 1, 3), (0, 1, nil), (1, 0, nil), (1, 2, nil)])
+  func `a missing or repeated marker is an error`(navs: Int, links: Int, chapter: Int?) throws {
+    let html: String =
+      String(repeating: #"<nav id="site"></nav>"#, count: navs)
+      + String(repeating: #"<a href="../01-Tasks/README.md">"#, count: links)
+    #expect(throws: WorkbookError.self) { try catalog().linking(html, backTo: chapter) }
   }
 
   @Test(arguments: [("/", ""), ("", ""), ("a", "/a"), ("/a.b/c-d/", "/a.b/c-d")])

@@ -10,7 +10,7 @@ extension Subcommand {
       .init("--no-open", "Don't open the site in your browser."),
       .init("--output <folder>", "Write the site for a static web host instead of serving it."),
       .init("--base-path <path>", "The path under which the host serves that folder. (default: /)"),
-      .init("--clone-url <url>", "The HTTPS address of the repository that readers should clone."),
+      .init("--clone-url <url>", "The repository that readers clone, and that pages link to."),
     ],
     examples: [
       .init("book", "Open the chapters in your browser."),
