@@ -53,20 +53,15 @@ private struct VotesTwice: ModelVariant {
     let stops = try await Browser.run(in: committedTour(), walk + "stops.forEach(note);")
     var remaining = stops[...]
     for expected in [
-      "Which server will start an election first?", "S1 and S2 vote for S3 in term 1.",
-      "S3 becomes the leader of term 1.", "S3 responds to “put x 1”: done.",
-      "S3, the leader, crashes.", "“put x 2” is stored on 2 of 3 servers, which is a quorum.",
-      "A network partition isolates S1, the leader.", "every message is lost",
-      "S1 is still in term 2", "but it doesn't reach S1.", "The network heals.",
-      """
-      S2 and S3 reject entry 3 from S1. The request is from term 2, but term 3 has begun. \
-      S1 and S2 each claim to be the leader. Which will step down?
-      """,
-      "Which will S1 end up with?",
-      "S1 accepted “put x 3” while a partition kept it from a quorum", "Figure 8",
-      "Will S2 commit it?", "A quorum stores “put x 5”, but S2 doesn't commit it.",
-      "S1 won't vote for S3.", "“put x 5” had reached a quorum, but it wasn't committed.",
-      "Every server has the same log.",
+      "One server works, until it fails.", "called consensus", "S1 and S2 vote for S3 in term 1.",
+      "S3 becomes the leader of term 1.", "but the message to S2 is lost",
+      "“put x 1” is stored on 2 of 3 servers, which is a quorum.", "S3, the leader, crashes.",
+      "S1 won't vote for S2. S2's log is empty", "any two quorums overlap",
+      "S1 becomes the leader of term 3.", "A network partition isolates S1, the leader.",
+      "The vote is split", "S1 is still in term 3", "The network heals.",
+      "S1 accepted “put x 2” while a partition kept it from a quorum", "That's Raft", "Figure 8",
+      "A quorum stores “put x 4”, but S2 doesn't commit it.",
+      "“put x 4” had reached a quorum, but it wasn't committed.", "Every server has the same log.",
     ] {
       let index = try #require(remaining.firstIndex { $0.contains(expected) }, "\(expected)")
       remaining = remaining[(index + 1)...]
@@ -82,39 +77,133 @@ private struct VotesTwice: ModelVariant {
   }
 
   @Test(Browser.isAvailable)
+  func `the main part is short, and ends with a summary`() async throws {
+    let notes = try await Browser.run(
+      in: committedTour(),
+      """
+      let words = 0;
+      for (; ; press("ArrowRight")) {
+        words += byId("story").innerText.split(/\\s+/).length;
+        if (!byId("ending").hidden) break;
+      }
+      [tour.position + 1, words, textOf("position"), textOf("points"), textOf("next")].forEach(note);
+      """)
+    try #require(notes.count == 5)
+    #expect(try #require(Int(notes[0])) <= 35)
+    #expect(try #require(Int(notes[1])) <= 1_200)
+    #expect(notes[2] == "\(notes[0]) of \(notes[0])")
+    #expect(notes[3].contains("Any two quorums overlap"))
+    #expect(notes[4] == "Optional →")
+  }
+
+  @Test(Browser.isAvailable)
+  func `the picture shows the client, each value, and what's committed`() async throws {
+    let notes = try await Browser.run(
+      in: committedTour(),
+      """
+      const labels = (selector) => [...document.querySelectorAll(selector)].map((each) => each.getAttribute("aria-label"));
+      for (const headline of ["S1 stores entry 1", "S3 commits entry 1", "S2 commits entry 2"]) {
+        goToStop(tour.stops.findIndex((stop) => writeCaption(trace, stop).headline.startsWith(headline)));
+        const values = labels("#ring > g:has(.value)").map((label) => /x = (.)/.exec(label)?.[1] ?? "-");
+        note(`${labels("#client")} | ${values} | ${labels("#logs .log:last-child .cell").at(-1)}`);
+      }
+      """)
+    #expect(
+      notes == [
+        "client, put x 1, waiting… | -,-,- | index 1, term 1, not known to be committed: put x 1",
+        "client, put x 1, done ✓ | -,-,1 | index 1, term 1, committed: put x 1",
+        "client, put x 3, done ✓ | 1,3,1 | index 2, term 5, not known to be committed: put x 3",
+      ])
+  }
+
+  @Test(Browser.isAvailable)
   func `keys, parts and links move between stops and views`() async throws {
     let notes = try await Browser.run(
-      in: committedTour(), fragment: "#stop=10",
+      in: committedTour(), fragment: "#stop=12",
       """
       const report = () => note(`${location.hash} ${document.querySelector("#parts [aria-current=true]").textContent}`);
       report();
       press("t"); await frame(); note(`${byId("tour").hidden} ${textOf("now")}`);
       press("t"); press("ArrowLeft"); report();
-      byId("parts").children[3].click(); press("ArrowRight"); report();
+      byId("parts").children[4].click(); press("ArrowRight"); report();
       byId("back").click(); report();
       location.hash = "#stop=nonsense"; await frame(); press("ArrowLeft"); report();
       """)
     #expect(
       notes == [
-        "#stop=10 Crash", "true S3 crashes", "#stop=9 Write", "#stop=21 Partition",
-        "#stop=20 Partition", "#stop=1 Election",
+        "#stop=12 Crash", "true S3 crashes", "#stop=11 Write", "#stop=23 Partition",
+        "#stop=22 Partition", "#stop=21 Crash",
       ])
   }
 
   @Test(Browser.isAvailable)
-  func `a prediction can be read off the picture, and the next stop answers it`() async throws {
+  func `the predictions have Raft's answers, and the next stop gives the verdict`() async throws {
     let notes = try await Browser.run(
       in: committedTour(),
       """
-      const arcs = [...document.querySelectorAll("#ring .timer")].map((arc) => parseInt(arc.getAttribute("stroke-dasharray")));
-      for (const length of [Math.min(...arcs), Math.max(...arcs)]) {
-        press("Home");
-        const choice = byId("choices").children[arcs.indexOf(length)];
-        choice.focus(); choice.click();
-        note(`${textOf("verdict")} ${document.activeElement.id}`);
-      }
+      tour.stops.forEach(({ prediction }, position) => {
+        if (!prediction) return;
+        const verdicts = prediction.choices.map((_, offset) => {
+          goToStop(position - 1);
+          const choice = byId("choices").children[offset];
+          choice.focus(); choice.click();
+          if (document.activeElement.id !== "next") note("lost the focus");
+          return textOf("verdict");
+        });
+        note(`${prediction.topic}: ${prediction.choices.filter((_, offset) => verdicts[offset] === "✓ You predicted it.")}`);
+      });
       """)
-    #expect(notes == ["✓ You predicted it. next", "Not this time. You predicted: S2. next"])
+    #expect(
+      notes == [
+        "commit false: Yes", "upToDate: No", "isolated leader: Keep the client waiting",
+        "split vote: No", "two leaders: S1", "conflict false: “put x 3”", "commit true: No",
+        "oneVote: No", "conflict true: “put x 5”",
+      ])
+  }
+
+  @Test(Browser.isAvailable)
+  func `a prediction needs its rule stated, and a run that agrees with Raft`() async throws {
+    let notes = try await Browser.run(
+      in: committedTour(),
+      """
+      const isAsked = (change) => {
+        const stops = tellStory(trace, findMoves(trace));
+        const [crash, denial] = ["crash", "denial"].map((name) => stops.find(({ kind }) => kind === name));
+        change(crash, denial);
+        addPredictions(trace, stops);
+        return !!denial.prediction;
+      };
+      note(isAsked(() => {}));
+      note(isAsked((crash) => delete crash.note));
+      note(isAsked((_, denial) => { denial.kind = "vote"; }));
+      """)
+    #expect(notes == ["true", "false", "false"])
+  }
+
+  @Test(Browser.isAvailable)
+  func `on a phone, no stop needs scrolling to reach its choices`() async throws {
+    let notes = try await Browser.run(
+      in: committedTour(),
+      """
+      const phone = document.createElement("iframe");
+      phone.srcdoc = "<!doctype html>" + document.documentElement.outerHTML.replace(/history\\.replaceState/g, "void ");
+      phone.style = "width: 390px; height: 664px; border: 0";
+      document.body.replaceChildren(phone);
+      await new Promise((done) => { phone.onload = done; });
+      const page = phone.contentDocument;
+      phone.contentWindow.openTour(0);
+      let reachable = 0, count = 0;
+      for (const _ of tour.stops) {
+        for (const choice of page.querySelectorAll("#choices button")) {
+          const { x, top, bottom } = choice.getBoundingClientRect();
+          count += 1;
+          reachable += [top + 2, bottom - 2].every((y) => page.elementFromPoint(x + 10, y) === choice);
+        }
+        page.getElementById("next").click();
+      }
+      note(`${reachable} of ${count}`);
+      """)
+    #expect(notes == ["18 of 18"])
   }
 
   @Test(Browser.isAvailable)
@@ -124,7 +213,7 @@ private struct VotesTwice: ModelVariant {
       """
       for (const matches of [false, true]) {
         window.matchMedia = () => ({ matches });
-        press("Home"); press("ArrowRight");
+        goToStop(2); press("ArrowRight");
         const before = byId("messages").innerHTML;
         await frame();
         note(before === byId("messages").innerHTML);
@@ -134,7 +223,7 @@ private struct VotesTwice: ModelVariant {
   }
 
   @Test(Browser.isAvailable)
-  func `a tour of buggy code ends at the first violation, and names the invariant`() async throws {
+  func `a tour of buggy code opens at the first violation, and asks nothing`() async throws {
     var options = ClusterOptions()
     options.isTraced = true
     options.prepareForTiedElection()
@@ -145,12 +234,21 @@ private struct VotesTwice: ModelVariant {
       options: options
     ).outcome()
     let header = Trace.Header(chapter: 3, servers: 3, seed: 1, scenario: "none")
-    let stops = try await Browser.run(
+    let notes = try await Browser.run(
       in: Trace(header: header, events: outcome.events),
-      #"byId("open-tour").click();"# + walk + "stops.slice(-2).forEach(note);")
+      """
+      byId("open-tour").click();
+      note(`${textOf("headline")} ${textOf("explanation")}`);
+      press("ArrowLeft");
+      note(textOf("explanation"));
+      note(`${byId("bug-warning").hidden} ${tour.stops.some((stop) => stop.prediction)}`);
+      """)
     let violation = try #require(outcome.violations.first)
-    #expect(stops.first?.contains("That term's vote had already gone to") == true)
-    #expect(stops.last == "An invariant is violated: “\(violation.name).” \(violation.summary)")
+    try #require(notes.count == 3)
+    #expect(
+      notes[0].hasPrefix("An invariant is violated: “\(violation.name).” \(violation.summary)"))
+    #expect(notes[1].contains("That term's vote had already gone to"))
+    #expect(notes[2] == "false false")
   }
 
   @Test(Browser.isAvailable) func `a learner's text stays inert`() async throws {

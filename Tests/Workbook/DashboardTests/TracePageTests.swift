@@ -36,16 +36,16 @@ private func page(of trace: Trace) -> String {
 
 @Suite(.concurrent) struct TracePageTests {
   @Test func `a page loads no external resources`() throws {
-    // This refers to an arrowhead in the page itself.
-    let page = try page(of: trace()).replacing("url(#tip)", with: "")
+    // These refer to arrowheads in the page itself.
+    let page = try page(of: trace()).replacing(/url\(#(client-)?tip\)/, with: "")
     for word in [
       "http:", "https:", "src=", "@import", "url(", "import(", "fetch(", "XMLHttpRequest",
       "WebSocket", "EventSource", "<link", "<iframe", "<img", "eval(", "innerHTML",
     ] { #expect(!page.contains(word), "\(word)") }
     #expect(page.contains("http-equiv=\"Content-Security-Policy\" content=\"default-src 'none';"))
-    // The only link points into the page itself.
-    #expect(page.components(separatedBy: "href=").count == 2)
-    #expect(page.contains("href=\"#\""))
+    // The only links lead into the page itself, and from the tour to chapter 1.
+    #expect(page.components(separatedBy: "href=").count == 3)
+    #expect(page.matches(of: /href="(.*?)"/).map(\.1) == ["#", "../01-Tasks/README.md"])
   }
 
   @Test func `a page is complete and has no placeholders left`() throws {

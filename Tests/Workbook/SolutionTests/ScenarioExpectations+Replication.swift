@@ -11,9 +11,9 @@ extension ScenarioExpectation {
         && !run.events.acknowledgments.isEmpty
     },
     ScenarioExpectation(
-      "tour", "Four writes succeed. One is lost to a partition, and one after reaching a quorum."
+      "tour", "Three writes succeed. One is lost to a partition, and one after reaching a quorum."
     ) { run in
-      run.events.acknowledgments.count == 4 && run.events.truncations.count == 3
+      run.events.acknowledgments.count == 3 && run.events.truncations.count == 3
     },
     ScenarioExpectation(
       "minority-down", "Entries commit although a minority of servers never starts."

@@ -40,6 +40,8 @@ function addLogCell(parent, entry, index, commitIndex) {
   if (session) addElement("small", cell, "", " " + session);
   const status = index <= commitIndex ? "committed" : "not known to be committed";
   cell.title = `index ${index}, term ${entry.term}, ${status}: ${entry.command}`;
+  // Only the border shows the status, so a screen reader needs it spelled out.
+  setAttributes(cell, { role: "img", "aria-label": cell.title });
   return cell;
 }
 

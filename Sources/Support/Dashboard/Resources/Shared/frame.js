@@ -52,7 +52,9 @@ function trackTimer(server, event, index) {
   const isReset = event.kind === "crashed" || event.kind === "started";
   if (!isReset && event.timer !== "election") return;
   if (event.kind === "timerSet") server.timers.push({ index, start: event.time, due: event.due });
-  else if (isReset || event.kind !== "timerFired") server.timers.push({ index });
+  else if (event.kind !== "timerFired") server.timers.push({ index });
+  // A scenario can fire a timer early. Its arc should then run out when the timer does.
+  else if (server.timers.at(-1)?.due > event.time) server.timers.at(-1).due = event.time;
 }
 
 const latest = (list, index) => list[findLastIndex(list, (item) => item.index <= index)];

@@ -1,21 +1,22 @@
 // Draws the servers in a ring, the links between them, and the messages in flight.
 
 let cluster = { servers: [], store: [] };
-let maxScale = 1;
+let maxScale = 1, ringRadii = [172, 165];
 const serverElements = [], links = [];
 
 function ringPosition(index, count) {
   const angle = (index / count) * 2 * Math.PI - Math.PI / 2;
-  return { x: 260 + 172 * Math.cos(angle), y: 245 + 165 * Math.sin(angle) };
+  return { x: 260 + ringRadii[0] * Math.cos(angle), y: 245 + ringRadii[1] * Math.sin(angle) };
 }
 
 // Servers shrink as the cluster grows so that they don't overlap.
 const scale = (count) => (count < 2 ? 1 : Math.min(maxScale, (150 / 78) * Math.sin(Math.PI / count)));
 
 // Rebuilds the ring. `onSelect` receives the number of a server that was clicked. A server shows
-// as many lines of text as there are `lineOffsets`, and is scaled to `size` if there's room.
-function buildRing(count, { onSelect, lineOffsets = [-37, -17, 1, 18, 34, 49], size = 0.92 }) {
-  maxScale = size;
+// as many lines of text as there are `lineOffsets`, and is scaled to `size` if there's room. The ring
+// is an ellipse with the given `radii`.
+function buildRing(count, { onSelect, lineOffsets = [-37, -17, 1, 18, 34, 49], size = 0.92, radii = [172, 165] }) {
+  [maxScale, ringRadii] = [size, radii];
   const ring = byId("ring");
   ring.replaceChildren();
   serverElements.length = 0;

@@ -10,10 +10,22 @@ const asSentence = (text) => text[0].toUpperCase() + text.slice(1) + (text.endsW
 // Returns a move's servers followed by a regular verb, such as "S1 votes" or "S1 and S2 vote".
 const subject = ({ servers }, verb) => `${nameServers(servers)} ${verb}${servers.length === 1 ? "s" : ""}`;
 
+// Raft's rules, as the captions state them. A prediction waits until its rule has been stated.
+const RULES = {
+  oneVote: "A server votes at most once per term.",
+  upToDate: "A server votes only for a candidate whose log is at least as up to date as its own.",
+  lastTerm: "Of two logs, the more up to date is the one whose last entry has the higher term, or else the longer one.",
+  commit: "A leader commits its new entry once a quorum stores it.",
+  ownTerm: "A leader may count copies only for entries from its own term.",
+  durable: "A committed entry must never be lost or replaced.",
+  higherTerm: "A server that hears of a higher term moves to that term as a follower.",
+  conflict: "When logs conflict, the current leader's log wins.",
+};
+
 // Returns a move's `headline`, and an `explanation` that may be empty.
 function writeCaption(run, move) {
-  const [headline, ...reasons] = CAPTIONS[move.kind](move, run);
-  const sentences = [...reasons, ...describeSideEffects(move), ...describeResponses(move.responses)];
+  const [headline, ...reasons] = move.caption ?? CAPTIONS[move.kind](move, run);
+  const sentences = [...reasons, ...describeSideEffects(move), ...describeResponses(move.responses), move.note];
   return { headline, explanation: sentences.filter(Boolean).join(" ") };
 }
 
@@ -21,37 +33,42 @@ function writeCaption(run, move) {
 const CAPTIONS = {
   start: captionStart,
   candidacy: (move) => [
-    `${nameServers(move.servers)} times out and starts an election for term ${move.after.term}.`,
+    `${subject(move, "time")} out and ${move.servers.length === 1 ? "starts an election" : "start elections at once"} for term ${move.after.term}.`,
     move.isFirst && "A term is a numbered period with at most one leader.",
-    move.after.votedFor === move.event.server && move.messages.length
-      && `As a candidate, ${subject(move, "vote")} for itself and asks the others for their votes.`,
+    move.isFirst && move.after.votedFor === move.event.server && move.messages.length
+      && "A candidate votes for itself, and asks the others for their votes (V).",
+  ],
+  splitVote: ({ servers, before }) => [
+    `The vote is split, and nobody wins term ${before.term}.`,
+    `${nameServers(servers)} have each voted for themselves, so they deny each other.`,
+    "Their timers are set at random again, which makes another tie unlikely.",
   ],
   vote: captionVote,
   denial: captionDenial,
   victory: ({ event, after, votes = [], isFirst, index }, run) => [
     `S${event.server} becomes the leader of term ${after.term}.`,
     votes.length && `It has counted ${votes.length === 1 ? "a vote" : "votes"} from ${nameServers(votes)}. That's ${isQuorum(run, votes.length) ? "" : "not "}a quorum`
-      + (isFirst ? ": more than half of the cluster. With a quorum, a candidate doesn't have to wait for more votes." : "."),
+      + (isFirst ? ": more than half of all the servers." : "."),
     ...serversWithRole(run, index, "leader").filter((number) => stateOf(run, number, index).term < after.term)
       .map((number) => `S${number} is still in term ${stateOf(run, number, index).term}, and thinks that it's the leader.`),
   ],
   heartbeat: (move) => [
     `${subject(move, "get")} a heartbeat from S${move.request.from}.`,
-    "Regular heartbeats are how a leader keeps its followers from timing out. The tour skips the routine ones.",
+    "Each heartbeat (♥) restarts a follower's timer, so nobody starts another election. The tour skips routine messages from now on.",
   ],
   append: captionAppend,
   replication: (move) => [
     `${subject(move, "store")} ${nameEntries(move.event.log.kept, move.after.lastIndex)} from S${move.request.from}.`,
-    move.isFirst && move.event.message.success && "An acknowledgment tells the leader that there's one more copy.",
+    move.isFirst && move.event.message.success && "An acknowledgment (✓) tells the leader that there's one more copy.",
   ],
   commit: captionCommit,
   withheldCommit: ({ event, entry, term }) => [
     `A quorum stores ${quote(entry)}, but S${event.server} doesn't commit it.`,
     `It's from term ${entry.term}, and this is term ${term}.`,
-    "A leader may count copies only for entries from its own term. For all it knows, another server has a newer entry, and could win an election and replace this one.",
+    RULES.ownTerm, "For all it knows, another server has a newer entry, and could win an election and replace this one.",
   ],
   notification: (move) => [
-    `${subject(move, "mark")} ${nameEntries(move.before.commitIndex, move.after.commitIndex)} as committed.`,
+    `${subject(move, "mark")} ${nameEntries(move.before.commitIndex, move.after.commitIndex)} as committed${describeApplying(move)}.`,
     `The latest message from S${move.request.from} says that it has committed up to index ${move.request.body.leaderCommit}.`,
     move.after.lastTerm < move.after.term && move.after.lastIndex > move.request.body.prevLogIndex + move.request.body.count
       && "Later entries can stay until the leader sends one that conflicts with them.",
@@ -60,19 +77,20 @@ const CAPTIONS = {
   truncation: captionTruncation,
   newRole: (move) => [
     describeNewRole(move),
-    move.before.role === "leader" && move.after.term > move.before.term && "A higher term tells a leader that it's out of date.",
+    move.before.role === "leader" && move.after.term > move.before.term && "It has heard of a higher term, so it knows that it's out of date.",
   ],
   crash: ({ event, wasLeader, isFirst }) => [
     `S${event.server}${wasLeader ? ", the leader," : ""} crashes.`,
-    isFirst && wasLeader && "Nobody tells the other servers. All they can notice is that the heartbeats have stopped.",
+    isFirst && wasLeader && "The others notice only that the heartbeats have stopped.",
   ],
   restart: ({ event, after, isFirst }, run) => [
     `S${event.server} restarts as a ${after.role} in term ${after.term}.`,
-    after.lastIndex > 0 && !after.commitIndex && "Its log was on disk, but it has to find out again which entries are committed.",
+    isFirst && after.lastIndex > 0 && !after.commitIndex && "Its log was on disk, but it has to find out again which entries are committed.",
     isFirst && !run.hasLogs && "A server has to remember its term and its vote across a crash.",
+    isFirst && RULES.higherTerm,
   ],
   partition: captionPartition,
-  healing: () => ["The network heals.", "Messages can get through on every link again."],
+  healing: () => ["The network heals.", "Every message can get through again."],
   other: ({ event }, run) => [asSentence(event.sentence ?? describeEvent(run, event))],
   failure: captionFailure,
   end: captionEnd,
@@ -88,15 +106,17 @@ function captionStart({ index }, run) {
   ];
 }
 
-const UP_TO_DATE_RULE = "A candidate's log must be at least as up to date as the voter's: the last entry's term counts first, and then the length.";
-
 // Returns a positive number if a candidate's log is ahead of the voter's, and 0 if they're level.
 const candidateLead = ({ request: { body }, before }) => body.lastLogTerm - before.lastTerm || body.lastLogIndex - before.lastIndex;
 
-function compareLogs({ request: { body, from }, before, servers }) {
-  const [unit, theirs, own] = body.lastLogTerm === before.lastTerm || !body.lastLogTerm || !before.lastTerm
-    ? ["at index", body.lastLogIndex, before.lastIndex] : ["with an entry from term", body.lastLogTerm, before.lastTerm];
-  return `S${from}'s log ends ${unit} ${theirs}, and ${servers.length === 1 ? `S${servers[0]}'s` : "each voter's"} ends ${unit} ${own}.`;
+// Returns whether two logs end in different terms, which makes their lengths irrelevant.
+const differInLastTerm = ({ request: { body }, before }) => body.lastLogTerm && before.lastTerm && body.lastLogTerm !== before.lastTerm;
+
+function compareLogs(move) {
+  const { request: { body, from }, before, servers } = move;
+  const describe = (term, index) => (differInLastTerm(move) ? `ends with an entry from term ${term}` : index ? `ends at index ${index}` : "is empty");
+  return `S${from}'s log ${describe(body.lastLogTerm, body.lastLogIndex)}, and ${servers.length === 1 ? `S${servers[0]}'s` : "each voter's"} `
+    + `${describe(before.lastTerm, before.lastIndex)}.`;
 }
 
 const earlierVote = ({ before, request }) =>
@@ -107,8 +127,8 @@ function captionVote(move) {
   return [
     `${subject(move, "vote")} for S${move.request.from} in term ${move.request.body.term}.`,
     rival && `That term's vote had already gone to S${rival}.`,
-    (move.isFirst || rival) && "A server may vote for only one candidate in each term.",
-    lead && `${UP_TO_DATE_RULE} ${compareLogs(move)}`,
+    (move.isFirst || rival) && RULES.oneVote,
+    lead && compareLogs(move), lead < 0 && RULES.upToDate, differInLastTerm(move) && RULES.lastTerm,
   ];
 }
 
@@ -116,8 +136,8 @@ function captionDenial(move) {
   const { before, request } = move;
   const headline = `${nameServers(move.servers)} won't vote for S${request.from}.`;
   if (request.body.term < before.term) return [headline, describeStaleTerm(move)];
-  if (earlierVote(move)) return [headline, `A server has one vote per term, and the vote for term ${before.term} has already gone to S${earlierVote(move)}.`];
-  return [headline, candidateLead(move) < 0 && `${UP_TO_DATE_RULE} ${compareLogs(move)}`];
+  if (earlierVote(move)) return [headline, RULES.oneVote, `The vote for term ${before.term} has already gone to S${earlierVote(move)}.`];
+  return candidateLead(move) < 0 ? [headline, compareLogs(move), RULES.upToDate, differInLastTerm(move) && RULES.lastTerm] : [headline];
 }
 
 const describeStaleTerm = ({ request, before }) => `The request is from term ${request.body.term}, but term ${before.term} has begun.`;
@@ -127,7 +147,7 @@ const nameRecipients = (messages) => nameServers(messages.map(({ to }) => to).so
 function describeLosses(messages) {
   const lost = messages.filter(neverArrives);
   if (!lost.length) return "";
-  return lost.length === messages.length ? ", but every message is lost on the way" : `, but it doesn't reach ${nameRecipients(lost)}`;
+  return lost.length === messages.length ? ", but every message is lost on the way" : `, but the message to ${nameRecipients(lost)} is lost`;
 }
 
 function captionAppend(move, run) {
@@ -136,24 +156,26 @@ function captionAppend(move, run) {
   return [
     move.isRequested && log.appended.length === 1 ? `A client sends ${quote(log.appended[0])} to S${server}, which appends it as ${entries}.`
       : `S${server} appends ${entries} to its log.`,
-    move.isFirst && "An entry's number is called its index.",
-    move.isFirst && move.after.commitIndex < move.after.lastIndex && "The dashed border means that the entry isn't final, since one copy isn't enough.",
     move.messages.length && `S${server} sends it to ${nameRecipients(move.messages)}${describeLosses(move.messages)}.`,
-    isInMinority(run, server, move.index) && "A leader that can't reach a quorum can accept a command, but must not commit it.",
+    move.isFirst && move.after.commitIndex < move.after.lastIndex && `The dashed border means that the entry isn't committed, or final, yet. ${RULES.commit}`,
+    isInMinority(run, server, move.index) && `A leader that can't reach a quorum must not commit the entry${move.isRequested && !move.responses.length ? ", so the client waits" : ""}.`,
   ];
 }
+
+const describeApplying = ({ before, after, servers }) => (after.lastApplied <= before.lastApplied ? ""
+  : `, and ${servers.length === 1 ? "applies" : "apply"} ${after.lastApplied === before.lastApplied + 1 ? "it" : "them"}`);
 
 function captionCommit(move, run) {
   const { before, after } = move;
   const { entry, holders } = findCopies(run, move, after.commitIndex);
   const isSafe = entry?.term === after.term && isQuorum(run, holders.length);
   return [
-    `${subject(move, "commit")} ${nameEntries(before.commitIndex, after.commitIndex)}.`,
+    `${subject(move, "commit")} ${nameEntries(before.commitIndex, after.commitIndex)}${describeApplying(move)}.`,
     entry && `${quote(entry)} is stored on ${holders.length} of ${run.servers.length} servers, which ${isQuorum(run, holders.length) ? "is" : "isn't"} a quorum.`,
     entry?.term < after.term && `But it's from term ${entry.term}, and this is term ${after.term}.`,
-    isSafe && after.commitIndex > before.commitIndex + 1
+    isSafe && stateOf(run, move.event.server, move.index).log.entries[before.commitIndex].term < after.term
       && "It's also from the leader's own term, so no server without it can win a later election. That makes every entry before it safe too.",
-    isSafe && move.isFirst && "A committed entry must never be lost or replaced, so it's now safe to run its command. Its border turns solid.",
+    isSafe && move.isFirst && RULES.durable,
   ];
 }
 
@@ -180,7 +202,7 @@ function captionTruncation(move) {
     : lost.isolatedLeader ? `S${lost.isolatedLeader} accepted ${quote(lost)} while a partition kept it from a quorum, so that write was never committed.`
       : `${quote(lost)} hadn't reached a quorum, and wasn't committed.`;
   return [
-    headline, replacement && request && "When logs conflict, the current leader's log wins.", history,
+    headline, replacement && request && RULES.conflict, history,
     !lost.isConfirmed && !lost.isInitial && "No client was told that it had succeeded.",
   ];
 }
@@ -202,7 +224,7 @@ function captionPartition({ event, index }, run) {
 function captionFailure({ event }, run) {
   const rule = run.events[run.failureIndex]?.word;
   const headlines = { broken: `An invariant is violated: “${event.word}.”`, misuse: `S${event.server} misuses its host.` };
-  return [headlines[event.kind] ?? "The run fails.", event.sentence, rule && `This breaks rule ${rule}, so the tour ends here.`];
+  return [headlines[event.kind] ?? "The run fails.", event.sentence, rule && `This breaks rule ${rule}, so the tour ends here.`, "Step back to see what led to it."];
 }
 
 function captionEnd({ index }, run) {
@@ -224,13 +246,13 @@ function describeNewRole(move) {
 // Describes the changes that a move's headline doesn't cover.
 function describeSideEffects(move) {
   const { kind, before, after, event } = move;
-  if (!before || ["other", "end"].includes(kind)) return [];
+  if (!before || move.caption || ["other", "end"].includes(kind)) return [];
   const isNewRole = before.role !== after.role || (before.term !== after.term && kind !== "vote");
   return [
     isNewRole && !["candidacy", "victory", "newRole"].includes(kind) && describeNewRole(move),
     kind === "victory" && event.log?.appended.length && `It appends ${nameEntries(event.log.kept, after.lastIndex)}.`,
     after.commitIndex > before.commitIndex && !["commit", "notification"].includes(kind)
-      && `${subject(move, "now treat")} the log as committed up to index ${after.commitIndex}.`,
+      && `${subject(move, "mark")} ${nameEntries(before.commitIndex, after.commitIndex)} as committed${describeApplying(move)}.`,
   ];
 }
 

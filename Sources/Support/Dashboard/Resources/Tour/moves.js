@@ -44,12 +44,21 @@ function makeMove(run, index, details) {
 function addMove(run, moves, move) {
   const last = moves.at(-1);
   const signature = (each) => JSON.stringify(writeCaption(run, { ...each, servers: move.servers }));
-  const isSame = move.kind === last.kind && move.request && last.request && !last.servers.includes(move.event.server)
-    && signature(move) === signature(last);
-  if (!isSame) return moves.push(move);
+  const isTogether = move.kind === "candidacy" ? move.event.time === last.event.time && move.after.term === last.after?.term
+    : move.request && last.request && move.kind === last.kind && signature(move) === signature(last);
+  if (isSplitVote(run, last, move)) last.kind = "splitVote";
+  else if (move.kind !== last.kind || !isTogether || last.servers.includes(move.event.server)) return moves.push(move);
   last.servers = [...last.servers, ...move.servers].sort();
   last.messages.push(...move.messages);
   last.index = move.index;
+}
+
+// Returns whether two candidates deny each other their votes, in a term that nobody wins.
+function isSplitVote(run, one, other) {
+  const denies = (move, rival) => move.kind === "denial" && move.before.role === "candidate"
+    && move.before.term === move.request.body.term && move.request.from === rival.event.server;
+  return denies(one, other) && denies(other, one)
+    && !run.events.some(({ after }) => after?.role === "leader" && after.term === one.before.term);
 }
 
 // Adds an event to the move that caused it. Returns false if the event isn't part of that move.
@@ -64,9 +73,9 @@ function extendMove(run, move, index) {
   return true;
 }
 
-function isSentBy(move, { message, answers, peer }) {
+function isSentBy(move, { message, answers, server, peer }) {
   if (answers !== undefined) return move.messages.some(({ number }) => number === answers);
-  if (move.messages.some(({ to }) => to === peer)) return false;
+  if (move.messages.some(({ from, to }) => from === server && to === peer)) return false;
   if (move.kind === "candidacy") return message.kind === "RequestVote";
   return move.kind === "append" && message.count > 0 && message.prevLogIndex + message.count >= move.after.lastIndex;
 }

@@ -96,7 +96,7 @@ if (hasTour) KEYS.t = () => openTour();
 // Shows the view and the position that the URL asks for.
 function followURL() {
   const stop = new URLSearchParams(location.hash.slice(1)).get("stop");
-  if (hasTour && (stop !== null || (isTourScenario && !location.hash))) return openTour((parseInt(stop, 10) || 1) - 1);
+  if (hasTour && (stop !== null || (isTourScenario && !location.hash))) return openTour(parseInt(stop, 10) - 1);
   if (isTourOpen()) showView("timeline");
   goToURLPosition();
 }

@@ -51,7 +51,7 @@ const SCENARIOS = new Map(Object.entries({
   "many-elections": [firstPartition, "One leader after another is isolated."],
   "partial-partition": [firstPartition, "The leader loses its quorum but can still reach one follower."],
 
-  "tour": [firstLeader, "An election, a write, a crash, a partition, and Figure 8, one at a time."],
+  "tour": [firstLeader, "An election, a write, a crash, a partition, a split vote, and Figure 8, one at a time."],
   "concurrent-proposals": [firstProposal, "Many tasks propose commands concurrently."],
   "unacknowledged": [firstProposal, "Commands arrive before earlier ones are acknowledged."],
   "proposals-everywhere": [firstProposal, "Every server receives commands, even during elections."],

@@ -1,0 +1,107 @@
+// Turns the moves of the `tour` scenario into the introduction's story: it drops the routine ones,
+// and adds the problem, the reason that Raft is safe, and a summary.
+//
+// An added stop has a fixed `caption`, and shows the cluster as it is at an existing move.
+
+const addedStop = (kind, { event, index }, details) => ({ kind, event, index, servers: [], messages: [], responses: [], ...details });
+
+// Returns the story's stops. The first stop of each part has the name of its `part`. If the run
+// fails or takes another course, there's no story to tell, and the moves are returned as they are.
+function tellStory(run, moves) {
+  if (run.violationIndex >= 0) return moves;
+  const stops = moves.filter((move) => !isRoutine(move, moves));
+  const after = (previous, isMatch) => previous && stops.slice(stops.indexOf(previous) + 1).find(isMatch);
+  const [start] = stops;
+  const write = after(start, ({ isRequested }) => isRequested);
+  const commit = after(write, ({ responses }) => responses.length);
+  const crash = after(commit, ({ kind }) => kind === "crash");
+  const denial = after(crash, (move) => move.kind === "denial" && candidateLead(move) < 0);
+  const partition = after(denial, ({ kind }) => kind === "partition");
+  const figure8 = after(after(partition, ({ kind }) => kind === "healing"), ({ isRequested }) => isRequested);
+  if (!figure8) return moves;
+
+  Object.assign(start, { part: "Election", caption: OPENING_CAPTION });
+  Object.assign(write, { part: "Write" });
+  Object.assign(crash, { part: "Crash", note: `The client was told that its write succeeded, so the next leader must have it. ${RULES.upToDate}` });
+  Object.assign(partition, { part: "Partition" });
+  stops.splice(stops.indexOf(denial) + 1, 0, overlapStop(run, commit, denial));
+  const optional = stops.splice(stops.indexOf(figure8));
+  // By now, the reader knows how an election starts.
+  const isWorthShowing = (move, offset) => move.kind !== "candidacy" || optional[offset + 1].kind !== "victory";
+  return [...problemStops(start), ...stops, summaryStop(stops.at(-1)), figure8Stop(moves, stops.at(-1)), ...optional.filter(isWorthShowing)];
+}
+
+function isRoutine(move, moves) {
+  if (move.responses.length) return false;
+  switch (move.kind) {
+    case "rejection": return true;
+    case "newRole": return move.before.role !== "leader";
+    case "vote": return !move.isFirst && !candidateLead(move);
+    case "withheldCommit": return !move.isFirst;
+    // One more is kept, to show a restarted server catching up.
+    case "notification": return !move.isFirst && move !== moves.find(({ kind, before, after }) => kind === move.kind && before.term < after.term);
+    default: return false;
+  }
+}
+
+// These two stops come before the recording. Each has a `sketch` of the value on each server.
+const problemStops = (start) => [
+  addedStop("oneServer", start, {
+    part: "Problem", sketch: { values: ["1"], client: { server: 1, command: "put x 1", status: "", isNew: true } },
+    caption: [
+      "One server works, until it fails.",
+      "A client stores a value with the command “put x 1”. Perhaps x says who has bought a theater seat.",
+      "If this server crashes, nobody can read x. If its disk fails, x is gone.",
+    ],
+  }),
+  addedStop("copies", start, {
+    sketch: { values: ["1", "2", "1"] },
+    caption: [
+      "Copies survive a crash, but they can disagree.",
+      "Suppose that two clients write x at once. The servers may get those writes in different orders, or miss one, and now the seat has two owners.",
+      "Getting servers to agree is called consensus. It's the problem that Raft solves.",
+    ],
+  }),
+];
+
+const OPENING_CAPTION = [
+  "In Raft, one server leads and the others follow.",
+  "The leader puts commands in a numbered list, the log, and its followers copy it. The rows show each server's log. Servers that apply the same log hold the same value.",
+  "There's no leader yet. The arc around each server is its election timer, which is set at random.",
+];
+
+function overlapStop(run, commit, denial) {
+  const { entry, holders } = findCopies(run, commit, commit.after.commitIndex);
+  const voters = [denial.event.server, denial.request.from].sort();
+  return addedStop("overlap", denial, {
+    quorums: [{ servers: holders, label: "stored it" }, { servers: voters, label: "can vote" }],
+    caption: [
+      "That wasn't luck: any two quorums overlap.",
+      `${quote(entry)} was committed on a quorum, ${nameServers(holders)}. To win, S${denial.request.from} needs votes from a quorum.`,
+      `Two groups of more than half always share a server, here S${denial.event.server}, and it rejects a candidate that missed the write.`,
+      "So a committed write survives its leader's crash.",
+    ],
+  });
+}
+
+const summaryStop = (last) => addedStop("summary", last, {
+  caption: ["That's Raft: three servers that act as one."],
+  points: [
+    "Each term has at most one leader, because it takes a quorum of votes to win.",
+    "A client is told that its write succeeded only once a quorum stores it.",
+    "Any two quorums overlap, so every later leader has that write.",
+  ],
+});
+
+function figure8Stop(moves, last) {
+  const hasNoOps = moves.some(({ kind, event }) => kind === "victory" && event.log);
+  return addedStop("figure8", last, {
+    part: "Optional: Figure 8", isOptional: true,
+    caption: [
+      "Optional: when a quorum isn't enough.",
+      `There's one more rule, which you won't need until chapter 4. ${RULES.ownTerm}`,
+      hasNoOps ? "In this run, a new leader appends an entry of its own right away, so Figure 8 of the Raft paper plays out differently."
+        : "This part follows Figure 8 of the Raft paper to show why. Two leaders will crash, each with an entry that nobody else has.",
+    ],
+  });
+}
