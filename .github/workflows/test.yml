@@ -85,6 +85,10 @@ jobs:
         id: swift
         run: swift --version
 
+      - name: Show what to do next
+        timeout-minutes: 20
+        run: swift run workbook
+
       - name: Run the reference solution
         timeout-minutes: 20
         run: swift run workbook simulate 4 --solution --faults tour

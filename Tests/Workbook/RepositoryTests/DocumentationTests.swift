@@ -49,7 +49,7 @@ import Testing
   }
 
   @Test func `the README is short, and leads to every page`() throws {
-    #expect(try Page("README.md").text.count { $0 == "\n" } < 100)
+    #expect(try Page("README.md").text.split(whereSeparator: \.isWhitespace).count <= 720)
     var reached: Set<String> = []
     var queue: [String] = ["README.md"]
     while let path = queue.popLast() {
