@@ -134,9 +134,8 @@ struct ComposeProject {
       ("compose.yaml", composeFile),
     ]
     do {
-      try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
       for (name, text) in files {
-        try Data(text.utf8).write(to: folder.appendingPathComponent(name), options: .atomic)
+        try Data(text.utf8).writeIfChanged(to: folder.appendingPathComponent(name))
       }
     } catch {
       throw WorkbookError.cannotWrite(to: folder)

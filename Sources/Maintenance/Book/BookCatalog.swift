@@ -21,7 +21,7 @@ struct BookCatalog {
   /// The guides that follow Setup in the sidebar.
   private static let guides: [String] = [
     "Summary", "Assumptions", "Testing", "Asyncio", "Debugging", "Tolerances", "Clusters",
-    "Glossary",
+    "Updating", "Glossary",
   ]
 
   let context: CommandContext
@@ -48,14 +48,11 @@ struct BookCatalog {
       chapters.append(text)
       hints.append(hintPage)
     }
-    let updating: BookPage = try page("Chapters/Updating.md", named: "Updating")
     var setup: BookPage = try page("Chapters/Setup.md", named: "Setup")
     try setup.explainCloning(from: cloneURL)
-    // A new reader has nothing to update, so the sidebar folds that page under Setup.
-    setup.text += "\n## Topics\n\n- <doc:\(updating.name)>\n"
     let guides = try [setup] + Self.guides.map { try page("Chapters/\($0).md", named: $0) }
     let home = try homePage(topics: ["Chapters": chapters, "Guides": guides, "Hints": hints])
-    let pages = [home, updating] + chapters + hints + guides
+    let pages = [home] + chapters + hints + guides
     var files: [String: String] = [:]
     for page in pages { files["\(page.name).md"] = try page.translated(among: pages, url: url) }
     for chapter in chapters {
@@ -88,8 +85,6 @@ struct BookCatalog {
   func linking(_ html: String, backTo chapter: Int?) throws -> String {
     let folder: String = chapter.map { Curriculum.chapters[$0 - 1].folder } ?? "00-Introduction"
     let (nav, start) = (#"<nav id="site"></nav>"#, #"href="../01-Tasks/README.md""#)
-    // Chapter 6's run is a client history, whose page has no marker.
-    let html: String = html.replacing("<body>\n<h1>", with: "<body>\n\(nav)\n<h1>")
     let markers: [String] = chapter == nil ? [nav, start] : [nav]
     if let marker = markers.first(where: { html.ranges(of: $0).count != 1 }) {
       throw WorkbookError("\(folder): The site needs \(marker) exactly once in the HTML page.")

@@ -181,6 +181,19 @@ private struct VotesTwice: ModelVariant {
   }
 
   @Test(Browser.isAvailable)
+  func `the story isn't told about a run that lacks one of its scenes`() async throws {
+    let notes = try await Browser.run(
+      in: committedTour(),
+      """
+      for (const missing of ["nothing", "append", "commit", "crash", "denial", "partition", "healing"]) {
+        const moves = findMoves(trace).filter((move) => !(move.kind === missing && move.isFirst));
+        if (tellStory(trace, moves).some(({ kind }) => kind === "overlap")) note(missing);
+      }
+      """)
+    #expect(notes == ["nothing"])
+  }
+
+  @Test(Browser.isAvailable)
   func `on a phone, no stop needs scrolling to reach its choices`() async throws {
     let notes = try await Browser.run(
       in: committedTour(),

@@ -13,9 +13,10 @@ function tellStory(run, moves) {
   const after = (previous, isMatch) => previous && stops.slice(stops.indexOf(previous) + 1).find(isMatch);
   const [start] = stops;
   const write = after(start, ({ isRequested }) => isRequested);
-  const commit = after(write, ({ responses }) => responses.length);
-  const crash = after(commit, ({ kind }) => kind === "crash");
-  const denial = after(crash, (move) => move.kind === "denial" && candidateLead(move) < 0);
+  const crash = after(write, ({ kind }) => kind === "crash");
+  const commit = after(write, ({ kind, responses, index }) => kind === "commit" && responses.length && index < crash?.index);
+  const { entry, holders = [] } = commit ? findCopies(run, commit, commit.after.commitIndex) : {};
+  const denial = after(crash, ({ kind, event, request }) => kind === "denial" && holders.includes(event.server) && !holders.includes(request.from));
   const partition = after(denial, ({ kind }) => kind === "partition");
   const figure8 = after(after(partition, ({ kind }) => kind === "healing"), ({ isRequested }) => isRequested);
   if (!figure8) return moves;
@@ -24,7 +25,7 @@ function tellStory(run, moves) {
   Object.assign(write, { part: "Write" });
   Object.assign(crash, { part: "Crash", note: `The client was told that its write succeeded, so the next leader must have it. ${RULES.upToDate}` });
   Object.assign(partition, { part: "Partition" });
-  stops.splice(stops.indexOf(denial) + 1, 0, overlapStop(run, commit, denial));
+  stops.splice(stops.indexOf(denial) + 1, 0, overlapStop(entry, holders, denial));
   const optional = stops.splice(stops.indexOf(figure8));
   // By now, the reader knows how an election starts.
   const isWorthShowing = (move, offset) => move.kind !== "candidacy" || optional[offset + 1].kind !== "victory";
@@ -70,8 +71,8 @@ const OPENING_CAPTION = [
   "There's no leader yet. The arc around each server is its election timer, which is set at random.",
 ];
 
-function overlapStop(run, commit, denial) {
-  const { entry, holders } = findCopies(run, commit, commit.after.commitIndex);
+// Explains why a server that stores a committed entry has denied its vote to one that doesn't.
+function overlapStop(entry, holders, denial) {
   const voters = [denial.event.server, denial.request.from].sort();
   return addedStop("overlap", denial, {
     quorums: [{ servers: holders, label: "stored it" }, { servers: voters, label: "can vote" }],
