@@ -157,7 +157,7 @@ private struct VotesTwice: ModelVariant {
       notes == [
         "commit false: Yes", "upToDate: No", "isolated leader: Keep the client waiting",
         "split vote: No", "two leaders: S1", "conflict false: “put x 3”", "commit true: No",
-        "oneVote: No", "conflict true: “put x 5”",
+        "oneVote: No", "lastTerm: Yes", "conflict true: “put x 5”",
       ])
   }
 
@@ -216,7 +216,7 @@ private struct VotesTwice: ModelVariant {
       }
       note(`${reachable} of ${count}`);
       """)
-    #expect(notes == ["18 of 18"])
+    #expect(notes == ["20 of 20"])
   }
 
   @Test(Browser.isAvailable)

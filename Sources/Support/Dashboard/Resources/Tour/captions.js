@@ -25,7 +25,7 @@ const RULES = {
 // Returns a move's `headline`, and an `explanation` that may be empty.
 function writeCaption(run, move) {
   const [headline, ...reasons] = move.caption ?? CAPTIONS[move.kind](move, run);
-  const sentences = [...reasons, ...describeSideEffects(move), ...describeResponses(move.responses), move.note];
+  const sentences = [...reasons, move.note, ...describeSideEffects(move), ...describeResponses(move.responses)];
   return { headline, explanation: sentences.filter(Boolean).join(" ") };
 }
 
@@ -48,7 +48,7 @@ const CAPTIONS = {
   victory: ({ event, after, votes = [], isFirst, index }, run) => [
     `S${event.server} becomes the leader of term ${after.term}.`,
     votes.length && `It has counted ${votes.length === 1 ? "a vote" : "votes"} from ${nameServers(votes)}. That's ${isQuorum(run, votes.length) ? "" : "not "}a quorum`
-      + (isFirst ? ": more than half of all the servers." : "."),
+      + (isFirst ? ": more than half of all the servers. It doesn't wait for more votes." : "."),
     ...serversWithRole(run, index, "leader").filter((number) => stateOf(run, number, index).term < after.term)
       .map((number) => `S${number} is still in term ${stateOf(run, number, index).term}, and thinks that it's the leader.`),
   ],
@@ -69,7 +69,7 @@ const CAPTIONS = {
   ],
   notification: (move) => [
     `${subject(move, "mark")} ${nameEntries(move.before.commitIndex, move.after.commitIndex)} as committed${describeApplying(move)}.`,
-    `The latest message from S${move.request.from} says that it has committed up to index ${move.request.body.leaderCommit}.`,
+    `The latest message from S${move.request.from} says that it has committed up to entry ${move.request.body.leaderCommit}.`,
     move.after.lastTerm < move.after.term && move.after.lastIndex > move.request.body.prevLogIndex + move.request.body.count
       && "Later entries can stay until the leader sends one that conflicts with them.",
   ],
@@ -114,7 +114,7 @@ const differInLastTerm = ({ request: { body }, before }) => body.lastLogTerm && 
 
 function compareLogs(move) {
   const { request: { body, from }, before, servers } = move;
-  const describe = (term, index) => (differInLastTerm(move) ? `ends with an entry from term ${term}` : index ? `ends at index ${index}` : "is empty");
+  const describe = (term, index) => (differInLastTerm(move) ? `ends with an entry from term ${term}` : index ? `ends with entry ${index}` : "is empty");
   return `S${from}'s log ${describe(body.lastLogTerm, body.lastLogIndex)}, and ${servers.length === 1 ? `S${servers[0]}'s` : "each voter's"} `
     + `${describe(before.lastTerm, before.lastIndex)}.`;
 }

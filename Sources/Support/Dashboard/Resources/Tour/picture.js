@@ -66,7 +66,7 @@ function drawStop(stop, previous) {
   links.forEach(drawLink);
   byId("picture").classList.toggle("sketch", !!sketch);
   picture.values.forEach((_, offset) => drawValue(offset, sketch ? sketch.values[offset] : valueOn(states[offset]), !!sketch));
-  if (picture.client) drawClient(sketch || stop.quorums ? sketch?.client : clientAt(stop, previous));
+  if (picture.client) drawClient(stop.caption ? sketch?.client : clientAt(stop, previous));
   drawQuorums(stop.quorums ?? []);
   flyMessages(stop.messages.filter(({ from, to }) => from !== to && trace.servers[to - 1]));
 }

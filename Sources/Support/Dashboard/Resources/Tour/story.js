@@ -18,13 +18,17 @@ function tellStory(run, moves) {
   const { entry, holders = [] } = commit ? findCopies(run, commit, commit.after.commitIndex) : {};
   const denial = after(crash, ({ kind, event, request }) => kind === "denial" && holders.includes(event.server) && !holders.includes(request.from));
   const partition = after(denial, ({ kind }) => kind === "partition");
-  const figure8 = after(after(partition, ({ kind }) => kind === "healing"), ({ isRequested }) => isRequested);
+  const healing = after(partition, ({ kind }) => kind === "healing");
+  const figure8 = after(healing, ({ isRequested }) => isRequested);
   if (!figure8) return moves;
 
   Object.assign(start, { part: "Election", caption: OPENING_CAPTION });
-  Object.assign(write, { part: "Write" });
+  write.part = "Write";
   Object.assign(crash, { part: "Crash", note: `The client was told that its write succeeded, so the next leader must have it. ${RULES.upToDate}` });
-  Object.assign(partition, { part: "Partition" });
+  denial.note = RULES.lastTerm;
+  partition.part = "Partition";
+  const newCommit = after(partition, ({ kind, index }) => kind === "commit" && index < healing.index);
+  if (newCommit) newCommit.note = "The old leader's value is now stale, which is why reads need a quorum too.";
   stops.splice(stops.indexOf(denial) + 1, 0, overlapStop(entry, holders, denial));
   const optional = stops.splice(stops.indexOf(figure8));
   // By now, the reader knows how an election starts.
@@ -67,7 +71,7 @@ const problemStops = (start) => [
 
 const OPENING_CAPTION = [
   "In Raft, one server leads and the others follow.",
-  "The leader puts commands in a numbered list, the log, and its followers copy it. The rows show each server's log. Servers that apply the same log hold the same value.",
+  "The leader puts commands in a numbered list, the log, and its followers copy it. The rows show each server's log. Servers that apply, or run, the same commands in the same order hold the same value.",
   "There's no leader yet. The arc around each server is its election timer, which is set at random.",
 ];
 
