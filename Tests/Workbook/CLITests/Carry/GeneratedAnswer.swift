@@ -20,7 +20,7 @@ struct GeneratedAnswer {
 
   private enum Kind: CaseIterable {
     case property, observer, nestedType, nestedExtension, globalType, globalFunction
-    case libraryExtension, staticProperty, sharedLine, conformance
+    case arrayExtension, staticProperty, sharedLine, conformance
   }
 
   init(seed: UInt64) {
@@ -74,7 +74,7 @@ struct GeneratedAnswer {
     case .globalFunction:
       addGlobal("func \(name)(_ n: Int) -> Int { n + \(zero) }")
       size = "\(name)(\(size))"
-    case .libraryExtension:
+    case .arrayExtension:
       addGlobal(
         "extension Array where Element == Int {\nvar \(name): Int { self[0] + \(zero) }\nfunc unused() {}\n}"
       )

@@ -95,7 +95,7 @@ import Testing
     ("6.1", "/Applications/Xcode.app/Contents/Developer", .error, false),
     ("6.3", "/Applications/Xcode-beta.app/Contents/Developer", .ok, false),
   ])
-  func `a Mac that hasn't selected Xcode is told how to`(
+  func `doctor explains how to select Xcode on a Mac`(
     version: String, folder: String?, status: Diagnosis.Status, namesSwitch: Bool
   ) async throws {
     let workbook = try TestWorkbook()
