@@ -10,7 +10,17 @@ package enum ChapterResult: Sendable {
   }
 }
 
-extension StepResult {
-  /// Whether the step is implemented but doesn't pass.
-  package var isFailure: Bool { status != .passed && status != .todo }
+extension [StepResult] {
+  /// The result of the step to work on next, or nil if the chapter is done.
+  ///
+  /// A step that already calls a later step's code only has to wait for it, so the unfinished steps
+  /// in between come first.
+  package var firstUnfinished: StepResult? {
+    let unfinished: [StepResult] = filter { !$0.isComplete }
+    return unfinished.first { result in
+      !unfinished.contains {
+        $0.step.id > result.step.id && $0.step.id == result.unimplementedStepID
+      }
+    }
+  }
 }

@@ -53,11 +53,9 @@ package struct GradingSession: Sendable {
     progress.update("\(activity) looking for the bug")
     let explainer = FailureExplainer(submission, launcher: launcher, context: context)
     for index in results.indices { results[index] = await explainer.explain(results[index]) }
-    if step != nil {
-      results[0].earlierFailure = await submission.earlierFailure(
-        behind: results[0], launcher: launcher)
-    }
-    return results
+    guard step != nil else { return results }
+    let finder = NextStepFinder(submission, launcher: launcher, context: context)
+    return [await finder.directing(results[0])]
   }
 
   /// Returns a launcher for a caller that schedules the steps itself.

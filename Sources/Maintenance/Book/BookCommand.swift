@@ -8,9 +8,7 @@ package enum BookCommand {
     guard let output = arguments.values["--output"] else {
       return try await serve(arguments, context)
     }
-    if let option = ["--port", "--no-open"].first(where: arguments.has) {
-      throw UsageError("--output and \(option) can't be used together.")
-    }
+    try arguments.reject("--output", with: "--port", "--no-open")
     guard !output.isEmpty else { throw UsageError("--output needs the name of a folder.") }
     let basePath = try basePath(from: arguments.values["--base-path"] ?? "/")
     let cloneURL: CloneURL? = try arguments.values["--clone-url"].map(CloneURL.init)

@@ -86,7 +86,7 @@ final class ChapterCertifier: Sendable {
     return stubs.map { counts[$0, default: 0] >= 3 ? $0 : nil }
   }
 
-  /// Grades a job's steps in order, and stops at the first failure.
+  /// Grades a job's steps in order, and stops at the first failure that decides the job.
   func grade(_ job: GradingJob, stub: [String: String]?) async throws -> Certifier.Grade {
     var candidate = Candidate(job: job, digest: job.files.codeDigest)
     let stubCandidate = stub.map { files in
@@ -113,12 +113,15 @@ final class ChapterCertifier: Sendable {
             notes: notes))
         results[results.count - 1].location = location
       }
-      if results.last?.isComplete == false { break }
+      guard let last = results.last, !last.isComplete else { continue }
+      if job.expectedRule == nil || job.runsEnginesOnly || !last.isCrashOrHang { break }
     }
-    guard job.expectedRule != nil, !job.runsEnginesOnly, let last = results.last, !last.isComplete
+    // A learner's directions come from the first failure.
+    guard job.expectedRule != nil, !job.runsEnginesOnly,
+      let first = results.first(where: { !$0.isComplete })
     else { return .results(results) }
-    let key: String = candidate.key(for: last.step)
-    return .results(results, try await locator.accuracy(of: last, in: job, cacheKey: key))
+    let key: String = candidate.key(for: first.step)
+    return .results(results, try await locator.accuracy(of: first, in: job, cacheKey: key))
   }
 
   /// The outcome of a step that passed without reaching a `todo`.

@@ -47,7 +47,11 @@ struct MutationResult: Sendable {
     passedByStep = Dictionary(
       uniqueKeysWithValues: results.filter { $0.status == .passed || !$0.isComplete }
         .map { ($0.step.number, $0.status == .passed) })
-    let failure = results.first { !$0.isComplete }
+    // A mutant that crashes or hangs also stops the earlier steps whose checks call its code.
+    let failure = results.first {
+      !$0.isComplete
+        && !(mutant.brokenRule != nil && $0.step.id < mutant.step.id && $0.isCrashOrHang)
+    }
     messageFlaw = failure?.messageFlaw
     let rule = failure?.violation?.rule.id ?? failure?.status.rawValue ?? ""
     switch (failure, mutant.brokenRule) {
@@ -92,6 +96,8 @@ extension Mutant {
 }
 
 extension StepResult {
+  var isCrashOrHang: Bool { status == .crashed || status == .timeout }
+
   /// A description of what's wrong with a failure's expected and actual values, if anything.
   var messageFlaw: String? {
     guard status == .failed else { return nil }

@@ -1,6 +1,7 @@
 /// A min-heap of actions ordered by due time. Ties are broken by insertion order.
 ///
 /// The methods are inlinable because the simulator calls them on every sleep.
+/// After editing an inlinable body, delete `.build`, or optimized modules keep the old one.
 public struct TimerHeap<Action> {
   public struct Element {
     public let due: Int64
@@ -30,7 +31,7 @@ public struct TimerHeap<Action> {
   @inlinable public var first: Element? { elements.first }
 
   /// Returns the element with the given ID, in O(n) time.
-  @inlinable public func element(withID id: Int) -> Element? { elements.first { $0.id == id } }
+  public func element(withID id: Int) -> Element? { elements.first { $0.id == id } }
 
   /// Adds an action and returns its ID.
   @discardableResult

@@ -112,6 +112,7 @@ public struct Trace: Hashable, Sendable {
     }
 
     // Inlinable, because clusters record millions of events.
+    // After editing an inlinable body, delete `.build`, or optimized modules keep the old one.
     @inlinable public init(
       time: Int64 = 0, _ kind: Kind, _ server: ServerID? = nil, peer: ServerID? = nil,
       number: Int? = nil, _ fill: (inout Event) -> Void = { _ in }

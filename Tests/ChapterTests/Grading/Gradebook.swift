@@ -60,9 +60,9 @@ actor Gradebook {
     await grading.start(candidates)
     let result: StepResult = try await grading.unexplainedResult(of: step)
     guard result.status == .todo else { return nil }
-    // An earlier step's checks may find a bug in a step that's written but blocked.
-    if !step.functions.isEmpty, !grading.unwrittenSteps.contains(step),
-      try await grading.results(through: step).last?.isFailure == true
+    // In another design, a step that looks unwritten can pass, and then it won't fail the run.
+    if let next = grading.unwrittenSteps.first(where: { !$0.isOptional }), next != step,
+      try await grading.unexplainedResult(of: next).isComplete
     {
       return nil
     }
@@ -101,7 +101,8 @@ actor Gradebook {
     let note = ResultFormatter.unimplementedNote(result)
     if isWholeChapter { results = try await finish(chapter: id.chapter) }
     guard !isWholeChapter || failsRun(result, among: results) else { return .skipped(reason: note) }
-    let hint = Invocation.of("hint \(result.unimplementedStepID ?? id)")
+    let hint = Invocation.of(
+      "hint \(result.earlierFailure?.id ?? result.unimplementedStepID ?? id)")
     return .unfinished(
       reason: "\(result.step.heading): \(note).\nIf you're stuck, run `\(hint)`.",
       at: result.position)
@@ -112,7 +113,7 @@ actor Gradebook {
   /// A plain `swift test` covers chapters that the learner hasn't reached, so it tolerates
   /// unwritten steps as long as something has been written.
   private func failsRun(_ result: StepResult, among results: [StepResult]) -> Bool {
-    guard results.first(where: { !$0.isComplete }) == result, !results.contains(where: \.isFailure)
+    guard results.firstUnfinished == result, !results.contains(where: \.isFailure)
     else { return false }
     return !selection.isWholeWorkbook
       || result.step.id.chapter == 1 && results.allSatisfy { $0.status == .todo }

@@ -96,6 +96,29 @@ import Testing
     #expect(!workbook.exists(".workbook/finale"))
   }
 
+  @Test(.fastPath) func `a single answer runs beside the solution`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let folders = try addLearners("ada", to: workbook)
+    try workbook.write("let x = nonsense", to: "ada/Chapters/\(chapter.folder)/Extra.swift")
+    let context: CommandContext = try workbook.withProducts()
+    #expect(await workbook.run("finale --of \(folders[0]) --solution", in: context) == 1)
+    #expect(workbook.errors.text.contains("ada's answer doesn't compile."))
+  }
+
+  @Test func `an answer that can't be graded isn't said to pass`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    let broken: Answer = Answer(
+      program: ChapterProgram(executable: URL(fileURLWithPath: "/usr/bin/false")), target: .learner,
+      owner: try owners(addLearners("cem", to: workbook), in: workbook)[0])
+    let cluster = try LocalCluster(helper.plan(3), answers: [.solution(of: chapter), broken])
+    let report: String = await cluster.failureReport(for: WorkbookError("No."), style: .plain)
+      .joined(separator: " ").collapsingWhitespace
+    #expect(report.contains("cem's answer couldn't be graded") && !report.contains("passes"))
+  }
+
   @Test func `folders with the same name are told apart by their paths`() throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }

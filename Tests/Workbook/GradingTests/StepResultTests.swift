@@ -36,20 +36,18 @@ import Testing
     #expect(ResultFormatter.lines(for: resultWithOutput).last == "           hello")
   }
 
-  @Test func `a missing or broken later step doesn't fail the current step`() {
+  @Test func `a missing later step doesn't fail the current step, but a crash in it does`() {
     let laterStep = ReportLine.unimplemented(
       heading: "9.4 Later", path: "/anywhere/Chapters/01-Tasks/State.swift", line: 7)
-    let partialResult = makeResult([checkingLine, .preparing, laterStep])
+    let partialResult = makeResult([.needs(step: "9.4"), checkingLine, laterStep])
     #expect(partialResult.status == .passed)
     #expect(
       ResultFormatter.lines(for: partialResult) == [
         "  ✓ 9.1  A step, passing so far (the remaining checks need step 9.4)"
       ]
     )
-    let interrupted = makeResult([checkingLine, .preparing], exitStatus: .signaled(4))
-    #expect(interrupted.status == .passed)
-    #expect(ResultFormatter.headline(for: interrupted).contains("passing so far"))
-    #expect(makeResult([.preparing, checkingLine], exitStatus: .signaled(4)).status == .crashed)
+    let crash = makeResult([.needs(step: "9.4"), checkingLine], exitStatus: .signaled(4))
+    #expect(crash.status == .crashed)
   }
 
   @Test func `an unimplemented step points to its todo`() {

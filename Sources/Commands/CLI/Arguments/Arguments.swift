@@ -8,12 +8,12 @@ package struct Arguments: Hashable {
   private let commandName: String
   package private(set) var positionals: [String] = []
   private(set) var flags: Set<String> = []
-  /// Each option's last value.
+  /// Each option's value, or for `--of`, its last one.
   package private(set) var values: [String: String] = [:]
-  /// Every value of `--of`, if there are several and the subcommand can use them all.
+  /// Every value of `--of`, if the subcommand is to run more than one answer.
   package private(set) var learnerFolders: [String] = []
 
-  /// - Throws: `UsageError` for an unknown option, a missing value, or an extra argument.
+  /// - Throws: `UsageError` for an unknown option, a missing or second value, or an extra argument.
   init(_ arguments: [String], command: Subcommand) throws {
     self.commandName = command.name
     var remaining = arguments[...]
@@ -36,16 +36,26 @@ package struct Arguments: Hashable {
       guard let value = parts.count == 2 ? parts[1] : remaining.popFirst() else {
         throw UsageError("Missing value for '\(option.term)'.")
       }
+      if option.term == Subcommand.HelpEntry.learnerFolders.term {
+        learnerFolders.append(value)
+      } else if values[option.name] ?? value != value {
+        throw UsageError("\(option.name) takes only one value, but it was given more than once.")
+      }
       values[option.name] = value
-      if option.term == Subcommand.HelpEntry.learnerFolders.term { learnerFolders.append(value) }
     }
-    if learnerFolders.count == 1 { learnerFolders = [] }
+    if learnerFolders.count == 1, gradingTarget == .learner { learnerFolders = [] }
     if positionals.count > command.maxPositionals {
       throw UsageError("Unexpected argument '\(positionals[command.maxPositionals])'.")
     }
   }
 
   package func has(_ option: String) -> Bool { flags.contains(option) || values[option] != nil }
+
+  /// Throws a `UsageError` if `option` is given along with any of `others`.
+  package func reject(_ option: String, with others: String...) throws {
+    guard has(option), let other = others.first(where: has) else { return }
+    throw UsageError("\(option) and \(other) can't be used together.")
+  }
 
   /// Whether to run the learner's code or the reference solution.
   package var gradingTarget: GradingTarget { has("--solution") ? .solution : .learner }

@@ -72,7 +72,7 @@ struct RuleChecker {
     guard target == .learner else { return result }
     let submission = Submission(chapter: chapter, context: context)
     return await FailureExplainer(submission, launcher: launcher, context: context)
-      .explainInPlace(result)
+      .explain(result)
   }
 
   /// Returns the program with full debug information for the learner's code.

@@ -33,6 +33,7 @@ extension Subcommand {
     let selectedChapters = try arguments.value("--chapters", "a chapter or a range, such as 1-4") {
       parseChapters($0, among: context.chapters)
     }
+    try arguments.reject("--watch", with: "--json")
     let isWatching = arguments.has("--watch")
     let wantsJSON = arguments.has("--json")
     if arguments.positionals.isEmpty, !isWatching, !wantsJSON, selectedChapters == nil {
@@ -50,7 +51,6 @@ extension Subcommand {
     }
     guard !folders.isEmpty, !isWatching || folders.count == requested.count else { return 1 }
     if isWatching {
-      guard !wantsJSON else { throw UsageError("--watch and --json can't be used together.") }
       let chapters =
         selectedChapters ?? context.chapters.filter { $0.number <= Chapter.defaultNumber }
       try await Workshop(folders: folders, chapters: chapters, context: context).watch()

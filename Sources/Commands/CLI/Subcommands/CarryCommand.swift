@@ -34,17 +34,11 @@ extension Subcommand {
       "Backups go to .workbook/backups.",
     ]
   ) { arguments, context in
-    if arguments.has("--undo"), let other = ["--adapt", "--solution"].first(where: arguments.has) {
-      throw UsageError("--undo and \(other) can't be used together.")
-    }
-    if arguments.gradingTarget == .solution {
-      guard arguments.values["--adapt"] == nil else {
-        throw UsageError("--adapt and --solution can't be used together.")
-      }
-      if arguments.positionals.isEmpty {
-        try SolutionCopies(context: context).regenerateAll()
-        return 0
-      }
+    try arguments.reject("--undo", with: "--adapt", "--solution")
+    try arguments.reject("--adapt", with: "--solution")
+    if arguments.gradingTarget == .solution, arguments.positionals.isEmpty {
+      try SolutionCopies(context: context).regenerateAll()
+      return 0
     }
     let chapter = try arguments.chapter()
     guard !chapter.inheritedFiles.isEmpty else {

@@ -23,7 +23,7 @@ extension Subcommand {
       .init("--tasks <n>", "The number of concurrent tasks, from 1 to 12. (default: 2)"),
       .init("--threads", "Use real threads. These runs aren't reproducible."),
       .init("--model <name>", "The consistency model. (values: \(modelList); default: sequential)"),
-      .init("--solution", "With 2.2, use the reference solution instead of your code."),
+      .init("--solution", "With 2.2, use the reference solution, as 6 and 7 always do."),
     ],
     examples: [
       .init("explore 2", "Follow a lost update, event by event."),
@@ -35,8 +35,14 @@ extension Subcommand {
     let selection = try arguments.selection()
     let seed = try arguments.seed()
     let client = RunnerClient(context)
+    func reject(_ options: String...) throws {
+      guard let option = options.first(where: arguments.has) else { return }
+      throw UsageError("'explore \(selection.number)' doesn't take \(option).")
+    }
     switch (selection.chapter.number, selection.step?.number) {
     case (2, nil):
+      try reject("--model", "--solution")
+      try arguments.reject("--threads", with: "--seed", "--tasks")
       let tasks = try arguments.integer("--tasks", in: 1...12) ?? 2
       let width = context.console.style.width
       context.console.write(
@@ -44,11 +50,13 @@ extension Subcommand {
           ? RealThreads.lines() : try RacyCounter.lines(seed: seed, tasks: tasks, width: width))
       return 0
     case (2, "2.2"):
+      try reject("--model", "--threads")
       let tasks = try arguments.integer("--tasks", in: 1...12) ?? 2
       let request = RunnerRequest(
         .explore, selection.chapter, step: selection.step, [.seed: seed ?? 7, .tasks: tasks])
       return try await client.show(request, target: arguments.gradingTarget)
     case (6, nil):
+      try reject("--tasks", "--threads")
       let model = arguments.values["--model"] ?? "sequential"
       guard models.contains(model) else {
         throw UsageError("Unknown model '\(model)'. Choose from: \(modelList).")
@@ -56,6 +64,7 @@ extension Subcommand {
       let request = RunnerRequest(.explore, selection.chapter, [.model: model, .seed: seed ?? 1])
       return try await client.show(request, target: .solution)
     case (7, nil):
+      try reject("--seed", "--tasks", "--threads", "--model")
       return try await client.show(RunnerRequest(.explore, selection.chapter), target: .solution)
     default:
       throw UsageError(

@@ -18,7 +18,7 @@ extension Subcommand {
       .init(
         "--catch-up",
         "Write the solution for every unfinished step through this one, and keep those that pass."),
-      .init("--yes", "Ignored. This command never asks for confirmation."),
+      .init("--yes", "Don't ask for confirmation, which is also the default."),
     ],
     examples: [
       .init("reset 1", "Start chapter 1 over."), .init("reset 1.3", "Redo step 1.3."),

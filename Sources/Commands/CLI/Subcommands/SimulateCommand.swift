@@ -81,6 +81,8 @@ extension Subcommand {
     if chapter.scenarios.isEmpty, let option = clusterOptions.first(where: arguments.has) {
       throw UsageError("\(option) works only with \(clusterChapters).")
     }
+    // `--checker mine` runs the learner's checker, even on the solution's cluster.
+    if arguments.values["--checker"] != "mine" { try arguments.reject("--of", with: "--solution") }
     let target = arguments.gradingTarget
     let seed = try arguments.seed()
     let maxServers = chapter.scenarios.map(\.servers.upperBound).max() ?? 5
@@ -123,13 +125,11 @@ extension Subcommand {
     if checker != nil { request.options[.history] = history.path }
     let exitCode = try await client.show(request, target: target)
     guard exitCode == 0 else { return exitCode }
-    if let checker {
-      context.console.write("")
-      let request = RunnerRequest(.judge, checker.chapter, [.history: history.path])
-      return try await client.show(request, target: checker.target)
-    }
     if let page { await context.show(page, openInBrowser: arguments.has("--open")) }
-    return 0
+    guard let checker else { return 0 }
+    context.console.write("")
+    return try await client.show(
+      RunnerRequest(.judge, checker.chapter, [.history: history.path]), target: checker.target)
   }
 
   private static func parseScenario(from arguments: Arguments, chapter: Chapter) throws -> String {
@@ -175,9 +175,7 @@ extension Subcommand {
       guard port == nil else { throw UsageError("--page requires --live.") }
       return nil
     }
-    if let other = ["--html", "--svg", "--trace", "--diagram"].first(where: arguments.has) {
-      throw UsageError("--live and \(other) can't be used together.")
-    }
+    try arguments.reject("--live", with: "--html", "--svg", "--trace", "--diagram", "--checker")
     return port ?? 0
   }
 

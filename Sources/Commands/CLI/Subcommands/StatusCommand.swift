@@ -13,9 +13,7 @@ extension Subcommand {
     exitCodes: .standardExitCodes,
     maxPositionals: 0
   ) { arguments, context in
-    guard !arguments.has("--short") || !arguments.has("--full") else {
-      throw UsageError("--short and --full can't be used together.")
-    }
+    try arguments.reject("--short", with: "--full")
     if arguments.has("--short") { try context.setTrack(.short) }
     if arguments.has("--full") { try context.setTrack(.full) }
     let console = context.console

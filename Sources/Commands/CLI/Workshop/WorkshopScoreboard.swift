@@ -73,7 +73,7 @@ struct WorkshopScoreboard {
       }
     }
     guard problems.isEmpty else { return problems }
-    let next = learner.results.flatMap(\.result.stepResults).first { !$0.isComplete }?.step
+    let next = learner.results.flatMap(\.result.stepResults).firstUnfinished?.step
     return style.wrapped(next.map { "next: \($0.heading)" } ?? "every chapter is done", indent: 2)
   }
 

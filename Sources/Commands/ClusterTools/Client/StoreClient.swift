@@ -102,6 +102,20 @@ package final class StoreClient {
     exchange(operation, port: port, timeout: timeout).0
   }
 
+  /// Sends operations to the current server all at once, and returns how many it acknowledged.
+  func pipeline(_ operations: [KeyValue.Operation], timeout: Duration) -> Int {
+    var reader: RedisReader = RedisReader()
+    var responses: [RedisValue] = []
+    let bytes: [UInt8] = operations.flatMap(\.redisBytes)
+    _ = try? connections.send(bytes, port: ports[currentServerIndex], timeout: timeout) {
+      chunk -> Bool? in
+      reader.add(chunk)
+      while let response = try reader.next() { responses.append(response) }
+      return responses.count < operations.count ? nil : true
+    }
+    return zip(operations, responses).count { $0.decodeAnswer(from: $1) != nil }
+  }
+
   /// Sends a request to one server, and returns the response and the redirect port, if any.
   private func exchange(
     _ request: some StoreRequest, port: Int, timeout: Duration
@@ -109,8 +123,7 @@ package final class StoreClient {
     let server = ports.firstIndex(of: port).map { "S\($0 + 1)" } ?? "the server at port \(port)"
     do throws(LoopbackConnection.Failure) {
       var reader = RedisReader()
-      let bytes = RedisValue.command(request.redisArguments.map { Array($0.utf8) }).bytes
-      let value = try connections.send(bytes, port: port, timeout: timeout) { chunk in
+      let value = try connections.send(request.redisBytes, port: port, timeout: timeout) { chunk in
         reader.add(chunk)
         return try reader.next()
       }
@@ -185,6 +198,8 @@ extension ClientRequest: StoreRequest {
 }
 
 extension StoreRequest {
+  var redisBytes: [UInt8] { RedisValue.command(redisArguments.map { Array($0.utf8) }).bytes }
+
   func interpret(_ value: RedisValue, from server: String) -> StoreClient.Response {
     if let answer = decodeAnswer(from: value) { return .answered(answer) }
     guard case .error(let text) = value else {

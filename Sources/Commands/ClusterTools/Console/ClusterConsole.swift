@@ -159,6 +159,7 @@ struct ClusterConsole: Sendable {
 
 extension ClusterCommands {
   static func cluster(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
+    try arguments.reject("--page", with: "--no-page")
     let chapters = Curriculum.chapters(with: .cluster)
     var plan = try LocalCluster.Plan(
       command: "cluster", arguments, chapters: chapters, context: context)

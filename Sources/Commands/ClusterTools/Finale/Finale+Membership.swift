@@ -10,7 +10,7 @@ extension Finale {
     let originalIDs = Array(cluster.servers)
     beginSection("All \(originalIDs.count) servers agree and compact their logs")
     try await reportLeader(isFirst: true)
-    try writeUntilCompacted()
+    try await writeUntilCompacted()
 
     beginSection("The servers are replaced one by one while clients increment a counter")
     let ports = Array(cluster.allClientPorts.prefix(2 * originalIDs.count))
@@ -46,18 +46,13 @@ extension Finale {
     reportPass("S\(leader.server) is the leader. The configuration is \(cluster.members.names).")
   }
 
-  private mutating func writeUntilCompacted() throws {
+  private mutating func writeUntilCompacted() async throws {
     let progress = ProgressIndicator("writing …", console: console)
     defer { progress.end() }
     while let status = cluster.statuses.first(where: { $0.snapshot == nil }) {
-      guard writeCount < Self.maxWrites else {
-        throw cluster.violation(
-          "S\(status.server) took no snapshot during \(writeCount) writes to "
-            + "\(Self.keyCount) keys.",
-          "Log compaction keeps a log from growing forever.", "§7",
-          expected: "at least one snapshot", actual: "no snapshot")
-      }
+      guard writeCount < Self.maxWrites else { throw missingSnapshot(on: status.server) }
       try writeBatch()
+      try await waitForFollowers()
     }
     reportPass("\(writeCount) writes were acknowledged, and every log has been compacted.")
   }
@@ -66,6 +61,7 @@ extension Finale {
   private func replaceServer(from originals: [Int], _ counter: SoakCounter) async throws -> String {
     let progress = ProgressIndicator("replacing …", console: console)
     defer { progress.end() }
+    try await waitForFollowers()
     var summary = ""
     let pause = try await counter.longestPause(timeout: Self.timeout) {
       let newServer = try await cluster.addServer()

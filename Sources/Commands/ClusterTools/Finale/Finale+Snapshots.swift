@@ -19,7 +19,9 @@ extension Finale {
 
     beginSection("S\(lastServer) starts for the first time, with an empty disk")
     try await cluster.restart(lastServer)
+    try writeUntilSnapshot(on: lastServer)
     let snapshot = try await waitForSnapshot(on: lastServer)
+    try await waitForFollowers()
     reportPass(
       "S\(lastServer) received a \(snapshot.bytes)-byte snapshot that replaces "
         + "\(snapshot.lastIncludedIndex) entries.")
@@ -39,29 +41,37 @@ extension Finale {
       let server = servers[crashCount % servers.count]
       try await cluster.kill(server)
       crashCount += 1
-      if cluster.runningServers.count >= quorumSize { try writeBatch() }
+      if cluster.runningServers.count >= quorumSize { try writeBatch(Self.batchSize / 4) }
       try await cluster.restart(server)
-      try writeBatch()
+      // The crashes take most of the time, so they get rarer as the log grows.
+      for _ in 0...writeCount / (4 * Self.batchSize) {
+        try await waitForFollowers()
+        try writeBatch()
+      }
+      try await waitForFollowers()
       for status in cluster.statuses {
         guard let snapshot = status.snapshot else { continue }
         snapshotIndexes[status.server, default: []].insert(snapshot.lastIncludedIndex)
       }
     }
     if let server = servers.first(where: { snapshotIndexes[$0] == nil }) {
-      throw cluster.violation(
-        "S\(server) took no snapshot during \(writeCount) writes to \(Self.keyCount) keys, "
-          + "so its log grows forever.",
-        "Steps 9.3 and 9.5: `persist` takes a snapshot whenever `isSnapshotDue` returns true.",
-        "§7", expected: "at least one snapshot", actual: "no snapshot")
+      throw missingSnapshot(on: server)
     }
     let minCompactions = snapshotIndexes.values.map(\.count).min() ?? 0
     reportPass(
-      "\(writeCount) writes to \(Self.keyCount) keys were acknowledged despite \(crashCount) "
-        + "crashes. Every log was compacted at least \(minCompactions) times.")
+      "\(writeCount) writes were acknowledged despite \(crashCount) crashes. Every log was "
+        + "compacted at least \(minCompactions == 1 ? "once" : "\(minCompactions) times").")
   }
 
-  mutating func writeBatch() throws {
-    for _ in 1...50 { try writeOnce(keyCount: Self.keyCount) }
+  /// Keeps writing until a server has a snapshot, or the leader has had to compact again.
+  ///
+  /// A leader that backs up one entry per heartbeat would take minutes to reach its snapshot, but
+  /// the next compaction overtakes its `nextIndex`.
+  private mutating func writeUntilSnapshot(on server: Int) throws {
+    let progress = ProgressIndicator("writing …", console: console)
+    defer { progress.end() }
+    let limit: Int = writeCount + Self.maxWrites
+    while writeCount < limit, cluster.status(of: server)?.snapshot == nil { try writeBatch() }
   }
 
   private func waitForSnapshot(on server: Int) async throws -> ServerStatus.Snapshot {

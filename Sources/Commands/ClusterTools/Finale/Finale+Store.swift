@@ -23,10 +23,10 @@ extension Finale {
     }
   }
 
-  /// Returns a unique value and a key for it, cycling through `keyCount` keys.
-  mutating func nextKeyValuePair(keyCount: Int = .max) -> (key: String, value: String) {
+  /// Returns a unique key and value.
+  mutating func nextKeyValuePair() -> (key: String, value: String) {
     writeCount += 1
-    return ("key-\(writeCount % keyCount)", "value-\(writeCount)")
+    return ("key-\(writeCount)", "value-\(writeCount)")
   }
 
   mutating func write(_ count: Int) throws {
@@ -36,9 +36,10 @@ extension Finale {
     reportPass("\(count) consecutive writes were acknowledged.")
   }
 
-  /// Writes one key, and records the value once the write is acknowledged.
-  mutating func writeOnce(keyCount: Int = .max) throws {
-    let (key, value) = nextKeyValuePair(keyCount: keyCount)
+  /// Writes one key, by default a new one, and records the value once the write is acknowledged.
+  mutating func writeOnce(key: String? = nil) throws {
+    let (newKey, value) = nextKeyValuePair()
+    let key: String = key ?? newKey
     if let reason = try send(.put(key: key, value: value)).reason {
       throw cluster.missedDeadline(
         "A write wasn't acknowledged, although a quorum is running. \(reason)",

@@ -10,6 +10,7 @@ struct Finale {
   /// The last acknowledged value of each key, which must survive every later fault.
   var acknowledgedValues: [String: String] = [:]
   var writeCount = 0
+  var batchCount: Int = 0
   private var sectionNumber = 0
 
   /// How long to wait for the cluster to make progress. It's long enough for many split votes.
@@ -17,10 +18,6 @@ struct Finale {
   static let timeoutDescription = ResultFormatter.describe(timeout)
   /// How long to watch a cluster that has no quorum.
   static var observationTime: Duration { LocalCluster.electionTimeout.upperBound * 10 }
-  /// How many keys to overwrite while waiting for compaction. A low count keeps snapshots small.
-  static let keyCount = 8
-  /// Every server must compact its log within this many writes.
-  static let maxWrites = 5_000
 
   init(_ cluster: LocalCluster, console: Console) {
     self.cluster = cluster

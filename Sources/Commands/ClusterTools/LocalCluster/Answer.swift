@@ -77,7 +77,8 @@ extension LocalCluster.Plan {
         continue
       }
       answer.owner = owner
-      if let step = try answer.session(for: owner).makeLauncher().firstUnfinishedStep(of: chapter) {
+      let launcher: StepLauncher = try answer.session(for: owner).makeLauncher()
+      if let step = try await launcher.firstUnfinishedStep(of: chapter) {
         problems += context.console.style.advice(
           "\(owner.name) hasn't finished step \(step.heading).", commands: [tip])
       }

@@ -16,7 +16,7 @@ extension LocalCluster {
       }
       return ["", "    \(style.failure("✗")) " + message] + style.advice("", commands: tips)
     }
-    let (verdict, checkTips) = await blame()
+    let (verdict, checkTips) = await checkResults()
     let tips = checkTips + [(plan.clusterCommandLine, "explore the same servers interactively")]
     guard let failure = error as? RuleViolation else {
       return [""] + style.advice((namingOwners(in: "\(error) ") + verdict).trimmed, commands: tips)
@@ -40,22 +40,34 @@ extension LocalCluster {
     return (answer.owner?.checkCommand(chapter) ?? own, "grade each step to locate the bug")
   }
 
-  /// Returns sentences that say whose code is at fault, and the commands that show why.
+  /// Returns sentences that say whose code fails `check`, and the commands that show why.
   ///
   /// This grades every learner's answer, because a symptom can appear on a correct server, such as
   /// a follower that has trusted a buggy leader.
-  private func blame() async -> (verdict: String, tips: [(String, String)]) {
+  private func checkResults() async -> (verdict: String, tips: [(String, String)]) {
     guard answers.count > 1 else { return ("", [checkTip(for: 1)]) }
-    var verdict: String = ""
+    var sentences: [String] = []
     var tips: [(String, String)] = []
     for answer in answers {
-      guard let owner = answer.owner,
-        let failure = try? await answer.session(for: owner).grade(nil).first(where: \.isFailure)
-      else { continue }
-      verdict += "\(owner.name)'s answer fails step \(failure.step.heading). "
-      tips.append((owner.checkCommand(failure.step.number), "locate the bug"))
+      guard let owner = answer.owner else { continue }
+      do {
+        let results: [StepResult] = try await answer.session(for: owner).grade(nil)
+        guard let result = results.first(where: \.isFailure) ?? results.firstUnfinished else {
+          continue
+        }
+        let verb: String = result.isFailure ? "fails" : "hasn't finished"
+        sentences.append("\(owner.name)'s answer \(verb) step \(result.step.heading).")
+        tips.append((owner.checkCommand(result.step.number), "see why"))
+      } catch {
+        let reason: String = "\(error)".printable(maxLength: 200)
+        sentences.append("\(owner.name)'s answer couldn't be graded (\(reason)).")
+        tips.append((owner.checkCommand(plan.chapter.number), "try again"))
+      }
     }
-    guard tips.isEmpty else { return (verdict, tips) }
-    return ("Every answer passes `check`, so the grader can't tell whose code is at fault. ", [])
+    guard !tips.isEmpty else {
+      return ("Every answer passes `check`, so the grader can't tell whose code is at fault. ", [])
+    }
+    let caveat: String = "The grader can't tell whose code caused this failure, but it found this:"
+    return (([caveat] + sentences + [""]).joined(separator: " "), tips)
   }
 }

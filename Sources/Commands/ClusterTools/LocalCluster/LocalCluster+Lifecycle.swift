@@ -20,12 +20,12 @@ extension LocalCluster.Plan {
       folder: context.url(".workbook/\(command)"), root: context.root,
       isTraced: arguments.values["--trace"] != nil || arguments.values["--html"] != nil)
     learnerFolders = arguments.learnerFolders
-    guard learnerFolders.count <= serverCount else {
-      let advice =
-        learnerFolders.count > 9
-        ? "Run them in groups of at most 9." : "Add --servers \(learnerFolders.count | 1)."
-      throw UsageError(
-        "There are \(learnerFolders.count) answers for \(serverCount) servers. \(advice)")
+    let count: Int = learnerFolders.count + (target == .solution ? 1 : 0)
+    guard count <= serverCount else {
+      let advice: String =
+        count > 9 ? "Run them in groups of at most 9." : "Add --servers \(count | 1)."
+      let answers: String = "\(count) answers" + (target == .solution ? ", with the solution," : "")
+      throw UsageError("There are \(answers) for \(serverCount) servers. \(advice)")
     }
     writtenBy = arguments.values["--written-by"]
     guard let writtenBy else { return }
@@ -46,7 +46,7 @@ extension LocalCluster.Plan {
   var clusterCommandLine: String {
     "cluster" + (chapter.number == Chapter.defaultNumber ? "" : " --chapter \(chapter.number)")
       + (target == .solution ? " --solution" : "")
-      + (learnerFolders.count > 5 ? " --servers \(serverCount)" : "")
+      + (learnerFolders.count >= 5 && serverCount > 5 ? " --servers \(serverCount)" : "")
       + learnerFolders.map { " --of \($0.shellQuoted.escapingControlCharacters)" }.joined()
   }
 }

@@ -2,8 +2,9 @@ package import Grading
 internal import Platform
 internal import Simulator
 
-/// Adds the likely location and the compiler's warnings to each of a chapter's failures, and moves
-/// a failure to a later step if that step's code causes it.
+/// Adds the likely location and the compiler's warnings to each of a chapter's failures.
+///
+/// It never changes a step's status.
 package actor FailureExplainer {
   /// The number of events to show before a crash or hang.
   private static let lastEventCount: Int = 10
@@ -11,9 +12,9 @@ package actor FailureExplainer {
   private let submission: Submission
   private let launcher: StepLauncher
   private let context: CommandContext
-  private var hasSeenFailure: Bool = false
-  /// The failures that earlier steps' checks found, by the step that owns the faulty code.
-  private var movedFailures: [Step: StepResult] = [:]
+  /// The failure that's shown in full, which is the only one that's searched for.
+  private var firstFailure: StepResult?
+  private var hybrid: HybridProgram?
   private var warnings: [Diagnostic]?
   // The verdict stands without these details, so an error here isn't worth reporting.
   private lazy var localizer: FaultLocalizer? =
@@ -26,52 +27,41 @@ package actor FailureExplainer {
   }
 
   /// Returns the result with its explanation. Pass the results one at a time, in step order.
-  ///
-  /// A step that fails because of a later one passes "so far", and the later one fails instead.
   package func explain(_ result: StepResult) async -> StepResult {
-    guard result.isFailure else {
-      guard var moved = movedFailures[result.step] else { return result }
-      (moved.notes, hasSeenFailure) = (result.notes, true)
-      return moved
-    }
-    let explained: StepResult = await explainInPlace(result)
-    // A step that still has a placeholder counts as unwritten, so it can't fail.
-    guard let owner = explained.blamedStep, owner.id > result.step.id,
-      !launcher.unwrittenSteps(of: submission.chapter, target: .learner).contains(owner)
-    else {
-      hasSeenFailure = true
-      return explained
-    }
-    let (interrupted, failure) = explained.moved(to: owner)
-    if movedFailures[owner] == nil { movedFailures[owner] = failure }
-    return interrupted
-  }
-
-  /// Returns the result with its explanation, whichever step's code causes it.
-  ///
-  /// Only the first failure is shown in full, so no later one is rerun.
-  package func explainInPlace(_ result: StepResult) async -> StepResult {
     guard result.isFailure else { return result }
-    let isFirst: Bool = !hasSeenFailure
+    let isFirst: Bool = firstFailure == nil
     async let events: [Fact] = isFirst ? lastEvents(before: result) : []
-    var explained: StepResult = await locate(result, byRerunning: isFirst)
+    var explained: StepResult = await locate(result)
     let facts: [Fact] = await events
     explained.violation?.facts += facts
     if warnings == nil { warnings = await submission.warnings(for: launcher.program, in: context) }
     explained.warnings = submission.describe(warnings ?? [], relevantTo: explained)
+    if isFirst { firstFailure = explained }
     return explained
   }
 
-  private func locate(_ result: StepResult, byRerunning reruns: Bool) async -> StepResult {
+  private func locate(_ result: StepResult) async -> StepResult {
     var result: StepResult = result
     if let missing = MissingFunction(of: result.step, in: submission, context: context) {
       result.blame(missing)
-    } else if let guess = result.location,
-      let location = try? await localizer?.locate(
-        guess, in: result.step, compiler: reruns ? compiler : nil, launcher: launcher)
+      return result
+    }
+    guard let guess = result.location, let localizer else { return result }
+    let location: FaultLocation?
+    if let first = firstFailure {
+      location = try? await localizer.locate(
+        guess, in: result.step, suspecting: first.location, using: hybrid)
+    } else {
+      hybrid = try? await localizer.program(for: guess, compiler: compiler, launcher: launcher)
+      location = try? await localizer.locate(guess, in: result.step, using: hybrid)
+    }
+    guard let location else { return result }
+    result.relocate(to: location)
+    result.blamedStep = submission.chapter.steps.first { $0.number == location.owner }
+    if let cause = firstFailure?.location, cause.isConfirmed, location.isConfirmed,
+      cause.suspects.first?.key == location.suspects.first?.key
     {
-      result.relocate(to: location)
-      result.blamedStep = submission.chapter.steps.first { $0.number == location.owner }
+      result.sameCauseAs = firstFailure?.step
     }
     return result
   }
@@ -85,6 +75,7 @@ package actor FailureExplainer {
   private func lastEvents(before result: StepResult) async -> [Fact] {
     let chapter: Chapter = submission.chapter
     guard result.status != .failed, result.location?.check != nil,
+      result.location?.isSlowToRerun == false,
       chapter.features.contains(.cluster), let run = result.violation?.run,
       let transcript = try? await launcher.transcript(
         ofRun: run, in: result.step, of: chapter, target: .learner)

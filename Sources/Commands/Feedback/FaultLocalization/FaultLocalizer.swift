@@ -19,8 +19,17 @@ package struct FaultLocalizer: Sendable {
     case cured
   }
 
-  /// The maximum number of functions to replace.
-  private static let maxTrials: Int = 40
+  /// How strongly the evidence favors a location's first suspect, if that isn't confirmed.
+  private enum Lead {
+    case none
+    /// It fits the evidence, and the other suspects may fit it as well.
+    case shared
+    /// Its replacement fixes more steps than any other.
+    case clear
+  }
+
+  /// The maximum number of functions to replace, normally and after a hang.
+  private static let maxTrials: (normal: Int, slow: Int) = (40, 6)
 
   private let comparison: SolutionComparison
 
@@ -28,79 +37,104 @@ package struct FaultLocalizer: Sendable {
 
   /// Improves a location without running any code.
   package func narrow(_ location: FaultLocation, in step: Step) -> FaultLocation {
-    assigning(narrow(location, using: SuspectList(comparison: comparison, trace: nil)), from: step)
+    narrow(location, in: step, using: SuspectList(comparison: comparison, trace: nil))
   }
 
-  /// Adds the step that owns the faulty code, if the evidence shows that it isn't the failing one.
-  ///
-  /// - Parameter isCured: Whether replacing the first suspect cures the failure.
-  private func assigning(_ location: FaultLocation, from step: Step, isCured: Bool = false)
+  private func narrow(_ location: FaultLocation, in step: Step, using list: SuspectList)
     -> FaultLocation
   {
-    guard let first = comparison.members(for: location.suspects).first,
-      let owner = comparison.ownership(of: first).owner(otherThan: step),
-      // A cluster step has no code, so the likeliest earlier step is the better direction.
-      location.evidence != .guess || isCured && step.functions.isEmpty && owner.id < step.id
-    else { return location }
-    var location: FaultLocation = location
-    location.owner = owner.number
-    return location
+    let changed: [Member] = comparison.members.filter { $0.isChanged && !$0.isAdded }
+    var candidates: [Member] = candidates(for: location, trace: list.trace)
+    let site: Member? =
+      location.evidence == .guess ? nil : comparison.members(for: location.suspects).first
+    // Without a rerun, the place of a crash is the best guess, unless only one function differs.
+    if let site, site.isChanged {
+      candidates = changed.count == 1 && location.evidence == .crashSite ? changed : [site]
+    }
+    let isConfirmed: Bool = changed.count == 1 && candidates.map(\.key) == changed.map(\.key)
+    return assigning(
+      blaming(candidates, isConfirmed: isConfirmed, insteadOf: location, using: list), from: step,
+      lead: site?.isChanged == true ? .shared : .none)
   }
 
-  private func narrow(_ location: FaultLocation, using list: SuspectList) -> FaultLocation {
-    let candidates = candidates(for: location, trace: list.trace)
-    let guesses = comparison.members(for: location.suspects)
-    // A crash in the learner's own code is better evidence than a mere difference.
-    if location.evidence == .line, let site = guesses.first, site.isChanged {
-      return blaming([site], isConfirmed: false, insteadOf: location, using: list)
+  /// Adds the step that owns the faulty code, if the evidence points away from the failing one.
+  private func assigning(_ location: FaultLocation, from step: Step, lead: Lead) -> FaultLocation {
+    let suspects: [Member] = comparison.members(for: location.suspects)
+    let isStepSuspected: Bool = suspects.contains {
+      comparison.ownership(of: $0).includes(step.number)
     }
-    let isOnlyChange = comparison.members.count { $0.isChanged && !$0.isAdded } == 1
-    return blaming(
-      candidates, isConfirmed: isOnlyChange && candidates.count == 1, insteadOf: location,
-      using: list)
+    guard let first = suspects.first,
+      location.isConfirmed || lead == .clear || lead == .shared && !isStepSuspected
+    else { return location }
+    var location: FaultLocation = location
+    location.owner = comparison.ownership(of: first).owner(otherThan: step)?.number
+    return location
   }
 
   /// Improves a location by rerunning its check. `launcher` supplies the options of the failed run.
   package func locate(
     _ location: FaultLocation, in step: Step, compiler: SubmissionCompiler?, launcher: StepLauncher
   ) async throws -> FaultLocation {
-    guard comparison.changes.count > 1, let check = location.check, let compiler,
-      let program = try await HybridProgram(comparison, compiler: compiler, launcher: launcher)
-    else { return narrow(location, in: step) }
-    let (baseline, trace) = try await program.baseline(of: step, check: check)
-    guard baseline != .passed else { return narrow(location, in: step) }
-    let list = SuspectList(comparison: comparison, trace: trace)
-    let (tested, isCured) = try await test(location, check, of: step, in: program, baseline, list)
-    return assigning(tested, from: step, isCured: isCured)
+    try await locate(
+      location, in: step, using: program(for: location, compiler: compiler, launcher: launcher))
+  }
+
+  /// Builds the program for the reruns, or returns nil if they're impossible or unnecessary.
+  func program(for location: FaultLocation, compiler: SubmissionCompiler?, launcher: StepLauncher)
+    async throws -> HybridProgram?
+  {
+    guard comparison.changes.count > 1, location.check != nil, let compiler else { return nil }
+    return try await HybridProgram(comparison, compiler: compiler, launcher: launcher)
   }
 
   /// Replaces each candidate in turn, and blames those that cure the failure.
-  private func test(
-    _ location: FaultLocation, _ check: Int, of step: Step, in program: HybridProgram,
-    _ baseline: TrialOutcome, _ list: SuspectList
-  ) async throws -> (FaultLocation, isCured: Bool) {
-    var candidates = candidates(for: location, trace: list.trace)
-    guard !candidates.isEmpty else { return (narrow(location, using: list), false) }
+  func locate(_ location: FaultLocation, in step: Step, using program: HybridProgram?) async throws
+    -> FaultLocation
+  {
+    guard let program, let check = location.check else { return narrow(location, in: step) }
+    let (baseline, trace) = try await program.baseline(of: step, check: check)
+    guard baseline != .passed else { return narrow(location, in: step) }
+    let list = SuspectList(comparison: comparison, trace: trace)
+    var candidates = candidates(for: location, trace: trace)
+    guard !candidates.isEmpty else { return narrow(location, in: step, using: list) }
+    func blame(_ members: [Member], isConfirmed: Bool = false, lead: Lead) -> FaultLocation {
+      let blamed = blaming(members, isConfirmed: isConfirmed, insteadOf: location, using: list)
+      return assigning(blamed, from: step, lead: lead)
+    }
 
-    let tried = Array(candidates.filter(program.canReplace).prefix(Self.maxTrials))
-    let effects = try await outcomes(replacingEach: tried, in: program, step, check)
+    let limit: Int = location.isSlowToRerun ? Self.maxTrials.slow : Self.maxTrials.normal
+    let tried = Array(candidates.filter(program.canReplace).prefix(limit))
+    let effects = try await program.outcomes(of: step, check: check, replacingEach: tried)
       .mapValues { Self.effect(of: $0, baseline: baseline) }
-    let cures = tried.filter { effects[$0.suspect] == .cured }
+    let cures = tried.filter { effects[$0.key] == .cured }
     guard cures.isEmpty else {
-      let ranked = try await ranked(cures, in: program, step)
+      let (ranked, lead) = try await ranked(cures, in: program, step)
       // If the first guess couldn't be replaced, it hasn't been ruled out.
       let untried = candidates.prefix(1).filter { !program.canReplace($0) }
-      return (blaming(ranked + untried, isConfirmed: true, insteadOf: location, using: list), true)
+      return blame(ranked + untried, isConfirmed: cures.count == 1, lead: lead)
     }
-    if location.evidence == .line { return (narrow(location, using: list), false) }
-    func effect(_ member: Member) -> Effect { effects[member.suspect] ?? .inconclusive }
+    func effect(_ member: Member) -> Effect { effects[member.key] ?? .inconclusive }
     candidates.sort { effect($0) > effect($1) }
-    if effect(candidates[0]) <= .inconclusive,
-      let group = try await jointCure(among: tried, in: program, step, check)
-    {
-      candidates = group
+    if effect(candidates[0]) > .inconclusive { return blame(candidates, lead: .shared) }
+    if let group = try await jointCure(among: tried, in: program, step, check) {
+      return blame(group, lead: .shared)
     }
-    return (blaming(candidates, isConfirmed: false, insteadOf: location, using: list), false)
+    return location.evidence == .crashSite
+      ? narrow(location, in: step, using: list) : blame(candidates, lead: .none)
+  }
+
+  /// Locates another step's failure with at most one rerun, which tests a confirmed cause.
+  func locate(
+    _ location: FaultLocation, in step: Step, suspecting cause: FaultLocation?,
+    using program: HybridProgram?
+  ) async throws -> FaultLocation {
+    guard let program, let check = location.check, let cause, cause.isConfirmed,
+      let cure = comparison.members.first(where: { $0.key == cause.cure }),
+      try await program.run(step, check: check, replacing: [cure]) == .passed
+    else { return narrow(location, in: step) }
+    let list = SuspectList(comparison: comparison, trace: nil)
+    let blamed = blaming([cure], isConfirmed: true, insteadOf: location, using: list)
+    return assigning(blamed, from: step, lead: .shared)
   }
 
   /// Returns the changed members that could explain a failure, most likely first.
@@ -135,22 +169,25 @@ package struct FaultLocalizer: Sendable {
     location.reached = Set((list.trace == nil ? used : called).map(\.key))
     guard let first = members.first else { return location }
     let suspects = list.suspects(blaming: members, areConfirmed: isConfirmed)
+    // The solution's version ignores a property that the learner added, so it cures the failure
+    // even if the bug is in the code that sets that property.
+    let hasOtherWriters = suspects.contains { $0.relation?.hasPrefix("which sets") == true }
+    let isCertain: Bool = isConfirmed && !hasOtherWriters
+    location.cure = isCertain ? first.key : nil
     // Keep a crash's exact line if it's in the blamed function or one of its helpers.
     let blamed = ([first] + list.helpers(of: first)).map(\.key)
-    if old.evidence == .line, let site = old.suspects.first, blamed.contains(site.key) {
+    if old.evidence != .guess, let site = old.suspects.first, blamed.contains(site.key) {
       // The line is better evidence than the first value of some property.
       let others: [Suspect] = suspects.dropFirst().filter { other in
         other.key != site.key
           && (other.relation != nil || members.contains { $0.key == other.key })
       }
       location.suspects = [site] + others
+      if isCertain { location.evidence = .line }
       return location
     }
-    // The solution's version ignores a property that the learner added, so it cures the failure
-    // even if the bug is in the code that sets that property.
-    let hasOtherWriters = suspects.contains { $0.relation?.hasPrefix("which sets") == true }
     location.suspects = suspects
-    location.evidence = isConfirmed && !hasOtherWriters ? .comparison : .guess
+    location.evidence = isCertain ? .comparison : .guess
     return location
   }
 
@@ -160,34 +197,25 @@ package struct FaultLocalizer: Sendable {
     return outcome == baseline ? .unchanged : .inconclusive
   }
 
-  /// Puts the cures that pass the whole step first, since one can merely hide a bug from one check.
+  /// Orders cures by how many failing steps they fix, since one can merely hide a bug from a check.
+  ///
+  /// The steps that are tried are this one, and those in which the functions were written.
   private func ranked(_ cures: [Member], in program: HybridProgram, _ step: Step) async throws
-    -> [Member]
+    -> ([Member], Lead)
   {
-    guard cures.count > 1 else { return cures }
-    let outcomes = try await outcomes(replacingEach: cures, in: program, step, nil)
-    return cures.filter { outcomes[$0.suspect] == .passed }
-      + cures.filter { outcomes[$0.suspect] != .passed }
-  }
-
-  /// Runs one trial for each function, as many at once as there are cores.
-  private func outcomes(
-    replacingEach members: [Member], in program: HybridProgram, _ step: Step, _ check: Int?
-  ) async throws -> [Suspect: TrialOutcome] {
-    try await withThrowingTaskGroup(of: (Suspect, TrialOutcome).self) { group in
-      var outcomes: [Suspect: TrialOutcome] = [:]
-      for (startedCount, member) in members.enumerated() {
-        if startedCount >= MachineInfo.usableCores, let (suspect, outcome) = try await group.next()
-        {
-          outcomes[suspect] = outcome
-        }
-        group.addTask {
-          (member.suspect, try await program.run(step, check: check, replacing: [member]))
-        }
+    guard cures.count > 1 else { return (cures, .shared) }
+    let writers: [Step] = cures.flatMap { comparison.ownership(of: $0).startedWriters }
+    var counts: [String: Int] = [:]
+    for other in ([step] + writers.filter { !$0.isOptional }).unique {
+      if other != step, try await program.run(other, check: nil, replacing: []) == .passed {
+        continue
       }
-      for try await (suspect, outcome) in group { outcomes[suspect] = outcome }
-      return outcomes
+      for (key, outcome) in try await program.outcomes(of: other, check: nil, replacingEach: cures)
+      where outcome == .passed { counts[key, default: 0] += 1 }
     }
+    func count(_ member: Member) -> Int { counts[member.key, default: 0] }
+    let ranked: [Member] = cures.sorted { count($0) > count($1) }
+    return (ranked, count(ranked[0]) > count(ranked[1]) ? .clear : .shared)
   }
 
   /// Returns a minimal set of functions that cure the failure when they're replaced together.

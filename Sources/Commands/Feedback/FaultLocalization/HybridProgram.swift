@@ -1,5 +1,6 @@
 internal import Foundation
 internal import Grading
+internal import Platform
 internal import SwiftSource
 
 /// A build of a submission in which each function records its calls, and can be switched to the
@@ -71,6 +72,23 @@ struct HybridProgram: Sendable {
     return try await launcher.trial(
       of: step, in: chapter, check: check,
       environment: ["WORKBOOK_REPLACED": numbers.map(String.init).joined(separator: " ")])
+  }
+
+  /// Replaces each function in turn, as many at once as there are cores. The keys are the members'.
+  func outcomes(of step: Step, check: Int?, replacingEach members: [Member]) async throws
+    -> [String: TrialOutcome]
+  {
+    try await withThrowingTaskGroup(of: (String, TrialOutcome).self) { group in
+      var outcomes: [String: TrialOutcome] = [:]
+      for (startedCount, member) in members.enumerated() {
+        if startedCount >= MachineInfo.usableCores, let (key, outcome) = try await group.next() {
+          outcomes[key] = outcome
+        }
+        group.addTask { (member.key, try await run(step, check: check, replacing: [member])) }
+      }
+      for try await (key, outcome) in group { outcomes[key] = outcome }
+      return outcomes
+    }
   }
 
   /// Runs a check on the learner's own code, and returns the calls that it made.

@@ -12,6 +12,8 @@ package struct SolutionComparison: Sendable {
     let original: (declaration: Declaration, file: SourceFile)?
     /// Whether the learner has written code here that differs from the solution's.
     let isChanged: Bool
+    /// Whether the function still has only its `todo` or its placeholder.
+    let isUntouched: Bool
     /// Finding the names takes time, and most members are never asked about.
     fileprivate let usage: @Sendable () -> NameUsage
 
@@ -76,7 +78,7 @@ package struct SolutionComparison: Sendable {
           suspect: Suspect(old.declaration, path: old.path, among: all[old.declaration.name] ?? []),
           declaration: declaration,
           original: original.map { ($0.declaration, $0.file) },
-          isChanged: !isUntouched && !isSame && !isBare,
+          isChanged: !isUntouched && !isSame && !isBare, isUntouched: isUntouched,
           usage: { [path = new.path] in index.usage(in: declaration, at: path) }))
     }
   }

@@ -6,6 +6,8 @@ internal import SwiftSource
 package struct StepOwnership: Sendable {
   /// The steps in which the learner writes or revisits the function, in order.
   package let writers: [Step]
+  /// The same steps, without those whose own functions are all untouched.
+  let startedWriters: [Step]
   /// The other steps that list it, because their own work may go there in another design.
   fileprivate let others: [Step]
 
@@ -16,7 +18,7 @@ package struct StepOwnership: Sendable {
   /// Returns the step to blame when `step` fails because of the function, if it's another one.
   func owner(otherThan step: Step) -> Step? {
     guard !includes(step.number) else { return nil }
-    return writers.last { $0.id < step.id && !$0.isOptional } ?? writers.first
+    return startedWriters.last { $0.id < step.id && !$0.isOptional } ?? writers.first
   }
 }
 
@@ -27,11 +29,18 @@ extension SolutionComparison {
     let numbers: [String] = regions.filter { keys.contains($0.declaration.key) }.flatMap(\.steps)
     let functions: [SourceFile.Function] = users.compactMap(\.declaration.function)
     let steps: [Step] = submission.chapter.steps
+    let writers: [Step] = steps.filter { numbers.contains($0.number) }
     return StepOwnership(
-      writers: steps.filter { numbers.contains($0.number) },
+      writers: writers, startedWriters: writers.filter(isStarted),
       others: steps.filter { step in
         functions.contains { step.functions.contains(where: $0.matches) }
       })
+  }
+
+  private func isStarted(_ step: Step) -> Bool {
+    let keys: [String] = regions.filter { $0.step == step.number }.map(\.declaration.key)
+    let functions: [Member] = members.filter { keys.contains($0.declaration.key) }
+    return functions.isEmpty || !functions.allSatisfy(\.isUntouched)
   }
 
   package func ownership(ofKeys keys: [String]) -> [StepOwnership] {

@@ -146,11 +146,12 @@ package struct ChapterScoreboard {
 
   /// Returns a failure on one line: the step, as much of the summary as fits, and a known position.
   private func briefRow(_ stepResult: StepResult) -> String {
-    let known = stepResult.location?.evidence == .guess ? nil : stepResult.position
+    let headline = ResultFormatter.headline(for: stepResult, style: style)
+    if let first = stepResult.sameCauseAs { return "\(headline): same cause as \(first.number)" }
+    let known = stepResult.isPositionGuessed ? nil : stepResult.position
     let position = known.map { " (\($0.file.fileName):\($0.line))" } ?? ""
     let used = ResultFormatter.headline(for: stepResult).count + 2 + position.count
     let summary = stepResult.violation.flatMap { truncated($0.summary, to: style.width - used) }
-    let headline = ResultFormatter.headline(for: stepResult, style: style)
     return headline + (summary.map { ": \($0)" } ?? "") + position
   }
 
@@ -174,7 +175,8 @@ package struct ChapterScoreboard {
     switch result {
     case .problem(let problem): return problem.nextSteps(for: chapter, style: style)
     case .graded:
-      let unfinished = stepResults.first { isSingleStep ? $0.status != .passed : !$0.isComplete }
+      let unfinished =
+        isSingleStep ? stepResults.first { $0.status != .passed } : stepResults.firstUnfinished
       let notice = carriedFiles.outdatedNotice(
         for: chapter, includesGuesses: stepResults.contains(where: \.isFailure), style: style)
       return notice + (unfinished.map(advice(for:)) ?? chapterDoneAdvice)
@@ -183,6 +185,14 @@ package struct ChapterScoreboard {
 
   private func advice(for stepResult: StepResult) -> [String] {
     let step = stepResult.step
+    if let earlier = stepResult.earlierFailure {
+      let reason: String =
+        stepResult.isFailure
+        ? "That step fails too, and it may be the cause." : "This step needs it."
+      return style.advice(
+        "Next: fix \(earlier.heading). \(reason)",
+        commands: [("check \(earlier.number)", "see that failure")])
+    }
     // The step may be blocked by an earlier step. After `reset --empty`, the blocking step can even
     // belong to an earlier chapter.
     let number = (stepResult.unimplementedStepID ?? step.id).description
@@ -204,23 +214,20 @@ package struct ChapterScoreboard {
         "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",
         commands: [(check, "check your work"), hint])
     }
-    if let earlier = stepResult.earlierFailure {
+    if let later = stepResult.blamedBy {
       return style.advice(
-        "Next: fix \(earlier.heading). That step fails too, and it may be the cause.",
-        commands: [("check \(earlier.number)", "see that failure")])
+        "Next: fix \(step.heading). There seem to be two bugs, and the checks for step "
+          + "\(later.number) point to this step's code.",
+        commands: [("check \(later.number)", "see that failure"), hint])
     }
-    let culprit: Step = stepResult.stepToFix
-    if culprit != stepResult.checkedStep {
-      let selection: String = isSingleStep ? stepResult.checkedStep.number : "\(chapter.number)"
+    if let culprit = stepResult.blamedStep {
       return style.advice(
-        "Next: fix \(culprit.heading). The checks for step \(stepResult.checkedStep.number) found "
+        "Next: fix \(culprit.heading). The checks for step \(step.number) found "
           + (stepResult.isPositionGuessed
             ? "a bug that's probably in its code." : "a bug in its code."),
-        commands: [
-          ("check \(selection)", "check your fix"), ("hint \(culprit.number)", "if you're stuck"),
-        ])
+        commands: [(check, "check your fix"), ("hint \(culprit.number)", "if you're stuck")])
     }
-    let nextFailure = stepResults.first { $0.isFailure && $0.step != step }
+    let nextFailure = stepResults.first { $0.isFailure && $0.step != step && $0.sameCauseAs == nil }
     return style.advice(
       "Next: fix \(step.heading).",
       commands: [(check, "check your fix"), hint]
@@ -249,10 +256,6 @@ package struct ChapterScoreboard {
 
   private var stepDoneAdvice: [String] {
     let checkChapter = ("check \(chapter.number)", "check the whole chapter")
-    if let culprit = stepResults.compactMap(\.blamedStep).first {
-      return style.advice(
-        "Next: fix \(culprit.heading).", commands: [(checkChapter.0, "see its failure")])
-    }
     let laterSteps = chapter.steps.drop { $0 != stepResults.last?.step }.dropFirst()
     guard let next = laterSteps.first(where: { !$0.isOptional }) else {
       let rest = laterSteps.first.map {

@@ -39,7 +39,9 @@ extension ElectionsChecks {
             // Every request has failed by now, so the candidate may have given up and stepped down.
             try check.expect(
               report.currentTerm == term && report.role != .leader,
-              "\(id)'s election timer fired, but it didn't start exactly one new election.",
+              report.currentTerm == term
+                ? "\(id) started an election and became the leader, although no peer voted for it."
+                : "\(id)'s election timer fired, but it didn't start exactly one new election.",
               [
                 Fact("\(id) before", before.shortDescription),
                 Fact("earlier timeouts", "\(round - 1)"),

@@ -70,7 +70,7 @@ extension DisksChecks {
       properties: [.readsBack, .ignoresTornWrite, .reportsCorruption], body)
   }
 
-  /// Reads a growing file after each `persist` call: intact, torn, and corrupt.
+  /// Reads a growing file after each batch of changes: intact, torn, and corrupt.
   ///
   /// - Parameter fill: The byte that a failed disk returns in place of a record.
   private static func readFiles(in history: RandomHistory, fill: UInt8) async throws {
@@ -80,7 +80,7 @@ extension DisksChecks {
       for change in later.changes(since: earlier, using: &rng) {
         file.append(await server.encodeRecord(change), for: change)
       }
-      history.record("S1 calls `persist`, and its file has \(file.summary)")
+      history.record("S1's changes are encoded and appended, and its file has \(file.summary)")
       try await expectRecords(in: file, tornAt: file.bytes.count, server, history)
       try await expectRecords(in: file, tornAt: file.randomOffset(using: &rng), server, history)
       for _ in 1...2 {
@@ -100,7 +100,7 @@ extension DisksChecks {
     @discardableResult func append(size: Int) async throws -> WALChange {
       let change = WALChange.entries(
         [LogEntry(1, String(repeating: "x", count: size))], after: LogIndex(file.changes.count))
-      history.record("S1 persists a command of \(size) bytes")
+      history.record("a command of \(size) bytes is encoded and appended")
       file.append(await server.encodeRecord(change), for: change)
       try await expectRecords(in: file, tornAt: file.bytes.count, server, history)
       return change

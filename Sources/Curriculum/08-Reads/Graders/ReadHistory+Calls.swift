@@ -71,7 +71,19 @@ extension ReadHistory {
     let subject = call.isUnrecorded ? "One of the new reads" : "Call \(call.number)"
     try history.expect(
       false, rule.property(for: call.kind), "\(subject), \(call.name), \(problem())",
-      facts(), expected: expected(), actual: actual() ?? call.resultDescription)
+      facts() + roundFacts, expected: expected(), actual: actual() ?? call.resultDescription)
+  }
+
+  /// What a leader's unrecorded rounds have led to.
+  private var roundFacts: [Fact] {
+    guard isQuiet, isLeader, !peers.isEmpty else { return [] }
+    let rounds: [String] = peers.map { peer in
+      "\(peer): " + (answered[peer].map { "round \($0)" } ?? "none")
+    }
+    return [
+      Fact("last round sent", "\(round)"),
+      Fact("last acknowledged", rounds.joined(separator: ", ")),
+    ]
   }
 
   /// Checks a call that has just returned. `before` is S1's state before the latest event.

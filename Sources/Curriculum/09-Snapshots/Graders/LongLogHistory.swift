@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Curriculum
 internal import Grading
 internal import Raft
 internal import RaftTesting
@@ -9,7 +10,7 @@ internal import Simulator
 /// They find limits that short logs never reach, and they test the compaction policy.
 struct LongLogHistory<State: SnapshotsContract> {
   /// The most applied entries that a server may keep after it's asked whether a snapshot is due.
-  private static var maxApplied: Int { 25_000 }
+  private static var maxApplied: Int { CompactionLimit.maxAppliedEntries }
 
   private let history: RandomHistory
   private var harness: ServerHarness<State>

@@ -51,7 +51,7 @@ struct Mutant: Hashable, Sendable {
       step: chapter.steps[0], kind: .reference)
   }
 
-  /// Returns the steps to grade. A mutant must pass every step before the step that kills it.
+  /// Returns the steps to grade. A mutant must break no rule before the step that kills it.
   func stepsToGrade(in chapter: Chapter) throws(CatalogError) -> [Step] {
     guard let index = chapter.steps.firstIndex(of: step) else {
       throw position.error("step \(step.number) is in another chapter")

@@ -11,8 +11,8 @@ struct StepLocator {
   let inheritedPaths: [String]
   /// The solution's `State.swift`, which tells a step's function from a helper of the same name.
   private let solution: SourceFile
-  /// The functions that start out with a placeholder instead of a `todo`.
-  private let placeholders: [ReferenceSolution.Region]
+  /// The functions that learners write.
+  private let regions: [ReferenceSolution.Region]
   /// The chapter's number if the answer has the legacy edition's names, and otherwise nil.
   private let legacyChapter: Int?
 
@@ -23,7 +23,7 @@ struct StepLocator {
     self.files = files
     self.inheritedPaths = inheritedPaths
     self.solution = solution?.source ?? SourceFile("")
-    placeholders = solution?.regions.filter(\.hasPlaceholder) ?? []
+    regions = solution?.regions ?? []
     legacyChapter = files.contains(where: \.source.isLegacyEdition) ? chapter : nil
   }
 
@@ -79,19 +79,33 @@ struct StepLocator {
     return lines.count == 1 ? SourcePosition(file: position.file, line: lines[0]) : nil
   }
 
+  /// Returns the step's functions, without those that it only extends, unless that leaves none.
+  private func newFunctions(of step: Step) -> [Match] {
+    let earlier: [SourceFile.Function] = regions.filter { $0.step != step.number }
+      .compactMap(\.declaration.function)
+    let names: [String] = step.functions.filter { name in !earlier.contains { $0.matches(name) } }
+    return (names.isEmpty ? step.functions : names).flatMap(functions)
+  }
+
+  /// Returns whether all of a step's work goes into earlier steps' functions.
+  func onlyExtendsEarlierSteps(_ step: Step) -> Bool {
+    regions.contains { $0.steps.contains(step.number) }
+      && !regions.contains { $0.step == step.number }
+  }
+
   /// Returns whether the learner has yet to start the step.
   ///
-  /// A step hasn't been started if all of its functions still call `todo`. An optional step
-  /// also counts as not started if its functions were deleted rather than renamed.
+  /// A step hasn't been started if all of its new functions still call `todo`. An optional step
+  /// also counts as not started if those functions were deleted rather than renamed.
   func isUnimplemented(_ step: Step) -> Bool {
     guard !step.functions.isEmpty else { return false }
-    let matches = step.functions.flatMap(functions)
+    let matches = newFunctions(of: step)
     guard !matches.isEmpty else { return step.isOptional && fallbackPosition(of: step) == nil }
     return matches.allSatisfy(\.function.tokens.callsTodo)
   }
 
   func placeholderPosition(in step: Step) -> SourcePosition? {
-    placeholders.filter { $0.step == step.number }.flatMap { region in
+    regions.filter { $0.hasPlaceholder && $0.step == step.number }.flatMap { region in
       functions(named: region.function).filter { region.isPlaceholder($0.function) }
     }.first.map(position)
   }
@@ -101,21 +115,38 @@ struct StepLocator {
     isUnimplemented(step) || placeholderPosition(in: step) != nil
   }
 
-  /// Returns whether any of the step's functions still has a `todo` or its placeholder.
+  /// Returns whether any of the step's new functions still has a `todo` or its placeholder.
   func isUnfinished(_ step: Step) -> Bool {
-    isUnwritten(step)
-      || step.functions.flatMap(functions).contains(where: \.function.tokens.callsTodo)
+    isUnwritten(step) || newFunctions(of: step).contains(where: \.function.tokens.callsTodo)
+  }
+
+  /// Returns whether a step crashed or hung in a function that the learner has written for it.
+  func hasStoppedInOwnCode(_ result: StepResult) -> Bool {
+    guard result.location?.evidence == .crashSite, let site = result.location?.suspects.first,
+      !onlyExtendsEarlierSteps(result.step)
+    else { return false }
+    return newFunctions(of: result.step).contains { position($0) == site.position }
   }
 
   /// Returns the unwritten step that explains why `step` doesn't pass, which may be `step` itself.
-  ///
-  /// Unlike `todo`, a placeholder doesn't report that it ran, so it blocks any later step.
   func unwrittenStep(blocking step: Step, prerequisites: [Step]) -> Step? {
     if isUnwritten(step) { return step }
-    return prerequisites.first {
-      step.functions.isEmpty && isUnimplemented($0)
-        || $0.id < step.id && placeholderPosition(in: $0) != nil
+    return prerequisites.first { other in
+      step.functions.isEmpty
+        ? isUnwritten(other) : other.id < step.id && isSilentlyMissing(other, for: step)
     }
+  }
+
+  /// Returns whether `step` may need some of an unwritten step's work without reaching its `todo`.
+  ///
+  /// Neither a placeholder nor a call that the learner has yet to add reports that it's missing.
+  private func isSilentlyMissing(_ earlier: Step, for step: Step) -> Bool {
+    let types: [String?] = regions.filter { $0.steps.contains(step.number) }.map(
+      \.declaration.owner)
+    let extendsSameType: Bool = regions.contains {
+      $0.steps.dropFirst().contains(earlier.number) && types.contains($0.declaration.owner)
+    }
+    return placeholderPosition(in: earlier) != nil || extendsSameType && isUnfinished(earlier)
   }
 
   private func position(_ match: Match) -> SourcePosition {

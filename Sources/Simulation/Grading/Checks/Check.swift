@@ -8,26 +8,21 @@ public struct Check: Sendable {
   private var otherRules: [Rule] = []
   /// The call under test, as a learner would write it. Crash and hang reports quote it.
   private(set) var call: String
-  /// Tries out the later steps' handlers that this check depends on, in case they don't work yet.
-  package let preparation: (@Sendable (CheckContext) throws -> Void)?
-  /// The latest of those steps, if that's known.
-  package var requiredStep: StepID?
+  /// The last of the later steps whose code the check runs, or nil if it needs none.
+  package private(set) var laterStep: StepID?
   /// Whether the check generates its own test cases, as opposed to following a script.
   package private(set) var isEngine: Bool = false
   private let body: @Sendable (CheckContext) throws -> String?
 
   /// Creates a check whose body throws a `RuleViolation` if the rule is broken.
   ///
-  /// Any other error is blamed on the learner's code. A check with a `preparation` must come last,
-  /// because if the process exits while preparing, the step passes "so far" and grading stops.
+  /// Any other error is blamed on the learner's code.
   package init(
     _ id: String, _ statement: String, section: String = "", call: String = "",
-    preparation: (@Sendable (CheckContext) throws -> Void)? = nil,
     _ body: @escaping @Sendable (CheckContext) throws -> Void
   ) {
     rule = Rule(id, statement, section: section)
     self.call = call
-    self.preparation = preparation
     self.body = { context in
       try body(context)
       return nil
@@ -38,7 +33,6 @@ public struct Check: Sendable {
   package init(_ rule: Rule, call: String, body: @escaping @Sendable () throws -> String?) {
     self.rule = rule
     self.call = call
-    preparation = nil
     self.body = { _ in try body() }
   }
 
@@ -102,6 +96,16 @@ public struct Check: Sendable {
     }
   }
 
+  /// Marks the check as one that runs the code of later or optional steps, up to `step`.
+  ///
+  /// Such checks must come last. If one reaches another step's `todo`, grading stops, and the step
+  /// passes "so far".
+  package func needing(_ step: StepID?) -> Check {
+    var check: Check = self
+    check.laterStep = step
+    return check
+  }
+
   /// Marks the check as one that `certify --engines` runs.
   package func asEngine(alsoChecking otherRules: [Rule] = []) -> Check {
     var check = alsoChecking(otherRules)
@@ -121,8 +125,6 @@ public struct Check: Sendable {
 
   private var context: CheckContext { CheckContext(rule: rule, call: call) }
 
-  func prepare() throws { try preparation?(context) }
-
   @discardableResult
   func run() throws -> String? { try body(context) }
 
@@ -135,9 +137,9 @@ public struct Check: Sendable {
 }
 
 extension [Check] {
-  /// The checks in the same order, except that those with a `preparation` come last.
-  package var withPreparationsLast: [Check] {
-    filter { $0.preparation == nil } + filter { $0.preparation != nil }
+  /// The checks in the same order, except that those that need a later step come last.
+  package var withLaterStepsLast: [Check] {
+    filter { $0.laterStep == nil } + filter { $0.laterStep != nil }
   }
 }
 

@@ -27,14 +27,10 @@ extension [Check] {
       fflush(nil)
       _exit(0)
     }
-    if let last = compactMap(\.requiredStep).max() { report(.requires(step: last.description)) }
+    let lastNeeded: StepID? = compactMap(\.laterStep).max()
     for check in self {
       RunLog.beginRun()
-      if check.preparation != nil {
-        report(.preparing)
-        // If this throws, the check itself will report the violation.
-        try? check.prepare()
-      }
+      if check.laterStep != nil, let lastNeeded { report(.needs(step: lastNeeded.description)) }
       report(.checking(check.rule, call: check.call))
       if let line = outcome(of: check, report, writePage) {
         report(line)
@@ -104,10 +100,8 @@ extension RuleViolation {
 enum ReportLine: Codable, Hashable, Sendable {
   /// A check has started. If this is the last line, the code crashed or hung during that check.
   case checking(Rule, call: String)
-  /// A check is calling handlers from later steps. If the process exits now, the step still passes.
-  case preparing
-  /// The last step whose code the checks are known to need.
-  case requires(step: String)
+  /// The remaining checks need the code of later steps, up to this one.
+  case needs(step: String)
   case unimplemented(heading: String, path: String, line: Int)
   /// A rule was violated. A later `failed` line, from a shorter run, supersedes this line.
   case failed(RuleViolation)

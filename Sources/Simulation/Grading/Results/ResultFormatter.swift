@@ -139,7 +139,7 @@ public enum ResultFormatter {
   /// Returns where to look for the bug, and the hint command.
   package static func location(of result: StepResult, style: TextStyle) -> [String] {
     let suspects = result.location?.suspects ?? []
-    let opening = result.location?.evidence == .guess ? "The best guess is" : "Look in"
+    let opening = result.location?.isConfirmed == false ? "The best guess is" : "Look in"
     let first = suspects.first.map { "\(opening) \(title(of: $0)):" }
     func wrapped(_ text: String?, indent: Int = 9) -> [String] {
       guard let text = text?.escapingControlCharacters else { return [] }

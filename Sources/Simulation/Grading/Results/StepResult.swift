@@ -20,9 +20,7 @@ public struct StepResult: Hashable, Sendable {
     case passed, failed, todo, crashed, timeout
   }
 
-  public private(set) var step: Step
-  /// The step whose checks ran. It's an earlier one if its failure was moved to this step.
-  package let checkedStep: Step
+  public let step: Step
   public let status: Status
   /// The rule that was violated, or that was being checked when the code crashed or hung.
   public package(set) var violation: RuleViolation?
@@ -30,10 +28,16 @@ public struct StepResult: Hashable, Sendable {
   public private(set) var position: SourcePosition?
   /// The functions that may have caused a failure. The first one contains `position`.
   package var location: FaultLocation?
-  /// The step that owns the faulty code, if it's known to be another one.
+  /// The step that owns the faulty code, if it seems to be another one.
   package var blamedStep: Step?
-  /// An earlier step that also fails, if this step was graded by itself.
+  /// An earlier step that fails too.
+  ///
+  /// If the status is `todo`, this step can't be graded until that one passes.
   package var earlierFailure: Step?
+  /// The earlier step whose failure is known to come from the same function as this one.
+  package var sameCauseAs: Step?
+  /// A later step that blames this one, while this one blames it or a step that leads to it.
+  package var blamedBy: Step?
   /// The heading of the step whose `todo` call was reached during grading.
   ///
   /// If the status is `passed`, this names a later step that the remaining checks need.
@@ -49,8 +53,6 @@ public struct StepResult: Hashable, Sendable {
   package var warnings: [String] = []
   /// The number of additional clusters that the learner asked for.
   package var extraRuns: Int = 0
-  /// Whether a passing step's remaining checks were skipped because of a bug in a later step.
-  package var isInterrupted: Bool = false
   /// The last step that a passing step's remaining checks need, if that's known.
   package var lastRequiredStep: StepID?
 
@@ -60,7 +62,6 @@ public struct StepResult: Hashable, Sendable {
     notes: [String] = [], peakMemory: Int? = nil
   ) {
     self.step = step
-    checkedStep = step
     self.status = status
     self.violation = violation
     self.position = position
@@ -74,7 +75,7 @@ public struct StepResult: Hashable, Sendable {
   /// Points the failure at a better location. An exact line is kept if it's in the same function.
   package mutating func relocate(to new: FaultLocation) {
     if new.suspects.first?.key != location?.suspects.first?.key {
-      if location?.evidence == .line, let position {
+      if location?.evidence == .crashSite, let position {
         violation?.facts.append(Fact("stopped at", position.description))
       }
       position = new.suspects.first?.position
@@ -85,21 +86,8 @@ public struct StepResult: Hashable, Sendable {
   /// The step that "Next", the hint and the suggested diff lead to.
   package var stepToFix: Step { blamedStep ?? step }
 
-  /// Divides a failure that a later step's code causes into this step's result and that step's.
-  package func moved(to later: Step) -> (interrupted: StepResult, failure: StepResult) {
-    var interrupted: StepResult = StepResult(step: step, status: .passed, notes: notes)
-    (interrupted.isInterrupted, interrupted.blamedStep) = (true, later)
-    var failure: StepResult = self
-    (failure.step, failure.blamedStep, failure.notes) = (later, nil, [])
-    return (interrupted, failure)
-  }
-
   /// Why a passing step's remaining checks didn't run, or nil if all of them did.
   package var remainingChecksNote: String? {
-    if isInterrupted {
-      return blamedStep.map { "a bug in step \($0.number) stops the remaining checks" }
-        ?? "a later step crashed or hung"
-    }
     guard let first = unimplementedStepID?.description ?? unimplementedStep else { return nil }
     guard let last = lastRequiredStep, let id = unimplementedStepID, id < last else {
       return "the remaining checks need step \(first)"
@@ -108,7 +96,10 @@ public struct StepResult: Hashable, Sendable {
   }
 
   /// Whether `position` is only a guess at where a failure's bug is.
-  package var isPositionGuessed: Bool { position != nil && location?.evidence == .guess }
+  package var isPositionGuessed: Bool { position != nil && location?.isConfirmed == false }
+
+  /// Whether the step is implemented but doesn't pass.
+  package var isFailure: Bool { status != .passed && status != .todo }
 
   /// Whether the step passed, or is optional and hasn't been started.
   public var isComplete: Bool { status == .passed || (step.isOptional && status == .todo) }
@@ -116,18 +107,20 @@ public struct StepResult: Hashable, Sendable {
   /// The workbook's arguments for rerunning only the failure, such as "check 4.4.stale-term".
   package var checkArguments: String? {
     guard let id = violation?.rule.id else { return nil }
-    return "check " + (StepID(prefixOf: id) == checkedStep.id ? id : "\(checkedStep.number) \(id)")
+    return "check " + (StepID(prefixOf: id) == step.id ? id : "\(step.number) \(id)")
       + (extraRuns > 0 ? " --runs \(extraRuns)" : "")
   }
 
   package var unimplementedStepID: StepID? { unimplementedStep.flatMap { StepID(prefixOf: $0) } }
 
-  /// Whether another step has to be implemented before this one can be graded.
+  /// Whether another step has to be implemented or fixed before this one can be graded.
   public var isBlockedByAnotherStep: Bool { blockedDescription != nil }
 
-  /// A phrase that names the step that has to be implemented first, if there is one.
+  /// A phrase that names the step that has to come first, if there is one.
   package var blockedDescription: String? {
-    guard status == .todo, let unimplementedStep, unimplementedStepID != step.id else { return nil }
+    guard status == .todo else { return nil }
+    if let earlierFailure { return "blocked until step \(earlierFailure.number) passes" }
+    guard let unimplementedStep, unimplementedStepID != step.id else { return nil }
     return "blocked until you implement step \(unimplementedStep)"
   }
 }

@@ -31,7 +31,9 @@ package struct FaultLocation: Hashable, Codable, Sendable {
   package enum Evidence: String, Codable, Sendable {
     /// Nothing has confirmed the suspects.
     case guess
-    /// The code crashed, hung or made a forbidden call in the first suspect.
+    /// The code crashed or hung in the first suspect, which other code may have caused.
+    case crashSite
+    /// The first suspect has a forbidden call, or is confirmed as the cause of its own crash or hang.
     case line
     /// The failure goes away with the solution's version of the first suspect and its helpers.
     case comparison
@@ -42,8 +44,14 @@ package struct FaultLocation: Hashable, Codable, Sendable {
   package var evidence: Evidence
   /// The index of the check that failed, or nil if it isn't worth running again.
   package var check: Int?
+  /// Whether the watchdog had to stop the check, so that each rerun that fails takes seconds.
+  package var isSlowToRerun: Bool = false
   /// The keys of the declarations that the failing check is known to use, once it's been examined.
   package var reached: Set<String> = []
-  /// The number of the step that owns the first suspect, if it's known not to be the failing step.
+  /// The key of the function that's confirmed as the cause: the first suspect, or its caller.
+  package var cure: String?
+  /// The number of the step that owns the first suspect, if that seems to be another step.
   package var owner: String?
+
+  package var isConfirmed: Bool { evidence == .line || evidence == .comparison }
 }

@@ -26,7 +26,12 @@ struct FinishedProcess {
   /// - Parameter prerequisites: The steps that later steps depend on.
   func result(for step: Step, locator: StepLocator, prerequisites: [Step] = []) -> StepResult {
     let reported = reportedResult(for: step, locator: locator)
-    guard reported.status != .todo else { return reported }
+    guard reported.status != .todo else {
+      // Earlier code can call a later step, but this step's own `todo` comes first.
+      let isWaitingForLaterStep: Bool = reported.unimplementedStepID ?? step.id > step.id
+      return isWaitingForLaterStep && locator.isUnfinished(step)
+        ? result(reported, blockedBy: step, locator: locator) : reported
+    }
     let (file, source) = locator.files[0]
     let forbidden = source.forbiddenCalls(
       in: Step(step.id, step.title, step.functions.map(locator.spelling)), path: file,
@@ -38,39 +43,53 @@ struct FinishedProcess {
       var result = failure(
         of: step, .failed, violation, at: SourcePosition(file: path, line: call.line),
         locator: locator, printedLines: reported.printedLines)
+      result.location?.evidence = .line
       result.location?.check = nil
       return result
     }
     // A step that hasn't been started is reported as unimplemented, not as wrong.
-    guard reported.status != .passed,
-      let unimplemented = locator.unwrittenStep(blocking: step, prerequisites: prerequisites)
+    guard reported.isFailure, !locator.hasStoppedInOwnCode(reported),
+      let unwritten = locator.unwrittenStep(blocking: step, prerequisites: prerequisites)
     else { return reported }
-    let position =
-      locator.placeholderPosition(in: unimplemented) ?? locator.position(of: unimplemented)
-    return StepResult(
-      step: step, status: .todo, position: position, unimplementedStep: unimplemented.heading,
-      printedLines: reported.printedLines)
+    return result(reported, blockedBy: unwritten, locator: locator)
+  }
+
+  /// Whether a check reached a `todo`.
+  var hasReachedTodo: Bool {
+    report.contains { if case .unimplemented = $0 { true } else { false } }
+  }
+
+  private func result(_ reported: StepResult, blockedBy unwritten: Step, locator: StepLocator)
+    -> StepResult
+  {
+    StepResult(
+      step: reported.step, status: .todo,
+      position: locator.placeholderPosition(in: unwritten) ?? locator.position(of: unwritten),
+      unimplementedStep: unwritten.heading, printedLines: reported.printedLines)
   }
 
   private func reportedResult(for step: Step, locator: StepLocator) -> StepResult {
     let stepPosition = locator.position(of: step)
-    var isPreparing = false
-    var missingStep: String?
     var lastRequiredStep: StepID?
     var (coverage, notes) = ([String](), [String]())
     let lastFailure = report.last { if case .failed = $0 { true } else { false } }
     for line in report {
       switch line {
-      case .checking: isPreparing = false
-      case .preparing: isPreparing = true
-      case .requires(let step): lastRequiredStep = StepID(step)
+      case .checking: break
+      case .needs(let step): lastRequiredStep = StepID(step)
       case .coverage(let summary): coverage.append(summary)
       case .note(let note): notes.append(note)
       case .passed(let memory):
         return StepResult(
           step: step, status: .passed, printedLines: latestLines, coverage: coverage, notes: notes,
           peakMemory: memory)
-      case .unimplemented(let heading, _, _) where isPreparing: missingStep = heading
+      case .unimplemented(let heading, _, _)
+      where lastRequiredStep != nil && StepID(prefixOf: heading) != step.id:
+        var result = StepResult(
+          step: step, status: .passed, unimplementedStep: heading, printedLines: latestLines,
+          notes: notes)
+        result.lastRequiredStep = lastRequiredStep
+        return result
       case .unimplemented(let heading, let path, let line):
         let position =
           line > 0 ? SourcePosition(file: Self.relativePath(path), line: line) : stepPosition
@@ -83,14 +102,6 @@ struct FinishedProcess {
       case .deadlocked(let violation):
         return failure(of: step, .timeout, violation, locator: locator)
       }
-    }
-    if isPreparing {
-      var result = StepResult(
-        step: step, status: .passed, unimplementedStep: missingStep, printedLines: latestLines,
-        notes: notes)
-      result.isInterrupted = missingStep == nil
-      result.lastRequiredStep = lastRequiredStep
-      return result
     }
     guard let (rule, call) = startedChecks.last else {
       return StepResult(step: step, status: .crashed, position: stepPosition)
@@ -121,9 +132,11 @@ struct FinishedProcess {
       printedLines: printedLines ?? self.printedLines(inRun: violation.run), notes: notes)
     result.location = FaultLocation(
       suspects: line == nil ? (site + guesses).unique : site,
-      evidence: line == nil ? .guess : .line,
-      // Every rerun of code that the watchdog had to stop would take seconds.
-      check: output.contains("watchdog: ") || isOutputTruncated ? nil : startedChecks.indices.last)
+      evidence: line == nil ? .guess : .crashSite,
+      // Every rerun of a step that used up its CPU time would take far too long.
+      check: output.contains(HangDetector.Hang.outOfCPUTime.rawValue)
+        ? nil : startedChecks.indices.last,
+      isSlowToRerun: output.contains("watchdog: ") || isOutputTruncated)
     return result
   }
 

@@ -70,25 +70,13 @@ public struct StepLauncher: Sendable {
     var request = request(for: step, of: chapter, target: target)
     request.options[.pictures] = preparePageFolder(for: step, target)?.path
     let process = try await execute(request).process
-    var result = process.result(
-      for: step, locator: locator(for: chapter, target: target),
-      prerequisites: chapter.requiredSteps)
+    var result = try await result(of: process, for: step, of: chapter, target: target)
     result.extraRuns = extraRuns
     return result
   }
 
-  /// Returns the steps whose functions still have only their `todo` or their placeholder.
-  package func unwrittenSteps(of chapter: Chapter, target: GradingTarget) -> [Step] {
-    chapter.steps.filter(locator(for: chapter, target: target).isUnwritten)
-  }
-
-  /// Returns the first required step for which the learner hasn't written every function.
-  package func firstUnfinishedStep(of chapter: Chapter) -> Step? {
-    chapter.requiredSteps.first(where: locator(for: chapter, target: .learner).isUnfinished)
-  }
-
   /// Returns the locator for a chapter's code. Parsing is slow, so it's done only once.
-  private func locator(for chapter: Chapter, target: GradingTarget) -> StepLocator {
+  func locator(for chapter: Chapter, target: GradingTarget) -> StepLocator {
     let knownPaths = target == .solution ? chapter.solutionPaths : chapter.paths
     let paths = knownPaths + files.keys.filter { !knownPaths.contains($0) }.sorted()
     return locators.withLock { locators in

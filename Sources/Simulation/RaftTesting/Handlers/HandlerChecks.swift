@@ -50,53 +50,22 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
     let builder = HandlerChecks(step: step)
     let rules = builder.runner.specification.rules[step] ?? []
     return (step...Chapter.lastStep).flatMap { requiredStep -> [Check] in
-      func check(
-        _ rule: Rule, preparing: @escaping @Sendable (CheckContext) throws -> Void,
-        grading: @escaping @Sendable (CheckContext) throws -> Void
-      ) -> Check {
-        var check: Check = Check(
-          rule.id, rule.statement, section: rule.section, call: call,
-          preparation: requiredStep > step ? preparing : nil, grading)
-        check.requiredStep = StepID("\(builder.runner.specification.chapter).\(requiredStep)")
-        return check
+      let chapter: Int = builder.runner.specification.chapter
+      func check(_ rule: Rule, _ body: @escaping @Sendable (CheckContext) throws -> Void) -> Check {
+        Check(rule.id, rule.statement, section: rule.section, call: call, body)
+          .needing(requiredStep > step ? StepID("\(chapter).\(requiredStep)") : nil)
       }
       let checks = (requiredStep == step ? rules : rules.reversed()).unique.map { rule in
         check(rule) { _ in
-          let cases = builder.cases(rule, requiredStep)
-          try runInOrder { await builder.runPrefixes(cases) }
-        } grading: { _ in
           let cases = builder.cases(rule, requiredStep)
           try runInOrder { try await builder.grade(cases) }
         }
       }
       guard requiredStep == step || requiredStep == Chapter.lastStep else { return checks }
       let walks = check(rules[0]) { _ in
-        try runInOrder { try await builder.runRandomWalks(upTo: requiredStep, isGraded: false) }
-      } grading: { _ in
-        try runInOrder { try await builder.runRandomWalks(upTo: requiredStep, isGraded: true) }
+        try runInOrder { try await builder.runRandomWalks(upTo: requiredStep) }
       }
       return checks + [walks]
-    }
-  }
-
-  /// Runs only each case's setup, so that a crash or missing code there isn't blamed on this step.
-  ///
-  /// If a setup calls a later step's handler and then this step's, it stops before the second call,
-  /// because a crash in that call must count against this step.
-  private func runPrefixes(_ cases: [Case]) async {
-    var paths: Set<EventPath> = []
-    for testCase in cases {
-      var (path, steps) = (testCase.path, testCase.steps[...])
-      if let last = steps.last, last <= step {
-        path.events.removeLast()
-        steps.removeLast()
-      }
-      if let first = steps.firstIndex(where: { $0 > step }),
-        let ownCall = steps[first...].firstIndex(where: { $0 == step })
-      {
-        path.events.removeSubrange(ownCall...)
-      }
-      if paths.insert(path).inserted { _ = await runner.execute(path) }
     }
   }
 
@@ -119,7 +88,7 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
   }
 
   /// Runs long random event sequences, which expose bugs in state that the server doesn't report.
-  private func runRandomWalks(upTo last: Int, isGraded: Bool) async throws {
+  private func runRandomWalks(upTo last: Int) async throws {
     for (index, start) in Chapter.randomWalkStarts.enumerated() {
       for round in 0..<3 {
         let seed = UInt64(index * 3 + round)
@@ -137,7 +106,7 @@ package final class HandlerChecks<Chapter: HandlerChapter>: Sendable {
           }
           return nil
         }
-        if isGraded, let divergence = await runner.confirmedDivergence(execution),
+        if let divergence = await runner.confirmedDivergence(execution),
           divergence.failure.step == step
         {
           throw await runner.shrink(divergence).violation

@@ -19,6 +19,8 @@ public struct ThreadLocal<Object: AnyObject>: Sendable {
   }
 
   /// The calling thread's object. It isn't retained, so the code that sets it must keep it alive.
+  ///
+  /// After editing an inlinable body, delete `.build`, or optimized modules keep the old one.
   @inlinable public var value: Object? {
     get { pthread_getspecific(key).map { Unmanaged<Object>.fromOpaque($0).takeUnretainedValue() } }
     nonmutating set {

@@ -1,0 +1,78 @@
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// Decides where "Next" leads from a step that was graded by itself, by grading other steps too.
+struct NextStepFinder {
+  private let submission: Submission
+  private var launcher: StepLauncher
+  private let context: CommandContext
+
+  init(_ submission: Submission, launcher: StepLauncher, context: CommandContext) {
+    (self.submission, self.launcher, self.context) = (submission, launcher, context)
+    self.launcher.writesPages = false
+  }
+
+  /// Adds to an explained failure what the other steps show about it.
+  ///
+  /// With two bugs, two steps can blame each other. Every such cycle has an earliest step, which
+  /// blames a later one, so that step looks for the cycle and keeps "Next" for itself.
+  func directing(_ failure: StepResult) async -> StepResult {
+    var first: StepResult = await addingEarlierFailure(to: failure)
+    var (last, visited): (StepResult, [Step]) = (first, [])
+    while case let next = last.earlierFailure ?? last.stepToFix, next.id > first.step.id {
+      guard !visited.contains(next), let result = await self.failure(of: next) else { return first }
+      visited.append(next)
+      last = await addingEarlierFailure(to: explained(result))
+    }
+    if !visited.isEmpty, last.earlierFailure ?? last.stepToFix == first.step {
+      first.blamedBy = last.step
+    }
+    return first
+  }
+
+  /// Adds the first earlier step that fails too, if its own code may be the cause.
+  private func addingEarlierFailure(to result: StepResult) async -> StepResult {
+    var result: StepResult = result
+    for step in suspectedSteps(behind: result) where step.id < result.step.id {
+      guard let earlier = await failure(of: step) else { continue }
+      // The earlier step's checks may have found a bug in a later step, such as this one.
+      if result.blamedStep == nil, await explained(earlier).blamedStep != nil { break }
+      result.earlierFailure = step
+      break
+    }
+    return result
+  }
+
+  /// Returns the steps whose code the failing check uses, or none if its own is known to be wrong.
+  private func suspectedSteps(behind result: StepResult) -> [Step] {
+    if let owner = result.blamedStep { return [owner] }
+    guard let location = result.location else { return [] }
+    let chapter: Chapter = submission.chapter
+    let (written, current) = (submission.sourceFiles, submission.renamed.sourceFiles)
+    func steps(implementedBy keys: Set<String>) -> [Step] {
+      let found: [Step] = written.flatMap { path, file in
+        file.declarations.filter { keys.contains($0.key) }.compactMap {
+          let function = current[path]?.declaration(containingLine: $0.line - 1)?.function
+          return function.flatMap { chapter.step(implementing: $0.signature) }
+        }
+      }
+      return chapter.steps.filter(found.contains)
+    }
+    let blamed: Set<String> = Set(location.suspects.prefix(1).map(\.key))
+    if location.isConfirmed, steps(implementedBy: blamed).contains(result.step) { return [] }
+    // A cluster step runs all of the code.
+    return result.step.functions.isEmpty
+      ? chapter.steps : steps(implementedBy: location.reached.union(blamed))
+  }
+
+  /// Grades a step, and returns nil unless it fails. An error only leaves the directions as they are.
+  private func failure(of step: Step) async -> StepResult? {
+    let result = try? await launcher.grade(step, of: submission.chapter, target: .learner)
+    return result?.isFailure == true ? result : nil
+  }
+
+  private func explained(_ failure: StepResult) async -> StepResult {
+    await FailureExplainer(submission, launcher: launcher, context: context).explain(failure)
+  }
+}

@@ -1,0 +1,57 @@
+/// Tells a step that's wrong from one that can't be graded yet.
+///
+/// The source code shows only which steps look unwritten. An answer of another design can pass such
+/// a step, so the step's own checks have the last word.
+extension StepLauncher {
+  /// Returns the steps whose functions still have only their `todo` or their placeholder.
+  package func unwrittenSteps(of chapter: Chapter, target: GradingTarget) -> [Step] {
+    chapter.steps.filter(locator(for: chapter, target: target).isUnwritten)
+  }
+
+  /// Returns the first required step that has an unwritten function, and doesn't pass without it.
+  package func firstUnfinishedStep(of chapter: Chapter) async throws -> Step? {
+    let locator: StepLocator = locator(for: chapter, target: .learner)
+    for step in chapter.requiredSteps where locator.isUnfinished(step) {
+      if try await gradeAlone(step, of: chapter, target: .learner).status != .passed { return step }
+    }
+    return nil
+  }
+
+  /// Returns a step's result, which is `todo` if the state of another step explains its failure.
+  func result(
+    of process: FinishedProcess, for step: Step, of chapter: Chapter, target: GradingTarget
+  )
+    async throws -> StepResult
+  {
+    let locator: StepLocator = locator(for: chapter, target: target)
+    var others: [Step] = chapter.requiredSteps.filter { $0 != step }
+    var result: StepResult = process.result(for: step, locator: locator, prerequisites: others)
+    while !process.hasReachedTodo,
+      let blocker = others.first(where: { $0.id == result.unimplementedStepID }),
+      try await gradeAlone(blocker, of: chapter, target: target).status == .passed
+    {
+      others.removeAll { $0 == blocker }
+      result = process.result(for: step, locator: locator, prerequisites: others)
+    }
+    // Only its checks can tell whether such a step has been started, and they need working code.
+    guard result.isFailure, step.isOptional, locator.onlyExtendsEarlierSteps(step) else {
+      return result
+    }
+    for earlier in others where !earlier.functions.isEmpty {
+      guard try await gradeAlone(earlier, of: chapter, target: target).isFailure else { continue }
+      var blocked: StepResult = StepResult(step: step, status: .todo)
+      blocked.earlierFailure = earlier
+      return blocked
+    }
+    return result
+  }
+
+  /// Runs all of a step's usual checks, without regard to the other steps.
+  private func gradeAlone(_ step: Step, of chapter: Chapter, target: GradingTarget) async throws
+    -> StepResult
+  {
+    let options: RunOptions = [.subject: target.rawValue, .trial: "all"]
+    return try await execute(RunnerRequest(.check, chapter, step: step, options)).process
+      .result(for: step, locator: locator(for: chapter, target: target))
+  }
+}
