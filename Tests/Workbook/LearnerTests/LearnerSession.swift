@@ -12,6 +12,10 @@ struct LearnerSession {
     case passed = "✓"
     case failed = "✗"
     case todo = "○"
+
+    init(_ status: StepResult.Status) {
+      self = status == .passed ? .passed : status == .todo ? .todo : .failed
+    }
   }
 
   /// The output of `check`.
@@ -67,10 +71,14 @@ struct LearnerSession {
     let board = try JSONDecoder().decode(
       [String: [LearnerEntry]].self, from: Data(report.text.utf8))
     let entries: [Entry] = board.values.joined().flatMap(\.chapters).flatMap(\.steps)
-    return Dictionary(
-      uniqueKeysWithValues: entries.map {
-        ($0.step, $0.status == .passed ? .passed : $0.status == .todo ? .todo : .failed)
-      })
+    return Dictionary(uniqueKeysWithValues: entries.map { ($0.step, Verdict($0.status)) })
+  }
+
+  func verdictsWithoutLocating() async throws -> [String: Verdict] {
+    var pipeline: GradingPipeline = GradingPipeline(try context.forLearner(in: folder))
+    pipeline.explainsFailures = false
+    let results: [StepResult] = try await pipeline.grade(learner.chapter).stepResults
+    return Dictionary(uniqueKeysWithValues: results.map { ($0.step.number, Verdict($0.status)) })
   }
 
   private func run(_ words: [String]) async -> Report {

@@ -6,8 +6,8 @@ internal import Grading
 /// Fills the logs until they're compacted, for the finales of chapters 9 and 10.
 ///
 /// Nothing here relies on an optional step. A leader may send entries only with its heartbeats, so
-/// the writes are pipelined. It may also back up one entry per heartbeat, so no follower is allowed
-/// to fall far behind.
+/// the writes are pipelined. It may also back up one entry per heartbeat, so no follower is
+/// allowed to fall far behind.
 extension Finale {
   /// How many keys to overwrite and verify. A low count keeps snapshots small.
   private static let keyCount: Int = 8
@@ -25,19 +25,6 @@ extension Finale {
     writeCount += client.pipeline(filler, timeout: Self.timeout)
     batchCount += 1
     try writeOnce(key: "key-\(batchCount % Self.keyCount)")
-  }
-
-  /// Gives the running servers time to receive the entries that the leader has now.
-  ///
-  /// A server that stays behind isn't a violation yet. Whatever depends on it has its own deadline.
-  func waitForFollowers() async throws {
-    let target: Int = try await leader().lastIndex ?? 0
-    let deadline: ContinuousClock.Instant = .now + Self.timeout
-    while ContinuousClock.now < deadline,
-      cluster.statuses.contains(where: { $0.lastIndex ?? 0 < target })
-    {
-      try await Task.sleep(for: .milliseconds(20))
-    }
   }
 
   func missingSnapshot(on server: Int) -> RuleViolation {

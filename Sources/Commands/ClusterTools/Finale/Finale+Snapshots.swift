@@ -102,6 +102,8 @@ extension Finale {
   }
 
   private func makeLeader(_ server: Int) async throws {
+    // The server can't win until it has caught up, and each election would restart that.
+    try await waitForFollowers()
     let deadline = ContinuousClock.now + Self.timeout
     while case let currentLeader = try await leader().server, currentLeader != server {
       guard ContinuousClock.now < deadline else {

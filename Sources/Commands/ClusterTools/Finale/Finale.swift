@@ -152,9 +152,26 @@ struct Finale {
     return newLeader
   }
 
+  /// Restarts the servers that are down, and lets them catch up.
   func restartStoppedServers() async throws {
     for server in cluster.servers where !cluster.runningServers.contains(server) {
       try await cluster.restart(server)
+    }
+    try await waitForFollowers()
+  }
+
+  /// Gives the running servers time to receive the entries that the leader has now.
+  ///
+  /// Without step 4.11, a new leader needs a heartbeat for each entry that a follower lacks. A server
+  /// that stays behind isn't a violation yet, since whatever depends on it has its own deadline.
+  func waitForFollowers() async throws {
+    let target: Int = try await leader().lastIndex ?? 0
+    var lag: Int { target - (cluster.statuses.compactMap(\.lastIndex).min() ?? target) }
+    let backtracking: Duration = LocalCluster.heartbeatInterval * min(lag, 2 * Self.batchSize)
+    let deadline: ContinuousClock.Instant = .now + Self.timeout + backtracking
+    while lag > 0, ContinuousClock.now < deadline {
+      try cluster.checkForUnexpectedExit()
+      try await Task.sleep(for: .milliseconds(20))
     }
   }
 
