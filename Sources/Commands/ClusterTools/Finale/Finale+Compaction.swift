@@ -6,8 +6,8 @@ internal import Grading
 /// Fills the logs until they're compacted, for the finales of chapters 9 and 10.
 ///
 /// Nothing here relies on an optional step. A leader may send entries only with its heartbeats, so
-/// the writes are pipelined. It may also back up one entry per heartbeat, so no follower is
-/// allowed to fall far behind.
+/// the writes are pipelined. It may also back up one entry per heartbeat, so no follower is allowed
+/// to fall far behind.
 extension Finale {
   /// How many keys to overwrite and verify. A low count keeps snapshots small.
   private static let keyCount: Int = 8
@@ -30,7 +30,7 @@ extension Finale {
   func missingSnapshot(on server: Int) -> RuleViolation {
     cluster.violation(
       "S\(server) took no snapshot during \(writeCount) writes to a small store.",
-      "Step 9.3: a server keeps at most \(CompactionLimit.maxAppliedEntries) applied entries in its "
-        + "log.", "§7", expected: "at least one snapshot", actual: "no snapshot")
+      "Step 9.3: a server keeps at most \(CompactionLimit.maxAppliedEntries) applied entries in "
+        + "its log.", "§7", expected: "at least one snapshot", actual: "no snapshot")
   }
 }

@@ -162,8 +162,8 @@ struct Finale {
 
   /// Gives the running servers time to receive the entries that the leader has now.
   ///
-  /// Without step 4.11, a new leader needs a heartbeat for each entry that a follower lacks. A server
-  /// that stays behind isn't a violation yet, since whatever depends on it has its own deadline.
+  /// Without step 4.11, a new leader needs a heartbeat for each entry that a follower lacks. If a
+  /// server stays behind, that isn't a violation yet: whatever depends on it has its own deadline.
   func waitForFollowers() async throws {
     let target: Int = try await leader().lastIndex ?? 0
     var lag: Int { target - (cluster.statuses.compactMap(\.lastIndex).min() ?? target) }

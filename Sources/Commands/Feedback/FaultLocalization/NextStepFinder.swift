@@ -66,7 +66,7 @@ struct NextStepFinder {
       ? chapter.steps : steps(implementedBy: location.reached.union(blamed))
   }
 
-  /// Grades a step, and returns nil unless it fails. An error only leaves the directions as they are.
+  /// Grades a step, and returns nil unless it fails. An error leaves the directions as they are.
   private func failure(of step: Step) async -> StepResult? {
     let result = try? await launcher.grade(step, of: submission.chapter, target: .learner)
     return result?.isFailure == true ? result : nil

@@ -33,7 +33,7 @@ package struct FaultLocation: Hashable, Codable, Sendable {
     case guess
     /// The code crashed or hung in the first suspect, which other code may have caused.
     case crashSite
-    /// The first suspect has a forbidden call, or is confirmed as the cause of its own crash or hang.
+    /// The first suspect has a forbidden call, or a crash or hang that it's confirmed to cause.
     case line
     /// The failure goes away with the solution's version of the first suspect and its helpers.
     case comparison
