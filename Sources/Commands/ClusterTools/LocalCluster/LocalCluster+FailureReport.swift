@@ -67,7 +67,7 @@ extension LocalCluster {
     guard !tips.isEmpty else {
       return ("Every answer passes `check`, so the grader can't tell whose code is at fault. ", [])
     }
-    let caveat: String = "The grader can't tell whose code caused this failure, but it found this:"
-    return (([caveat] + sentences + [""]).joined(separator: " "), tips)
+    sentences.append("The grader can't tell whether that's what caused this failure. ")
+    return (sentences.joined(separator: " "), tips)
   }
 }
