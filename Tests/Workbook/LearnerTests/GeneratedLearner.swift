@@ -33,9 +33,14 @@ struct GeneratedLearner: CustomStringConvertible {
   }
 
   /// Creates a correct answer with no optional work, in this chapter or any earlier one.
-  init(requiredStepsOf chapter: Chapter) throws {
+  ///
+  /// - Parameter last: The step to stop at, which is written even if it's optional.
+  init(requiredStepsOf chapter: Chapter, through last: Step? = nil) throws {
     name = "required"
     state = LearnerState(requiredStepsOf: chapter)
+    if let last {
+      state.unwritten = chapter.steps.filter { $0.id > last.id || $0.isOptional && $0 != last }
+    }
     files = try state.solutionFiles()
   }
 
