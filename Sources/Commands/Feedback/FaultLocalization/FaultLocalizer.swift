@@ -153,8 +153,10 @@ package struct FaultLocalizer: Sendable {
       others = changed.sorted { lastCall($0) > lastCall($1) }
     }
     let used = comparison.dependencies(of: guesses).filter { !$0.isAdded }
+    // If a hang's backtrace has no line, the latest call is the best substitute.
+    let isUnplacedHang: Bool = location.isSlowToRerun && location.evidence == .guess
     var seen: Set<String> = []
-    return (guesses + used + others).filter {
+    return (others.prefix(isUnplacedHang ? 1 : 0) + guesses + used + others).filter {
       $0.isChanged && trace?.mayHaveRun($0.key) != false && seen.insert($0.key).inserted
     }
   }
