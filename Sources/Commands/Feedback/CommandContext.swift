@@ -1,3 +1,4 @@
+internal import Curriculum
 package import Foundation
 package import Grading
 package import Platform
@@ -13,8 +14,8 @@ package struct CommandContext: Sendable {
   /// The running executable. The package's other products are in the same folder.
   package var executable: URL?
   var currentDirectory: URL = URL(fileURLWithPath: FileManager.default.currentDirectoryPath)
-  /// The folder that holds the learner's Swift files, if it isn't `root`. Set by `--of`.
-  package var learnerRoot: URL?
+  /// Where the learner's Swift files are, if they aren't in `root`. Set by `--of`.
+  package var learnerWork: LearnerWork?
   /// The folder that contains `.workbook`, if it isn't `root`.
   package var outputRoot: URL?
   /// Runs another of the executable's commands in a context, and returns its exit code.
@@ -43,23 +44,19 @@ package struct CommandContext: Sendable {
     CommandContext(root: root, console: console, clock: clock, environment: environment)
   }
 
-  /// Returns a context that reads the learner's Swift files from `folder` and never changes them.
-  package func forLearner(in folder: String) throws -> CommandContext {
-    let root = URL(fileURLWithPath: folder).realPath
-    guard Self.isRoot(root) else {
-      throw WorkbookError(
-        "\(folder) isn't a workbook. It must contain Package.swift, Chapters, and Solutions.")
-    }
-    var context = self
-    context.learnerRoot = root
-    context.console = console.forLearner(folder)
+  /// Returns a context that reads the learner's Swift files from `path` and never changes them.
+  package func forLearner(in path: String) throws -> CommandContext {
+    var context: CommandContext = self
+    context.learnerWork = try LearnerWork(at: path, chapters: Curriculum.chapters, workbook: root)
+    context.console = console.forLearner(path)
     return context
   }
 
   package func url(_ path: String) -> URL {
-    let isLearnerFile = path.hasPrefix("Chapters/") && !path.hasSuffix(".md")
-    let overrideRoot = isLearnerFile ? learnerRoot : path.hasPrefix(".workbook/") ? outputRoot : nil
-    return (overrideRoot ?? root).appendingPathComponent(path)
+    if let learnerWork, path.hasPrefix("Chapters/"), !path.hasSuffix(".md") {
+      return learnerWork.url(path)
+    }
+    return (path.hasPrefix(".workbook/") ? outputRoot ?? root : root).appendingPathComponent(path)
   }
 
   package func fileExists(_ path: String) -> Bool {
@@ -117,6 +114,7 @@ extension CommandContext {
   package func files(of chapter: Chapter) -> TargetFiles {
     let folder = "Chapters/\(chapter.folder)"
     return TargetFiles(in: url(folder), path: folder)
+      .including(learnerWork?.relocatedFiles(of: chapter) ?? [])
   }
 
   /// Returns the paths of the chapter's Swift files that didn't come with the workbook.
@@ -152,7 +150,7 @@ extension CommandContext {
     )
   }
 
-  private static func isRoot(_ folder: URL) -> Bool {
+  package static func isRoot(_ folder: URL) -> Bool {
     ["Package.swift", "Chapters", "Solutions"].allSatisfy {
       FileManager.default.fileExists(atPath: folder.appendingPathComponent($0).path)
     }

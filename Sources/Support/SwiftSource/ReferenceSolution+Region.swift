@@ -63,6 +63,11 @@ extension ReferenceSolution {
       lines(after: listings.last { !StepListing.isOrdered(step, before: $0.step) })
     }
 
+    /// Returns whether a step can't be finished without writing or revisiting the function.
+    package func isNeeded(by step: String, isOptional: Bool) -> Bool {
+      listings.contains { $0.step == step && (isOptional || !$0.isOptional) }
+    }
+
     /// Returns the body without any optional work, except for that of the given step.
     package func requiredLines(including step: String?) -> [String] {
       lines(after: listings.last { !$0.isOptional || $0.step == step })
@@ -87,8 +92,15 @@ extension ReferenceSolution {
     /// Only the step's number has to match, because titles change between editions.
     package func isUntouched(_ function: SourceFile.Function) -> Bool {
       guard !hasPlaceholder else { return isPlaceholder(function) }
-      let code = function.tokens.code
-      return function.tokens.callsTodo && code.count == 6 && code[3].contains("\(step) ")
+      return function.isOnlyTodo && function.tokens.code[3].contains("\(step) ")
+    }
+
+    /// Returns the TODO comments for the steps that come after a version of the function, or nil if
+    /// the body isn't one of the solution's versions.
+    package func reminders(after function: SourceFile.Function) -> [[String]]? {
+      listings.lastIndex { function.hasBody(lines(after: $0)) }.map { index in
+        listings[(index + 1)...].map { $0.comment(indent: indent) }
+      }
     }
 
     private func indented(_ lines: [String]) -> [String] {
@@ -98,6 +110,9 @@ extension ReferenceSolution {
 }
 
 extension SourceFile.Function {
+  /// Whether the body is nothing but a call to `todo`.
+  package var isOnlyTodo: Bool { tokens.callsTodo && tokens.code.count == 6 }
+
   /// Returns whether the body is the given code, ignoring comments and formatting.
   package func hasBody(_ lines: [String]) -> Bool {
     let lexer = Lexer(reading: Array(lines.joined(separator: "\n").utf8))

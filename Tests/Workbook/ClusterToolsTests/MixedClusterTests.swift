@@ -145,6 +145,6 @@ import Testing
     #expect(await workbook.run(line) == 2)
     let option = try #require(workbook.errors.text.captures(of: #"Add (--servers \d)"#).first)
     #expect(await workbook.run("\(line) \(option)") == 1)
-    #expect(workbook.errors.text.contains("nowhere isn't a workbook."))
+    #expect(workbook.errors.text.contains("nowhere doesn't exist."))
   }
 }

@@ -143,7 +143,8 @@ import Testing
     let style = TextStyle(width: 40, usesColor: false)
     for command in Subcommand.all {
       for line in command.help(style: style) + Subcommand.overview(style: style) {
-        #expect(line.count <= 40, "\(line)")
+        // A command is never split, so that it can be pasted.
+        #expect(line.count <= 40 || line.contains(/^ *[`']?(swift|redis-cli)\s/), "\(line)")
       }
     }
   }

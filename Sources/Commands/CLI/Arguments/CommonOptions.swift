@@ -8,7 +8,9 @@ extension Subcommand.HelpEntry {
   static let json = Self("--json", "Print the results as a single JSON object.")
   /// The option that lets a mentor run a subcommand on a learner's code.
   static let learnerFolder = Self(
-    "--of <folder>", "Use the code in another copy of the workbook, without changing it.")
+    "--of <folder>",
+    "Use someone else's code, without changing it: a clone, a Chapters folder, an unzipped "
+      + "archive, or a lone State.swift.")
 
   static let learnerFolders = Self(
     "--of <folder> ...",

@@ -29,7 +29,7 @@ package struct ChapterBuilder: Sendable {
   /// Builds a program that runs the submission as the learner's code, or returns the errors.
   func build(_ submission: Submission) async throws -> Result<ChapterProgram, BuildLog> {
     let chapter = submission.chapter
-    let isLocal = context.learnerRoot == nil
+    let isLocal = context.learnerWork == nil
     // Don't rebuild a stale runner for local code: the full build below does that anyway.
     let runner =
       isLocal || isFullBuild ? upToDateRunner(for: chapter) : try? await runner(for: chapter).get()

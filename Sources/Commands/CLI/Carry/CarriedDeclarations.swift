@@ -18,9 +18,6 @@ struct CarriedDeclarations: Sendable {
     var isProperty: Bool { declaration.owner == "State" && declaration.isStoredProperty }
   }
 
-  private static let header: String =
-    "// `carry` copies these from your earlier chapters, so make any changes there."
-
   private var items: [Item] = []
 
   var declarations: [Declaration] { items.map(\.declaration) }
@@ -38,7 +35,11 @@ struct CarriedDeclarations: Sendable {
   /// - Parameters:
   ///   - old: What was carried before, with the file that each declaration is in.
   ///   - files: The later chapter's new code, apart from these declarations.
-  mutating func keep(_ old: [(Declaration, SourceFile)], usedBy files: [String: SourceFile]) {
+  ///   - provided: The workbook's own code, which never needs anything of the learner's.
+  mutating func keep(
+    _ old: [(Declaration, SourceFile)], usedBy files: [String: SourceFile], provided: [SourceFile]
+  ) {
+    guard !old.isEmpty else { return }
     let present: [Declaration] =
       files.values.flatMap { $0.declarations + $0.outline } + declarations
       + declarations.flatMap(\.members)
@@ -46,16 +47,17 @@ struct CarriedDeclarations: Sendable {
     var unused: [Item] = old.filter { !keys.contains($0.0.key) || $0.0.keyword == "extension" }
       .map { Item(declaration: $0, file: $1, isFresh: false) }
     let oldTypes: [Declaration] = old.map(\.0).filter { $0.isTypeName && $0.keyword != "extension" }
-    var users: [Declaration] = files.values.flatMap(\.outline) + declarations
+    var users: [Declaration] = Self.learnerCode(in: files, provided: provided) + declarations
     func keep(where isKept: (Declaration) -> Bool) {
       let kept: [Item] = unused.filter { isKept($0.declaration) }
       unused.removeAll { isKept($0.declaration) }
       items += kept
       users += kept.map(\.declaration)
     }
+    let isEdited: Bool = !users.isEmpty
     // Tokens can't show whether a library type's conformance to a library protocol is used.
     keep { block in
-      block.addsConformance && !present.contains { $0.header == block.header }
+      isEdited && block.addsConformance && !present.contains { $0.header == block.header }
         && !oldTypes.contains { block.header.contains($0.name) }
     }
     while !unused.isEmpty, let user = users.popLast() {
@@ -77,6 +79,18 @@ struct CarriedDeclarations: Sendable {
       item.isFresh ? -1 : order.firstIndex(of: item.declaration.tokens) ?? 0
     }
     items.sort { rank($0) < rank($1) }
+  }
+
+  /// Returns the top-level declarations and members that aren't the workbook's own.
+  private static func learnerCode(in files: [String: SourceFile], provided: [SourceFile])
+    -> [Declaration]
+  {
+    let blocks: [Declaration] = provided.flatMap(\.outline)
+    let headers: Set<[String]> = Set(blocks.filter(\.isType).map(\.header))
+    let known: Set<[String]> = Set((blocks + blocks.flatMap(\.members)).map(\.code))
+    return files.values.flatMap(\.outline).filter { $0.keyword != "import" }
+      .flatMap { headers.contains($0.header) ? $0.members : [$0] }
+      .filter { !known.contains($0.code) }
   }
 
   private static func isUsed(
@@ -109,7 +123,7 @@ struct CarriedDeclarations: Sendable {
     } else {
       let imports: [String] = others.flatMap { $0.file.importLines(missingFrom: SourceFile("")) }
       let parts: [[String]] =
-        [imports.unique.sorted(), [Self.header]] + others.map(Self.topLevelLines)
+        [imports.unique.sorted(), [CarriedBlock.typesHeader]] + others.map(Self.topLevelLines)
       let text: String = parts.joined(separator: [""]).joined(separator: "\n")
       result.setText(text + "\n", at: chapter.carriedTypesPath)
     }

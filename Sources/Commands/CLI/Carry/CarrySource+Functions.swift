@@ -18,6 +18,11 @@ extension CarrySource {
     return found
   }
 
+  /// Returns the stored property that the learner added at a position.
+  func property(at position: SourcePosition) -> Declaration? {
+    additions.first { $0.isStoredProperty && self.position(of: $0) == position }
+  }
+
   /// Returns whether a type's stored properties and nested types still match the skeleton exactly.
   func keepsLayout(of type: String) -> Bool {
     let skeletonMembers = skeleton.filter { $0.owner == type && !$0.isFunction }

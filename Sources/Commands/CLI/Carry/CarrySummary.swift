@@ -10,16 +10,10 @@ struct CarrySummary {
   let style: TextStyle
   /// The steps that don't pass in their own chapters.
   var failingSteps: [StepID] = []
-  /// The files whose edits were overwritten, with the names of the edited declarations.
-  var removedEdits: [(file: String, names: [String])] = []
+  var changesLeftBehind: [(name: String, position: SourcePosition)] = []
+  var extendedFunctions: [FunctionCarrier.ExtendedFunction] = []
   /// Whether the later chapter's own compile errors kept it from being graded.
   var isUnverified: Bool = false
-  private let unused: [FunctionCarrier.UnusedFunction]
-
-  init(carrier: FunctionCarrier, chapter: Chapter, style: TextStyle) {
-    (self.carrier, self.chapter, self.style) = (carrier, chapter, style)
-    unused = carrier.unusedFunctions
-  }
 
   var hasCarriedFunctions: Bool { carrier.functions.contains { $0.skipReason == nil } }
 
@@ -28,41 +22,60 @@ struct CarrySummary {
       separator: "\n")
   }
 
-  /// - Parameters:
-  ///   - restored: The names of the files that were missing or empty.
-  ///   - backups: The backup paths of the other files that were rewritten.
-  func lines(adapting step: StepID?, restored: [String], backups: [String]) -> [String] {
-    var lines = restored.flatMap { style.wrapped("Restored \($0).", indent: 0) }
-    if hasCarriedFunctions { lines += ["Carried into Chapters/\(chapter.folder):"] + carriedLines }
-    if !unused.isEmpty { lines += ["Not used in chapter \(chapter.number):"] + unusedLines }
+  /// - Parameter restored: The names of the files that were missing or empty.
+  func lines(restored: [String], receipt: ChapterRewrite.Receipt) -> [String] {
+    var lines: [String] = restored.flatMap { paragraph("Restored \($0).") } + carriedLines
     if !skippedLines.isEmpty { lines += ["Still using the solution's code:"] + skippedLines }
-    let adapted = carrier.functions.filter { $0.skipReason == .alreadyAdapted }
-    if let file = adapted.first?.file {
-      lines += style.wrapped("Kept the existing \(titles(of: adapted)) in \(file).", indent: 0)
-    }
-    lines += keptLines + warningLines
-    if !backups.isEmpty {
-      lines += ["Backups:"] + backups.map { "  \($0)" }
-    } else if restored.isEmpty {
+    lines += adaptingLines + keptLines + warningLines + receipt.lines(style: style)
+    if receipt.changedPaths.isEmpty {
       lines.append("The files already had this code. Nothing was changed.")
     }
-    return lines + nextSteps(adapting: step)
+    return lines + nextSteps
   }
 
-  func undoLines(backups: [String]) -> [String] {
+  func undoLines(receipt: ChapterRewrite.Receipt) -> [String] {
     let outcome: [String] =
-      backups.isEmpty
+      receipt.changedPaths.isEmpty
       ? ["Chapter \(chapter.number) has no carried functions. Nothing was changed."]
-      : ["Chapter \(chapter.number) has the solution's functions again."] + keptLines + ["Backups:"]
-    return outcome + backups.map { "  \($0)" }
+      : ["Chapter \(chapter.number) has the solution's functions again."] + keptLines
+    return outcome + receipt.lines(style: style)
       + style.advice("Next:", commands: [("check \(chapter.number)", "check your work")])
+  }
+
+  private func paragraph(_ text: String) -> [String] {
+    style.wrapped(text.escapingControlCharacters, indent: 0)
+  }
+
+  private func item(_ text: String) -> [String] {
+    style.wrapped(text.escapingControlCharacters, indent: 2, hanging: 4)
+  }
+
+  private func steps(where reason: FunctionCarrier.SkipReason?) -> [StepID] {
+    carrier.functions.filter { $0.skipReason == reason }.map(\.step).unique.sorted()
+  }
+
+  private var carriedLines: [String] {
+    guard hasCarriedFunctions else { return [] }
+    let names: String = carrier.helpers.unique.joined(conjunction: "and")
+    return paragraph("Carried \(steps(where: nil).rangeList) into Chapters/\(chapter.folder).")
+      + (names.isEmpty ? [] : item("helpers: \(names)"))
+  }
+
+  /// What's in the functions that the later chapter changes.
+  private var adaptingLines: [String] {
+    let (changed, adapted) = (steps(where: .requiresAdapting), steps(where: .alreadyAdapted))
+    let sentences: [String?] = [
+      changed.isEmpty
+        ? nil : "Changed.swift has this chapter's versions of functions from \(changed.rangeList).",
+      adapted.isEmpty ? nil : "Kept what you've adapted from \(adapted.rangeList).",
+    ]
+    return sentences.compactMap(\.self).flatMap(paragraph)
   }
 
   private var keptLines: [String] {
     let names: [String] = carrier.declarations.keptNames
     guard !names.isEmpty, carrier.adaptedStep == nil else { return [] }
-    let sentence: String = "Kept \(names.codeList), which chapter \(chapter.number) still uses."
-    return style.wrapped(sentence.escapingControlCharacters, indent: 0)
+    return paragraph("Kept \(names.codeList), which chapter \(chapter.number) still uses.")
   }
 
   private var warningLines: [String] {
@@ -71,76 +84,52 @@ struct CarrySummary {
       return "Your chapter \(number) fails \(steps.joined(conjunction: "and")). Run "
         + "`\(Invocation.of("check \(steps[0])"))`, fix the problem there, and carry again."
     }
-    let changes = carrier.changesLeftBehind.map { "`\($0.name)` (\($0.position))" }
+    // The advice for an uninitialized property already covers the code that uses it.
+    let covered: [String] = carrier.functions.flatMap { function -> [String] in
+      if case .needsInitializer(let property) = function.skipReason { property.users } else { [] }
+    }
+    let changes = changesLeftBehind.filter {
+      !covered.contains(String($0.name.prefix { $0 != "(" }))
+    }
     if !changes.isEmpty {
       warnings.append(
-        "Your version of \(changes.joined(conjunction: "and")) wasn't carried. If your functions "
-          + "rely on a change there, make it in chapter \(chapter.number) too.")
+        "Your version of \(list(changes)) wasn't carried. If your functions rely on a change "
+          + "there, make it in chapter \(chapter.number) too.")
     }
-    warnings += removedEdits.map { file, names in
-      let list = names.isEmpty ? "" : " (\(names.codeList))"
-      return "Edits or older code in \(file)\(list) were removed. They're in the backup."
+    warnings += extendedFunctions.map { function in
+      "To start step \(function.step) from your own `\(function.name)`, also copy "
+        + "\(list(function.helpers))."
     }
     if isUnverified {
       warnings.append(
         "Chapter \(chapter.number) already had compile errors, so the result wasn't graded.")
     }
-    guard !warnings.isEmpty else { return [] }
-    return ["Warnings:"]
-      + warnings.flatMap { style.wrapped($0.escapingControlCharacters, indent: 2, hanging: 4) }
+    return warnings.isEmpty ? [] : ["Warnings:"] + warnings.flatMap(item)
   }
 
-  private var carriedLines: [String] {
-    let carried = carrier.functions.filter { $0.skipReason == nil }
-    let rows = carried.map(\.file).unique.map { file in
-      "\(file): \(titles(of: carried.filter { $0.file == file }))"
-    }
-    let names = carrier.helpers.unique.joined(conjunction: "and")
-    let helpers = names.isEmpty ? [] : ["helpers: \(names)"]
-    return (rows + helpers).flatMap { style.wrapped($0, indent: 2, hanging: 4) }
+  private func list(_ declarations: [(name: String, position: SourcePosition)]) -> String {
+    declarations.map { "`\($0.name)` (\($0.position))" }.joined(conjunction: "and")
   }
 
   private var skippedLines: [String] {
-    let skipped = carrier.functions.filter { $0.skipReason != .alreadyAdapted }.compactMap {
-      function in
+    let skipped = carrier.missedFunctions.compactMap { function in
       function.skipReason.map { (function: function, reason: describe($0, step: function.step)) }
     }
     return skipped.map(\.reason).unique.flatMap { reason in
-      let titles = titles(of: skipped.filter { $0.reason == reason }.map(\.function))
-      return style.wrapped("\(titles): \(reason)".escapingControlCharacters, indent: 2, hanging: 4)
+      item("\(titles(of: skipped.filter { $0.reason == reason }.map(\.function))): \(reason)")
     }
-  }
-
-  /// One paragraph for each reason why functions aren't used.
-  private var unusedLines: [String] {
-    unused.map(\.reason).unique.flatMap { reason in
-      let titles = titles(of: unused.filter { $0.reason == reason }.map { ($0.step, $0.name) })
-      let explanation =
-        switch reason {
-        case .replaced(let step): "replaced by step \(step)."
-        case .provided(let file): "replaced by the code that's provided in \(file)."
-        case .absent: "this chapter doesn't include that code."
-        }
-      return style.wrapped("\(titles): \(explanation)", indent: 2, hanging: 4)
-    }
-  }
-
-  private func titles(of functions: [FunctionCarrier.Function]) -> String {
-    titles(
-      of: functions.map { ($0.step, $0.name) },
-      alwaysNamed: functions.contains { $0.skipReason == .requiresAdapting })
   }
 
   /// Lists functions by step number, adding their names if they make up only part of a step.
-  private func titles(of functions: [(step: StepID, name: String)], alwaysNamed: Bool = false)
-    -> String
-  {
-    let allSteps = carrier.functions.map(\.step) + unused.map(\.step)
+  private func titles(of functions: [FunctionCarrier.Function]) -> String {
+    let partial: [FunctionCarrier.Function] = functions.filter { function in
+      functions.count { $0.step == function.step }
+        < carrier.functions.count { $0.step == function.step }
+    }
+    guard !partial.isEmpty else { return functions.map(\.step).unique.sorted().rangeList }
     return functions.sorted { $0.step < $1.step }
-      .map { step, name in
-        let isWholeStep = functions.count { $0.step == step } == allSteps.count { $0 == step }
-        return isWholeStep && !alwaysNamed ? "\(step)" : "\(step) \(name)"
-      }.unique.joined(conjunction: "and")
+      .map { partial.map(\.step).contains($0.step) ? "\($0.step) \($0.name)" : "\($0.step)" }
+      .unique.joined(conjunction: "and")
   }
 
   private func describe(_ reason: FunctionCarrier.SkipReason, step: StepID) -> String {
@@ -158,12 +147,16 @@ struct CarrySummary {
     case .bypassesHook(let name):
       return "your version doesn't call `\(name)`, which \(destination) extends. Add the call and "
         + "carry again."
-    case .needsDeclaration(let name, let position, let text):
-      return "it needs `\(name)`, which \(chapter.statePath) doesn't declare. Copy this "
-        + "declaration there and carry again: `\(text)` (\(position))."
-    case .needsExtension(let name, let position):
-      return "it needs `\(name)` from your extension (\(position)). Copy the extension to "
-        + "\(chapter.statePath) and carry again."
+    case .needsInitializer(let property):
+      return "it needs `\(property.name)`, which has no initial value. Copy `\(property.text)` "
+        + "(\(property.position)) to \(chapter.statePath), along with the code that uses it in "
+        + "\(property.users.codeList). Then carry again."
+    case .needsCompilingChapter(let name, let position):
+      return "it needs `\(name)` (\(position)), which can't be added while \(destination) has "
+        + "compile errors. Fix those and carry again."
+    case .isPrivate(let name, let modifier):
+      return "it needs `\(name)`, which is `\(modifier)` in \(destination). Remove `\(modifier)` "
+        + "there and carry again."
     case .nameConflict(let name, let position):
       return "it needs your `\(name)` (\(position)), but \(destination) uses that name "
         + "for something else. Rename yours and carry again."
@@ -177,22 +170,40 @@ struct CarrySummary {
     }
   }
 
-  private func nextSteps(adapting step: StepID?) -> [String] {
+  private var nextSteps: [String] {
     let number = chapter.number
     var commands = [("check \(number)", "grade chapter \(number) with your code")]
-    guard step == nil else {
+    guard carrier.adaptedStep == nil else {
       return style.advice(
         "Now make the change described in the comment above your function. Then:",
         commands: commands)
     }
-    if carrier.functions.compactMap(\.skipReason).contains(where: {
-      $0 != .requiresAdapting && $0 != .alreadyAdapted
-    }) {
+    if !carrier.missedFunctions.isEmpty {
       commands.append(("carry \(number)", "run this again when you have more to carry"))
     }
-    if let step = carrier.functions.first(where: { $0.skipReason == .requiresAdapting })?.step {
+    if let step = steps(where: .requiresAdapting).first {
       commands.append(("carry \(number) --adapt \(step)", "optional: adapt your own \(step)"))
     }
     return style.advice("Next:", commands: commands)
+  }
+}
+
+extension [StepID] {
+  /// The sorted steps as a list in a sentence, with a range for three or more in a row.
+  fileprivate var rangeList: String {
+    var runs: [[StepID]] = []
+    for step in self {
+      if let last = runs.last?.last, last.chapter == step.chapter,
+        last.position + 1 == step.position
+      {
+        runs[runs.count - 1].append(step)
+      } else {
+        runs.append([step])
+      }
+    }
+    return runs.flatMap {
+      $0.count < 3 ? $0.map(\.description) : ["\($0[0]) to \($0[$0.count - 1])"]
+    }
+    .joined(conjunction: "and")
   }
 }

@@ -90,9 +90,9 @@ struct ChapterCarry {
     var record = CarryRecord.read(for: chapter, context: context)
     var summary = CarrySummary(carrier: carrier, chapter: chapter, style: context.console.style)
     summary.failingSteps = failing
+    summary.changesLeftBehind = carrier.changesLeftBehind(in: rewrite.proposed, solution: solution)
+    summary.extendedFunctions = carrier.extendedFunctions(in: rewrite.proposed, solution: solution)
     summary.isUnverified = verifier.foundErrors(in: rewrite.proposed)
-    summary.removedEdits =
-      removedEdits(by: carrier, record: record) + removedEdits(in: rewrite.proposed, record: record)
     guard summary.hasCarriedFunctions || !rewrite.changedPaths.isEmpty else {
       throw WorkbookError(summary.nothingCarriedMessage)
     }
@@ -102,38 +102,49 @@ struct ChapterCarry {
       for name in ["State.swift", CarriedBlock.typesFileName] { record.files[name] = new[name] }
     }
     rewrite.records = [(CarryRecord.path(for: chapter), Data(try record.json.utf8))]
-    let backups = try rewrite.commit()
     return summary.lines(
-      adapting: adaptedStep,
       restored: carrier.files.keys.filter { learnerFiles[$0] == nil }.sorted(),
-      backups: backups.values.sorted())
+      receipt: try rewrite.commit())
   }
 
   /// Puts the solution's functions back, and returns the summary's lines.
   func undo() async throws -> [String] {
-    let carrier: FunctionCarrier = FunctionCarrier(
-      chapter: chapter, learnerFiles: learnerFiles, solutionFiles: solutionFiles, sources: [:],
-      carriesDeclarations: true, startsOver: true)
     var rewrite: ChapterRewrite = rewrite
-    rewrite.proposed = submission(from: carrier)
+    rewrite.proposed = try await undone()
+    rewrite.records = [(CarryRecord.path(for: chapter), nil)]
+    return CarrySummary(carrier: undoingCarrier, chapter: chapter, style: context.console.style)
+      .undoLines(receipt: try rewrite.commit())
+  }
+
+  /// Returns the chapter with the solution's functions again.
+  func undone() async throws -> Submission {
+    var result: Submission = submission(from: undoingCarrier)
+    // Carried properties bring their imports, which go at the top of the file.
+    let lines: [String] = SourceFile(result.text(at: chapter.statePath) ?? "").lines
+    let rest: ArraySlice<String> = lines.drop { $0.contains("import ") }
+    if rest.joined(separator: "\n") == solution.skeleton {
+      result.setText(solution.skeleton, at: chapter.statePath)
+    }
     // A step may fail without the learner's own design, but that's what they asked for.
-    if let regression = try await verifier.regression(
-      from: baseline, to: rewrite.proposed, steps: [])
-    {
+    if let regression = try await verifier.regression(from: baseline, to: result, steps: []) {
       throw WorkbookError(
         "Nothing was changed, because chapter \(chapter.number) "
           + "\(regression.phrase.escapingControlCharacters) with the solution's functions.")
     }
-    rewrite.records = [(CarryRecord.path(for: chapter), nil)]
-    let backups: [String] = try rewrite.commit().values.sorted()
-    return CarrySummary(carrier: carrier, chapter: chapter, style: context.console.style)
-      .undoLines(backups: backups)
+    return result
+  }
+
+  private var undoingCarrier: FunctionCarrier {
+    FunctionCarrier(
+      chapter: chapter, learnerFiles: learnerFiles, solutionFiles: solutionFiles, sources: [:],
+      skeleton: solution.skeleton, carriesDeclarations: true, startsOver: true)
   }
 
   private func makeCarrier(holdingBack heldBack: [StepID: Regression]) -> FunctionCarrier {
     FunctionCarrier(
       chapter: chapter, learnerFiles: learnerFiles, solutionFiles: solutionFiles, sources: sources,
-      adaptedStep: adaptedStep, heldBack: heldBack, carriesDeclarations: carriesDeclarations)
+      skeleton: solution.skeleton, adaptedStep: adaptedStep, heldBack: heldBack,
+      carriesDeclarations: carriesDeclarations)
   }
 
   private func submission(from carrier: FunctionCarrier) -> Submission {
@@ -212,41 +223,6 @@ struct ChapterCarry {
           + "Chapters/Updating.md.")
     }
     return suspects[broken - 1]
-  }
-
-  /// Returns the files whose edits will be overwritten, with the names of the edited declarations.
-  private func removedEdits(by carrier: FunctionCarrier, record: CarryRecord)
-    -> [(file: String, names: [String])]
-  {
-    context.carriedFiles(of: chapter, skipsUntouched: true).compactMap { file in
-      guard let old = learnerFiles[file.name], let text = carrier.files[file.name], old != text,
-        record.files[file.name]?.digest != ContentHash.digest(of: [old])
-      else { return nil }
-      let (before, after) = (SourceFile(old), SourceFile(text))
-      let kept = Set((after.declarations + carrier.declarations.declarations).map(\.code))
-      let names = file.edited.filter { !kept.contains($0.code) }.map(\.name)
-      let comments = after.comments + SourceFile(solutionFiles[file.name] ?? "").comments
-      let isIntact =
-        names.isEmpty && before.problem == nil && before.comments.allSatisfy(comments.contains)
-      return isIntact ? nil : (file.name, names)
-    }
-  }
-
-  /// Returns the carried properties and types whose edits will be overwritten, by file.
-  private func removedEdits(in proposed: Submission, record: CarryRecord)
-    -> [(file: String, names: [String])]
-  {
-    let kept: Set<[String]> = Set(proposed.sourceFiles.values.flatMap(\.declarations).map(\.code))
-    return [chapter.statePath, chapter.carriedTypesPath].compactMap { path in
-      let (name, old) = (String(path.fileName), SourceFile(baseline.text(at: path) ?? ""))
-      let copies: [Declaration] =
-        path == chapter.statePath ? CarriedBlock(in: old).properties : old.separableDeclarations
-      let edited: [Declaration] = copies.filter {
-        !kept.contains($0.code)
-          && record.files[name]?.declarations[$0.key]?.contains($0.digest) != true
-      }
-      return edited.isEmpty ? nil : (name, edited.map(\.name))
-    }
   }
 }
 

@@ -16,10 +16,12 @@ struct FunctionCarrier: Sendable {
     case unimplemented
     /// The later chapter reimplements a skeleton helper, but the learner's code never calls it.
     case bypassesHook(String)
-    /// The function needs a declaration that can't be moved.
-    case needsDeclaration(String, at: SourcePosition, text: String)
-    /// The function needs a member that the learner added to a library type.
-    case needsExtension(String, at: SourcePosition)
+    /// The function needs a stored property that only its own chapter's initializer can set.
+    case needsInitializer(UninitializedProperty)
+    /// The function needs a property, type or extension, which is added only to code that compiles.
+    case needsCompilingChapter(String, at: SourcePosition)
+    /// The function needs a property that the later chapter has too, but keeps to itself.
+    case isPrivate(String, modifier: String)
     /// The function needs a helper, but the later chapter already uses the helper's name.
     case nameConflict(String, at: SourcePosition)
     /// The function uses a member of the earlier skeleton that the later chapter doesn't have.
@@ -38,12 +40,21 @@ struct FunctionCarrier: Sendable {
     case breaks(Regression)
   }
 
+  struct UninitializedProperty: Hashable {
+    let name: String
+    let position: SourcePosition
+    /// The declaration, as the later chapter needs it.
+    let text: String
+    /// The names of the provided members that use it in its own chapter, such as `init`.
+    let users: [String]
+  }
+
   struct Function: Sendable {
     let file: String
     let step: StepID
     let name: String
-    /// The function's keys in its earlier chapter and in the later one.
-    let earlierKey, key: String
+    /// The function's key in the later chapter.
+    let key: String
     /// Why the function was skipped, or nil if it was carried.
     fileprivate(set) var skipReason: SkipReason?
     /// Whether the function was carried, and its code isn't the same as the solution's.
@@ -78,13 +89,15 @@ struct FunctionCarrier: Sendable {
   ///     omitting missing and empty files.
   ///   - solutionFiles: The solution's files by name.
   ///   - sources: The learner's earlier chapters by number.
+  ///   - skeleton: The later chapter's skeleton.
   ///   - adaptedStep: If given, carry only this step's functions that the later chapter changes.
   ///   - heldBack: The steps to skip, with what each one would break.
   ///   - carriesDeclarations: If false, skip the functions that need a property or a type.
   ///   - startsOver: Whether to discard what the inherited files have now.
   init(
     chapter: Chapter, learnerFiles: [String: String], solutionFiles: [String: String],
-    sources: [Int: CarrySource], adaptedStep: StepID? = nil, heldBack: [StepID: Regression] = [:],
+    sources: [Int: CarrySource], skeleton: String = "", adaptedStep: StepID? = nil,
+    heldBack: [StepID: Regression] = [:],
     carriesDeclarations: Bool = false, startsOver: Bool = false
   ) {
     self.chapter = chapter
@@ -120,9 +133,28 @@ struct FunctionCarrier: Sendable {
     }
     guard carriesDeclarations else { return }
     let generated: [String] = inherited.map(\.name).filter { !$0.isCompatibilityFile }
+    addTypesOfUninitializedProperties()
     declarations.keep(
       oldCopies(in: learnerFiles, inherited: generated),
-      usedBy: parsed.merging(generated.map { ($0, SourceFile(files[$0] ?? "")) }) { $1 })
+      usedBy: parsed.merging(generated.map { ($0, SourceFile(files[$0] ?? "")) }) { $1 },
+      provided: solutionSources.values + [SourceFile(skeleton)])
+  }
+
+  /// Brings the types of the properties that the learner has to copy, so that those will compile.
+  private mutating func addTypesOfUninitializedProperties() {
+    for function in functions {
+      guard case .needsInitializer(let needed) = function.skipReason,
+        let source = sources.values.first(where: { $0.property(at: needed.position) != nil }),
+        let property = source.property(at: needed.position),
+        let found = try? search(from: source).helpers(of: property)
+      else { continue }
+      for var helper in found.copies
+      where !helper.declaration.isStoredProperty || helper.declaration.owner != "State" {
+        helper.isShared = true
+        helpers += helper.declaration.parts.map(\.title)
+        declarations.add(helper)
+      }
+    }
   }
 
   /// Returns the learner's own declarations that the chapter's generated code had before this run.
@@ -168,7 +200,7 @@ struct FunctionCarrier: Sendable {
         step == adaptedStep ?? step, let original = originals.first(where: { $0.key == target.key })
       else { continue }
       var outcome = Function(
-        file: name, step: step, name: source.name(forKey: key), earlierKey: key, key: target.key)
+        file: name, step: step, name: source.name(forKey: key), key: target.key)
       var move: Move?
       do throws(SkipReason) {
         let needsAdapting = origin?.needsAdapting == true && adaptedStep == nil
@@ -212,6 +244,17 @@ struct FunctionCarrier: Sendable {
     placedHelpers += file.declarations.filter { !solutionKeys.contains($0.key) }
   }
 
+  func search(from source: CarrySource) -> HelperSearch {
+    let number: Int = sources.first { $0.value.names === source.names }?.key ?? 0
+    let ancestors: [Int] =
+      Curriculum.chapter(number)?.inheritedFiles.flatMap(\.sourceChapters) ?? []
+    return HelperSearch(
+      sources: [source] + Set(ancestors).sorted(by: >).compactMap { sources[$0] },
+      solutionKeys: solutionKeys,
+      existing: ownDeclarations + placedHelpers + declarations.declarations,
+      carriesDeclarations: carriesDeclarations)
+  }
+
   private func helpers(
     of function: Declaration, original: Declaration, source: CarrySource,
     _ inherited: InheritedFile
@@ -219,15 +262,7 @@ struct FunctionCarrier: Sendable {
     if let type = function.owner, type != "State", !source.keepsLayout(of: type) {
       throw .redesignedType(type)
     }
-    let number: Int = sources.first { $0.value.names === source.names }?.key ?? 0
-    let ancestors: [Int] =
-      Curriculum.chapter(number)?.inheritedFiles.flatMap(\.sourceChapters) ?? []
-    let search: HelperSearch = HelperSearch(
-      sources: [source] + Set(ancestors).sorted(by: >).compactMap { sources[$0] },
-      solutionKeys: solutionKeys,
-      existing: ownDeclarations + placedHelpers + declarations.declarations,
-      carriesDeclarations: carriesDeclarations)
-    let (helpers, used) = try search.helpers(of: function)
+    let (helpers, used) = try search(from: source).helpers(of: function)
     if let name = inherited.missingNames.first(where: used.flatMap(\.code).contains) {
       throw .usesRemovedMember(name)
     }

@@ -40,10 +40,22 @@ struct HelperSearch {
   func helpers(of function: Declaration) throws(SkipReason)
     -> (copies: [Helper], used: [Declaration])
   {
-    var found: [Helper] = [Helper(declaration: function, source: sources[0], isShared: false)]
-    var next: Int = 0
     // Nothing has to name a conformance in order to use it.
-    found += carriesDeclarations ? conformances(of: sources[0]) : []
+    let found: [Helper] = dependencies(
+      of: function, adding: carriesDeclarations ? conformances(of: sources[0]) : [])
+    var copies: [Helper] = []
+    for helper in found.dropFirst() {
+      try requireAccess(to: helper.declaration, by: found)
+      if try needsCopy(helper) { copies.append(helper) }
+    }
+    return (copies, found.map(\.declaration))
+  }
+
+  /// Returns the function, followed by all of the learner's declarations that it uses.
+  func dependencies(of function: Declaration, adding roots: [Helper] = []) -> [Helper] {
+    var found: [Helper] =
+      [Helper(declaration: function, source: sources[0], isShared: false)] + roots
+    var next: Int = 0
     while next < found.count {
       let user: Helper = found[next]
       next += 1
@@ -57,9 +69,20 @@ struct HelperSearch {
         }
       }
     }
-    var copies: [Helper] = []
-    for helper in found.dropFirst() where try needsCopy(helper) { copies.append(helper) }
-    return (copies, found.map(\.declaration))
+    return found
+  }
+
+  /// Throws if the later chapter has its own version of a property, which the copies couldn't use.
+  private func requireAccess(to property: Declaration, by users: [Helper]) throws(SkipReason) {
+    guard property.isStoredProperty, property.owner == "State",
+      let namesake = existing.matching(property).first(where: \.isStoredProperty),
+      let level = namesake.modifiers.first(where: { ["private", "fileprivate"].contains($0.text) })
+    else { return }
+    if namesake.isPrivate { throw .isPrivate(property.name, modifier: level.text) }
+    let isWritten: Bool = users.contains {
+      $0.source.names.usage(in: $0.declaration, at: "").writtenNames.contains(property.name)
+    }
+    if isWritten { throw .isPrivate(property.name, modifier: "\(level.text)(set)") }
   }
 
   /// Returns the learner's declarations whose names appear in some code.
@@ -119,7 +142,9 @@ struct HelperSearch {
     let code: [String] = declaration.codeWithoutAccessLevels
     guard declaration.keyword != "extension" else {
       if existing.contains(where: { $0.codeWithoutAccessLevels == code }) { return false }
-      guard carriesDeclarations else { throw .needsExtension(declaration.name, at: position) }
+      guard carriesDeclarations else {
+        throw .needsCompilingChapter(declaration.name, at: position)
+      }
       return true
     }
     let isProperty: Bool = declaration.isStoredProperty && declaration.owner == "State"
@@ -140,11 +165,15 @@ struct HelperSearch {
       return false
     }
     if helper.isSibling || carriesDeclarations && declaration.needsNoInitializer { return true }
-    if let owner = declaration.owner, helper.source.isLibraryType(owner) {
-      throw .needsExtension(declaration.title, at: position)
-    }
+    guard carriesDeclarations else { throw .needsCompilingChapter(declaration.title, at: position) }
     let line: String? = helper.lines.first { !$0.trimmed.hasPrefix("//") }
-    throw .needsDeclaration(declaration.title, at: position, text: line?.trimmed ?? "")
+    let users: [Declaration] = helper.source.changedDeclarations.filter {
+      $0.tokens.contains { $0.text == declaration.name }
+    }
+    throw .needsInitializer(
+      FunctionCarrier.UninitializedProperty(
+        name: declaration.title, position: position, text: line?.trimmed ?? "",
+        users: (["init"] + users.map(\.name)).unique))
   }
 }
 

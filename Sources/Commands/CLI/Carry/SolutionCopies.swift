@@ -19,7 +19,7 @@ struct SolutionCopies {
       var rewrite = ChapterRewrite(chapter, context: context)
       try rewrite.proposeStarterFiles()
       rewrite.records = [(CarryRecord.path(for: chapter), nil)]
-      let backups = try rewrite.commit()
+      let backups: [String: String] = try rewrite.commit().backups
       updated += rewrite.changedPaths.map { path in
         path + (backups[path].map { " (backup: \($0))" } ?? "")
       }

@@ -92,7 +92,11 @@ extension Declaration {
   func isMentioned(in code: [String]) -> Bool {
     switch keyword {
     case "init":
+      // Unless a parameter has a default value, every call has all of the labels.
+      let labels: [Substring] = title.dropFirst("init(".count).dropLast().split(separator: ":")
+      let needed: [Substring] = header.contains("=") ? [] : labels.filter { $0 != "_" }
       return code.contains { $0 == "init" || $0[...] == owner?.split(separator: ".").last }
+        && needed.allSatisfy { label in code.contains { $0[...] == label } }
     case "subscript":
       let label: [String] = Array(self.code.drop { $0 != "(" }.dropFirst().prefix(3))
       let isLabeled: Bool = label.last == ":" && label.first != "_"

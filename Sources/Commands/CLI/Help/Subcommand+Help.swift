@@ -46,8 +46,11 @@ private struct HelpPage {
     lines = style.wrapped("OVERVIEW: \(summary)", indent: 0)
     for note in notes { lines += [""] + style.wrapped(note, indent: 0) }
     let label = "USAGE: "
-    let forms = usage.flatMap {
-      style.wrapped(Invocation.of($0), indent: label.count, hanging: label.count + 2)
+    // A synopsis isn't for pasting, so it can break anywhere.
+    let forms: [String] = usage.flatMap { form in
+      style.wrapped(
+        words: Invocation.of(form).split(separator: " ").map(String.init), indent: label.count,
+        hanging: label.count + 2)
     }
     lines += ["", label + forms[0].dropFirst(label.count)] + forms.dropFirst()
   }

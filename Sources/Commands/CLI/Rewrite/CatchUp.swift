@@ -4,74 +4,124 @@ internal import Platform
 internal import SwiftSource
 
 /// Writes the solution for the unfinished steps through a given one, and keeps the others.
+///
+/// Afterward, those steps pass, and so does every step that passed before.
 struct CatchUp {
-  private let original: Submission
-  private let last: Step
+  /// The reason why no use of the solution's functions gives that guarantee.
+  enum Obstacle: Error {
+    /// The files can't be rewritten, for the reason in this message.
+    case unusableFiles(String)
+    /// What's wrong with the code that comes closest.
+    case remains(Regression)
+  }
+
+  /// Which of the solution's functions to write.
+  private struct Plan {
+    var solved: [Step]
+    /// The steps whose "come back" parts those functions include.
+    let included: [Step]
+  }
+
+  let original: Submission
   private let solution: ReferenceSolution
   private let verifier: RewriteVerifier
-  /// The steps with code of their own that must pass afterward.
-  private let steps: [Step]
+  /// The steps that the learner is catching up on.
+  let targets: [Step]
 
-  init(_ submission: Submission, through last: Step, context: CommandContext) throws {
-    if let names = LegacyNames(submission) {
-      throw WorkbookError(
-        "The solution doesn't fit your edition, so nothing was changed. \(names.updateAdvice)"
-      )
-    }
-    (original, self.last, verifier) = (submission, last, RewriteVerifier(context))
-    solution = try context.solution(of: submission.chapter)
-    steps = submission.chapter.steps.filter {
-      !$0.functions.isEmpty && ($0.id < last.id && !$0.isOptional || $0.id == last.id)
-    }
+  init(
+    _ code: Submission, through last: Step, solution: ReferenceSolution, verifier: RewriteVerifier
+  ) {
+    (original, self.solution, self.verifier) = (code, solution, verifier)
+    targets = code.chapter.steps.filter { $0.id < last.id && !$0.isOptional || $0.id == last.id }
   }
 
-  /// Returns the new code, the steps that it takes from the solution, and any that still fail.
-  func result() async throws -> (code: Submission, solved: [Step], failing: [Step]) {
-    let unwritten: [Step] = steps.filter(isUnwritten)
-    let unfinished: [Step] = try await failingSteps(solving: unwritten)
-    var solved: [Step] = steps.filter { unwritten.contains($0) || unfinished.contains($0) }
-    var failing: [Step] = try await failingSteps(solving: solved)
-    // A step that passes by itself can still have the bug that makes another one fail.
-    if !failing.isEmpty, try await failingSteps(solving: steps).isEmpty {
-      (solved, failing) = (steps, [])
-    }
-    guard try !verifier.foundErrors(in: code(solving: solved)) else {
-      let command: String = Invocation.of("check \(last.id.chapter)")
-      throw WorkbookError(
-        "Chapter \(last.id.chapter) wouldn't compile even with the solution for those steps, so "
-          + "nothing was changed. Run `\(command)`, and fix the error first.")
-    }
-    // A step can also fail because of another one, so give back each one that turns out to work.
-    for step in solved where !unwritten.contains(step) {
-      let fewer: [Step] = solved.filter { $0 != step }
-      if try await failingSteps(solving: fewer) == failing,
-        try !verifier.foundErrors(in: code(solving: fewer))
+  /// Returns the new code, and the steps that it takes from the solution.
+  ///
+  /// - Throws: `Obstacle` if there's no such code.
+  func result() async throws -> (code: Submission, solved: [Step]) {
+    var (plan, required): (Plan, [Step]) = try await workingPlan()
+    // A step can fail because of another one, so give back each one that turns out to work.
+    for step in plan.solved where !isUnwritten(step) {
+      var fewer: Plan = plan
+      fewer.solved.removeAll { $0 == step }
+      let code: Submission = try code(for: fewer)
+      // Grading one step is enough to rule out most of them.
+      if try await verifier.firstProblem(in: code, steps: [step]) == nil,
+        try await verifier.firstProblem(in: code, steps: required) == nil
       {
-        solved = fewer
+        plan = fewer
       }
     }
-    return (try code(solving: solved), solved, failing)
+    return (try code(for: plan), plan.solved)
   }
 
-  private func isUnwritten(_ step: Step) -> Bool {
+  /// Returns whether `result` would succeed, without finding the smallest change.
+  func isPossible() async throws -> Bool {
+    do { _ = try await workingPlan() } catch is Obstacle { return false }
+    return true
+  }
+
+  /// Returns the steps after or beside the targets that the learner has written, but that fail.
+  func brokenOtherSteps() async throws -> [Step] {
+    let others: [Step] = original.chapter.steps.filter { !targets.contains($0) && isStarted($0) }
+    return try await verifier.failingSteps(among: others, in: original)
+  }
+
+  /// Tries ever more of the solution, and returns the first plan with which every step that has to
+  /// pass does, along with those steps.
+  private func workingPlan() async throws -> (plan: Plan, required: [Step]) {
+    let all: [Step] = original.chapter.steps
+    let solvable: [Step] = targets.filter { !$0.functions.isEmpty }
+    let unwritten: [Step] = solvable.filter(isUnwritten)
+    // Report misplaced braces before spending time on grading.
+    _ = try code(for: Plan(solved: unwritten, included: targets))
+    let failed: [Step] = try await verifier.failingSteps(among: all, in: original)
+    let required: [Step] = all.filter { targets.contains($0) || !failed.contains($0) }
+    let written: [Step] = all.filter { required.contains($0) || isStarted($0) }
+    var problems: [Regression] = []
+    // A function that includes a later step's calls can't pass if that step is broken or waiting.
+    for included in [written, required, targets].unique {
+      let first: Submission = try code(for: Plan(solved: unwritten, included: included))
+      let failing: [Step] = try await verifier.failingSteps(among: required, in: first)
+      let unfinished: [Step] = solvable.filter { unwritten.contains($0) || failing.contains($0) }
+      // A step that passes by itself can still have the bug that makes another one fail.
+      for solved in [unwritten, unfinished, solvable] {
+        let plan: Plan = Plan(solved: solved, included: included)
+        guard let problem = try await verifier.firstProblem(in: code(for: plan), steps: required)
+        else { return (plan, required) }
+        if solved == solvable { problems.append(problem) }
+      }
+    }
+    throw Obstacle.remains(problems[0])
+  }
+
+  /// Returns whether each of the functions that a step introduces is still unwritten.
+  private func unwrittenFunctions(of step: Step) -> [Bool] {
     let files: [String: SourceFile] = original.sourceFiles
-    return solution.regions.filter { $0.step == step.number }.contains { region in
+    return solution.regions.filter { $0.step == step.number }.flatMap { region in
       solution.implementations(of: region, in: files).compactMap(\.declaration.function)
-        .contains(where: region.isUnwritten)
+        .map(region.isUnwritten)
     }
   }
 
-  private func failingSteps(solving solved: [Step]) async throws -> [Step] {
-    try await verifier.failingSteps(among: steps, in: code(solving: solved))
-  }
+  private func isUnwritten(_ step: Step) -> Bool { unwrittenFunctions(of: step).contains(true) }
+  private func isStarted(_ step: Step) -> Bool { unwrittenFunctions(of: step).contains(false) }
 
-  /// A finished function may call later steps, so each gets its version as of the last step.
-  private func code(solving solved: [Step]) throws -> Submission {
-    let regions = solution.regions.filter {
-      $0.steps.contains(where: solved.map(\.number).contains)
+  private func code(for plan: Plan) throws -> Submission {
+    let (files, included) = (original.sourceFiles, plan.included.map(\.number))
+    // A design of the learner's own needn't have all of the skeleton's functions.
+    let regions: [ReferenceSolution.Region] = solution.regions.filter { region in
+      plan.solved.contains { region.isNeeded(by: $0.number, isOptional: $0.isOptional) }
+        && !solution.implementations(of: region, in: files).isEmpty
     }
-    return try StepReset(original, solution: solution).replacing(regions) { region, _ in
-      region.lines(asOf: last.number)
+    do {
+      return try StepReset(original, solution: solution).replacing(regions) { region, function in
+        let lines: [String] = region.lines(
+          asOf: region.steps.last(where: included.contains) ?? region.step)
+        return function.hasBody(lines) ? nil : lines
+      }
+    } catch let error as WorkbookError {
+      throw Obstacle.unusableFiles("\(error)")
     }
   }
 }

@@ -2,12 +2,37 @@ internal import Feedback
 internal import Foundation
 internal import Grading
 internal import Platform
+internal import SwiftSource
 
 /// A change to a learner's chapter. It's prepared in memory, verified, and only then committed.
+///
+/// Whichever command makes it, the files that change are backed up, the TODOs of unwritten steps
+/// remain, and the receipt names whatever the learner no longer has.
 struct ChapterRewrite {
+  /// What a rewrite did.
+  struct Receipt {
+    let changedPaths: [String]
+    let replacedCode: ReplacedCode
+    /// The path of each changed file's backup.
+    let backups: [String: String]
+
+    /// Returns the lines that name what was replaced, and say where the backups are.
+    func lines(style: TextStyle) -> [String] {
+      let paths: [String] = backups.values.sorted()
+      var sentences: [String] = replacedCode.sentences
+      if let first = paths.first {
+        let folder: Substring = first.dropLast(first.fileName.count + 1)
+        sentences.append(paths.count == 1 ? "Backup: \(first)" : "Backups: \(folder)")
+      }
+      return sentences.flatMap { style.wrapped($0.escapingControlCharacters, indent: 0) }
+    }
+  }
+
   /// The chapter's files when the rewrite began.
   let original: Submission
   var proposed: Submission
+  /// The files that the learner started with, by path, if they aren't today's starter files.
+  var provided: [String: String]?
   /// The files in `.workbook` that must change along with the chapter. A nil value deletes one.
   var records: [(path: String, data: Data?)] = []
   private let context: CommandContext
@@ -33,8 +58,7 @@ struct ChapterRewrite {
   /// Backs up the files that change, and then writes all of them or none.
   ///
   /// - Parameter makesBackups: False if the caller has already saved what will be replaced.
-  /// - Returns: The path of each file's backup.
-  @discardableResult func commit(makesBackups: Bool = true) throws -> [String: String] {
+  func commit(makesBackups: Bool = true) throws -> Receipt {
     let chapter = original.chapter
     guard Submission(chapter: chapter, context: context) == original else {
       throw WorkbookError(
@@ -46,12 +70,19 @@ struct ChapterRewrite {
       throw WorkbookError(
         "\(path) is a link into Solutions, so nothing was changed. Replace the link with a copy.")
     }
+    let solution: ReferenceSolution = try context.solution(of: chapter)
+    let result: Submission = proposed.restoringReminders(replacing: original, solution: solution)
+    let starters: [String: String] =
+      try provided ?? Dictionary(uniqueKeysWithValues: context.starterFiles(of: chapter))
+    let replacedCode: ReplacedCode = ReplacedCode(
+      from: original, to: result, provided: Submission(starters, chapter: chapter),
+      solution: solution)
     var backups: [String: String] = [:]
     for path in changedPaths where makesBackups {
       backups[path] = try context.backUp(path, chapter: chapter)
     }
-    let changes = changedPaths.map { (path: $0, data: proposed.files[$0]) } + records
+    let changes = changedPaths.map { (path: $0, data: result.files[$0]) } + records
     try FileTransaction(context: context).apply(changes)
-    return backups
+    return Receipt(changedPaths: changedPaths, replacedCode: replacedCode, backups: backups)
   }
 }

@@ -56,6 +56,12 @@ final class RewriteVerifier {
     return failing.first { !failedBefore.contains($0) }.map(Regression.failingStep)
   }
 
+  /// Returns the code's first compile error, or else the first of the steps that doesn't pass.
+  func firstProblem(in submission: Submission, steps: [Step]) async throws -> Regression? {
+    if let error = try await compileErrors(in: submission).first { return .compileError(error) }
+    return try await failingSteps(among: steps, in: submission).first.map(Regression.failingStep)
+  }
+
   /// Returns those of the steps that don't pass, which is all of them if the code doesn't compile.
   func failingSteps(among steps: [Step], in submission: Submission) async throws -> [Step] {
     let unknown = steps.filter { verdicts[submission]?[$0] == nil }
@@ -80,7 +86,8 @@ final class RewriteVerifier {
     return found
   }
 
-  private func requireWorkingCompiler(for chapter: Chapter) async throws {
+  /// Throws if even the solution doesn't compile.
+  func requireWorkingCompiler(for chapter: Chapter) async throws {
     let solution = Submission(try chapter.solvedSources(in: context), chapter: chapter)
     guard let error = try await compileErrors(in: solution).first else { return }
     throw WorkbookError(

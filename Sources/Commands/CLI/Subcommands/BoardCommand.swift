@@ -8,7 +8,9 @@ extension Subcommand {
     usage: [
       "[<folder> ...] [--chapters <range>] [--json]", "--watch <folder> ... [--chapters <range>]",
     ],
-    arguments: [.init("<folder>", "A learner's copy of the workbook. (default: this copy)")],
+    arguments: [
+      .init("<folder>", "A learner's work, in any form that --of takes. (default: this copy)")
+    ],
     options: [
       .init("--chapters <range>", "Show only these chapters, such as 2 or 5-8."),
       .init("--watch", "Show a live view for a projector, with one mark per step."),
@@ -21,7 +23,7 @@ extension Subcommand {
     ],
     exitCodes: .codes(
       success: "Every learner was graded, whatever the results.",
-      failure: "A folder isn't a workbook, or an error occurred.") + [.interrupted],
+      failure: "A folder has no learner's work, or an error occurred.") + [.interrupted],
     notes: [
       "The learners' folders are never changed. Their code is graded by this workbook's graders, "
         + "not by the graders in their own copies.",
@@ -40,20 +42,26 @@ extension Subcommand {
       return try await status.run(arguments, context)
     }
     let console = context.console
-    let requested = arguments.positionals.isEmpty ? [context.root.path] : arguments.positionals
+    let paths: [String] =
+      arguments.positionals.isEmpty ? [context.root.path] : arguments.positionals
+    let entries: [String] = paths.filter {
+      !LearnerWorkSearch.clutter.contains(URL(fileURLWithPath: $0).lastPathComponent)
+    }
+    let requested: [String] = entries.isEmpty ? paths : entries
     // Report invalid folders first, because grading the others can take a while.
     var folders: [String] = []
     for folder in requested {
       do {
-        _ = try context.forLearner(in: folder)
+        _ = try context.forBoardEntry(at: folder)
         folders.append(folder)
       } catch { console.writeError("\(error)") }
     }
-    guard !folders.isEmpty, !isWatching || folders.count == requested.count else { return 1 }
+    guard !folders.isEmpty else { return 1 }
     if isWatching {
       let chapters =
         selectedChapters ?? context.chapters.filter { $0.number <= Chapter.defaultNumber }
-      try await Workshop(folders: folders, chapters: chapters, context: context).watch()
+      // A folder that's empty now may get its work later.
+      try await Workshop(folders: requested, chapters: chapters, context: context).watch()
     }
     let workshop = Workshop(
       folders: folders, chapters: selectedChapters ?? context.chapters, context: context)

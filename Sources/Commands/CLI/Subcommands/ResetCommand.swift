@@ -26,7 +26,11 @@ extension Subcommand {
       .init("reset 4.6 --catch-up", "Join a group that's starting step 4.7."),
     ],
     exitCodes: .standardExitCodes,
-    notes: ["Each reset adds a backup to .workbook/backups. Backups are never overwritten."]
+    notes: [
+      "Each reset adds a backup to .workbook/backups. Backups are never overwritten.",
+      "Catching up never breaks a step that passes. If the solution's functions don't work with "
+        + "your code, it changes nothing, and tells you how to get to that step.",
+    ]
   ) { arguments, context in
     let selection = try arguments.selection()
     let resetter = ChapterResetter(chapter: selection.chapter, context: context)
@@ -88,7 +92,7 @@ struct ChapterResetter {
     for file in files { rewrite.proposed.setText(file.text, at: file.path) }
     rewrite.proposed.files[chapter.carriedTypesPath] = nil
     rewrite.records = [(CarryRecord.path(for: chapter), nil)]
-    let backups = try rewrite.commit()
+    let backups: [String: String] = try rewrite.commit().backups
     let unchanged = "\(chapter.statePath) already matches \(files[0].label)."
     guard !rewrite.changedPaths.isEmpty else {
       return addedFilesNote + report("\(unchanged) Nothing was changed.")
@@ -131,25 +135,42 @@ struct ChapterResetter {
   /// Writes the solution for the unfinished steps through `step`.
   func catchUp(through step: Step) async throws -> [String] {
     var rewrite: ChapterRewrite = ChapterRewrite(chapter, context: context)
-    _ = try context.read(chapter.statePath)
-    let result = try await CatchUp(rewrite.original, through: step, context: context).result()
-    rewrite.proposed = result.code
-    let (solved, failing) = (result.solved.map(\.id), result.failing.map(\.id))
-    let change: String =
-      solved.isEmpty
-      ? "Nothing was changed." : "Wrote the solution for \(solved.joined(conjunction: "and"))."
-    let outcome: String =
-      failing.isEmpty
-      ? "The code for every step through \(step.number) passes."
-      : "Some of your other code keeps \(failing.joined(conjunction: "and")) from passing."
-    return report("\(change) \(outcome)", backupLines: solved.isEmpty ? [] : try commit(rewrite))
+    let solution: ReferenceSolution = try context.solution(of: chapter)
+    let verifier: RewriteVerifier = RewriteVerifier(context)
+    let catchUp: CatchUp = CatchUp(
+      rewrite.original, through: step, solution: solution, verifier: verifier)
+    let solved: [Step]
+    do {
+      if let reason = reasonNotToCatchUp { throw CatchUp.Obstacle.unusableFiles(reason) }
+      (rewrite.proposed, solved) = try await catchUp.result()
+    } catch let obstacle as CatchUp.Obstacle {
+      throw try await CatchUpAdvice(
+        catchUp: catchUp, last: step, solution: solution, verifier: verifier, context: context
+      ).error(for: obstacle)
+    }
+    let outcome: String = "The code for every step through \(step.number) passes."
+    guard !rewrite.changedPaths.isEmpty else { return report("Nothing was changed. \(outcome)") }
+    return report(
+      "Wrote the solution for \(solved.map(\.id).joined(conjunction: "and")). \(outcome)",
+      backupLines: try commit(rewrite))
   }
 
-  /// Writes new function bodies, and returns the instructions for restoring the backups.
+  private var reasonNotToCatchUp: String? {
+    if let problem = ChapterProblem.findIncludingUnreadable(in: chapter, context: context) {
+      return problem.message(for: chapter)
+    }
+    return LegacyNames(chapter, context: context).map {
+      "The solution doesn't fit your edition. \($0.updateAdvice)"
+    }
+  }
+
+  /// Writes new function bodies, and returns what they replaced and how to restore it.
   private func commit(_ rewrite: ChapterRewrite) throws -> [String] {
     // Rewriting a file that isn't valid UTF-8 would corrupt it.
     for path in rewrite.changedPaths { _ = try context.read(path) }
-    return try rewrite.commit().sorted { $0.key < $1.key }
+    let receipt: ChapterRewrite.Receipt = try rewrite.commit()
+    return receipt.replacedCode.sentences.flatMap { style.wrapped($0, indent: 0) }
+      + receipt.backups.sorted { $0.key < $1.key }
       .flatMap { context.restoreInstructions(for: $0.key, from: $0.value) }
   }
 

@@ -23,8 +23,9 @@ struct InPlaceUpdate {
           "Chapter \(chapter.number) wasn't changed, because \(reason.escapingControlCharacters). "
             + "You can keep using it as it is.")
       }
-      rewrite.proposed = plan.result
+      (rewrite.proposed, rewrite.provided) = (plan.result, plan.base)
     } else {
+      rewrite.provided = rewrite.original.sources
       try rewrite.proposeStarterFiles()
     }
     guard !rewrite.changedPaths.isEmpty else {
@@ -36,11 +37,11 @@ struct InPlaceUpdate {
       let record = try CarryRecord.read(for: chapter, context: context).json
       rewrite.records.append((CarryRecord.path(for: chapter), Data(record.utf8)))
     }
-    let backups = try rewrite.commit().values.sorted().map { "  \($0.escapingControlCharacters)" }
+    let receipt: ChapterRewrite.Receipt = try rewrite.commit()
     let summary = plan.flatMap(\.mergeDescription) ?? "replaced with the current skeleton."
     return style.wrapped(
       "Chapter \(chapter.number): \(summary)".escapingControlCharacters, indent: 0)
-      + (backups.isEmpty ? [] : ["Backups:"] + backups)
+      + receipt.lines(style: style)
       + style.advice("Next:", commands: [("check \(chapter.number)", "check your work")])
   }
 }

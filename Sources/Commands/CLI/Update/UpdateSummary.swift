@@ -21,6 +21,8 @@ struct UpdateSummary {
   var backupFolder: String?
   /// The files that the learner had added to both copies.
   var replacedFiles: [String] = []
+  /// The sentences that name the declarations that those files have lost.
+  var replacedCode: [String] = []
   var hasCopiedExperiments: Bool = false
   /// The experiments that have changed in both copies since the previous update.
   var keptExperiments: [String] = []
@@ -81,6 +83,7 @@ struct UpdateSummary {
       if !replacedFiles.isEmpty {
         let names = replacedFiles.joined(conjunction: "and")
         notes.append("Replaced \(names). What this folder had is in \(backupFolder)/replaced.")
+        notes += replacedCode
       }
     }
     for (update, outcome) in chapters where outcome == .updated && update.isUnverified {

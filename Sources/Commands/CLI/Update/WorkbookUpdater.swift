@@ -21,9 +21,14 @@ struct WorkbookUpdater {
 
   /// - Parameter folder: The path of the older copy.
   init(from folder: String, to context: CommandContext) throws {
-    guard let root = try context.forLearner(in: folder).learnerRoot,
-      root.path != context.root.realPath.path
+    guard let root = try context.forLearner(in: folder).learnerWork?.root,
+      CommandContext.isRoot(root)
     else {
+      throw WorkbookError(
+        "\(folder.escapingControlCharacters) isn't a whole workbook. An update needs its "
+          + "Package.swift, Chapters, and Solutions.")
+    }
+    guard root.path != context.root.realPath.path else {
       throw UsageError(
         "\(folder) is this workbook. Run the command in the new copy, and name the old one. To "
           + "update a chapter in place, give its number instead of --from.")
@@ -101,7 +106,7 @@ struct WorkbookUpdater {
     }
     rewrite.records =
       [(recordPath, record)] + bases.map { (MergeBases.path(for: $0), Data($1.utf8)) }
-    try rewrite.commit(makesBackups: false)
+    summary.replacedCode += try rewrite.commit(makesBackups: false).replacedCode.sentences
     return .updated
   }
 

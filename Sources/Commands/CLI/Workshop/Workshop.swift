@@ -27,8 +27,10 @@ final class Workshop: Sendable {
   private let context: CommandContext
   /// The latest results, keyed by folder and then by chapter number.
   private let graded = Mutex<[String: [Int: GradedChapter]]>([:])
+  /// The folders that had no learner's work at the last refresh.
+  private let skipped: Mutex<[String]> = Mutex([])
 
-  /// - Parameter folders: The path to each learner's workbook, as the mentor entered it.
+  /// - Parameter folders: The path to each learner's work, as the mentor entered it.
   init(folders: [String], chapters: [Chapter], context: CommandContext) {
     self.folders = folders
     self.chapters = chapters
@@ -37,8 +39,9 @@ final class Workshop: Sendable {
 
   /// The results so far, in the order of the folders.
   var learners: [LearnerProgress] {
-    graded.withLock { graded in
-      folders.map { folder in
+    let skipped: [String] = skipped.withLock { $0 }
+    return graded.withLock { graded in
+      folders.filter { !skipped.contains($0) }.map { folder in
         let results = chapters.compactMap { chapter in
           graded[folder]?[chapter.number].map { (chapter, $0.result) }
         }
@@ -51,8 +54,10 @@ final class Workshop: Sendable {
   ///
   /// - Parameter onUpdate: Called whenever there is a new result.
   func refresh(_ onUpdate: @escaping @Sendable () -> Void = {}) async throws {
-    for folder in folders {
-      guard let learnerContext = try? context.forLearner(in: folder) else { continue }
+    let contexts: [CommandContext?] = folders.map { try? context.forBoardEntry(at: $0) }
+    skipped.withLock { $0 = zip(folders, contexts).filter { $1 == nil }.map(\.0) }
+    onUpdate()
+    for case (let folder, let learnerContext?) in zip(folders, contexts) {
       let snapshots = Dictionary(
         uniqueKeysWithValues: chapters.map {
           ($0.number, Snapshot(chapter: $0, context: learnerContext))
@@ -110,7 +115,8 @@ final class Workshop: Sendable {
     let shownLines = Mutex<[String]>([])
     let show: @Sendable () -> Void = {
       shownLines.withLock { shownLines in
-        let board = WorkshopScoreboard(learners: self.learners, style: console.style)
+        let board: WorkshopScoreboard = WorkshopScoreboard(
+          learners: self.learners, style: console.style, skipped: self.skipped.withLock { $0 })
         let lines = board.projectorView(of: self.chapters)
         guard lines != shownLines else { return }
         shownLines = lines
@@ -118,7 +124,6 @@ final class Workshop: Sendable {
       }
     }
     console.clear()
-    show()
     while true {
       do {
         try await refresh(show)
@@ -129,5 +134,16 @@ final class Workshop: Sendable {
         try await Task.sleep(for: .seconds(10))
       }
     }
+  }
+}
+
+extension CommandContext {
+  /// Like `forLearner(in:)`, but the work has to say which chapters it's for.
+  func forBoardEntry(at path: String) throws -> CommandContext {
+    let context: CommandContext = try forLearner(in: path)
+    guard context.learnerWork?.isUnidentified == true else { return context }
+    throw WorkbookError(
+      "Can't tell which chapter \(path.escapingControlCharacters) is for, because it doesn't "
+        + "adopt a chapter's contract.")
   }
 }

@@ -9,24 +9,33 @@ struct LearnerProgress: Sendable {
   let results: [(chapter: Chapter, result: ChapterResult)]
 }
 
+extension ChapterResult {
+  fileprivate var isSent: Bool { if case .problem(.notSent) = self { false } else { true } }
+}
+
 /// Formats a workshop's progress as a table for the mentor or as a view for the projector.
 struct WorkshopScoreboard {
   let learners: [LearnerProgress]
   let style: TextStyle
+  /// The paths that have no learner's work yet.
+  var skipped: [String] = []
 
   private static let columnWidth = 13
 
+  private var names: [String] { LearnerWork.names(for: learners.map(\.name)) }
+
   /// A table of learners and chapters, with each learner's problems below their row.
   var table: [String] {
-    let width = min(learners.map(\.name.count).max() ?? 0, style.width / 2)
+    let width = min(names.map(\.displayWidth).max() ?? 0, style.width / 2)
     // Leave out the chapters that nobody has reached.
     let lastStarted = learners.compactMap { $0.results.lastIndex { progress($0.result) != "–" } }
     let columnCount = (lastStarted.max() ?? 0) + 1
     let titles = learners.first?.results.prefix(columnCount).map(\.chapter.title) ?? []
     return [style.dim(row("", titles, width))]
-      + learners.flatMap { learner -> [String] in
-        // Learners' paths usually differ at the end, so truncate the beginning.
-        let name = learner.name.count > width ? "…" + learner.name.suffix(width - 1) : learner.name
+      + zip(names, learners).flatMap { fullName, learner -> [String] in
+        // Long names usually differ at the end, so truncate the beginning.
+        let name: String =
+          fullName.displayWidth > width ? "…" + fullName.suffix(columns: width - 1) : fullName
         let counts = learner.results.prefix(columnCount).map { progress($0.result) }
         let notes = learner.results.flatMap(\.result.stepResults).flatMap {
           ResultFormatter.notes(of: $0, style: style, namingStep: true)
@@ -41,7 +50,7 @@ struct WorkshopScoreboard {
   }
 
   private func progress(_ result: ChapterResult) -> String {
-    guard case .graded(let stepResults) = result else { return "build error" }
+    guard case .graded(let stepResults) = result else { return result.isSent ? "build error" : "–" }
     let required = stepResults.filter { !$0.step.isOptional }
     let passed = required.count { $0.status == .passed }
     let isUntouched = stepResults.allSatisfy { $0.status == .todo }
@@ -54,9 +63,10 @@ struct WorkshopScoreboard {
       let folder = learner.name.shellQuoted.escapingControlCharacters
       let invocation = Invocation.of("diff \(selection) --of \(folder)")
       return style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
-        + style.wrapped(style.dim(invocation), indent: 4, hanging: 6)
+        + ["    " + style.dim(invocation)]
     }
-    let problems = learner.results.flatMap { chapter, result -> [String] in
+    let sent: [(chapter: Chapter, result: ChapterResult)] = learner.results.filter(\.result.isSent)
+    let problems: [String] = sent.flatMap { chapter, result -> [String] in
       switch result {
       case .problem(let problem):
         return lines(problem.message(for: chapter), diffing: "\(chapter.number)")
@@ -73,15 +83,21 @@ struct WorkshopScoreboard {
       }
     }
     guard problems.isEmpty else { return problems }
-    let next = learner.results.flatMap(\.result.stepResults).firstUnfinished?.step
-    return style.wrapped(next.map { "next: \($0.heading)" } ?? "every chapter is done", indent: 2)
+    let current: Int? = sent.map {
+      ChapterScoreboard(chapter: $0.chapter, result: $0.result, style: style)
+    }.current
+    let next: Step? = current.flatMap { sent[$0].result.stepResults.firstUnfinished?.step }
+    let done: String =
+      sent.count == learner.results.count
+      ? "every chapter is done"
+      : sent.isEmpty ? "sent none of these chapters" : "every chapter that was sent is done"
+    return style.wrapped(next.map { "next: \($0.heading)" } ?? done, indent: 2)
   }
 
   /// Returns one row per learner, with one mark per step. Failure details are omitted.
   func projectorView(of chapters: [Chapter]) -> [String] {
-    let names: [String] = Self.shortNames(learners.map(\.name))
     let availableWidth: Int = style.width - chapters.map { width(of: $0) + 1 }.reduce(1, +)
-    let nameWidth: Int = min(names.map(\.count).max() ?? 0, max(4, availableWidth))
+    let nameWidth: Int = min(names.map(\.displayWidth).max() ?? 0, max(4, availableWidth))
     func row(_ name: String, _ cells: [String]) -> String {
       let columns: [String] = zip(cells, chapters).map { $0.padded(to: width(of: $1)) }
       return name.padded(to: nameWidth + 2) + columns.joined(separator: " ")
@@ -89,16 +105,21 @@ struct WorkshopScoreboard {
     var lines: [String] = [style.dim(row("", chapters.map(\.title)))]
     for (name, learner) in zip(names, learners) {
       let cells: [String] = chapters.map { marks(for: learner, chapter: $0) }
-      lines.append(row(style.bold(String(name.prefix(nameWidth))), cells))
+      lines.append(row(style.bold(name.prefix(columns: nameWidth)), cells))
     }
-    return lines + [style.dim("✓ passed  ✗ failed  ○ not implemented  ? build error")]
+    lines.append(style.dim("✓ passed  ✗ failed  ○ not implemented  ? build error"))
+    guard !skipped.isEmpty else { return lines }
+    let list: String = LearnerWork.names(for: skipped).joined(conjunction: "and")
+    return lines + style.wrapped("No answer found in \(list).", indent: 0).map(style.dim)
   }
 
   private func width(of chapter: Chapter) -> Int { max(chapter.steps.count, chapter.title.count) }
 
   private func marks(for learner: LearnerProgress, chapter: Chapter) -> String {
     let result = learner.results.first { $0.chapter == chapter }?.result
-    if case .problem = result { return String(repeating: "?", count: chapter.steps.count) }
+    if let result, case .problem = result {
+      return String(repeating: result.isSent ? "?" : mark(.todo), count: chapter.steps.count)
+    }
     return chapter.steps.map { step in
       mark(result?.stepResults.first { $0.step == step }?.status)
     }.joined()
@@ -111,19 +132,6 @@ struct WorkshopScoreboard {
     case .failed, .crashed, .timeout: style.failure("✗")
     case nil: style.dim("·")
     }
-  }
-
-  /// Strips the components that all the paths share, so that "../ada/raft-workbook" becomes "ada".
-  static func shortNames(_ names: [String]) -> [String] {
-    var paths: [ArraySlice<String>] = names.map {
-      URL(fileURLWithPath: $0).standardizedFileURL.pathComponents[...]
-    }
-    func isCommon(_ part: (ArraySlice<String>) -> String?) -> Bool {
-      paths.allSatisfy { $0.count > 1 } && Set(paths.map(part)).count == 1
-    }
-    while isCommon(\.first) { paths = paths.map { $0.dropFirst() } }
-    while isCommon(\.last) { paths = paths.map { $0.dropLast() } }
-    return paths.map { $0.joined(separator: "/") }
   }
 }
 

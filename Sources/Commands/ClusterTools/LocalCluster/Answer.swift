@@ -93,15 +93,16 @@ extension LocalCluster.Plan {
     return answers + Array(repeating: solution, count: serverCount - answers.count)
   }
 
-  /// Names each owner after their folder, or after its whole path if that's ambiguous.
+  /// Finds each learner's work, and names them as the board does.
   func owners(in context: CommandContext) throws -> [Answer.Owner] {
-    let names: [String] = learnerFolders.map { URL(fileURLWithPath: $0).realPath.lastPathComponent }
+    let names: [String] = LearnerWork.names(for: learnerFolders)
     let owners: [Answer.Owner] = try zip(learnerFolders, names).map { folder, name in
       let context: CommandContext = try context.forLearner(in: folder)
-      let isAmbiguous: Bool = zip(learnerFolders, names).contains { $0 != folder && $1 == name }
+      let problem: ChapterProblem? = .findIncludingUnreadable(in: chapter, context: context)
+      if let problem, case .notSent = problem { throw WorkbookError(problem.message(for: chapter)) }
       return Answer.Owner(
-        name: (isAmbiguous ? folder : name).escapingControlCharacters, folder: folder,
-        submission: Submission(chapter: chapter, context: context), context: context)
+        name: name, folder: folder, submission: Submission(chapter: chapter, context: context),
+        context: context)
     }
     let solution: [[String: String]] =
       target == .solution ? [try chapter.solvedSources(in: context)] : []

@@ -48,7 +48,7 @@ package struct ServerView: Hashable {
 extension [ServerView] {
   func table(style: TextStyle) -> [String] {
     let headings = ["term", "commit", "applied", "last"].map { $0.rightAligned(to: 9) }.joined()
-    let width: Int = Swift.max(8, (map(\.name.count).max() ?? 0) + 2)
+    let width: Int = Swift.max(8, (map(\.name.displayWidth).max() ?? 0) + 2)
     return [style.dim("  " + "server".padded(to: width) + "state     " + headings)]
       + map { $0.row(nameWidth: width, style: style) }
   }

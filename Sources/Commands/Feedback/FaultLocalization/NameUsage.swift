@@ -49,7 +49,7 @@ package struct NameUsage: Sendable {
   /// The first argument label of each use of a name: "" if it's called without arguments, and nil
   /// if the tokens don't tell.
   private var firstLabels: [String: Set<String?>] = [:]
-  private(set) var writtenNames: Set<String> = []
+  package private(set) var writtenNames: Set<String> = []
 
   fileprivate init(in declaration: Declaration, locals words: LocalScopes, index names: NameIndex) {
     owners = declaration.qualifiedName.split(separator: ".").map(String.init)

@@ -5,6 +5,10 @@ package import SwiftSource
 package struct CarriedBlock {
   /// The file that holds the carried declarations that aren't members of `State`.
   package static let typesFileName: String = "CarriedTypes.swift"
+  package static let typesHeader: String =
+    "// `carry` copies these from your earlier chapters, so make any changes there."
+  /// The comments that `carry` itself writes.
+  package static let comments: [String] = [typesHeader, "\(opening) \(advice)", closing]
 
   private static let opening: String = "// MARK: Carried properties"
   private static let closing: String = "// MARK: End of carried properties"

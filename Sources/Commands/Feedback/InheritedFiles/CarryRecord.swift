@@ -30,7 +30,8 @@ package struct CarryRecord: Codable, Hashable {
 
   /// Returns the learner's record for a chapter, which is empty if it's missing or corrupt.
   package static func read(for chapter: Chapter, context: CommandContext) -> CarryRecord {
-    let file = (context.learnerRoot ?? context.root).appendingPathComponent(path(for: chapter))
+    let root: URL = context.learnerWork?.root ?? context.root
+    let file: URL = root.appendingPathComponent(path(for: chapter))
     guard var record = try? JSONDecoder().decode(Self.self, from: Data(contentsOf: file)) else {
       return CarryRecord()
     }

@@ -3,10 +3,15 @@ package import Grading
 internal import Platform
 
 extension [ChapterScoreboard] {
+  /// The index of the chapter that the learner is working on, or nil if every one is done.
+  ///
+  /// A learner may skip ahead, so a chapter that they've started comes first.
+  package var current: Int? {
+    firstIndex { $0.isStarted && !$0.isDone } ?? firstIndex { !$0.isDone }
+  }
+
   /// Returns the current chapter in full, and a one-line summary of every other chapter.
   package func lines(style: TextStyle) -> [String] {
-    // A learner may skip ahead, so prefer a chapter that they've started.
-    let current = firstIndex { $0.isStarted && !$0.isDone } ?? firstIndex { !$0.isDone }
     let lines =
       indices.flatMap { $0 == current ? self[$0].lines : [self[$0].summary] + self[$0].notes } + [
         ""

@@ -112,7 +112,7 @@ package final class Console: Sendable {
     progress.withLock { shown in
       guard shown != text else { return }
       shown = text
-      errors("\r\u{1B}[2K" + errorStyle.dim(String(text.prefix(errorStyle.width - 1))))
+      errors("\r\u{1B}[2K" + errorStyle.dim(text.prefix(columns: errorStyle.width - 1)))
     }
   }
 

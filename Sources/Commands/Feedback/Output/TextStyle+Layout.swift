@@ -5,7 +5,7 @@ extension TextStyle {
   /// Returns `line` unchanged if its visible text fits. Otherwise, strips its colors and wraps it.
   package func fitted(_ line: String) -> [String] {
     let visible = line.withoutANSICodes
-    guard visible.count > width else { return [line] }
+    guard visible.displayWidth > width else { return [line] }
     let indent = visible.prefix { $0 == " " }.count
     return wrapped(String(visible.dropFirst(indent)), indent: indent, hanging: indent + 2)
   }
@@ -35,11 +35,11 @@ extension TextStyle {
   /// Returns a sentence followed by suggested commands and their purposes.
   package func advice(_ sentence: String, commands: [(String, String)]) -> [String] {
     let lines = commands.map { (commandLine(for: $0.0), $0.1) }
-    let width = lines.map(\.0.count).max() ?? 0
+    let width = lines.map(\.0.displayWidth).max() ?? 0
     return wrapped(sentence, indent: 0)
       + lines.flatMap { line, purpose -> [String] in
         guard 2 + width + 3 + purpose.count <= self.width else {
-          return wrapped(line, indent: 2, hanging: 4) + wrapped(purpose, indent: 6)
+          return ["  \(line)"] + wrapped(purpose, indent: 6)
         }
         return ["  \(line.padded(to: width))   \(dim(purpose))"]
       }

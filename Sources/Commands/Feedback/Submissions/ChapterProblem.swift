@@ -1,3 +1,4 @@
+internal import Curriculum
 package import Grading
 internal import Platform
 package import SwiftSource
@@ -6,6 +7,8 @@ package import SwiftSource
 package enum ChapterProblem: Error, Hashable, Sendable {
   /// The file at this path doesn't exist.
   case missing(String)
+  /// Someone's work doesn't include the chapter, as the message says.
+  case notSent(message: String)
   /// State.swift is missing, but the file at this path declares `State`.
   case renamed(String)
   case empty(String)
@@ -21,7 +24,10 @@ package enum ChapterProblem: Error, Hashable, Sendable {
   ///
   /// - Throws: `WorkbookError` if a file can't be read as text.
   package static func find(in chapter: Chapter, context: CommandContext) throws -> ChapterProblem? {
-    // Check this first, because restoring such a file would replace the learner's work in iCloud.
+    if let message = context.learnerWork?.absence(of: chapter, among: Curriculum.chapters) {
+      return .notSent(message: message)
+    }
+    // Check this early, because restoring such a file would replace the learner's work in iCloud.
     for path in chapter.paths where !context.fileExists(path) {
       let placeholder = "Chapters/\(chapter.folder)/.\(path.fileName).icloud"
       if context.fileExists(placeholder) { return .notDownloaded(path) }
@@ -89,7 +95,7 @@ package enum ChapterProblem: Error, Hashable, Sendable {
     case .notDownloaded(let path):
       return "\(path) is in iCloud, but not on this computer. Download it in the Finder, and then "
         + "move the workbook to a folder that iCloud doesn't sync."
-    case .unreadable(let message): return message
+    case .notSent(let message), .unreadable(let message): return message
     case .malformed(let path, .unbalancedBraces):
       return "The braces in \(path) are unbalanced, so its functions can't be located. Run "
         + "`\(Invocation.of("check \(chapter.number)"))` to see the compiler's errors."
@@ -107,7 +113,7 @@ package enum ChapterProblem: Error, Hashable, Sendable {
     switch self {
     case .missing(let path), .empty(let path), .renamed(let path), .notDownloaded(let path): path
     case .malformed(let path, _): path
-    case .unreadable: "Chapters/\(chapter.folder)"
+    case .notSent, .unreadable: "Chapters/\(chapter.folder)"
     case .stray(let file): file.path
     case .doesNotCompile(let errors):
       errors.first.map { $0.fileToFix ?? $0.position.file } ?? chapter.statePath
@@ -130,6 +136,7 @@ package enum ChapterProblem: Error, Hashable, Sendable {
       action =
         Self.isInSubfolder(path)
         ? "move \(path) to \(chapter.statePath)." : "rename \(path.fileName) to State.swift."
+    case .notSent: action = "ask the learner for \(path(in: chapter))."
     case .notDownloaded(let path): action = "download \(path) from iCloud."
     case .unreadable: action = "make every Swift file in \(path(in: chapter)) readable as UTF-8."
     case .stray(let file): action = file.remedy
@@ -147,6 +154,7 @@ package enum ChapterProblem: Error, Hashable, Sendable {
   package var summary: String {
     switch self {
     case .missing(let path): "\(path.fileName) is missing"
+    case .notSent: "wasn't sent"
     case .renamed: "State.swift was renamed"
     case .empty(let path): "\(path.fileName) is empty"
     case .notDownloaded(let path): "\(path.fileName) isn't downloaded"

@@ -95,7 +95,7 @@ extension CommandContext {
     for submission in submissions { try submission.write(to: folder) }
     var substituted = self
     substituted.console = console ?? self.console
-    substituted.learnerRoot = folder
+    substituted.learnerWork = LearnerWork(root: folder)
     substituted.outputRoot = folder
     return try await body(substituted)
   }

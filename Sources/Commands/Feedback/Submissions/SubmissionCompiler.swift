@@ -152,7 +152,9 @@ package struct SubmissionCompiler: Sendable {
   }
 
   /// The folder that the debug information's paths are relative to.
-  private var sourceRoot: URL { isForDebugger ? context.learnerRoot ?? context.root : context.root }
+  private var sourceRoot: URL {
+    isForDebugger ? context.learnerWork?.root ?? context.root : context.root
+  }
 
   /// A fingerprint of the modules that a submission depends on. The graders aren't among them.
   private var moduleFingerprint: String {

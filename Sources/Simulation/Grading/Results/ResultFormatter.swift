@@ -168,7 +168,10 @@ public enum ResultFormatter {
   }
 
   private static func nextSteps(after result: StepResult, style: TextStyle) -> [String] {
-    let replay = result.violation?.replayCommand.map { "Replay: \($0)" }
+    let replay: String? = result.violation?.replayCommand.map { command in
+      let learner: String? = command.contains(" simulate ") ? style.learner : nil
+      return "Replay: \(command)" + (learner.map { " --of \($0)" } ?? "")
+    }
     let page = result.violation?.pagePath.map {
       "To step through the run, open \($0) in a browser."
     }

@@ -1,3 +1,5 @@
+internal import Platform
+
 /// The width and color settings for terminal output.
 public struct TextStyle: Hashable, Sendable {
   public let width: Int
@@ -26,16 +28,22 @@ public struct TextStyle: Hashable, Sendable {
   }
 
   /// Word-wraps text, indenting the first line by `indent` and the rest by `hanging`.
+  ///
+  /// A shell command is never split, even if it's too wide, so that it can be copied and pasted.
   public func wrapped(_ text: String, indent: Int, hanging: Int? = nil) -> [String] {
+    wrapped(words: text.wordsAndCommands, indent: indent, hanging: hanging)
+  }
+
+  /// Fills lines with the words, which can contain spaces themselves.
+  package func wrapped(words: [String], indent: Int, hanging: Int? = nil) -> [String] {
     var lines: [String] = []
-    var line = ""
-    var margin = indent
-    // Keep empty pieces, so that runs of spaces survive and columns stay aligned.
-    for word in text.split(separator: " ", omittingEmptySubsequences: false) {
-      if !line.isEmpty, margin + line.count + 1 + word.count > width {
+    var line: String = ""
+    var margin: Int = indent
+    for word in words {
+      if !line.isEmpty, margin + line.displayWidth + 1 + word.displayWidth > width {
         lines.append(String(repeating: " ", count: margin) + line)
         margin = hanging ?? indent
-        line = String(word)
+        line = word
       } else {
         line += (line.isEmpty ? "" : " ") + word
       }

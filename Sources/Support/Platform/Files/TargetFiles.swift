@@ -32,6 +32,13 @@ public struct TargetFiles: Hashable, Sendable {
     swiftFiles.sort()
   }
 
+  /// Returns these files along with some Swift files from outside the folder.
+  package func including(_ paths: [String]) -> TargetFiles {
+    var result: TargetFiles = self
+    result.swiftFiles = Set(swiftFiles + paths).sorted()
+    return result
+  }
+
   /// Every path whose addition, removal, or modification can change the result of a build.
   public var allPaths: [String] { swiftFiles + unsupportedFiles + circularLinks }
 

@@ -111,7 +111,7 @@ import Testing
     let types: String = "Chapters/04-Replication/CarriedTypes.swift"
     try workbook.write(workbook.read(types).replacing("vote", with: "vote, commit"), to: types)
     #expect(await workbook.run("carry 4") == 0)
-    #expect(workbook.output.text.contains("in CarriedTypes.swift (`Event`) were removed."))
+    #expect(workbook.output.text.contains("Replaced `vote`."))
     #expect(await workbook.run("reset 4") == 0)
     #expect(!workbook.exists(types))
   }

@@ -37,8 +37,7 @@ import Testing
     #expect(!workbook.output.text.contains("carry \(chapter)  "))
   }
 
-  @Test func `the summary accounts for every function, with one notice of each kind`() async throws
-  {
+  @Test func `the longest ordinary summary fits on half a screen`() async throws {
     let workbook = try solvedWorkbook([
       (7, "    lastClientID += 1", "    lastClientID += 2 - 1"),
       (9, "store.size + 100", "store.size + 200"),
@@ -46,24 +45,10 @@ import Testing
     defer { workbook.remove() }
     #expect(await workbook.run("carry 10") == 0)
     let text = workbook.output.text
-    #expect(
-      text.contains(
-        """
-        Not used in chapter 10:
-          3.5 receive(AppendEntries.Reply): replaced by step 4.5.
-          3.7 and 8.3 heartbeatIntervalElapsed: replaced by step 9.7.
-          4.6 and 5.8 advanceCommitIndex: replaced by step 10.2.
-          4.9 submit: replaced by step 5.8.
-          5.4 and 5.6: replaced by step 9.6.
-          5.5: replaced by step 9.5.
-          5.9: replaced by the code that's provided in Given.swift.
-          7.4, 7.5 and 8.5: this chapter doesn't include that code.
-          8.3 recordAck: replaced by step 10.11.
-        Still using the solution's code:
-        """))
-    #expect(text.contains("Snapshots.swift: 9.1, "))
+    #expect(text.count { $0 == "\n" } <= 10 && !text.contains("Still using"), "\(text)")
+    #expect(text.hasPrefix("Carried 3.1 to "))
     #expect(workbook.list(".workbook/backups/10-Membership").count == 2)
-    #expect(text.ranges(of: "Backups:").count == 1 && text.ranges(of: "Next:").count == 1)
+    #expect(text.contains("\nBackups: .workbook/backups/10-Membership\n"))
   }
 
   @Test func `one command copies a change into every solution and chapter`() async throws {
@@ -149,7 +134,7 @@ import Testing
     #expect(await workbook.run("carry 10") == 0)
     #expect(
       workbook.output.text.collapsingWhitespace.contains(
-        "3.5 receive(RequestVote.Reply), 4.2 propose"))
+        "versions of functions from 3.4, 3.5, 4.2"))
     #expect(try workbook.read(path).contains("formUnion") == false)
     #expect(await workbook.run("carry 10 --adapt 3.5") == 0)
     let copied = try workbook.read(path)

@@ -54,7 +54,7 @@ import Testing
     #expect(context.carriedFiles(of: chapter).flatMap(\.outdated).count == 5)
     #expect(await workbook.run("carry 4") == 0)
     #expect(try !code(of: 4, in: workbook).sources.values.joined().contains(GeneratedAnswer.zero))
-    #expect(!workbook.output.text.contains("were removed"))
+    #expect(!workbook.output.text.contains("Removed"))
 
     #expect(await workbook.run("carry 4 --undo") == 0)
     #expect(try code(of: 4, in: workbook) == before)

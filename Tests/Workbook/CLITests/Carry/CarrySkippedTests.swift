@@ -23,14 +23,10 @@ import Testing
     #expect(
       workbook.output.text.hasSuffix(
         """
-        Carried into Chapters/04-Replication:
-          Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5 receive(RequestVote.Reply) and 3.7
-        Not used in chapter 4:
-          3.5 receive(AppendEntries.Reply): replaced by step 4.5.
+        Carried 3.1 to 3.5 and 3.7 into Chapters/04-Replication.
         Still using the solution's code:
           3.6: not implemented yet.
-        Backups:
-          \(backup)
+        Backup: \(backup)
         Next:
           swift run workbook check 4   grade chapter 4 with your code
           swift run workbook carry 4   run this again when you have more to carry
@@ -56,7 +52,7 @@ import Testing
     #expect(await workbook.run("carry 4") == 0)
     #expect(
       workbook.output.text.contains(
-        "Elections.swift: 3.1, 3.3, 3.4, 3.5 receive(RequestVote.Reply), 3.6 and 3.7\n"))
+        "Carried 3.1 and 3.3 to 3.7 into"))
     #expect(workbook.output.text.contains("\n  3.2: your version doesn't call `isUpToDate(_:)`"))
     #expect(try workbook.read(path).contains("canVote && isUpToDate(request)"))
   }
@@ -80,7 +76,7 @@ import Testing
     #expect(
       workbook.errors.text.hasPrefix(
         "Nothing could be carried, so nothing was changed.\n"
-          + "  3.1, 3.2, 3.3, 3.4, 3.5, 3.6 and 3.7: not implemented yet.\n"))
+          + "  3.1 to 3.7: not implemented yet.\n"))
     #expect(try workbook.read(path) == before)
     #expect(!workbook.exists(".workbook"))
   }

@@ -34,12 +34,8 @@ import Testing
     #expect(try workbook.read(backup) == before)
     #expect(
       workbook.output.text == """
-        Carried into Chapters/04-Replication:
-          Elections.swift: 3.1, 3.2, 3.3, 3.4, 3.5 receive(RequestVote.Reply), 3.6 and 3.7
-        Not used in chapter 4:
-          3.5 receive(AppendEntries.Reply): replaced by step 4.5.
-        Backups:
-          \(backup)
+        Carried 3.1 to 3.7 into Chapters/04-Replication.
+        Backup: \(backup)
         Next:
           swift run workbook check 4   grade chapter 4 with your code
 
@@ -205,10 +201,9 @@ import Testing
         .firstIndex { $0.contains("var votes") })
     #expect(
       workbook.output.text.collapsingWhitespace.contains(
-        "Still using the solution's code: 3.4 becomeCandidate: it needs `asked`, which "
-          + "Chapters/04-Replication/State.swift doesn't declare. Copy this declaration there and "
-          + "carry again: `var asked: Int // a counter` "
-          + "(Chapters/03-Elections/State.swift:\(line + 2))."
+        "Still using the solution's code: 3.4 becomeCandidate: it needs `asked`, which has no "
+          + "initial value. Copy `var asked: Int // a counter` "
+          + "(Chapters/03-Elections/State.swift:\(line + 2)) to"
       ))
     try workbook.write(
       try workbook.read(replication.statePath)

@@ -57,7 +57,7 @@ import Testing
     #expect(workbook.output.text.contains("Elections.swift: carried 3.1, 3.4, 3.5; out of date\n"))
     #expect(await workbook.run("carry 4") == 0)
     #expect(!advice().contains("out of date"))
-    #expect(!workbook.output.text.contains("were removed"))
+    #expect(!workbook.output.text.contains("Removed"))
   }
 
   @Test(arguments: [
@@ -99,7 +99,7 @@ import Testing
     #expect(await workbook.run("carry 4", with: evaluator) == 1)
     #expect(try workbook.read(path) == edited)
     #expect(await workbook.run("carry 4") == 0)
-    #expect(workbook.output.text.contains("in Elections.swift (`mine`) were removed."))
+    #expect(workbook.output.text.contains("Removed `mine()`."))
   }
 
   @Test func `a file that's saved during verification isn't overwritten`() async throws {
@@ -120,6 +120,6 @@ import Testing
     try workbook.write(
       workbook.read(changed).replacing("role ==", with: "self.role =="), to: changed)
     #expect(await workbook.run("carry 10") == 0)
-    #expect(workbook.output.text.contains("Changed.swift: 3.6\n"))
+    #expect(workbook.output.text.contains("Kept what you've adapted from 3.5"))
   }
 }

@@ -51,4 +51,59 @@ import Testing
     #expect(try workbook.read(path) == before)
     #expect(await workbook.run("reset 3 --catch-up") == 2)
   }
+
+  @Test func `a revisited function is named, and keeps the TODOs of later steps`() async throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let state: String = try workbook.chapter(4).statePath
+    let count: Int = try workbook.read(state).ranges(of: "TODO: 4.7 ").count
+    let evaluator: FakeEvaluator = FakeEvaluator(passes: {
+      !$0.isOptional && !$1.contains("todo(\"\($0.number) ")
+    })
+    for step in ["4.2", "4.6"] {
+      #expect(await workbook.run("reset \(step) --catch-up", with: evaluator) == 0)
+    }
+    #expect(try workbook.read(state).ranges(of: "TODO: 4.7 ").count == count)
+    #expect(try !workbook.read(state).contains("TODO: 4.6 "))
+    #expect(workbook.output.text.ranges(of: "Replaced").count == 1)
+    #expect(workbook.output.text.contains("\nReplaced `propose(_:)` (4.2).\n"))
+  }
+
+  @Test func `a function keeps the work of the later steps that are written`() async throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let chapter: Chapter = try workbook.chapter(4)
+    let solution: String = try TestWorkbook.solution(of: chapter)
+    let bug: String = "min(request.leaderCommit, log.lastIndex)"
+    try workbook.write(
+      solution.replacing("min(request.leaderCommit, lastNewIndex)", with: bug),
+      to: chapter.statePath)
+    let evaluator: FakeEvaluator = FakeEvaluator(passes: { $0.number != "4.4" || !$1.contains(bug) }
+    )
+    #expect(await workbook.run("reset 4.4 --catch-up", with: evaluator) == 0)
+    #expect(try workbook.read(chapter.statePath) == solution)
+  }
+
+  @Test(arguments: [
+    ("Elections.swift", "let mine = 0", "carry 4 --undo"), ("State.swift", "", "reset 4.8"),
+    ("State.swift", "let mine = 0", "reset 4"),
+  ])
+  func `the advice keeps as much of the learner's work as it can`(
+    _ file: String, _ addition: String, _ command: String
+  ) async throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let path: String = "Chapters/04-Replication/\(file)"
+    let text: String = try workbook.read(path)
+    try workbook.write(
+      addition.isEmpty ? text.replacing(/todo\("4\.8 .*/, with: "let mine = 0") : text + addition,
+      to: path)
+    let evaluator: FakeEvaluator = FakeEvaluator(passes: { !$1.contains("let mine") })
+    let catchUp: String = "reset 4.6 --catch-up"
+    #expect(await workbook.run(catchUp, with: evaluator) == 1)
+    #expect(
+      workbook.errors.text.hasSuffix(
+        ":\n  \(Invocation.of(command))\n  \(Invocation.of(catchUp))\n"))
+    for line in [command, catchUp] { #expect(await workbook.run(line, with: evaluator) == 0) }
+  }
 }

@@ -77,8 +77,8 @@ import Testing
     source = SourceFile(source.replacingBodies([(observe, ["    currentTerm = term  // mine"])]))
     try workbook.write(source.text, to: CarryFixture.elections.statePath)
     #expect(await workbook.run("carry 4") == 0)
-    #expect(workbook.output.text.contains("\n  Elections.swift: 3.1\n"))
-    #expect(workbook.output.text.contains("3.2, 3.3, 3.4, 3.5, 3.6 and 3.7: not implemented yet."))
+    #expect(workbook.output.text.contains("Carried 3.1 into"))
+    #expect(workbook.output.text.contains("3.2 to 3.7: not implemented yet."))
     let carried = try workbook.read(CarryFixture.path)
     #expect(carried.contains("// mine") && !carried.contains("todo("))
   }

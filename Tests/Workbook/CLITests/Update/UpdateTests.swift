@@ -297,7 +297,7 @@ extension TestWorkbook {
     #expect(await workbook.run("update --from \(workbook.url.path)/Chapters/..") == 2)
     #expect(await workbook.run("update --from \(workbook.url.path)/Chapters") == 1)
     let errors = workbook.errors.text.collapsingWhitespace
-    #expect(errors.contains("is this workbook.") && errors.contains("isn't a workbook."))
+    #expect(errors.contains("is this workbook.") && errors.contains("isn't a whole workbook."))
   }
 
   @Test(arguments: Curriculum.chapters.map(\.number))

@@ -52,11 +52,11 @@ import Testing
     let board = WorkshopScoreboard(learners: learners, style: .plain)
     #expect(
       board.table == [
-        "             Tasks        Counter      Elections    Replication",
-        "ada          –            –            –            –",
+        "     Tasks        Counter      Elections    Replication",
+        "ada  –            –            –            –",
         "  next: 1.1 Sequential awaits",
         "",
-        "../room/ben  7 of 7       3 of 6       build error  –",
+        "ben  7 of 7       3 of 6       build error  –",
         "  ✗ failed 2.4.fair, Chapters/02-Counter/State.swift:7. Task 3 had the lock before task "
           + "2, which had",
         "    waited longer for it.",
@@ -66,18 +66,18 @@ import Testing
         "    skeleton.",
         "    swift run workbook diff 3 --of ../room/ben",
         "",
-        "cem          7 of 7       6 of 6       8 of 8       10 of 10",
+        "cem  7 of 7       6 of 6       8 of 8       10 of 10",
         "  every chapter is done",
         "",
       ])
   }
 
-  @Test func `a long path is truncated at the start`() {
-    let name = String(repeating: "x", count: 80) + "/ada"
+  @Test func `a long name is truncated at the start`() {
+    let name = String(repeating: "x", count: 80) + "-ada"
     let board = WorkshopScoreboard(
       learners: [LearnerProgress(name: name, results: [])], style: .plain)
     #expect(board.table[1].hasPrefix("…xxx"))
-    #expect(board.table[1].hasSuffix("xx/ada  "))
+    #expect(board.table[1].hasSuffix("xx-ada  "))
   }
 
   @Test func `the JSON has a report for each learner and chapter`() throws {
@@ -95,15 +95,11 @@ import Testing
     #expect(report.learners.allSatisfy { $0.chapters.map(\.chapter) == [1, 2, 3, 4] })
   }
 
-  @Test func `a folder that isn't a workbook is reported`() async throws {
-    let workbook = try TestWorkbook()
-    defer { workbook.remove() }
-    let nowhere = workbook.url.appendingPathComponent("nowhere").path
-    #expect(await workbook.run("board \(nowhere)") == 1)
-    #expect(
-      workbook.errors.text.replacingOccurrences(of: "\n", with: " ")
-        .contains(
-          "nowhere isn't a workbook. It must contain Package.swift, Chapters, and Solutions."))
+  @Test func `a latecomer's next step is in the chapter that they've started`() {
+    let results = Curriculum.chapters.prefix(4).map { graded($0, passedCount: $0.number / 4 * 6) }
+    let board: WorkshopScoreboard = WorkshopScoreboard(
+      learners: [LearnerProgress(name: "ada", results: results)], style: .plain)
+    #expect(board.table[2] == "  next: 4.7 Applying entries")
   }
 
   @Test func `diff can compare another learner's copy`() async throws {
@@ -166,13 +162,6 @@ import Testing
       #expect(lines.count == 14)
       #expect(lines.allSatisfy { $0.count <= 53 })
     }
-  }
-
-  @Test func `short names keep only the path components that differ`() {
-    #expect(WorkshopScoreboard.shortNames(["/a/ada/wb", "/a/ben/wb"]) == ["ada", "ben"])
-    #expect(WorkshopScoreboard.shortNames(["/a/ada", "/b/ada"]) == ["a", "b"])
-    #expect(WorkshopScoreboard.shortNames(["/a/ada/one", "/a/ben"]) == ["ada/one", "ben"])
-    #expect(WorkshopScoreboard.shortNames(["/a/ada"]) == ["ada"])
   }
 }
 

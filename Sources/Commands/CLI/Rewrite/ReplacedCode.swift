@@ -1,0 +1,106 @@
+internal import Feedback
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// What a rewrite takes out of a learner's files, found by comparing them before and after.
+///
+/// Code that the workbook provided doesn't count. Neither does code that only moves, changes its
+/// access level, or gets the current edition's names.
+struct ReplacedCode {
+  /// A declaration that has no others inside it, or a type's header.
+  private struct Part {
+    let declaration: Declaration
+    let code: [String]
+    let comments: [String]
+
+    init(_ declaration: Declaration, in file: SourceFile) {
+      self.declaration = declaration
+      code = declaration.isType ? declaration.header : declaration.codeWithoutAccessLevels
+      comments = declaration.isType ? [] : file.comments(in: declaration)
+    }
+  }
+
+  /// The names of the declarations that have new code, each with its step if it has one.
+  private(set) var replaced: [String] = []
+  private(set) var removed: [String] = []
+  /// The files that have lost comments outside those declarations.
+  private(set) var uncommentedFiles: [String] = []
+
+  /// - Parameter provided: The files that the learner started with.
+  init(from old: Submission, to new: Submission, provided: Submission, solution: ReferenceSolution)
+  {
+    let paths: [String] = old.files.keys.filter { old.files[$0] != new.files[$0] }.sorted()
+    guard !paths.isEmpty else { return }
+    let (files, renamedFiles) = (old.sourceFiles, old.renamed.sourceFiles)
+    let newFiles: [SourceFile] = Array(new.sourceFiles.values)
+    let known: [SourceFile] = newFiles + provided.sourceFiles.values
+    let keys: Set<String> = Set(newFiles.flatMap(\.declarations).map(\.key))
+    let versions: [String: [Part]] = Dictionary(grouping: known.flatMap(Self.parts)) {
+      $0.declaration.key
+    }
+    let knownComments: Set<String> = Set(
+      known.flatMap(\.comments).map(\.trimmed) + CarriedBlock.comments)
+    func remains(_ part: Part) -> Bool {
+      // The title in a `todo` can come from an earlier release.
+      let isTodo: Bool = part.declaration.function?.isOnlyTodo == true
+      return part.comments.allSatisfy(knownComments.contains)
+        && (isTodo || versions[part.declaration.key]?.contains { $0.code == part.code } == true)
+    }
+    for path in paths {
+      guard let file = files[path], let renamed = renamedFiles[path] else { continue }
+      let lost: [(Part, Part)] = zip(Self.parts(of: file), Self.parts(of: renamed)).filter {
+        !remains($0) && !remains($1)
+      }
+      let types: Set<String> = Set(
+        lost.map(\.0.declaration).filter { $0.isType && !keys.contains($0.key) }
+          .map(\.qualifiedName))
+      for (part, current) in lost where !types.contains(part.declaration.owner ?? "") {
+        let (declaration, key) = (part.declaration, current.declaration.key)
+        let step: String? = solution.regions.first { $0.declaration.key == key }?.step
+        let name: String = "`\(file.name(of: declaration))`" + (step.map { " (\($0))" } ?? "")
+        let exists: Bool = keys.contains(key) || keys.contains(declaration.key)
+        if exists { replaced.append(name) } else { removed.append(name) }
+      }
+      // A lost declaration accounts for the comments in it and above it.
+      let explained: Set<String> = Set(
+        lost.flatMap { file.lines[$0.0.declaration.lines] }.map(\.trimmed)
+          + lost.flatMap(\.0.comments))
+      let isLost: (String) -> Bool = { !knownComments.contains($0) && !explained.contains($0) }
+      if zip(file.comments, renamed.comments).contains(where: {
+        isLost($0.trimmed) && isLost($1.trimmed)
+      }) {
+        uncommentedFiles.append(String(path.fileName))
+      }
+    }
+  }
+
+  private static func parts(of file: SourceFile) -> [Part] {
+    file.declarations.map { Part($0, in: file) }
+  }
+
+  /// The sentences that name everything, which are safe to print.
+  var sentences: [String] {
+    let comments: [String] =
+      uncommentedFiles.isEmpty
+      ? [] : ["comments in \(uncommentedFiles.joined(conjunction: "and"))"]
+    return [("Replaced", replaced), ("Removed", removed + comments)].filter { !$1.isEmpty }
+      .map { "\($0) \($1.unique.joined(conjunction: "and")).".escapingControlCharacters }
+  }
+}
+
+extension SourceFile {
+  fileprivate func comments(in declaration: Declaration) -> [String] {
+    let start: Int = declaration.firstToken.bytes.lowerBound
+    let end: Int = declaration.tokens.last?.bytes.upperBound ?? start
+    guard commentRanges.contains(where: { $0.overlaps(start..<end) }) else { return [] }
+    return zip(commentRanges, comments).filter { $0.0.overlaps(start..<end) }.map(\.1.trimmed)
+  }
+
+  /// Returns a declaration's title, with its parameters' types if it's overloaded.
+  fileprivate func name(of declaration: Declaration) -> String {
+    let isOverloaded: Bool =
+      declarations.count { $0.title == declaration.title && $0.owner == declaration.owner } > 1
+    return isOverloaded ? declaration.function?.signature ?? declaration.title : declaration.title
+  }
+}

@@ -1,0 +1,42 @@
+internal import Curriculum
+internal import Foundation
+internal import Grading
+internal import Platform
+
+extension LearnerWork {
+  /// Returns a short name that's safe to print for each path, such as "ada" for
+  /// "../ada/raft-workbook".
+  ///
+  /// A name depends on the other paths only if it would be ambiguous, so that a learner has the
+  /// same one on the board as in a finale with fewer people.
+  package static func names(for paths: [String]) -> [String] {
+    let all: [[String]] = paths.map { URL(fileURLWithPath: $0).standardizedFileURL.pathComponents }
+    let names: [String] = all.map { components in
+      let name: String = components.dropFirst().last { !isGeneric($0) } ?? components.last ?? ""
+      return name.hasSuffix(".swift") ? String(name.dropLast(".swift".count)) : name
+    }
+    return zip(all, names).map { components, name in
+      let namesakes: [[String]] = zip(all, names).filter { $1 == name }.map(\.0).unique
+      let result: String =
+        namesakes.count == 1 ? name : difference(of: components, among: namesakes)
+      return result.escapingControlCharacters
+    }
+  }
+
+  /// Returns whether a file or folder could have this name for every learner.
+  private static func isGeneric(_ name: String) -> Bool {
+    ["Chapters", "State.swift"].contains(name) || Curriculum.chapters.contains { $0.folder == name }
+      || name.wholeMatch(of: /raft-workbook(-main)?( \d+| ?\(\d+\))?/) != nil
+  }
+
+  /// Returns a path without the leading and trailing components that all the paths share.
+  private static func difference(of path: [String], among paths: [[String]]) -> String {
+    var rest: [ArraySlice<String>] = ([path] + paths).map { $0[...] }
+    func isCommon(_ part: (ArraySlice<String>) -> String?) -> Bool {
+      rest.allSatisfy { $0.count > 1 } && Set(rest.map(part)).count == 1
+    }
+    while isCommon(\.first) { rest = rest.map { $0.dropFirst() } }
+    while isCommon(\.last) { rest = rest.map { $0.dropLast() } }
+    return rest[0].joined(separator: "/")
+  }
+}

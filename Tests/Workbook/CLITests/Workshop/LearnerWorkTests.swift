@@ -1,0 +1,101 @@
+import Curriculum
+import Foundation
+import Grading
+import Platform
+import Testing
+
+@testable import CLI
+@testable import CommandSupport
+@testable import Feedback
+
+/// The forms in which a learner's work can arrive.
+@Suite(.concurrent) struct LearnerWorkTests {
+  private let chapter: Chapter = Curriculum.chapters[3]
+  private let answer: String = "public actor State: ReplicationContract {} // Ada's"
+
+  @Test(arguments: [
+    ("ada/Chapters/04-Replication/State.swift", "ada"),
+    ("ada/Chapters/04-Replication/State.swift", "ada/Chapters"),
+    ("ada/Chapters/04-Replication/State.swift", "ada/Chapters/04-Replication/State.swift"),
+    ("ada/raft-workbook-main/Chapters/04-Replication/State.swift", "ada"),
+    ("ada/04-Replication/State.swift", "ada/"), ("ada/State.swift", "ada"),
+    ("ada/State.swift", "ada/State.swift"), ("ada.swift", "ada.swift"),
+  ])
+  func `a chapter is found, and gets the solution's inherited files`(_ file: String, _ path: String)
+    throws
+  {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write(answer, to: "room/\(file)")
+    try workbook.write("\0", to: "room/ada/__MACOSX/Chapters/04-Replication/._State.swift")
+    try workbook.write("// The mentor's", to: CarryFixture.path)
+    let argument: String = "\(workbook.url.path)/room/\(path)"
+    let context: CommandContext = try workbook.context.forLearner(in: argument)
+    var expected: [String: String] = try chapter.solvedSources(in: context)
+    expected[chapter.statePath] = answer
+    #expect(Submission(chapter: chapter, context: context).sources == expected)
+    #expect(try ChapterProblem.find(in: chapter, context: context) == nil)
+    #expect(
+      try ChapterProblem.find(in: CarryFixture.elections, context: context)
+        == .notSent(message: "\(argument) has no code for chapter 3, only for chapter 4."))
+    #expect(LearnerWork.names(for: [argument]) == ["ada"])
+  }
+
+  @Test func `a chapter's own inherited and added files are used`() throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let names: [String] = ["Elections.swift", "Mine.swift", "State.swift"]
+    for name in names { try workbook.write(answer, to: "ada/\(name)") }
+    let context: CommandContext = try workbook.context.forLearner(in: workbook.url.path + "/ada")
+    #expect(
+      Submission(chapter: chapter, context: context).sources
+        == Dictionary(uniqueKeysWithValues: names.map { ("Chapters/04-Replication/\($0)", answer) })
+    )
+  }
+
+  @Test(arguments: [
+    ("room/nobody", "room/nobody doesn't exist."), ("room/cem.zip", "cem.zip is an archive."),
+    ("room/notes", "notes has no Chapters folder"), ("room/notes/a.txt", "isn't a folder or a"),
+    ("room", "room has more than one answer. Choose ROOT/room/ada or 'ROOT/room/ben b'."),
+  ])
+  func `a path that has no single answer says why`(_ path: String, _ message: String) async throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    for file in ["ada/State.swift", "ben b/04-Replication/State.swift", "cem.zip", "notes/a.txt"] {
+      try workbook.write("// Text", to: "room/\(file)")
+    }
+    #expect(await workbook.run("diff 4 --of \(workbook.url.path)/\(path)") == 1)
+    let errors: String = workbook.errors.text.collapsingWhitespace
+    #expect(errors.replacing(workbook.url.path, with: "ROOT").contains(message))
+  }
+
+  @Test func `the board leaves out a stray entry until it has an answer`() async throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let folder: String = workbook.url.path + "/ada"
+    let workshop: Workshop = Workshop(
+      folders: [folder], chapters: [CarryFixture.elections], context: workbook.context)
+    try await workshop.refresh()
+    #expect(workshop.learners.isEmpty)
+    try workbook.write(answer, to: "ada/State.swift")
+    try await workshop.refresh()
+    #expect(
+      WorkshopScoreboard(learners: workshop.learners, style: .plain).table
+        == ["     Elections", "ada  –", "  sent none of these chapters", ""])
+  }
+
+  @Test func `a name depends on the other paths only if it's ambiguous`() {
+    let paths: [String] = ["/a/ada/raft-workbook", "/a/ben/wb", "/a/cem/wb", "/b/dan\u{1B}"]
+    #expect(LearnerWork.names(for: paths) == ["ada", "ben", "cem", "dan\\u{1B}"])
+    #expect(LearnerWork.names(for: ["/a/ada", "/b/ada", "/b/ada"]) == ["a", "b", "b"])
+  }
+
+  @Test(arguments: [("山田太郎", 8), ("さくら", 6), ("か\u{3099}く", 4), ("ｶﾞｸ", 3), ("Zoë", 3)])
+  func `names line up`(_ name: String, _ columns: Int) {
+    let board: WorkshopScoreboard = WorkshopScoreboard(
+      learners: [name, "alexandria"].map { LearnerProgress(name: $0, results: []) }, style: .plain)
+    let padding: String = String(repeating: " ", count: 12 - columns)
+    #expect(board.projectorView(of: [chapter])[1].hasPrefix(name + padding + "·"))
+    #expect(board.table[1] == name + padding)
+  }
+}

@@ -1,0 +1,92 @@
+import Curriculum
+import Foundation
+import Grading
+import Platform
+import Simulator
+import Testing
+
+@testable import CommandSupport
+@testable import Feedback
+
+/// No command that rewrites a generated answer leaves its learner worse off.
+@Suite(.concurrent, .fastPath) struct RewriteGuaranteeTests {
+  private typealias Outcome = RewriteSession.Outcome
+
+  /// A few seeds, or 100 with `EXHAUSTIVE=1`, or those in `LEARNER_SEEDS`, such as "17 94".
+  private static func seeds(_ few: [Int]) -> [Int] {
+    ProcessInfo.processInfo.environment["LEARNER_SEEDS"]?.split(separator: " ")
+      .compactMap { Int($0) } ?? (Sweep.isExhaustive ? Array(1...100) : few)
+  }
+
+  private func randomStep(of chapter: Chapter, seed: Int) -> Step {
+    var rng: SeededGenerator = SeededGenerator(seed: UInt64(1000 + seed))
+    return rng.pick(from: chapter.steps)
+  }
+
+  @Test(arguments: seeds([17, 22]))
+  func `catching up gets the learner there, or its advice does`(seed: Int) async throws {
+    var session: RewriteSession = try RewriteSession(grades: true)
+    defer { session.workbook.remove() }
+    let chapter: Chapter = try session.install(seed: seed).chapter
+    let last: Step = randomStep(of: chapter, seed: seed)
+    var required: [Step] = chapter.requiredSteps.filter { $0.id < last.id } + [last]
+    let outcome: Outcome = try await session.rewrite(
+      "reset \(last.number) --catch-up", changing: chapter)
+    if outcome.exitCode == 0 {
+      required += try await session.passingSteps(in: outcome.before)
+    } else {
+      try await follow(outcome, in: session)
+    }
+    let passing: [Step] = try await session.passingSteps(in: session.code(of: chapter))
+    #expect(required.filter { !passing.contains($0) }.map(\.number) == [], session.comment(outcome))
+    guard outcome.exitCode == 0 else { return }
+    try await follow(outcome, in: session)
+    #expect(session.code(of: chapter) == outcome.before, session.comment(outcome))
+  }
+
+  @Test(arguments: seeds([4, 15, 27]))
+  func `resetting a step or a chapter can be undone`(seed: Int) async throws {
+    var session: RewriteSession = try RewriteSession(grades: false)
+    defer { session.workbook.remove() }
+    let chapter: Chapter = try session.install(seed: seed).chapter
+    let original: Submission = session.code(of: chapter)
+    for selection in [randomStep(of: chapter, seed: seed).number, "\(chapter.number)"] {
+      let outcome: Outcome = try await session.rewrite("reset \(selection)", changing: chapter)
+      if outcome.exitCode == 0 { try await follow(outcome, in: session) }
+      #expect(session.code(of: chapter) == original, session.comment(outcome))
+    }
+    let update: Outcome = try await session.rewrite("update \(chapter.number)", changing: chapter)
+    #expect(update.after == original, session.comment(update))
+  }
+
+  /// Half of the seeds carry into the skeleton, and half into a chapter that's been worked on.
+  @Test(arguments: seeds([4, 19]).filter { [4, 5, 8, 9, 0].contains($0 % 10) })
+  func `carrying keeps a chapter compiling, and can be undone`(seed: Int) async throws {
+    var session: RewriteSession = try RewriteSession(grades: false)
+    defer { session.workbook.remove() }
+    let chapter: Chapter = Curriculum.chapters[(seed - 1) % 10]
+    for earlier in chapter.inheritedFiles.flatMap(\.sourceChapters).unique {
+      try session.install(seed: seed - chapter.number + earlier)
+    }
+    let isStarted: Bool = (seed - 1) / 10 % 2 == 1
+    if isStarted { try session.install(seed: seed) }
+    let original: Submission = session.code(of: chapter)
+    let compiled: Bool = try await session.compiles(original)
+    var outcomes: [Outcome] = []
+    for command in ["carry \(chapter.number)", "carry \(chapter.number) --undo"] {
+      let outcome: Outcome = try await session.rewrite(command, changing: chapter)
+      #expect(try await session.compiles(outcome.after) || !compiled, session.comment(outcome))
+      outcomes.append(outcome)
+    }
+    #expect(isStarted || outcomes[1].after == original, session.comment(outcomes[1]))
+  }
+
+  /// Runs each command that the output gives on a line of its own.
+  private func follow(_ outcome: Outcome, in session: RewriteSession) async throws {
+    let chapter: Chapter = outcome.before.chapter
+    for command in outcome.commands where !command.contains(" check ") {
+      let next: Outcome = try await session.run(command, changing: chapter)
+      try #require(next.exitCode == 0, "\(session.comment(outcome))\n\(command)\n\(next.text)")
+    }
+  }
+}
