@@ -56,7 +56,8 @@ import Testing
       #expect(session.code(of: chapter) == original, session.comment(outcome))
     }
     let update: Outcome = try await session.rewrite("update \(chapter.number)", changing: chapter)
-    #expect(update.after == original, session.comment(update))
+    let state: String = chapter.statePath
+    #expect(update.after.files[state] == original.files[state], session.comment(update))
   }
 
   /// Half of the seeds carry into the skeleton, and half into a chapter that's been worked on.

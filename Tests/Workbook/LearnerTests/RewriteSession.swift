@@ -148,7 +148,7 @@ struct RewriteSession {
     let named: Substring = text.firstMatch(of: /(?:Replaced|Removed) `.*/)?.0 ?? ""
     let unnamed: [String] = outcome.before.sourceFiles.values.flatMap(\.declarations).filter {
       !$0.isType && !remaining.contains($0.code) && $0.function?.isOnlyTodo != true
-        && !named.contains("`\($0.name)") && !named.contains("`\($0.owner ?? "?")`")
+        && !named.contains("`\($0.name)") && !named.contains("`\($0.ownerName ?? "?")`")
     }.map(\.title)
     #expect(unnamed == [], comment(outcome))
   }

@@ -49,18 +49,21 @@ struct CatchUpAdvice {
       let undone = try? await ChapterCarry(into: chapter, adapting: nil, context: context).undone(),
       !undone.hasSameCode(as: original), try await canCatchUp(from: undone)
     {
-      return ("first put the solution back in the inherited files, which are the cause", [undo])
+      return ("first replace your code in the inherited files, which is the cause", [undo])
     }
+    // One bug can make several steps fail, so try each by itself before all of them.
     let broken: [Step] = try await catchUp.brokenOtherSteps()
-    guard !broken.isEmpty,
-      let code = try? broken.reduce(
-        original, { try StepReset($0, solution: solution).resetting($1) }),
-      try await canCatchUp(from: code)
-    else { return nil }
-    return (
-      "first reset \(broken.map(\.id).joined(conjunction: "and")), where the cause is",
-      broken.map { Invocation.of("reset \($0.number)") }
-    )
+    for steps in (broken.map { [$0] } + [broken]).unique where !steps.isEmpty {
+      let code: Submission? = try? steps.reduce(original) {
+        try StepReset($0, solution: solution).resetting($1)
+      }
+      guard let code, try await canCatchUp(from: code) else { continue }
+      return (
+        "first reset your \(steps.map(\.id).joined(conjunction: "and")), which the checks also run",
+        steps.map { Invocation.of("reset \($0.number)") }
+      )
+    }
+    return nil
   }
 
   /// Returns the commands that restore the skeleton, and remove any added files that need more.
