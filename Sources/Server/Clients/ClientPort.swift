@@ -79,12 +79,14 @@ package final class ClientPort: @unchecked Sendable {
   }
 
   package func sweep(_ now: Int64, responseTimeout: Int64? = nil) {
+    listener.loop.assertInLoop()
     for client in clients.values {
       client.sweep(now, responseTimeout: responseTimeout ?? limits.responseTimeout)
     }
   }
 
   package func stop() {
+    listener.loop.assertInLoop()
     listener.close()
     for client in clients.values { client.close() }
   }
@@ -193,6 +195,7 @@ final class HTTPConnection: AcceptedClient, @unchecked Sendable {
   }
 
   private func respond(to number: Int, with response: HTTPResponse) {
+    connection.loop.assertInLoop()
     guard case .awaitingResponse(number, let isKeepAlive, let withBody) = phase else { return }
     if case .events(let stream) = response.body { return startStreaming(response, stream) }
     let staysOpen = isKeepAlive && !isHalfClosed

@@ -54,6 +54,7 @@ extension RaftNode {
     return Set(peers)
   }
 
+  /// Returns the requested delay in nanoseconds.
   private static func parseDelay(_ body: [UInt8]) throws(HTTPResponse) -> Int64 {
     guard let milliseconds: Int = decodeField("milliseconds", from: body),
       (0...maxDelayMilliseconds).contains(milliseconds)

@@ -39,7 +39,7 @@ package final class HostEnvironment: Sendable {
     tracer = try NodeTracer(settings, chapter: chapter, log: log)
     outbox = Outbox(loop, storage, tracer, onFailure: onFailure)
     traffic = TrafficRecorder(
-      server: settings.id, tracer: tracer, startTime: MonotonicClock.nanoseconds)
+      server: settings.id, loop: loop, tracer: tracer, startTime: MonotonicClock.nanoseconds)
     self.rng = Mutex(rng)
   }
 

@@ -64,11 +64,14 @@ public struct NodeSettings: Sendable {
 
 /// A server's timeouts, in nanoseconds, and its resource limits.
 package struct NodeLimits: Sendable {
-  /// How long an RPC waits for its reply. This exceeds the election timeout so that the server
-  /// still sees late replies from earlier elections.
+  /// How long an RPC waits for its reply after its request last made progress. This exceeds the
+  /// election timeout so that the server still sees late replies from earlier elections.
   var replyTimeout: Int64 = 1_000_000_000
-  /// The extra time that a snapshot gets, or a large one would time out and be resent forever.
-  var timeoutPerSnapshotByte: Int64 = 100
+  /// The same wait for a request that was dropped, or whose connection has closed.
+  var lostRequestTimeout: Int64 = 1_000_000_000
+  /// The extra time that the peer gets to store a large request, which would otherwise time out and
+  /// be resent forever.
+  var timeoutPerByte: Int64 = 100
   /// A snapshot is sent as one message, which also needs room for its metadata.
   var maxSnapshotSize: Int = PeerMessage.maxSize - (64 << 10)
   /// The initial and maximum delay before reconnecting.
@@ -123,6 +126,7 @@ extension NodeLimits {
   /// Returns these limits for a network that's slow enough to need the given election timeout.
   func allowing(electionTimeout milliseconds: Int) -> NodeLimits {
     var limits: NodeLimits = self
+    limits.replyTimeout = max(replyTimeout, Int64(milliseconds) * 1_500_000)
     limits.connectTimeout = max(connectTimeout, Int64(milliseconds) * 1_000_000)
     limits.silenceTimeout = max(silenceTimeout, Int64(milliseconds) * 3_000_000)
     return limits

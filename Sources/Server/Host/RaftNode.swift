@@ -83,12 +83,14 @@ package final class RaftNode: @unchecked Sendable {
   }
 
   private func updateMembership(_ report: ServerReport) {
+    environment.loop.assertInLoop()
     peers.members = servers(in: report)
     if reachableLeader(in: report) != nil { lastLeaderSeenTime = MonotonicClock.nanoseconds }
   }
 
   /// Enforces the timeouts of all connections.
   private func sweep() {
+    environment.loop.assertInLoop()
     let now = MonotonicClock.nanoseconds
     // Trust `hasLostQuorum` only if it holds for two sweeps in a row. If this process was just
     // paused, the peers may have sent replies that haven't been read yet.

@@ -194,6 +194,7 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
     guard persistence != nil, !bypassingLog else {
       return execute(command, bypassingLog: bypassingLog, then: completion)
     }
+    loop.assertInLoop()
     backpressure.admit { [weak self] in
       self?.execute(command, bypassingLog: false, then: completion)
     }

@@ -125,6 +125,7 @@ final class IncomingLink: @unchecked Sendable {
   }
 
   private func finishRequest(_ requestID: Int, _ reply: AnyMessage, size: Int) {
+    environment.loop.assertInLoop()
     inFlight.count -= 1
     inFlight.bytes -= size
     guard let peer else { return }

@@ -7,8 +7,8 @@ internal import Tracing
 /// The connection that carries this server's requests to one peer.
 ///
 /// A request that can't be sent right away is dropped, as on any unreliable network, because a
-/// fresh request is more useful than a stale one. The dropped request's RPC fails only when the
-/// reply timeout expires. Use only on the event loop's thread.
+/// fresh request is more useful than a stale one. The dropped request's RPC fails only when its
+/// timeout expires. Use only on the event loop's thread.
 final class OutgoingLink: @unchecked Sendable {
   /// The link's state, as reported by `/status`.
   enum State: String { case connected, connecting, cut }
@@ -25,7 +25,7 @@ final class OutgoingLink: @unchecked Sendable {
   private var backoff: Int64
   /// Identifies the current connection attempt, so that stale callbacks can be ignored.
   private var attempt = 0
-  private var pendingRPCs: [Int: PendingRPC] = [:]
+  private var requests: OutgoingRequests = OutgoingRequests()
   /// The request ID of the snapshot in flight.
   ///
   /// A leader might resend its snapshot with every heartbeat, and each copy can be as large as the
@@ -62,67 +62,85 @@ final class OutgoingLink: @unchecked Sendable {
   }
 
   func sendRPC(_ rpc: PendingRPC) {
-    guard !isStopped, pendingRPCs.count < limits.maxPendingRPCs else {
+    environment.loop.assertInLoop()
+    guard !isStopped, requests.count < limits.maxPendingRPCs else {
       return rpc.complete(with: .failure(RPCTimeout(peer)))
     }
-    let requestID = environment.traffic.nextRequestID()
-    pendingRPCs[requestID] = rpc
-    if unreachableSince == nil { unreachableSince = MonotonicClock.nanoseconds }
+    let (requestID, now) = (environment.traffic.nextRequestID(), MonotonicClock.nanoseconds)
+    if unreachableSince == nil { unreachableSince = now }
     let snapshot = (rpc.request.base as? InstallSnapshot)?.snapshot
-    let loss = transmit(rpc.request, requestID: requestID, snapshot: snapshot)
+    let isCopy: Bool = connection.map { requests.isCopy(rpc.request, on: $0) } ?? false
+    let start: Int? = connection?.queuedByteCount
+    let (size, loss): (Int, LossReason?) =
+      isCopy ? (0, .dropped) : transmit(rpc.request, requestID: requestID, snapshot: snapshot)
+    // A request that an injected delay holds back isn't on the connection yet.
+    let end: Int? = connection?.queuedByteCount
+    requests.add(rpc, id: requestID, size: size, end: end == start ? nil : end, now: now)
     environment.traffic.recordSent(rpc.request, requestID, to: peer, loss)
-    let sentBytes = loss == nil ? snapshot?.data.count ?? 0 : 0
-    let timeout = limits.replyTimeout + Int64(sentBytes) * limits.timeoutPerSnapshotByte
-    environment.loop.after(timeout) { [weak self] in self?.timeOut(requestID) }
-    // Send an empty heartbeat in place of a dropped snapshot, or the follower's election timer
-    // would fire. This heartbeat passes any consistency check.
-    if snapshot != nil, loss == .dropped, let leader = rpc.request.sender {
+    checkTimeout(of: requestID, after: limits.lostRequestTimeout)
+    // Send an empty heartbeat in place of a dropped snapshot or copy, or the follower's election
+    // timer would fire. This heartbeat passes any consistency check.
+    if snapshot != nil || isCopy, loss == .dropped, let leader = rpc.request.sender {
       let heartbeat = AppendEntries(term: rpc.request.term, leaderID: leader)
       sendRPC(PendingRPC(AnyMessage(heartbeat), peer: peer))
     }
   }
 
-  /// Sends a request. Returns the reason if the request is lost, or nil otherwise.
-  private func transmit(_ request: AnyMessage, requestID: Int, snapshot: Snapshot?) -> LossReason? {
-    guard isEstablished, let queue else { return isPartitioned ? .cut : .down }
-    guard !queue.isFull, snapshot == nil || snapshotInFlight == nil else { return .dropped }
+  /// Sends a request. Returns its size in bytes, or the reason if it's lost.
+  private func transmit(_ request: AnyMessage, requestID: Int, snapshot: Snapshot?)
+    -> (size: Int, loss: LossReason?)
+  {
+    guard isEstablished, let queue else { return (0, isPartitioned ? .cut : .down) }
+    guard !queue.isFull, snapshot == nil || snapshotInFlight == nil else { return (0, .dropped) }
     // Check this first. Encoding such a snapshot for every heartbeat would stall the event loop.
     if let snapshot, let warning = limits.warning(forSnapshotOfSize: snapshot.data.count) {
       environment.logThrottled("oversized \(peer)", "Can't send a snapshot to \(peer). \(warning)")
-      return .dropped
+      return (0, .dropped)
     }
     guard let frame = PeerMessage.raft(requestID: requestID, request).frame else {
       let message =
         "Dropped a message to \(peer) that exceeds \(PeerMessage.maxSize >> 20) MB. Use "
         + "log.batch(from:) to limit the entries per message."
       environment.logThrottled("oversized \(peer)", message)
-      return .dropped
+      return (0, .dropped)
     }
-    guard queue.send(frame) else { return .dropped }
+    guard queue.send(frame) else { return (0, .dropped) }
     if snapshot != nil { snapshotInFlight = requestID }
-    return nil
+    return (frame.count, nil)
   }
 
   func flushDelayed() { queue?.flushDelayed() }
 
+  /// Looks at an RPC after a delay, and keeps looking until it has ended or timed out.
+  private func checkTimeout(of requestID: Int, after delay: Int64) {
+    environment.loop.after(delay) { [weak self] in
+      guard let self, let deadline = requests.deadline(of: requestID, limits: limits) else {
+        return
+      }
+      let remaining: Int64 = deadline - MonotonicClock.nanoseconds
+      guard remaining > 0 else { return timeOut(requestID) }
+      // Losing the connection brings the deadline forward.
+      checkTimeout(of: requestID, after: min(remaining, limits.lostRequestTimeout))
+    }
+  }
+
   private func timeOut(_ requestID: Int) {
     guard let rpc = removeRPC(requestID) else { return }
     // With no request in flight, a silent peer isn't a sign of failure.
-    if pendingRPCs.isEmpty, isEstablished { unreachableSince = nil }
+    if requests.count == 0, isEstablished { unreachableSince = nil }
     environment.traffic.recordTimeout(requestID, peer: peer)
     rpc.complete(with: .failure(RPCTimeout(peer)))
   }
 
   private func removeRPC(_ requestID: Int) -> PendingRPC? {
     if snapshotInFlight == requestID { snapshotInFlight = nil }
-    return pendingRPCs.removeValue(forKey: requestID)
+    return requests.remove(requestID)
   }
 
   func stop() {
     isStopped = true
     disconnect()
-    let rpcs = exchange(&pendingRPCs, with: [:]).values
-    for rpc in rpcs { rpc.complete(with: .failure(CancellationError())) }
+    for rpc in requests.removeAll() { rpc.complete(with: .failure(CancellationError())) }
   }
 }
 
@@ -180,6 +198,7 @@ extension OutgoingLink {
     attempt += 1
     connection?.close()
     (connection, queue, snapshotInFlight) = (nil, nil, nil)
+    requests.disconnect()
     isEstablished = false
     if unreachableSince == nil { unreachableSince = MonotonicClock.nanoseconds }
     if isPartitioned { isDown = false }
@@ -207,9 +226,12 @@ extension OutgoingLink {
       return connect()
     }
     let isOverdue = !isEstablished && now - connectStart > limits.handshakeTimeout
-    if isOverdue || connection.isStalled(timeout: limits.stallTimeout, now: now) {
-      handleDisconnect()
-    }
+    requests.recordProgress(of: connection, now: now)
+    // On a slow link, the system's buffer can take longer than this to make room for a write.
+    let isStalled: Bool =
+      connection.isStalled(timeout: limits.stallTimeout, now: now)
+      && now - requests.lastDelivery > limits.stallTimeout
+    if isOverdue || isStalled { handleDisconnect() }
   }
 }
 
@@ -245,6 +267,8 @@ extension OutgoingLink {
       return true
     case .rejection(let reason):
       log("rejected the connection: \(reason)", topic: "rejected")
+      // Another server may have taken over the address, so don't keep trying it.
+      if !isEstablished { Connection.forgetAddress(of: address) }
       return false
     default:
       log("sent an unexpected message.", topic: "malformed")

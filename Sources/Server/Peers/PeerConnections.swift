@@ -59,6 +59,7 @@ final class PeerConnections: @unchecked Sendable {
 
   /// Blocks traffic to and from these peers, and unblocks all others.
   func partition(from peers: Set<ServerID>) {
+    environment.loop.assertInLoop()
     for (peer, link) in outgoingLinks { link.isPartitioned = peers.contains(peer) }
     for link in incomingLinks.values {
       if let peer = link.peer, peers.contains(peer) { link.closeForPartition() }
@@ -67,6 +68,7 @@ final class PeerConnections: @unchecked Sendable {
 
   /// Delays all further outgoing messages by `delay` nanoseconds.
   func delayMessages(by delay: Int64) {
+    environment.loop.assertInLoop()
     guard environment.traffic.delay != delay else { return }
     environment.traffic.delay = delay
     for link in outgoingLinks.values { link.flushDelayed() }
@@ -74,6 +76,7 @@ final class PeerConnections: @unchecked Sendable {
   }
 
   func sweep(_ now: Int64) {
+    environment.loop.assertInLoop()
     for link in outgoingLinks.values { link.sweep(now) }
     lackedQuorumAtLastSweep = lacksQuorum(at: now)
     for link in incomingLinks.values { link.sweep(now) }

@@ -20,6 +20,7 @@ final class SendQueue: @unchecked Sendable {
 
   /// Sends a frame now or after the delay. Returns false if the queue is full.
   func send(_ frame: [UInt8]) -> Bool {
+    environment.loop.assertInLoop()
     guard !isFull else { return false }
     let delay = environment.traffic.delay
     if delay == 0, delayedFrames.isEmpty {

@@ -1,3 +1,4 @@
+internal import Networking
 internal import Raft
 internal import Tracing
 
@@ -23,6 +24,7 @@ final class TrafficRecorder: @unchecked Sendable {
   static let capacity = 64
 
   private let id: ServerID
+  private let loop: EventLoop?
   private let tracer: NodeTracer?
   private var lastRequestID: Int
   private(set) var lastSequence: Int
@@ -31,8 +33,11 @@ final class TrafficRecorder: @unchecked Sendable {
   /// - Parameter start: The server's start time in nanoseconds, which seeds `lastRequestID` and
   ///   `lastSequence`. Both counters therefore keep increasing across restarts, provided that the
   ///   server sends fewer than 100,000 messages per second.
-  init(server id: ServerID, tracer: NodeTracer? = nil, startTime start: Int64) {
+  init(
+    server id: ServerID, loop: EventLoop? = nil, tracer: NodeTracer? = nil, startTime start: Int64
+  ) {
     self.id = id
+    self.loop = loop
     self.tracer = tracer
     lastRequestID = Int(start / 10_000) / Self.capacity * Self.capacity
     lastSequence = lastRequestID
@@ -54,27 +59,27 @@ final class TrafficRecorder: @unchecked Sendable {
 
   /// Records an outgoing request or reply. `loss` is non-nil if the message couldn't be sent.
   func recordSent(_ message: AnyMessage, _ requestID: Int, to peer: ServerID, _ loss: LossReason?) {
+    loop?.assertInLoop()
     let isReply = message.kind.isReply
     let requester = isReply ? peer : id
     let globalID = Self.messageID(requestID: requestID, requester: requester, isReply: isReply)
     store(message, messageID: globalID, peer: peer, loss: loss)
     let request = Self.messageID(requestID: requestID, requester: requester, isReply: false)
-    tracer?.add(.sent(message, globalID, from: id, to: peer, inReplyTo: isReply ? request : nil))
-    if let loss { tracer?.add(.lost(globalID, from: id, to: peer, loss)) }
+    tracer?.recordSend(message, globalID, to: peer, inReplyTo: isReply ? request : nil, loss)
   }
 
   /// Records an incoming reply and whether its RPC was still waiting.
   func recordReceived(_ reply: AnyMessage, _ requestID: Int, from peer: ServerID, isAwaited: Bool) {
     guard let tracer else { return }
     let globalID = Self.messageID(requestID: requestID, requester: id, isReply: true)
-    guard isAwaited else { return tracer.add(.lost(globalID, from: peer, to: id, .unawaited)) }
+    guard isAwaited else { return tracer.recordLoss(globalID, from: peer, to: id, .unawaited) }
     let request = Self.messageID(requestID: requestID, requester: id, isReply: false)
     tracer.recordDelivery(reply, globalID, from: peer, inReplyTo: request)
   }
 
   func recordTimeout(_ requestID: Int, peer: ServerID) {
     let globalID = Self.messageID(requestID: requestID, requester: id, isReply: false)
-    tracer?.add(Trace.Event(.unreachable, id, peer: peer, number: globalID) { _ in })
+    tracer?.recordTimeout(globalID, peer: peer)
   }
 
   private func store(_ message: AnyMessage, messageID: Int, peer: ServerID, loss: LossReason?) {
@@ -93,6 +98,7 @@ final class TrafficRecorder: @unchecked Sendable {
 
   /// Returns the retained messages that were sent after `sequence`, oldest first.
   func messages(after sequence: Int) -> [SentMessage] {
-    recentMessages.filter { $0.sequence > sequence }.sorted { $0.sequence < $1.sequence }
+    loop?.assertInLoop()
+    return recentMessages.filter { $0.sequence > sequence }.sorted { $0.sequence < $1.sequence }
   }
 }

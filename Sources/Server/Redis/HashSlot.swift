@@ -14,6 +14,7 @@ enum HashSlot {
     return key[(open + 1)..<close]
   }
 
+  /// Computes CRC-16/XMODEM.
   private static func crc16(_ bytes: ArraySlice<UInt8>) -> UInt16 {
     bytes.reduce(into: 0) { crc, byte in
       crc ^= UInt16(byte) << 8

@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Networking
 
 extension RaftNode {
   /// Submits one operation per key and responds with the number of keys that existed.
@@ -31,6 +32,7 @@ extension RaftNode {
 
 /// Combines the per-key responses to a multi-key command. Use only on the event loop's thread.
 private final class MultiKeyResponse: @unchecked Sendable {
+  private let loop: EventLoop? = EventLoop.current
   private let call: RedisCommand.Call
   private let keyCount: Int
   private var existingKeyCount = 0
@@ -43,6 +45,7 @@ private final class MultiKeyResponse: @unchecked Sendable {
   }
 
   func add(_ response: RedisValue) {
+    loop?.assertInLoop()
     switch response {
     case .integer(let number): existingKeyCount += number
     default: errors.append(response)

@@ -155,6 +155,7 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   }
 
   private func respond(to sequence: Int, with value: RedisValue) {
+    connection.loop.assertInLoop()
     let offset = sequence - firstSequence
     guard onEnd != nil, offset >= respondedCount, pipeline[offset].response == nil else { return }
     hasLogFreeReadInFlight = false

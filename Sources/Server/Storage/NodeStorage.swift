@@ -56,6 +56,7 @@ struct DiskStatistics: Hashable, Sendable {
   private(set) var totalNanoseconds: Int64 = 0
   private(set) var maxNanoseconds: Int64 = 0
 
+  /// Records an fsync that took `duration` nanoseconds.
   mutating func recordSync(_ duration: Int64, batchSize saves: Int) {
     fsyncCount += 1
     saveCount += saves

@@ -55,7 +55,7 @@ final class NodeTracer: Sendable {
   }
 
   /// Adds an event to the trace file, if there is one, with the current time.
-  func add(_ event: @autoclosure () -> Trace.Event) { file?.add { event().at($0) } }
+  private func add(_ event: @autoclosure () -> Trace.Event) { file?.add { event().at($0) } }
 
   private func setLastMessageID(_ id: Int?) { trackedState.withLock { $0.lastMessageID = id } }
 
@@ -123,6 +123,23 @@ final class NodeTracer: Sendable {
 
   func recordOutcome(_ command: Command, _ outcome: Outcome, client: Int) {
     add(.answered(id, command, outcome, number: client))
+  }
+
+  /// Records an outgoing message. If the message couldn't be sent, records the loss too.
+  func recordSend(
+    _ message: AnyMessage, _ messageID: Int, to peer: ServerID, inReplyTo request: Int?,
+    _ loss: LossReason?
+  ) {
+    add(.sent(message, messageID, from: id, to: peer, inReplyTo: request))
+    if let loss { recordLoss(messageID, from: id, to: peer, loss) }
+  }
+
+  func recordLoss(_ messageID: Int, from: ServerID, to: ServerID, _ loss: LossReason) {
+    add(.lost(messageID, from: from, to: to, loss))
+  }
+
+  func recordTimeout(_ messageID: Int, peer: ServerID) {
+    add(Trace.Event(.unreachable, id, peer: peer, number: messageID) { _ in })
   }
 
   /// Records an incoming message with its contents, in case the sender dies before tracing it.

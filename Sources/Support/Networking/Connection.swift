@@ -21,7 +21,7 @@ public final class Connection: Pollable, @unchecked Sendable {
 
   let descriptor: Int32
   var pollIndex: Int?
-  private unowned let loop: EventLoop
+  public unowned let loop: EventLoop
   private var phase: Phase
   private var outputBuffer: [UInt8] = []
   private var writeOffset = 0
@@ -34,12 +34,19 @@ public final class Connection: Pollable, @unchecked Sendable {
 
   /// The number of buffered bytes that haven't been written to the socket.
   public var unsentByteCount: Int { outputBuffer.count - writeOffset }
+  /// The number of bytes that `send` has accepted since the connection opened.
+  public private(set) var queuedByteCount: Int = 0
+  /// How many of those bytes have reached the other machine. Reading this makes a system call.
+  public var deliveredByteCount: Int {
+    guard phase != .closed else { return 0 }
+    return queuedByteCount - unsentByteCount - Socket.unacknowledgedByteCount(of: descriptor)
+  }
   /// The `MonotonicClock` time when a write last succeeded or the buffer was last empty.
   private var lastProgressTime = MonotonicClock.nanoseconds
 
   /// Whether to read incoming bytes. Turning this off applies backpressure to the peer.
   public var isReading = true {
-    didSet { if isReading != oldValue { loop.poller.update(self) } }
+    didSet { if isReading != oldValue { loop.update(self) } }
   }
 
   var wantsToRead: Bool { !hasReachedEOF && (phase == .closing || (phase == .open && isReading)) }
@@ -50,7 +57,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     descriptor = try Socket.startConnecting(to: address)
     self.loop = loop
     phase = .connecting
-    loop.poller.add(self)
+    loop.register(self)
   }
 
   init(acceptedDescriptor descriptor: Int32, loop: EventLoop) {
@@ -59,7 +66,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     phase = .open
     Socket.configure(descriptor)
     Socket.disableNagle(descriptor)
-    loop.poller.add(self)
+    loop.register(self)
   }
 
   deinit { if phase != .closed { Foundation.close(descriptor) } }
@@ -72,7 +79,7 @@ public final class Connection: Pollable, @unchecked Sendable {
   /// Ends the connection with an error if the other machine is silent for `timeout` nanoseconds.
   ///
   /// Otherwise, TCP would retry for many minutes, with pauses that keep doubling. A process that's
-  /// paused or slow doesn't count, because its system still acknowledges what it has room for.
+  /// paused or slow doesn't count while its system has room for what it's sent.
   public func limitSilence(to timeout: Int64) {
     guard phase != .closed else { return }
     Socket.limitSilence(descriptor, seconds: Int((timeout + 999_999_999) / 1_000_000_000))
@@ -80,7 +87,9 @@ public final class Connection: Pollable, @unchecked Sendable {
 
   /// Queues `bytes` to be sent at the end of the turn.
   public func send(_ bytes: [UInt8]) {
+    loop.assertInLoop()
     guard phase == .open, !bytes.isEmpty else { return }
+    queuedByteCount += bytes.count
     if outputBuffer.isEmpty {
       outputBuffer = bytes
       lastProgressTime = MonotonicClock.nanoseconds
@@ -95,10 +104,11 @@ public final class Connection: Pollable, @unchecked Sendable {
   /// Incoming bytes are read and discarded in the meantime. Closing with unread bytes would reset
   /// the connection, and the peer could lose the last bytes sent to it.
   public func closeAfterSending() {
+    loop.assertInLoop()
     guard phase == .open else { return close() }
     phase = .closing
     onBytes = nil
-    loop.poller.update(self)
+    loop.update(self)
     scheduleWrite()
     loop.after(1_000_000_000) { [weak self] in self?.close() }
   }
@@ -107,7 +117,7 @@ public final class Connection: Pollable, @unchecked Sendable {
   public func close() {
     guard phase != .closed else { return }
     phase = .closed
-    loop.poller.remove(self)
+    loop.unregister(self)
     Foundation.close(descriptor)
     (onOpen, onBytes, onEnd) = (nil, nil, nil)
     (outputBuffer, writeOffset) = ([], 0)
@@ -139,7 +149,7 @@ extension Connection {
     if let error = Socket.connectError(of: descriptor) { return fail(with: error) }
     phase = .open
     Socket.disableNagle(descriptor)
-    loop.poller.update(self)
+    loop.update(self)
     onOpen?()
   }
 
@@ -160,7 +170,7 @@ extension Connection {
   private func handleEOF() {
     hasReachedEOF = true
     if phase == .closing { return close() }
-    loop.poller.update(self)
+    loop.update(self)
     onEnd?(nil)
   }
 
@@ -188,6 +198,6 @@ extension Connection {
       outputBuffer.removeFirst(writeOffset)
       writeOffset = 0
     }
-    if isBlocked != wasBlocked { loop.poller.update(self) }
+    if isBlocked != wasBlocked { loop.update(self) }
   }
 }

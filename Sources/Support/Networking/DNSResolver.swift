@@ -45,6 +45,9 @@ final class DNSResolver: Sendable {
       }
     }.start()
   }
+
+  /// Makes the next request for `address` wait for a lookup.
+  func forget(_ address: SocketAddress) { lastAddresses.withLock { $0[address] = nil } }
 }
 
 extension Connection {
@@ -65,6 +68,12 @@ extension Connection {
       loop.execute { completion(resolution.flatMap { startConnecting($0, loop) }) }
     }
   }
+
+  /// Stops using a host name's last IP address, which has turned out to be someone else's.
+  ///
+  /// A failed lookup isn't enough to tell, because some name servers report an unknown name as a
+  /// temporary failure.
+  public static func forgetAddress(of address: SocketAddress) { resolver.forget(address) }
 
   private static func startConnecting(
     _ resolved: SocketAddress.Resolved, _ loop: EventLoop

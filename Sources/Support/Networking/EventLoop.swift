@@ -15,7 +15,10 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
     case closure(@Sendable () -> Void)
   }
 
-  private static let current = ThreadLocal<EventLoop>()
+  private static let threadLoop = ThreadLocal<EventLoop>()
+
+  /// The loop that the calling thread is running, if any.
+  public static var current: EventLoop? { threadLoop.value }
 
   /// The work submitted by other threads, or nil once the loop has finished.
   private let inbox = Mutex<[Work]?>([])
@@ -23,9 +26,12 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
   private var endOfTurnCallbacks: [() -> Void] = []
   private var pendingWriters: [Connection] = []
   private var timers = TimerHeap<() -> Void>()
-  var poller = Poller()
+  private var poller = Poller()
   private let wakePipe: WakePipe
   private var isRunning = false
+  /// Whether a thread is inside `run()`.
+  private let hasThread: Atomic<Bool> = Atomic(false)
+  /// A scratch buffer that all the loop's connections read into.
   let readBuffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 256 << 10, alignment: 16)
 
   /// Creates a loop, or throws if the process is out of file descriptors.
@@ -39,11 +45,21 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
   deinit { readBuffer.deallocate() }
 
   /// Whether the caller is running on this loop's thread.
-  public var isCurrent: Bool { Self.current.value === self }
+  public var isCurrent: Bool { Self.threadLoop.value === self }
+
+  /// Traps in a debug build if the loop is running on a thread other than the caller's.
+  ///
+  /// Any thread may set the loop up before it runs, or clean up after it has finished.
+  public func assertInLoop(file: StaticString = #fileID, line: UInt = #line) {
+    assert(
+      isCurrent || !hasThread.load(ordering: .relaxed), "Not on the event loop's thread",
+      file: file, line: line)
+  }
 
   /// Runs the loop on the calling thread until `stop()` is called.
   public func run() {
-    Self.current.value = self
+    Self.threadLoop.value = self
+    hasThread.store(true, ordering: .relaxed)
     isRunning = true
     while isRunning { runTurn() }
     // Run one last turn for the work that's already queued. Any work left after that is dropped.
@@ -51,7 +67,8 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
     // Any remaining sockets and timers refer to this loop and would keep it alive forever.
     poller.removeAll()
     (timers, endOfTurnCallbacks, pendingWriters, readyWork) = (TimerHeap(), [], [], [])
-    Self.current.value = nil
+    hasThread.store(false, ordering: .relaxed)
+    Self.threadLoop.value = nil
     // Release the work outside the lock, because a deinitializer may call back into this loop.
     _ = inbox.withLock { $0.take() }
   }
@@ -90,6 +107,7 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
 
   /// Runs `body` after a delay. Call this only on the loop's thread.
   public func after(_ nanoseconds: Int64, _ body: @escaping () -> Void) {
+    assertInLoop()
     timers.insert(body, due: MonotonicClock.nanoseconds + nanoseconds)
   }
 
@@ -102,10 +120,34 @@ public final class EventLoop: TaskExecutor, @unchecked Sendable {
   }
 
   /// Runs `body` once at the end of the current turn. Call this only on the loop's thread.
-  public func atEndOfTurn(_ body: @escaping () -> Void) { endOfTurnCallbacks.append(body) }
+  public func atEndOfTurn(_ body: @escaping () -> Void) {
+    assertInLoop()
+    endOfTurnCallbacks.append(body)
+  }
+}
+
+// MARK: - Socket registration
+
+extension EventLoop {
+  func register(_ pollable: any Pollable) {
+    assertInLoop()
+    poller.add(pollable)
+  }
+
+  func unregister(_ pollable: any Pollable) {
+    assertInLoop()
+    poller.remove(pollable)
+  }
+
+  func update(_ pollable: any Pollable) {
+    assertInLoop()
+    poller.update(pollable)
+  }
 
   func scheduleWrite(_ connection: Connection) { pendingWriters.append(connection) }
 }
+
+// MARK: - Running a turn
 
 extension EventLoop {
   /// A limit that stops work from starving socket I/O by endlessly scheduling more work.

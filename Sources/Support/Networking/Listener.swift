@@ -8,7 +8,7 @@ public final class Listener: Pollable, @unchecked Sendable {
   public var onConnection: ((Connection) -> Void)?
   let descriptor: Int32
   var pollIndex: Int?
-  private let loop: EventLoop
+  public let loop: EventLoop
   private var isPaused = false
   private var isClosed = false
 
@@ -29,12 +29,12 @@ public final class Listener: Pollable, @unchecked Sendable {
 
   deinit { if !isClosed { Foundation.close(descriptor) } }
 
-  public func start() { loop.poller.add(self) }
+  public func start() { loop.register(self) }
 
   public func close() {
     guard !isClosed else { return }
     isClosed = true
-    loop.poller.remove(self)
+    loop.unregister(self)
     onConnection = nil
     Foundation.close(descriptor)
   }
@@ -56,11 +56,11 @@ public final class Listener: Pollable, @unchecked Sendable {
   /// Backs off briefly after `accept` fails, such as when the process is out of descriptors.
   private func pauseAccepting() {
     isPaused = true
-    loop.poller.update(self)
+    loop.update(self)
     loop.after(100_000_000) { [weak self] in
       guard let self, !isClosed else { return }
       isPaused = false
-      loop.poller.update(self)
+      loop.update(self)
     }
   }
 }

@@ -56,6 +56,19 @@ enum Socket {
     setOption(descriptor, SOL_SOCKET, SO_KEEPALIVE)
   }
 
+  /// Returns how many of the bytes written to a socket the other machine has yet to acknowledge.
+  static func unacknowledgedByteCount(of descriptor: Int32) -> Int {
+    var count: Int32 = 0
+    #if canImport(Darwin)
+      var length: socklen_t = socklen_t(MemoryLayout<Int32>.size)
+      let status: Int32 = getsockopt(descriptor, SOL_SOCKET, SO_NWRITE, &count, &length)
+    #else
+      // This is the same request as SIOCOUTQ, which Swift doesn't import.
+      let status: Int32 = ioctl(descriptor, UInt(TIOCOUTQ), &count)
+    #endif
+    return status == 0 ? Int(count) : 0
+  }
+
   /// Sends small writes immediately, since the event loop already batches them.
   static func disableNagle(_ descriptor: Int32) {
     setOption(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY)

@@ -53,6 +53,8 @@ import Testing
       #expect(await resolve() == old.bytes)
       return lookupCount.value > 3
     }
+    resolver.forget(try #require(SocketAddress("node1:1")))
+    #expect(await resolve() == nil)
     reply.withLock { $0 = .success(new) }
     try await waitUntil { await resolve() == new.bytes }
     reply.withLock { $0 = .failure(SystemError("resolving", code: EADDRNOTAVAIL)) }

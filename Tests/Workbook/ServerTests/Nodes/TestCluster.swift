@@ -14,6 +14,7 @@ extension NodeLimits {
   static let relaxed: NodeLimits = {
     var limits = NodeLimits()
     limits.replyTimeout = 300_000_000_000
+    limits.lostRequestTimeout = 300_000_000_000
     limits.handshakeTimeout = 300_000_000_000
     limits.connectTimeout = 300_000_000_000
     limits.silenceTimeout = 300_000_000_000
