@@ -32,14 +32,6 @@ struct LocationCounts: Hashable {
   var summary: String {
     "Of \(total) bugs in differently built answers, \(named) are named, among \(places) places."
   }
-
-  /// Returns whether a smaller share of the bugs is named than in `recorded`.
-  ///
-  /// Deleting a well-located mutant also lowers the share, so there must be more misses too.
-  func isWorse(than recorded: LocationCounts) -> Bool {
-    named * recorded.total < recorded.named * total
-      && total - named > recorded.total - recorded.named
-  }
 }
 
 extension LocationCounts {

@@ -110,16 +110,36 @@ struct MutationReport: Hashable {
 
   /// Throws if the results of a whole chapter are located less accurately than the recorded ones.
   func rejectWorseLocations(in results: [MutationResult]) throws {
-    for (number, recorded) in locationCounts.sorted(by: { $0.key < $1.key }) {
-      let chapterResults = results.filter { $0.mutant.step.id.chapter == number }
-      guard LocationCounts(chapterResults).isWorse(than: recorded) else { continue }
-      let missed = chapterResults.filter {
-        $0.locationAccuracy?.listing.map { $0.rank == nil } ?? false
+    for number in results.map(\.mutant.step.id.chapter).unique.sorted() {
+      let located: [(name: String, accuracy: LocationAccuracy)] = results.compactMap { result in
+        guard result.mutant.step.id.chapter == number else { return nil }
+        return result.locationAccuracy.map { (result.mutant.name, $0) }
       }
-      throw WorkbookError(
-        "Chapter \(number)'s failures are located less accurately than Tests/Measurements.md "
-          + "records. These don't name the changed code: "
-          + missed.map(\.mutant.name).joined(separator: ", ") + ".")
+      /// `isRight` returns nil for a mutant that the figure doesn't count.
+      func require(
+        _ recorded: (right: Int, total: Int)?, _ problem: String,
+        _ isRight: (LocationAccuracy) -> Bool?
+      ) throws {
+        let total: Int = located.count { isRight($0.accuracy) != nil }
+        let missed: [String] = located.filter { isRight($0.accuracy) == false }.map(\.name)
+        // Deleting a well-located mutant also lowers the share, so there must be more misses too.
+        guard let recorded, (total - missed.count) * recorded.total < recorded.right * total,
+          missed.count > recorded.total - recorded.right
+        else { return }
+        throw WorkbookError(
+          "Chapter \(number)'s failures are located less accurately than Tests/Measurements.md "
+            + "records. \(problem): \(missed.joined(separator: ", ")).")
+      }
+      let counts: LocationCounts? = locationCounts[number]
+      try require(counts.map { ($0.named, $0.total) }, "These don't name the changed code") {
+        $0.listing.map { $0.rank != nil }
+      }
+      try require(counts.map { ($0.namedFirst, $0.total) }, "These don't name it first") {
+        $0.listing.map { $0.rank == 0 }
+      }
+      try require(
+        catalogCounts[number].map { ($0.directed, $0.owned) }, "For these, “Next” is wrong",
+        \.namesOwner)
     }
   }
 }

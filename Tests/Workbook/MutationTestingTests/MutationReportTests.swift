@@ -55,6 +55,17 @@ import Testing
     try certify(ranks: 0, 1, nil)
     try certify(ranks: 0, nil)
     #expect(throws: WorkbookError.self) { try certify(ranks: 0, nil, nil) }
+    #expect(throws: WorkbookError.self) { try certify(ranks: 1, 1, nil) }
+    func certify(directions: Bool...) throws {
+      try report.rejectWorseLocations(
+        in: directions.map {
+          MutationResult(
+            mutant: .reference(for: counterChapter),
+            grade: .results([], LocationAccuracy(namesOwner: $0)))
+        })
+    }
+    try certify(directions: true, false)
+    #expect(throws: WorkbookError.self) { try certify(directions: true, false, false) }
   }
 
   @Test func `a run replaces only the rows of the chapters that it covers`() throws {

@@ -9,48 +9,74 @@ import Testing
 
 /// Follows the compile advice that decides how code behaves, and grades the result.
 @Suite(.concurrent) struct FollowedAdviceTests {
-  private static let timer: String = """
-    timer?.cancel()
-    timer = Task {
-      do { try await clock.sleep(for: timeout) } catch { return }
-      if !Task.isCancelled { action() }
-    }
-    """
+  struct Mistake: CustomTestStringConvertible {
+    let step: String
+    let function: String
+    /// The function's body, with `SLOT` where the advice applies.
+    let body: String
+    /// What's in the slot at first.
+    let wrong: String
+    /// What's there afterward, with `ADVICE` for the last piece of code that the advice quotes.
+    var right: String = "ADVICE"
+    /// What a learner would write for the "…" in that code.
+    var ellipsis: String = ""
 
-  private static let commitLoop: String = """
-    guard role == .leader else { return }
-    var index = commitIndex + 1
-    while index <= log.lastIndex {
-      let copies = 1 + peers.count { matchIndex[$0, default: 0] >= index }
-      if copies > (peers.count + 1) / 2, log.term(at: index) == currentTerm { commitIndex = index }
-      index += 1
-    }
-    applyCommitted()
-    """
+    var testDescription: String { step }
+  }
 
-  private static let tick: String = """
-    counts[id] = counts.values.max()
-    counts[id, default: 0] += 1
-    return counts[id, default: 0]
-    """
+  private static let mistakes: [Mistake] = [
+    Mistake(
+      step: "1.9", function: "restartTimer",
+      body: """
+        timer?.cancel()
+        timer = Task {
+          SLOT
+          if !Task.isCancelled { action() }
+        }
+        """, wrong: "try await clock.sleep(for: timeout)", ellipsis: "clock.sleep(for: timeout)"),
+    Mistake(
+      step: "2.7", function: "tick",
+      body: """
+        counts[id] = counts.values.max()
+        countsSLOT += 1
+        return counts[id, default: 0]
+        """, wrong: "[id]", ellipsis: "id"),
+    Mistake(
+      step: "4.6", function: "advanceCommitIndex",
+      body: """
+        guard role == .leader else { return }
+        SLOT
+          let copies = 1 + peers.count { matchIndex[$0, default: 0] >= index }
+          if copies > (peers.count + 1) / 2, log.term(at: index) == currentTerm { commitIndex = index }
+        }
+        applyCommitted()
+        """, wrong: "for index in commitIndex...log.lastIndex {",
+      right: "var index = commitIndex\nADVICE index < log.lastIndex {\nindex += 1"),
+  ]
 
-  @Test(
-    .fastPath,
-    arguments: [
-      ("1.9", "restartTimer", timer), ("2.7", "tick", tick),
-      ("4.6", "advanceCommitIndex", commitLoop),
-    ])
-  func `code that follows the advice passes its step`(
-    _ number: String, _ name: String, _ body: String
-  ) async throws {
+  @Test(.fastPath, arguments: mistakes)
+  func `code that follows the advice passes its step`(_ mistake: Mistake) async throws {
     let workbook: TestWorkbook = try TestWorkbook()
     defer { workbook.remove() }
     let context: CommandContext = try workbook.withProducts()
-    let (chapter, step) = try #require(Curriculum.step(number))
-    var code: Submission = Submission(try chapter.solvedSources(in: context), chapter: chapter)
-    let file: SourceFile = try #require(code.sourceFiles[chapter.statePath])
-    code.setText(
-      file.replacingBodies([(try #require(file.find(name)), [body])]), at: chapter.statePath)
+    let (chapter, step) = try #require(Curriculum.step(mistake.step))
+    let file: SourceFile = SourceFile(try TestWorkbook.solution(of: chapter))
+    func write(_ slot: String) throws -> Submission {
+      let body: String = mistake.body.replacing("SLOT", with: slot)
+      try workbook.write(
+        file.replacingBodies([(try #require(file.find(mistake.function)), [body])]),
+        to: chapter.statePath)
+      return Submission(chapter: chapter, context: context)
+    }
+    let lines: [String] = try await TestCompiler().diagnostics(
+      for: write(mistake.wrong).files.keys.map(context.url), module: "Chapter")
+    let errors: [CompileError] = CompileErrorAnalyzer(
+      log: BuildLog(lines: lines, root: workbook.url), chapter: chapter, context: context
+    ).errors
+    let advice: Substring = try #require(
+      errors.first?.explanation?.matches(of: /`([^`]+)`/).last?.1)
+    let followed: String = String(advice.replacing("…", with: mistake.ellipsis))
+    let code: Submission = try write(mistake.right.replacing("ADVICE", with: followed))
     #expect(
       try await ToolchainEvaluator().passingSteps(among: [step], in: code, context: context) == [
         step
