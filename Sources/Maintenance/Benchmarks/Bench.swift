@@ -103,14 +103,6 @@ final class Bench: Sendable {
     let errors = lines.filter { $0.contains("error:") || $0.contains("✘") }
     return errors.isEmpty ? lines.suffix(20) : Array(errors.prefix(20))
   }
-
-  /// Calls `body` with an empty folder, and deletes the folder afterward.
-  func withTemporaryFolder<Result>(_ body: (URL) async throws -> Result) async throws -> Result {
-    let folder = URL.temporaryDirectory.appendingPathComponent("workbook-bench-\(UUID())")
-    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-    defer { try? FileManager.default.removeItem(at: folder) }
-    return try await body(folder)
-  }
 }
 
 package enum BenchCommand {
@@ -128,7 +120,7 @@ package enum BenchCommand {
     }
     // This takes by far the longest, so it runs last, where no other failure can waste it.
     if isAll || arguments.has("--feedback") {
-      let metrics = try await bench.withTemporaryFolder {
+      let metrics = try await withTemporaryFolder {
         try await FeedbackLoop(bench: bench, folder: $0).metrics()
       }
       parts.insert(.init(title: "feedback loop", figures: metrics), at: 0)

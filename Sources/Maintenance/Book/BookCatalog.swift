@@ -77,7 +77,7 @@ struct BookCatalog {
       lines += ["\n### \(title)\n"] + pages.map { "- <doc:\($0.name)>" }
     }
     home.text += "\n" + lines.joined(separator: "\n") + "\n\n"
-    home.text += try context.read("Sources/Maintenance/book-directives.txt")
+    home.text += try context.read("Sources/Maintenance/Book/Resources/book-directives.txt")
     return home
   }
 

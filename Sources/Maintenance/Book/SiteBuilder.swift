@@ -104,7 +104,7 @@ struct SiteBuilder {
     let index = try JSONSerialization.data(
       withJSONObject: ["interfaceLanguages": ["swift": [book]]], options: .sortedKeys)
     site[Self.indexPath] = String(decoding: index, as: UTF8.self)
-    let css: String = try context.read("Sources/Maintenance/book.css")
+    let css: String = try context.read("Sources/Maintenance/Book/Resources/book.css")
     for (path, text) in site where path.hasSuffix(".html") {
       site[path] = text.replacingOccurrences(of: "favicon.ico", with: "favicon.svg")
         .replacingOccurrences(of: "</head>", with: "<style>\(css)</style></head>")
@@ -112,7 +112,7 @@ struct SiteBuilder {
     site["theme-settings.json"] = "{}"
     // Without this file, GitHub Pages skips operators' pages, whose names start with "_".
     site[".nojekyll"] = ""
-    site["index.html"] = try context.read("Sources/Maintenance/book-index.html")
+    site["index.html"] = try context.read("Sources/Maintenance/Book/Resources/book-index.html")
     return site
   }
 

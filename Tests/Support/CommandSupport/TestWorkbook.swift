@@ -9,7 +9,7 @@ import TestSupport
 @testable import CLI
 @testable import Feedback
 
-/// A temporary workbook for one test, with the real solutions and fresh skeletons.
+/// A temporary workbook for one test, with solutions and fresh skeletons.
 struct TestWorkbook {
   let url: URL
   let commands: [Subcommand]
@@ -20,13 +20,13 @@ struct TestWorkbook {
   static let repositoryRoot = URL.repositoryRoot
 
   /// - Parameter commands: The commands that `run` offers. The default is those of `workbook`.
-  init(commands: [Subcommand] = Subcommand.all) throws {
+  init(commands: [Subcommand] = Subcommand.all, solutions: SolutionSet = .frozen) throws {
     self.commands = commands
     url =
       FileManager.default.temporaryDirectory
       .appendingPathComponent("workbook-test-\(UUID().uuidString)")
       .realPath
-    let files = try Self.initialFiles.get()
+    let files = try solutions.workbookFiles()
     for chapter in Curriculum.chapters {
       for parent in ["Chapters", "Solutions"] {
         try FileManager.default.createDirectory(
@@ -39,33 +39,14 @@ struct TestWorkbook {
     }
   }
 
-  /// The files of a new workbook, by path. They're cached because generating skeletons is slow.
-  private static let initialFiles = Result {
-    var files = ["Package.swift": "// the manifest"]
-    for chapter in Curriculum.chapters {
-      let solution = try reference(for: chapter)
-      files[chapter.solutionPath] = solution.text
-      files[chapter.stepsPath] = try String(
-        contentsOf: repositoryRoot.appendingPathComponent(chapter.stepsPath), encoding: .utf8)
-      files[chapter.statePath] = solution.skeleton
-      for inherited in chapter.inheritedFiles {
-        let path = chapter.solutionPath(of: inherited)
-        let solved = try String(
-          contentsOf: repositoryRoot.appendingPathComponent(path), encoding: .utf8)
-        files[path] = solved
-        files[chapter.path(of: inherited)] = solved
-      }
-    }
-    return files
-  }
-
+  /// Returns the frozen solution's `State.swift`.
   static func solution(of chapter: Chapter) throws -> String {
-    try String(
-      contentsOf: repositoryRoot.appendingPathComponent(chapter.solutionPath), encoding: .utf8)
+    try SolutionSet.frozen.text(of: "State.swift", in: chapter)
   }
 
+  /// Returns the frozen solution.
   static func reference(for chapter: Chapter) throws -> ReferenceSolution {
-    try chapter.solution(in: repositoryRoot)
+    try SolutionSet.frozen.reference(for: chapter)
   }
 
   func remove() { try? FileManager.default.removeItem(at: url) }

@@ -34,7 +34,7 @@ import Testing
     let code = try files.map(read).joined().filter { !$0.isWhitespace }
     let sections = try read("Chapters/\(chapter.folder)/README.md").components(
       separatedBy: "\n### ")
-    let solution = try TestWorkbook.reference(for: chapter)
+    let solution = try SolutionSet.current.reference(for: chapter)
     for step in chapter.steps {
       let section = try #require(sections.first { $0.hasPrefix(step.heading) })
       let signatures = swiftBlocks(in: section).filter(isSignatures).joined()
@@ -63,7 +63,7 @@ import Testing
       "extension Examples { func example\(index)() async throws {\n\(example)} }\n"
     }
     let imports = "import Contracts\nimport Raft\nimport Synchronization\n"
-    let workbook = try TestWorkbook()
+    let workbook = try TestWorkbook(solutions: .current)
     defer { workbook.remove() }
     try workbook.write(imports + declarations + methods.joined(), to: "Examples.swift")
     let lines = try await TestCompiler().diagnostics(

@@ -48,7 +48,7 @@ import Testing
 
   @Test func `the solutions have the same steps as the outlines`() throws {
     for chapter in Curriculum.chapters {
-      let regions = try TestWorkbook.reference(for: chapter).regions
+      let regions = try SolutionSet.current.reference(for: chapter).regions
       #expect(Set(regions.map(\.heading)).isSubset(of: chapter.steps.map(\.heading)))
       for step in chapter.steps {
         guard let name = step.functions.first else { continue }
@@ -59,10 +59,10 @@ import Testing
   }
 
   @Test func `a chapter's next hint is for a placeholder, not for a TODO comment`() async throws {
-    let workbook = try TestWorkbook()
+    let workbook = try TestWorkbook(solutions: .current)
     defer { workbook.remove() }
     let reads = try workbook.chapter(8)
-    let solution = try TestWorkbook.reference(for: reads)
+    let solution = try SolutionSet.current.reference(for: reads)
     try workbook.write(
       solution.replacingBodies { $0.comments + $0.lines(asOf: "8.4") }, to: reads.statePath)
     try workbook.write("## 8.5\n### 1\nA\n### 2\nB\n### 3\nC\n", to: reads.hintsPath)

@@ -21,7 +21,7 @@ enum Customization: CaseIterable {
     let (chapter, path) = (learner.chapter, learner.chapter.statePath)
     var files: [String: String] = learner.files
     let file: SourceFile = SourceFile(files[path] ?? "")
-    let solution: ReferenceSolution = try TestWorkbook.reference(for: chapter)
+    let solution: ReferenceSolution = try SolutionSet.current.reference(for: chapter)
     let hasHelper: Bool = [.ownProperty, .ownFile].contains(self)
     let bodies: [(function: SourceFile.Function, lines: [String])] = solution.regions.flatMap {
       region in

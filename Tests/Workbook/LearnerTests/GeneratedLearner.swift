@@ -68,7 +68,7 @@ struct GeneratedLearner: CustomStringConvertible {
   private mutating func addMutant(from catalog: Catalog, using rng: inout SeededGenerator) throws
     -> Bool
   {
-    let unwrittenKeys: [String] = try TestWorkbook.reference(for: chapter).regions
+    let unwrittenKeys: [String] = try SolutionSet.current.reference(for: chapter).regions
       .filter { !state.isWritten($0.step) }.map(\.declaration.key)
     let candidates: [Mutant] = catalog.mutants.filter {
       $0.brokenRule != nil && $0.base == nil && $0.replacementFolder == design && $0.extraRuns == 0
@@ -95,7 +95,7 @@ struct GeneratedLearner: CustomStringConvertible {
 
   /// Makes one of the written functions crash or hang whenever it's called.
   private mutating func addTrap(using rng: inout SeededGenerator) throws {
-    let solution: ReferenceSolution = try TestWorkbook.reference(for: chapter)
+    let solution: ReferenceSolution = try SolutionSet.current.reference(for: chapter)
     let file: SourceFile = SourceFile(files[chapter.statePath] ?? "")
     let candidates: [(step: String, declaration: Declaration)] = solution.regions
       .filter { state.isWritten($0.step) }.flatMap { region in

@@ -44,7 +44,7 @@ struct LearnerSession {
 
   init(_ learner: GeneratedLearner) throws {
     self.learner = learner
-    workbook = try TestWorkbook()
+    workbook = try TestWorkbook(solutions: .current)
     context = try workbook.withProducts()
     for (path, text) in learner.files.merging(
       ["Package.swift": "", "Solutions/.keep": ""], uniquingKeysWith: { $1 })

@@ -43,7 +43,7 @@ struct LearnerState {
   /// A function's versions build on each other, so writing one optional step can write another.
   /// Such a step is removed from `unwritten`.
   mutating func solutionFiles() throws -> [String: String] {
-    let solution: ReferenceSolution = try TestWorkbook.reference(for: chapter)
+    let solution: ReferenceSolution = try SolutionSet.current.reference(for: chapter)
     for region in solution.regions {
       let included: [String] = writtenListings(of: region).map(\.step)
       unwritten.removeAll { $0.isOptional && included.contains($0.number) }
@@ -109,7 +109,7 @@ struct LearnerState {
     var sources: [Int: CarrySource] = [:]
     for earlier in chapter.inheritedFiles.flatMap(\.sourceChapters).compactMap(Curriculum.chapter)
     where sources[earlier.number] == nil {
-      let solution: ReferenceSolution = try TestWorkbook.reference(for: earlier)
+      let solution: ReferenceSolution = try SolutionSet.current.reference(for: earlier)
       let text: String = solution.replacingBodies(LearnerState(requiredStepsOf: earlier).body)
       sources[earlier.number] = CarrySource(
         [(earlier.statePath, text)], skeleton: solution.skeleton)

@@ -62,7 +62,7 @@ struct RewriteSession {
 
   /// - Parameter grades: If false, code is only compiled, and every step is taken to pass.
   init(grades: Bool) throws {
-    workbook = try TestWorkbook()
+    workbook = try TestWorkbook(solutions: .current)
     context = try workbook.withProducts()
     context.evaluator = CachingEvaluator(grades: grades)
   }

@@ -10,14 +10,6 @@ import Testing
 
 /// Entries that change several of a chapter's files, or replace whole files.
 @Suite(.concurrent) struct CatalogFileTests {
-  /// A sampled `certify` run skips most entries, so it would miss diffs that no longer apply.
-  @Test(arguments: Curriculum.chapters.map(\.number))
-  func `every entry applies to the current solution`(_ number: Int) throws {
-    let chapter = try #require(Curriculum.chapter(number))
-    let context = CommandContext(root: TestWorkbook.repositoryRoot, console: .silent)
-    #expect(try Catalog.entries(of: [chapter], in: context).count > 100)
-  }
-
   @Test func `a diff finds its function in any of the chapter's files`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }

@@ -106,20 +106,24 @@ struct ChapterDiff {
   }
 
   private func lines(for diff: StepDiff, isSingleStep: Bool, style: TextStyle) -> [String] {
-    let state = diff.state == .differs ? "differs" : "not implemented yet"
-    let heading = "\(diff.step.heading): \(diff.state == .same ? "same" : state)"
-    if diff.state == .same || diff.state == .unimplemented && !isSingleStep { return [heading] }
-    return [style.bold(heading)]
-      + diff.functions.flatMap { function -> [String] in
-        let note =
-          function.isMissing ? " (missing from your file, or its braces are unbalanced)" : ""
-        return style.wrapped(function.name + note, indent: 2)
-          + Self.render(function.diff, context: 100, style: style)
-      }
-      + helpers.flatMap { title, lines in
-        style.wrapped(title.escapingControlCharacters, indent: 2)
-          + Self.render(LineDiff(from: lines, to: []), style: style)
-      } + [""]
+    let heading = diff.step.heading
+    switch diff.state {
+    case .same: return ["\(heading): same"]
+    case .unimplemented where !isSingleStep: return ["\(heading): not implemented yet"]
+    case .unimplemented, .differs:
+      let state = diff.state == .differs ? "differs" : "not implemented yet"
+      return [style.bold("\(heading): \(state)")]
+        + diff.functions.flatMap { function -> [String] in
+          let note =
+            function.isMissing ? " (missing from your file, or its braces are unbalanced)" : ""
+          return style.wrapped(function.name + note, indent: 2)
+            + Self.render(function.diff, context: 100, style: style)
+        }
+        + helpers.flatMap { title, lines in
+          style.wrapped(title.escapingControlCharacters, indent: 2)
+            + Self.render(LineDiff(from: lines, to: []), style: style)
+        } + [""]
+    }
   }
 
   private static func render(_ diff: LineDiff, context: Int = 2, style: TextStyle) -> [String] {

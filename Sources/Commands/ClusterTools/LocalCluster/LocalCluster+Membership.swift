@@ -59,6 +59,7 @@ extension LocalCluster {
     try Data().write(to: plan.folder.appendingPathComponent("removed-\(server)"))
   }
 
+  /// Removes a server from the configuration, and kills it.
   func remove(_ server: Int) async throws {
     guard plan.spareCount > 0 else { throw membershipUnsupportedError }
     guard !isRemoved(server) else { throw WorkbookError("S\(server) was already removed.") }

@@ -1,6 +1,7 @@
 internal import SwiftSource
 
 extension String {
+  /// Returns the one-based number of the line that declares `name`.
   package func line(declaring name: String) -> Int? {
     let tokens = SourceFile(self).tokens
     return zip(tokens, tokens.dropFirst()).first {

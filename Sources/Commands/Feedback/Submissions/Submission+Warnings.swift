@@ -10,9 +10,6 @@ extension Submission {
   /// Compiles against the modules that were built with `workbook`, only to get the diagnostics.
   package func diagnose(in context: CommandContext) async throws -> (log: BuildLog, compiles: Bool)
   {
-    let folder = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID())").realPath
-    defer { try? FileManager.default.removeItem(at: folder) }
-    try write(to: folder)
     // Type checking alone would miss uninitialized properties and data races.
     let arguments =
       ["-emit-sil", "-o", "chapter.sil", "-whole-module-optimization"]
@@ -20,10 +17,13 @@ extension Submission {
         module: "Chapter\(chapter.folder.prefix(2))", chapter: chapter.number,
         products: context.products)
       + files.keys.sorted()
-    let (lines, status) = try await context.withCompilerEnvironment {
-      try await $0.program("swiftc", arguments, in: folder).output()
+    return try await withTemporaryFolder { folder in
+      try write(to: folder)
+      let (lines, status) = try await context.withCompilerEnvironment {
+        try await $0.program("swiftc", arguments, in: folder.realPath).output()
+      }
+      return (BuildLog(lines: lines, root: folder.realPath), status == .exited(0))
     }
-    return (BuildLog(lines: lines, root: folder), status == .exited(0))
   }
 
   func warnings(for program: ChapterProgram, in context: CommandContext) async -> [Diagnostic] {

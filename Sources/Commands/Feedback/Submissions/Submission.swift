@@ -90,13 +90,13 @@ extension CommandContext {
     _ submissions: [Submission], console: Console? = nil,
     _ body: (CommandContext) async throws -> Result
   ) async throws -> Result {
-    let folder = URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID())")
-    defer { try? FileManager.default.removeItem(at: folder) }
-    for submission in submissions { try submission.write(to: folder) }
-    var substituted = self
-    substituted.console = console ?? self.console
-    substituted.learnerWork = LearnerWork(root: folder)
-    substituted.outputRoot = folder
-    return try await body(substituted)
+    try await withTemporaryFolder { folder in
+      for submission in submissions { try submission.write(to: folder) }
+      var substituted: CommandContext = self
+      substituted.console = console ?? self.console
+      substituted.learnerWork = LearnerWork(root: folder)
+      substituted.outputRoot = folder
+      return try await body(substituted)
+    }
   }
 }

@@ -219,6 +219,7 @@ private struct SimulatedJob: Job {
   /// Every part that has run, in order of start time.
   var parts: [Part] { log.value }
 
+  /// The duration of each run, longest first.
   var runDurations: [Duration] {
     runs.map { run in (run.map(\.end).max() ?? run[0].start) - run[0].start }.sorted(by: >)
   }

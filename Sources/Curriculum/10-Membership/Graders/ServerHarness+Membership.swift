@@ -71,6 +71,7 @@ extension ServerHarness where State: MembershipContract {
     }
   }
 
+  /// Proposes a configuration change, and returns whether S1 accepted it.
   func requestChange(to servers: [ServerID]) async -> Bool {
     let proposal = await invoke(handler: "propose") { $0.propose(Command(configuration: servers)) }
     try? await server.persist()

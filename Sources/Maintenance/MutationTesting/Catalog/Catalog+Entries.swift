@@ -65,7 +65,13 @@ extension Catalog {
               try answer(in: $0, for: mutant, chapter, in: context)
             }
             ?? catalog.base(of: mutant).map { try solution.applying($0.patches) }
-          let patched = try (base ?? solution).applying(mutant.patches)
+          guard let patched = try? (base ?? solution).applying(mutant.patches) else {
+            errors += (base ?? solution).errors(in: mutant.patches)
+            errors += try mutant.ports.flatMap {
+              try answer(in: $0.answer, for: mutant, chapter, in: context).errors(in: $0.patches)
+            }
+            continue
+          }
           let files = patched.files
           let steps = try mutant.stepsToGrade(in: chapter)
           let changedFiles = files.filter { $0.value != solutionFiles[$0.key] }
@@ -90,7 +96,7 @@ extension Catalog {
       }
     }
     if errors.isEmpty { return entries }
-    throw WorkbookError(errors.map(\.description).joined(separator: "\n"))
+    throw WorkbookError(errors.map(\.description).unique.joined(separator: "\n"))
   }
 
   /// Returns the other answers that an entry's experiments run on, each with the entry's change.

@@ -35,6 +35,15 @@ struct PatchableAnswer {
     return result
   }
 
+  /// Returns an error for each patch that doesn't apply, where `applying` stops at the first.
+  func errors(in patches: [Patch]) -> [CatalogError] {
+    var result: PatchableAnswer = self
+    return patches.compactMap { patch in
+      do throws(CatalogError) { result = try result.applying([patch]) } catch { return error }
+      return nil
+    }
+  }
+
   /// Returns the keys of the declarations that were added to `base`, or changed.
   func changedKeys(from base: PatchableAnswer) -> [String] {
     let unchanged = Set(base.source.declarations.map(\.code))

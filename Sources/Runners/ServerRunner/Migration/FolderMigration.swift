@@ -146,6 +146,7 @@ struct FolderMigration: Sendable {
     .unusable(file: folder.path, reason: reason)
   }
 
+  /// Replaces a file, and keeps a hidden copy of the original.
   private func replace(_ name: String, with bytes: [UInt8]) throws {
     let backup = ".original-\(name)"
     if !FileManager.default.fileExists(atPath: folder.appending(path: backup).path),

@@ -94,10 +94,14 @@ public struct StepLauncher: Sendable {
   func execute(_ request: RunnerRequest, environment extra: [String: String] = [:]) async throws
     -> (process: FinishedProcess, output: CapturedOutput)
   {
-    let folder = FileManager.default.temporaryDirectory
-      .appendingPathComponent("workbook-\(UUID().uuidString)")
-    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-    defer { try? FileManager.default.removeItem(at: folder) }
+    try await withTemporaryFolder { try await execute(request, environment: extra, in: $0) }
+  }
+
+  private func execute(
+    _ request: RunnerRequest, environment extra: [String: String], in folder: URL
+  )
+    async throws -> (process: FinishedProcess, output: CapturedOutput)
+  {
     let report = folder.appendingPathComponent("report")
     let log = folder.appendingPathComponent("log")
     _ = FileManager.default.createFile(atPath: log.path, contents: nil)

@@ -15,6 +15,7 @@ package final class Incarnation: @unchecked Sendable {
   /// Whether the server has recovered its state. No messages are delivered before then.
   package var isOpen = false
   let consumer = CommitConsumer()
+  /// The waiting clients, keyed by submission number.
   var clients: [Int: WaitingClient] = [:]
   /// The submissions that the server hasn't answered, even if their clients have timed out.
   package var unansweredRequests: Set<Int> = []
@@ -240,6 +241,7 @@ final class SimulatedTimer: RestartableTimer, @unchecked Sendable {
 }
 
 extension Cluster {
+  /// Returns the duration for a timer that's being restarted, in nanoseconds.
   fileprivate func nextTimeout(for kind: TimerKind) -> Int64 {
     switch kind {
     case .heartbeat: options.heartbeatInterval.nanoseconds

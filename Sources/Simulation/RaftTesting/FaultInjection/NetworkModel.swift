@@ -32,6 +32,7 @@ struct NetworkModel {
     return base + delays[sender.number - 1]
   }
 
+  /// Sets the extra delay on a server's messages, and returns whether the delay changed.
   mutating func setExtraDelay(for id: ServerID, to delay: Int64) -> Bool {
     defer { delays[id.number - 1] = delay }
     return delays[id.number - 1] != delay

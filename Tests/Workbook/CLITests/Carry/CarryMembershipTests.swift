@@ -11,13 +11,15 @@ import Testing
   private let target = "Chapters/10-Membership"
 
   /// Returns a workbook in which chapters 3 through 9 are solved, with `edits` applied.
-  private func solvedWorkbook(_ edits: [(chapter: Int, old: String, new: String)] = []) throws
+  private func solvedWorkbook(
+    _ edits: [(chapter: Int, old: String, new: String)] = [], from solutions: SolutionSet = .frozen
+  ) throws
     -> TestWorkbook
   {
-    let workbook = try TestWorkbook()
+    let workbook = try TestWorkbook(solutions: solutions)
     for chapter in Curriculum.chapters[2...8] {
       // Chapter 10's copy of chapter 8 leaves out the lease.
-      var text: String = try TestWorkbook.reference(for: chapter)
+      var text: String = try solutions.reference(for: chapter)
         .replacingBodies { $0.lines(asOf: chapter.number == 8 ? "8.8" : "10.1") }
       for edit in edits where edit.chapter == chapter.number {
         #expect(text.components(separatedBy: edit.old).count == 2, "\(edit.old)")
@@ -30,7 +32,7 @@ import Testing
 
   @Test(arguments: [4, 5, 8, 9, 10])
   func `the inherited files are current copies of the solutions`(_ chapter: Int) async throws {
-    let workbook = try solvedWorkbook()
+    let workbook = try solvedWorkbook(from: .current)
     defer { workbook.remove() }
     #expect(await workbook.run("carry \(chapter)") == 0)
     #expect(workbook.output.text.contains("Nothing was changed."))
