@@ -31,6 +31,9 @@ struct CatchUpAdvice {
       cause = "With the solution's functions, chapter \(chapter.number) \(problem.phrase)."
       detour = try await shortDetour()
       if detour == nil { cause += changedDeclarationsNote }
+      if verifier.foundErrors(in: original) {
+        cause += " Your code doesn't compile as it is, so fixing that may be enough."
+      }
     }
     let (purpose, commands): Detour = if let detour { detour } else { try await restart() }
     let lines: [String] =
@@ -59,7 +62,7 @@ struct CatchUpAdvice {
       }
       guard let code, try await canCatchUp(from: code) else { continue }
       return (
-        "first reset your \(steps.map(\.id).joined(conjunction: "and")), which the checks also run",
+        "first reset your \(steps.map(\.id).joined(conjunction: "and")), where the problem is",
         steps.map { Invocation.of("reset \($0.number)") }
       )
     }
