@@ -67,7 +67,7 @@ struct CarrySummary {
     let sentences: [String?] = [
       changed.isEmpty
         ? nil : "Changed.swift has this chapter's versions of functions from \(changed.rangeList).",
-      adapted.isEmpty ? nil : "Kept what you've adapted from \(adapted.rangeList).",
+      adapted.isEmpty ? nil : "Kept Changed.swift's existing code for \(adapted.rangeList).",
     ]
     return sentences.compactMap(\.self).flatMap(paragraph)
   }

@@ -120,6 +120,6 @@ import Testing
     try workbook.write(
       workbook.read(changed).replacing("role ==", with: "self.role =="), to: changed)
     #expect(await workbook.run("carry 10") == 0)
-    #expect(workbook.output.text.contains("Kept what you've adapted from 3.5"))
+    #expect(workbook.output.text.contains("existing code for 3.5"))
   }
 }
