@@ -123,7 +123,7 @@ import Testing
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     let folders = try addLearners("ada/raft", "ben/raft", "cem", to: workbook)
-    #expect(try owners(folders, in: workbook).map(\.name) == [folders[0], folders[1], "cem"])
+    #expect(try owners(folders, in: workbook).map(\.name) == ["ada", "ben", "cem"])
   }
 
   @Test func `answers with different snapshot formats can't share a cluster`() throws {
