@@ -62,9 +62,11 @@ struct BenchReport: Encodable {
     var blocks: [String] = previousLines.joined(separator: "\n").components(separatedBy: "### ")
       .map(\.trimmed)
     if blocks.first != heading { blocks = [heading] }
-    for part in parts where !part.tables.isEmpty {
+    for part in parts {
+      let tables: [String] = part.tables
+      guard !tables.isEmpty else { continue }
       let title: String = part.title.prefix(1).uppercased() + part.title.dropFirst()
-      let block: String = ([title] + part.tables).joined(separator: "\n")
+      let block: String = ([title] + tables).joined(separator: "\n")
       if let index = blocks.firstIndex(where: { $0.hasPrefix(title + "\n") }) {
         blocks[index] = block
       } else {

@@ -32,7 +32,7 @@ struct BookCatalog {
     var chapters = [try page("Chapters/00-Introduction/README.md", named: "Introduction")]
     var hints: [BookPage] = []
     for chapter in Curriculum.chapters {
-      let name = String(chapter.folder.dropFirst(3))
+      let name: String = chapter.folder.pageName
       var text = try page("Chapters/\(chapter.folder)/README.md", named: name)
       var hintPage: BookPage = try page(
         "Chapters/\(chapter.folder)/Hints.md", named: "\(name)-Hints")
@@ -92,7 +92,7 @@ struct BookCatalog {
     let label: Substring = try context.read("Chapters/\(folder)/README.md").dropFirst(2)
       .prefix { $0 != "\n" }.replacing("&", with: "&amp;").replacing("<", with: "&lt;")
     let book: String = "\(basePath)/documentation/workbook"
-    let link: String = #"<a href="\#(book)/\#(folder.dropFirst(3).lowercased())/">← \#(label)</a>"#
+    let link: String = #"<a href="\#(book)/\#(folder.pageName.lowercased())/">← \#(label)</a>"#
     return html.replacing(nav, with: #"<nav id="site">\#(link)</nav>"#)
       .replacing(start, with: #"href="\#(book)/tasks/""#)
   }
@@ -109,4 +109,9 @@ struct BookCatalog {
   private func page(_ path: String, named name: String) throws -> BookPage {
     BookPage(path: path, name: name, text: try context.read(path))
   }
+}
+
+extension String {
+  /// The name of the page for a folder in `Chapters`, such as "Tasks" for "01-Tasks".
+  fileprivate var pageName: String { String(dropFirst(3)) }
 }
