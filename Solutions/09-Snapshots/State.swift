@@ -112,7 +112,7 @@ public actor State: SnapshotsContract {
       lastIncludedIndex: lastApplied, lastIncludedTerm: term,
       configuration: ([id] + peers).sorted(),
       data: store.serialize())
-    log = Log(log.suffix(from: lastApplied.next), baseIndex: lastApplied, baseTerm: term)
+    log = log.compacted(through: lastApplied, term: term)
   }
 
   /// Returns whether the log has grown long enough to be worth compacting.
@@ -135,42 +135,22 @@ public actor State: SnapshotsContract {
 
   /// Returns once all the state that the server had at the time of the call is durable.
   public func persist() async throws {
+    if isSnapshotDue() { takeSnapshot() }
     let previous = lastPersist
     let required = persistentState
-    // Under steady writes there's always more to persist, and on a slow disk a snapshot is always
-    // due. The queue drains only if a task skips the work that was done while it waited.
-    func isAlreadyDone() -> Bool {
-      let isDurable =
-        durableState.covers(required) || durableState.currentTerm > required.currentTerm
-      let hasCompacted = log.baseIndex > required.log.baseIndex
-      return isDurable && (hasCompacted || !isSnapshotDue())
-    }
-
-    // A leader compares `log` with `durableState.log` on every command, which is fast only if one
-    // is a prefix of the other. So use the prefix of the compacted log that's on disk.
-    func rebaseDurableLog(on state: PersistentState) {
-      let commonIndex = state.log.lastCommonIndex(with: durableState.log)
-      durableState.log = state.log
-      durableState.log.truncate(after: commonIndex)
-    }
-
-    // The term goes first, as in step 5.3, because the snapshot may be from its leader.
-    func appendNewTerm(of state: PersistentState) async throws {
-      guard state.currentTerm != durableState.currentTerm else { return }
-      let promise = WALChange.promise(term: state.currentTerm, votedFor: state.votedFor)
-      try await directory.append(encodeRecord(promise), to: walFile)
-      try await directory.sync(walFile)
-    }
-
     let task = Task {
-      // The tasks run one at a time. If one fails, every later one fails too.
       try await previous?.value
-      if isAlreadyDone() { return }
-      if isSnapshotDue() { takeSnapshot() }
+      // Optional (5.11): skip redundant writes, so that the queue drains under steady writes.
+      let isSuperseded = durableState.currentTerm > required.currentTerm
+      if durableState.covers(required) || isSuperseded { return }
       let state = persistentState
       if let snapshot = state.snapshot, snapshot != durableState.snapshot {
-        rebaseDurableLog(on: state)
-        try await appendNewTerm(of: state)
+        // Optional: the snapshot may be from a new leader, whose term should be durable first.
+        if state.currentTerm != durableState.currentTerm {
+          let promise = WALChange.promise(term: state.currentTerm, votedFor: state.votedFor)
+          try await directory.append(encodeRecord(promise), to: walFile)
+          try await directory.sync(walFile)
+        }
         try await writeAtomically(encodeSnapshot(snapshot), to: snapshotFile)
         // The snapshot is durable, so it's safe to drop its entries from the WAL.
         try await rewriteWAL(with: state)
@@ -221,9 +201,8 @@ public actor State: SnapshotsContract {
         state.currentTerm = term
         state.votedFor = votedFor
       case .entries(let entries, let index):
-        // The file may predate this snapshot, in which case it starts before the snapshot ends.
-        let startTerm = index < baseIndex ? 0 : baseTerm
-        var log = replayed ?? Log([], baseIndex: min(index, baseIndex), baseTerm: startTerm)
+        // A file that predates the snapshot starts earlier, and then nothing reads its base term.
+        var log = replayed ?? Log([], baseIndex: min(index, baseIndex), baseTerm: baseTerm)
         guard index <= log.lastIndex else {
           throw LogGapError(after: log.lastIndex, before: index.next)
         }
@@ -232,10 +211,7 @@ public actor State: SnapshotsContract {
         replayed = log
       }
     }
-    // If the log conflicts with the snapshot's last entry, discard everything after that entry.
-    let matchesSnapshot = replayed?.term(at: baseIndex) == baseTerm
-    let retained = matchesSnapshot ? replayed?.suffix(from: baseIndex.next) : nil
-    state.log = Log(retained ?? [], baseIndex: baseIndex, baseTerm: baseTerm)
+    state.log = (replayed ?? Log()).compacted(through: baseIndex, term: baseTerm)
     // Unless the term was persisted first, a crash can leave a snapshot from a higher term.
     if state.currentTerm < baseTerm {
       state.currentTerm = baseTerm
@@ -287,8 +263,7 @@ public actor State: SnapshotsContract {
     leader = request.leaderID
     electionTimer.restart()
     if baseIndex > commitIndex {
-      let retained = log.term(at: baseIndex) == baseTerm ? log.suffix(from: baseIndex.next) : []
-      log = Log(retained, baseIndex: baseIndex, baseTerm: baseTerm)
+      log = log.compacted(through: baseIndex, term: baseTerm)
       snapshot = incoming
       store = newStore
       commitIndex = baseIndex

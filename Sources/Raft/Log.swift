@@ -150,6 +150,15 @@ public struct Log: Sendable {
   public mutating func truncate(after index: LogIndex) {
     count = min(count, max(index.number - baseIndex.number, 0))
   }
+
+  /// Returns the log that follows a snapshot whose last entry has the given index and term (§7).
+  ///
+  /// If this log has that entry, the later ones stay. Otherwise, they belong to a history that the
+  /// cluster has abandoned, and the result is empty.
+  public func compacted(through index: LogIndex, term: Term) -> Log {
+    let retained: [LogEntry] = self.term(at: index) == term ? suffix(from: index.next) : []
+    return Log(retained, baseIndex: index, baseTerm: term)
+  }
 }
 
 extension Log {
@@ -185,7 +194,12 @@ extension Log {
   public func lastCommonIndex(with other: Log) -> LogIndex {
     if storage === other.storage { return min(lastIndex, other.lastIndex) }
     let base = max(baseIndex, other.baseIndex)
-    let pairs = zip(suffix(from: base.next), other.suffix(from: base.next))
+    // Copy only the overlap. A leader compares its growing log with the durable one on every
+    // command, and the two don't share storage while a snapshot is being written.
+    var (mine, theirs) = (self, other)
+    mine.truncate(after: other.lastIndex)
+    theirs.truncate(after: lastIndex)
+    let pairs = zip(mine.suffix(from: base.next), theirs.suffix(from: base.next))
     return min(lastIndex, LogIndex(base.number + pairs.prefix { $0 == $1 }.count))
   }
 }
