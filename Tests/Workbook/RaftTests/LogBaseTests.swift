@@ -62,6 +62,17 @@ import Testing
     #expect(before == log(compactedThrough: base))
   }
 
+  @Test(arguments: 0...6) func `entries follow a snapshot only if its last entry matches`(base: Int)
+  {
+    let expected: Log = log(compactedThrough: base)
+    #expect(fullLog.compacted(through: expected.baseIndex, term: expected.baseTerm) == expected)
+    #expect(expected.compacted(through: expected.baseIndex, term: expected.baseTerm) == expected)
+    #expect(
+      fullLog.compacted(through: expected.baseIndex, term: 99)
+        == Log([], baseIndex: expected.baseIndex, baseTerm: 99))
+    #expect(expected.compacted(through: 7, term: 3) == Log([], baseIndex: 7, baseTerm: 3))
+  }
+
   @Test(arguments: 0...6, 0...6) func `compaction alone produces an empty change`(
     newBase: Int, oldBase: Int
   ) {
