@@ -28,6 +28,14 @@ struct Deck {
 
   /// The file's name, such as `Lecture3-Raft.md`.
   var name: String { String(page.path.dropFirst(Self.folder.count + 1)) }
+
+  /// How long the lecture takes, by the method in the slides' README.
+  var minutes: Double {
+    let words: [Substring] = slides.flatMap(\.notes)
+      .flatMap { $0.split(whereSeparator: \.isWhitespace) }
+    let activities: Int = slides.map(\.activityMinutes).reduce(0, +)
+    return Double(words.count) / 130 + Double(words.count { $0 == "Ask:" } + activities)
+  }
 }
 
 /// One slide of a deck.
@@ -54,6 +62,11 @@ struct Slide {
   }
 
   var code: [String] { codeBlocks.flatMap { $0.lines } }
+
+  /// The time that the notes set aside for exercises and demonstrations.
+  var activityMinutes: Int {
+    notes.joined().matches(of: /\((\d+) minutes?\):/).compactMap { Int($0.1) }.reduce(0, +)
+  }
 
   /// The number of projected words outside code blocks and figures.
   var wordCount: Int {

@@ -7,13 +7,14 @@ import Testing
 
 /// Checks the mentor's slides in `Solutions/Slides`.
 @Suite(.concurrent) struct SlideTests {
-  @Test func `there are four lectures, each of 16 to 20 slides`() throws {
+  @Test func `there are four lectures, each with a question for every other slide`() throws {
     let decks = try Deck.all()
     #expect(decks.count == 4)
     let index = try Page("\(Deck.folder)/README.md").links
     for deck in decks {
       #expect(index.contains(deck.name[...]), "The slides' README doesn't link to \(deck.name).")
-      #expect((16...20).contains(deck.slides.count), "\(deck.name)")
+      let questionCount: Int = deck.page.text.ranges(of: "\nAsk: ").count
+      #expect(2 * questionCount >= deck.slides.count, "\(deck.name)")
     }
   }
 

@@ -55,23 +55,29 @@ import Testing
     }
   }
 
-  @Test func `each deck has time for its notes and questions`() throws {
+  @Test func `each deck has time for its notes, questions and demonstrations`() throws {
     var deckCount = 0
     for row in rows {
       guard let path = row.activity.firstMatch(of: /Slides\/[\w-]+\.md/)?.0 else { continue }
-      let words = try Page("Solutions/\(path)").text.matches(of: /(?s)<!--(.*?)-->/)
-        .flatMap { $0.1.split(whereSeparator: \.isWhitespace) }
-      let minutes = Double(words.count) / 130 + Double(words.count { $0 == "Ask:" })
-      #expect(minutes <= Double(row.time.count), "\(path)")
+      let deck: Deck = Deck(try Page("Solutions/\(path)"))
+      #expect(deck.minutes <= Double(row.time.count), "\(path)")
       deckCount += 1
     }
     #expect(try deckCount == Deck.all().count)
   }
 
-  @Test func `the guided tour has ten minutes before chapter 3`() throws {
-    let earlierRows = rows.prefix { !$0.steps.contains("3.1") }
-    let tour = try #require(earlierRows.first { $0.activity.contains("/tour.html") })
-    #expect(tour.time.count >= 10)
+  @Test func `the guided tour has fifteen minutes before chapter 3`() throws {
+    let slides: [Slide] = try Deck.all().flatMap(\.slides)
+    let tour: Slide = try #require(slides.first { $0.prose.contains("/tour.html") })
+    #expect(tour.activityMinutes >= 15)
+    let earlierRows: ArraySlice<Row> = rows.prefix { !$0.steps.contains("3.1") }
+    #expect(earlierRows.contains { $0.activity.contains("/tour.html") })
+  }
+
+  @Test func `on the first Saturday, nobody goes more than 75 minutes without coding`() {
+    for stretch in days[0].split(whereSeparator: { !$0.steps.isEmpty }) {
+      #expect(stretch.map(\.time.count).reduce(0, +) <= 75, "\(stretch)")
+    }
   }
 
   @Test func `each chapter has a debrief after its last step`() throws {
