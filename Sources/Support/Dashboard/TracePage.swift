@@ -12,7 +12,7 @@ public struct TracePage: Sendable {
       of: "elements.js", "configurations.js", "trace.js", "descriptions.js", "membership.js",
       "landmarks.js", "scenarios.js", "playback.js", "view.js", "diagram.js", "arrows.js",
       "overview.js", "panels.js", "ring.js", "logs.js", "frame.js", "moves.js", "captions.js",
-      "predictions.js", "story.js", "picture.js", "tour.js", "input.js")
+      "predictions.js", "story.js", "clients.js", "picture.js", "symbols.js", "tour.js", "input.js")
     let values: [String: Data] = [
       "style": Resource.contents(of: "base.css", "trace.css", "ring.css", "tour.css"),
       "tour": Resource.contents(of: "tour.html"), "script": script,

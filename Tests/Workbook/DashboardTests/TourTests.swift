@@ -90,14 +90,14 @@ private struct VotesTwice: ModelVariant {
       """)
     try #require(notes.count == 5)
     #expect(try #require(Int(notes[0])) <= 35)
-    #expect(try #require(Int(notes[1])) <= 1_200)
+    #expect(try #require(Int(notes[1])) <= 1_300)
     #expect(notes[2] == "\(notes[0]) of \(notes[0])")
     #expect(notes[3].contains("Any two quorums overlap"))
     #expect(notes[4] == "Optional →")
   }
 
   @Test(Browser.isAvailable)
-  func `the picture shows the client, each value, and what's committed`() async throws {
+  func `the picture shows the clients, each value, and what's committed`() async throws {
     let notes = try await Browser.run(
       in: committedTour(),
       """
@@ -105,14 +105,15 @@ private struct VotesTwice: ModelVariant {
       for (const headline of ["S1 stores entry 1", "S3 commits entry 1", "S2 commits entry 2"]) {
         goToStop(tour.stops.findIndex((stop) => writeCaption(trace, stop).headline.startsWith(headline)));
         const values = labels("#ring > g:has(.value)").map((label) => /x = (.)/.exec(label)?.[1] ?? "-");
-        note(`${labels("#client")} | ${values} | ${labels("#logs .log:last-child .cell").at(-1)}`);
+        note(`${labels(".client:not(.absent)").join("; ")} | ${values} | ${labels("#logs .log:last-child .cell").at(-1)}`);
       }
       """)
     #expect(
       notes == [
-        "client, put x 1, waiting… | -,-,- | index 1, term 1, not known to be committed: put x 1",
-        "client, put x 1, done ✓ | -,-,1 | index 1, term 1, committed: put x 1",
-        "client, put x 3, done ✓ | 1,3,1 | index 2, term 5, not known to be committed: put x 3",
+        "Ann, put x 1, waiting… | -,-,- | index 1, term 1, not known to be committed: put x 1",
+        "Ann, put x 1, done ✓ | -,-,1 | index 1, term 1, committed: put x 1",
+        "Ann, put x 2, waiting…; Bob, put x 3, done ✓ | 1,3,1 | "
+          + "index 2, term 5, not known to be committed: put x 3",
       ])
   }
 

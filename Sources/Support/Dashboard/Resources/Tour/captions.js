@@ -36,7 +36,7 @@ const CAPTIONS = {
     `${subject(move, "time")} out and ${move.servers.length === 1 ? "starts an election" : "start elections at once"} for term ${move.after.term}.`,
     move.isFirst && "A term is a numbered period with at most one leader.",
     move.isFirst && move.after.votedFor === move.event.server && move.messages.length
-      && "A candidate votes for itself, and asks the others for their votes (V).",
+      && "A candidate votes for itself, and asks the others for their votes.",
   ],
   splitVote: ({ servers, before }) => [
     `The vote is split, and nobody wins term ${before.term}.`,
@@ -54,12 +54,12 @@ const CAPTIONS = {
   ],
   heartbeat: (move) => [
     `${subject(move, "get")} a heartbeat from S${move.request.from}.`,
-    "Each heartbeat (♥) restarts a follower's timer, so nobody starts another election. The tour skips routine messages from now on.",
+    "Each heartbeat restarts a follower's timer, so nobody starts another election. The tour skips routine messages from now on.",
   ],
   append: captionAppend,
   replication: (move) => [
     `${subject(move, "store")} ${nameEntries(move.event.log.kept, move.after.lastIndex)} from S${move.request.from}.`,
-    move.isFirst && move.event.message.success && "An acknowledgment (✓) tells the leader that there's one more copy.",
+    move.isFirst && move.event.message.success && "Its acknowledgment tells the leader that there's one more copy.",
   ],
   commit: captionCommit,
   withheldCommit: ({ event, entry, term }) => [
@@ -77,7 +77,7 @@ const CAPTIONS = {
   truncation: captionTruncation,
   newRole: (move) => [
     describeNewRole(move),
-    move.before.role === "leader" && move.after.term > move.before.term && "It has heard of a higher term, so it knows that it's out of date.",
+    move.before.role === "leader" && move.after.term > move.before.term && `It has heard of a higher term${move.messages.length ? ` from S${move.messages[0].from}` : ""}, so it knows that it's out of date.`,
   ],
   crash: ({ event, wasLeader, isFirst }) => [
     `S${event.server}${wasLeader ? ", the leader," : ""} crashes.`,
@@ -157,7 +157,7 @@ function captionAppend(move, run) {
     move.isRequested && log.appended.length === 1 ? `A client sends ${quote(log.appended[0])} to S${server}, which appends it as ${entries}.`
       : `S${server} appends ${entries} to its log.`,
     move.messages.length && `S${server} sends it to ${nameRecipients(move.messages)}${describeLosses(move.messages)}.`,
-    move.isFirst && move.after.commitIndex < move.after.lastIndex && `The dashed border means that the entry isn't committed, or final, yet. ${RULES.commit}`,
+    move.isFirst && move.after.commitIndex < move.after.lastIndex && `The entry isn't committed, or final, yet. ${RULES.commit}`,
     isInMinority(run, server, move.index) && `A leader that can't reach a quorum must not commit the entry${move.isRequested && !move.responses.length ? ", so the client waits" : ""}.`,
   ];
 }
@@ -198,6 +198,7 @@ function captionTruncation(move) {
     ? `${subject(move, "replace")} ${removed} with S${request.from}'s ${log.appended.length === 1 ? quote(replacement) : `${log.appended.length} entries`}.`
     : `${subject(move, "discard")} ${removed}.`;
   if (lost.isCommitted) return [headline, `${quote(lost)} had been committed, so it should never have been removed.`];
+  if (move.isRepeat) return [headline, "The same rule applies as before."];
   const history = lost.reachedQuorum ? `${quote(lost)} had reached a quorum, but it wasn't committed. This is why counting copies isn't always enough.`
     : lost.isolatedLeader ? `S${lost.isolatedLeader} accepted ${quote(lost)} while a partition kept it from a quorum, so that write was never committed.`
       : `${quote(lost)} hadn't reached a quorum, and wasn't committed.`;

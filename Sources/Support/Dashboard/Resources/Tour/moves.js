@@ -32,11 +32,26 @@ function findMoves(run) {
   return moves;
 }
 
+// The kinds of move that a reply can cause.
+const REPLY_KINDS = ["victory", "commit", "withheldCommit", "newRole"];
+
+// Returns the reply that a server received just before an event, if there is one.
+function replyBehind(run, index) {
+  const { server, time } = run.events[index];
+  for (let offset = index; run.events[offset]?.time === time; offset -= 1) {
+    const event = run.events[offset];
+    const message = event.kind === "delivered" && event.server === server && run.messages.get(event.number);
+    if (message) return message.answers === undefined ? null : message;
+  }
+  return null;
+}
+
 function makeMove(run, index, details) {
   const event = run.events[index];
+  const cause = details.request ?? (REPLY_KINDS.includes(details.kind) && replyBehind(run, index));
   return {
     event, index, before: event.before, after: event.after ?? event.before, responses: [],
-    servers: event.server ? [event.server] : [], messages: details.request ? [details.request] : [], ...details,
+    servers: event.server ? [event.server] : [], messages: cause ? [cause] : [], ...details,
   };
 }
 

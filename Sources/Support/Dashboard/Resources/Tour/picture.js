@@ -1,11 +1,9 @@
 // Draws a stop of the tour: the servers, their logs and their messages. The `tour` scenario has one
-// client and one key, so its picture also shows that client, and each server's value.
+// key, so its picture also shows each server's value, and the clients that write it.
 
 const VISIBLE_ENTRIES = 5, FLIGHT_MILLISECONDS = 600;
-// The path from the client to each of three servers.
-const CLIENT_PATHS = ["M112 112 L176 124", "M112 146 Q215 262 374 276", "M50 162 L54 214"];
 
-const picture = { flight: 0, longestTimeout: 1, values: [], client: null, quorums: null };
+const picture = { flight: 0, longestTimeout: 1, values: [], clients: [], quorums: null, viewBox: "" };
 
 function buildPicture() {
   const count = trace.servers.length;
@@ -15,14 +13,14 @@ function buildPicture() {
   buildLogs(count);
   const heights = trace.servers.map((_, index) => ringPosition(index, count).y);
   const top = Math.min(...heights) - 80 * scale(count), bottom = Math.max(...heights) + 88 * scale(count);
-  setAttributes(byId("ring"), { viewBox: `-20 ${top} 560 ${bottom - top}` });
+  picture.viewBox = `-20 ${top} 560 ${bottom - top}`;
   picture.longestTimeout = trace.servers.flatMap(({ timers }) => timers)
     .reduce((longest, { start = 0, due = 0 }) => Math.max(longest, due - start), 1);
   picture.quorums = addElement("g", byId("ring"));
   byId("ring").prepend(picture.quorums);
   if (!isTourScenario) return;
   picture.values = serverElements.map(({ group }) => addValue(group));
-  picture.client = addClient();
+  picture.clients = CLIENT_NAMES.map(addClient);
 }
 
 function addValue(server) {
@@ -31,18 +29,6 @@ function addValue(server) {
   const text = addElement("text", group);
   setAttributes(text, { y: 75 });
   return { group, text };
-}
-
-function addClient() {
-  const group = addElement("g", byId("ring"));
-  setAttributes(group, { id: "client", role: "img" });
-  const tip = addElement("marker", group);
-  setAttributes(tip, { id: "client-tip", viewBox: "0 0 10 10", refX: 8, refY: 5, markerWidth: 5, markerHeight: 5, orient: "auto-start-reverse" });
-  setAttributes(addElement("path", tip), { d: "M0 0 L10 5 L0 10 z" });
-  setAttributes(addElement("rect", group), { x: -14, y: 68, width: 120, height: 88, rx: 8 });
-  const lines = ["name", "term", "term"].map((className) => addElement("text", group, className));
-  lines.forEach((line, offset) => setAttributes(line, { x: 46, y: 95 + 25 * offset }));
-  return { group, lines, arrow: addElement("path", group, "arrow") };
 }
 
 function drawStop(stop, previous) {
@@ -66,10 +52,14 @@ function drawStop(stop, previous) {
   links.forEach(drawLink);
   byId("picture").classList.toggle("sketch", !!sketch);
   picture.values.forEach((_, offset) => drawValue(offset, sketch ? sketch.values[offset] : valueOn(states[offset]), !!sketch));
-  if (picture.client) drawClient(stop.caption ? sketch?.client : clientAt(stop, previous));
+  setAttributes(byId("ring"), { viewBox: sketch?.viewBox ?? picture.viewBox });
+  const requests = stop.caption ? sketch?.requests ?? [] : requestsAt(stop, previous);
+  picture.clients.forEach((client, offset) => drawClient(client, requests[offset]));
   drawQuorums(stop.quorums ?? []);
-  flyMessages(stop.messages.filter(({ from, to }) => from !== to && trace.servers[to - 1]));
+  flyMessages(visibleMessages(stop));
 }
+
+const visibleMessages = (stop) => stop.messages.filter(({ from, to }) => from !== to && trace.servers[to - 1]);
 
 // Returns the log index that a move is about, or Infinity for the end of the longest log.
 function indexOfInterest({ kind, event, after, request, logIndex }) {
@@ -93,28 +83,6 @@ function drawValue(offset, value, isSketch) {
   setAttributes(server, { "aria-label": value === undefined ? label : `${label}, x = ${value}` });
 }
 
-// Returns the client's latest request or response, and whether it's new since the previous stop.
-function clientAt(stop, previous) {
-  // A response comes after the change that causes it.
-  const endOf = (each) => Math.max(each.index, ...each.responses.map((event) => trace.events.indexOf(event)));
-  const index = trace.events.findLastIndex(({ kind }, offset) => offset <= endOf(stop) && ["submitted", "answered"].includes(kind));
-  if (index < 0) return null;
-  const { kind, server, command, sentence = "" } = trace.events[index];
-  const status = kind === "submitted" ? "waiting…" : sentence.endsWith(": done") ? "done ✓" : "unknown";
-  return { server, command, status, isResponse: kind === "answered", isNew: index > endOf(previous) && (kind === "submitted" || !!sentence) };
-}
-
-function drawClient(client) {
-  const { group, lines, arrow } = picture.client;
-  group.classList.toggle("absent", !client);
-  if (!client) return;
-  const texts = ["client", client.command, client.status];
-  lines.forEach((line, offset) => setText(line, texts[offset]));
-  setAttributes(group, { "aria-label": texts.filter(Boolean).join(", ") });
-  const [start, end] = client.isResponse ? ["url(#client-tip)", "none"] : ["none", "url(#client-tip)"];
-  setAttributes(arrow, { class: client.isNew ? "arrow" : "absent", d: CLIENT_PATHS[client.server - 1] ?? "", "marker-start": start, "marker-end": end });
-}
-
 // Draws a labeled band around each pair of servers.
 function drawQuorums(quorums) {
   picture.quorums.replaceChildren();
@@ -136,11 +104,13 @@ function flyMessages(messages) {
   const draw = () => {
     if (flight !== picture.flight) return;
     const elapsed = isStill ? Infinity : (performance.now() - began) / FLIGHT_MILLISECONDS;
-    drawMessages(messages.flatMap((message) => {
-      const fraction = Math.min(1, message.answers === undefined ? elapsed : elapsed - 1);
+    drawMessages(messages.flatMap((message, offset) => {
+      const fraction = Math.min(1, messages.some(({ number }) => number === message.answers) ? elapsed - 1 : elapsed);
       const lost = neverArrives(message);
+      // A message stays behind an earlier one on the same link, which it would otherwise hide.
+      const isSecond = messages.slice(0, offset).some(({ from, to }) => from === message.from && to === message.to);
       return fraction < 0 ? []
-        : { ...messageSymbol(message), key: message.number, lost, isFinished: fraction === 1, progress: fraction * (lost ? 0.5 : 0.8) };
+        : { ...messageSymbol(message), key: message.number, lost, isFinished: fraction === 1, progress: fraction * (isSecond ? 0.62 : lost ? 0.5 : 0.8) };
     }));
     if (messages.length && elapsed < 2) requestAnimationFrame(draw);
   };

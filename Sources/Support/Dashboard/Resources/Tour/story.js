@@ -9,7 +9,7 @@ const addedStop = (kind, { event, index }, details) => ({ kind, event, index, se
 // fails or takes another course, there's no story to tell, and the moves are returned as they are.
 function tellStory(run, moves) {
   if (run.violationIndex >= 0) return moves;
-  const stops = moves.filter((move) => !isRoutine(move, moves));
+  const stops = moves.filter((move) => !isRoutine(move));
   const after = (previous, isMatch) => previous && stops.slice(stops.indexOf(previous) + 1).find(isMatch);
   const [start] = stops;
   const write = after(start, ({ isRequested }) => isRequested);
@@ -29,41 +29,45 @@ function tellStory(run, moves) {
   partition.part = "Partition";
   const newCommit = after(partition, ({ kind, index }) => kind === "commit" && index < healing.index);
   if (newCommit) newCommit.note = "The old leader's value is now stale, which is why reads need a quorum too.";
+  const newWrite = after(after(partition, ({ isRequested }) => isRequested), ({ isRequested, index }) => isRequested && index < healing.index);
+  if (newWrite) newWrite.note = "This client is Bob. Ann is still waiting.";
   stops.splice(stops.indexOf(denial) + 1, 0, overlapStop(entry, holders, denial));
   const optional = stops.splice(stops.indexOf(figure8));
+  const [overwrite, repeat] = optional.filter(({ kind }) => kind === "truncation");
+  if (repeat && repeat.lost.command === overwrite.lost.command) repeat.isRepeat = true;
   // By now, the reader knows how an election starts.
   const isWorthShowing = (move, offset) => move.kind !== "candidacy" || optional[offset + 1].kind !== "victory";
   return [...problemStops(start), ...stops, summaryStop(stops.at(-1)), figure8Stop(moves, stops.at(-1)), ...optional.filter(isWorthShowing)];
 }
 
-function isRoutine(move, moves) {
+function isRoutine(move) {
   if (move.responses.length) return false;
   switch (move.kind) {
     case "rejection": return true;
     case "newRole": return move.before.role !== "leader";
     case "vote": return !move.isFirst && !candidateLead(move);
     case "withheldCommit": return !move.isFirst;
-    // One more is kept, to show a restarted server catching up.
-    case "notification": return !move.isFirst && move !== moves.find(({ kind, before, after }) => kind === move.kind && before.term < after.term);
     default: return false;
   }
 }
 
-// These two stops come before the recording. Each has a `sketch` of the value on each server.
+const sketchRequest = (command, servers) => ({ command, servers, status: "", isNew: true });
+
+// These two stops come before the recording. Each has a `sketch` of the requests and the values.
 const problemStops = (start) => [
   addedStop("oneServer", start, {
-    part: "Problem", sketch: { values: ["1"], client: { server: 1, command: "put x 1", status: "", isNew: true } },
+    part: "Problem", sketch: { values: ["1"], requests: [sketchRequest("put x 1", [1])], viewBox: "-24 55 370 185" },
     caption: [
       "One server works, until it fails.",
-      "A client stores a value with the command “put x 1”. Perhaps x says who has bought a theater seat.",
+      "Ann, a client, stores a value with the command “put x 1”. Perhaps x says who has bought a theater seat.",
       "If this server crashes, nobody can read x. If its disk fails, x is gone.",
     ],
   }),
   addedStop("copies", start, {
-    sketch: { values: ["1", "2", "1"] },
+    sketch: { values: ["1", "2", "1"], requests: [sketchRequest("put x 1", [1, 3]), sketchRequest("put x 2", [2])] },
     caption: [
       "Copies survive a crash, but they can disagree.",
-      "Suppose that two clients write x at once. The servers may get those writes in different orders, or miss one, and now the seat has two owners.",
+      "Two clients write x at once. Ann's write reaches S1 and S3, and Bob's reaches only S2, so now the seat has two owners.",
       "Getting servers to agree is called consensus. It's the problem that Raft solves.",
     ],
   }),

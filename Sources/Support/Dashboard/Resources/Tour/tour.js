@@ -19,12 +19,12 @@ function prepareTour() {
   byId("bug-warning").hidden = !hasFailed;
   for (const element of document.querySelectorAll("#tour .needs-logs")) element.hidden = !trace.hasLogs;
   setText(byId("tour-title"), tour.parts.length ? "A tour of Raft" : byId("title").textContent);
-  // The link to chapter 1 is relative, so it leads nowhere from a page that's saved elsewhere.
+  // The website fills in the link to chapter 1. Anywhere else, it would open raw Markdown.
   const [link, path] = byId("ending").children;
-  link.hidden = link.getAttribute("href").startsWith("..") && !location.pathname.includes("/00-Introduction/");
+  link.hidden = link.getAttribute("href").endsWith(".md");
   path.hidden = !link.hidden;
-  byId("back").addEventListener("click", TOUR_KEYS.ArrowLeft);
-  byId("next").addEventListener("click", TOUR_KEYS.ArrowRight);
+  byId("back").addEventListener("click", previousStop);
+  byId("next").addEventListener("click", nextStop);
   byId("close-tour").addEventListener("click", TOUR_KEYS.t);
 }
 
@@ -58,8 +58,11 @@ function closeTour() {
   updateURL();
 }
 
+const [previousStop, nextStop] = [-1, 1].map((step) => () => goToStop(tour.position + step));
+
+// A presenter's clicker sends Page Up and Page Down.
 const TOUR_KEYS = {
-  ArrowLeft: () => goToStop(tour.position - 1), ArrowRight: () => goToStop(tour.position + 1),
+  ArrowLeft: previousStop, ArrowRight: nextStop, PageUp: previousStop, PageDown: nextStop,
   Home: () => goToStop(0), End: () => goToStop(Infinity), t: closeTour,
 };
 
@@ -68,6 +71,8 @@ function goToStop(position) {
   const stop = tour.stops[tour.position];
   drawStop(stop, tour.stops[tour.position - 1] ?? stop);
   renderCaption(stop);
+  renderSymbols(tour.stops, tour.position);
+  byId("recording").hidden = !!stop.sketch;
   renderQuestion(tour.stops[tour.position + 1]?.prediction);
   renderStepper();
   history.replaceState(null, "", `#stop=${tour.position + 1}`);
