@@ -81,6 +81,22 @@ struct BookCatalog {
     return home
   }
 
+  /// Returns the sidebar's entries with each chapter's steps below it, where the filter looks.
+  func addingSteps(to entries: [[String: Any]]) throws -> [[String: Any]] {
+    try entries.map { entry in
+      guard let path = entry["path"] as? String,
+        let chapter = Curriculum.chapters.first(where: {
+          path == "/documentation/workbook/\($0.folder.pageName.lowercased())"
+        })
+      else { return entry }
+      let text: BookPage = try page("Chapters/\(chapter.folder)/README.md", named: "")
+      let steps: [[String: String]] = text.stepLinks.map {
+        ["title": $0.title, "type": "article", "path": path + $0.fragment]
+      }
+      return entry.merging(["children": steps]) { $1 }
+    }
+  }
+
   /// Fills in the links to the book in a chapter's run or, if `chapter` is nil, in the tour.
   func linking(_ html: String, backTo chapter: Int?) throws -> String {
     let folder: String = chapter.map { Curriculum.chapters[$0 - 1].folder } ?? "00-Introduction"

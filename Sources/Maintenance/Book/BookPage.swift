@@ -9,7 +9,7 @@ struct BookPage {
   let name: String
   var text: String
 
-  /// Returns the text with DocC's links in place of relative ones.
+  /// Returns the text with DocC's links in place of relative ones, and without advice for GitHub.
   ///
   /// - Parameters:
   ///   - pages: The site's pages.
@@ -20,6 +20,7 @@ struct BookPage {
     let syntax = /(?s)```.*?```|`([^`]*)`|(<[A-Za-z]+[ >])|(!?)\[([^\[\]]*)\]\(([^)\s]+)\)/
     // DocC would show the backticks of code in a heading.
     let text = text.replacing(/\n##+ [^\n]+/) { $0.0.filter { $0 != "`" } }
+      .replacing(/\s\(On\s+GitHub,[^)]*\)/, with: "")
     return try text.replacing(syntax) { match in
       if let tag = match.2 { throw WorkbookError("\(path): The site can't show HTML: \(tag)") }
       if let code = match.1, code.hasSuffix(".md"), code.contains("/") {
@@ -50,9 +51,13 @@ struct BookPage {
     {
       let heading = String(Substring(line).drop { $0 == "#" }.dropFirst())
       guard Self.slug(heading.lowercased()) == anchor else { continue }
-      return line.starts(with: "# ".utf8) ? "" : "#" + Self.slug(heading.replacing("–", with: "-"))
+      return line.starts(with: "# ".utf8) ? "" : Self.fragment(forHeading: heading)
     }
     return nil
+  }
+
+  private static func fragment(forHeading heading: String) -> String {
+    "#" + slug(heading.replacing("–", with: "-"))
   }
 
   /// Returns a heading without its punctuation, and with hyphens for spaces.
@@ -63,6 +68,11 @@ struct BookPage {
   /// The headings that start with a step's number.
   private var steps: [(number: Substring, heading: Substring)] {
     text.matches(of: /\n###? ((\d+\.\d+) [^\n]+)/).map { ($0.2, $0.1) }
+  }
+
+  /// The title of each step, with the fragment that DocC gives its heading.
+  var stepLinks: [(title: String, fragment: String)] {
+    steps.map { ($0.heading.filter { $0 != "`" }, Self.fragment(forHeading: String($0.heading))) }
   }
 
   /// Lists the chapter's steps, and ends each one with a link to its hints.

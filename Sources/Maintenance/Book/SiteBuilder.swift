@@ -25,7 +25,7 @@ struct SiteBuilder {
     #endif
     var archives = [try await convert("Workbook", ["Workbook.docc"])]
     for module in Self.modules { archives.append(try await reference(for: module)) }
-    var site = try merge(archives)
+    var site = try merge(archives, catalog: catalog)
     site["tour.html"] = try catalog.linking(context.read(BookCatalog.tourPath), backTo: nil)
     for chapter in BookCatalog.runs.keys.sorted() {
       site["runs/\(chapter).html"] = try await catalog.linking(simulate(chapter), backTo: chapter)
@@ -82,7 +82,7 @@ struct SiteBuilder {
   /// Combines the archives, with the book as the home page and the root of the sidebar.
   ///
   /// `docc merge` would put a landing page of its own above the book.
-  private func merge(_ archives: [Site]) throws -> Site {
+  private func merge(_ archives: [Site], catalog: BookCatalog) throws -> Site {
     var site = archives.reduce(Site()) { $0.merging($1) { first, _ in first } }
       .filter { $0.key.contains("/") || $0.key == "favicon.svg" }
     let roots = try archives.map { archive in
@@ -100,7 +100,8 @@ struct SiteBuilder {
     let heading: [String: Any] = ["title": "API reference", "type": "groupMarker"]
     // A node of type "module" would replace the whole sidebar while one of its pages is open.
     let modules = roots.dropFirst().map { $0.merging(["type": "collection"]) { $1 } }
-    book["children"] = [tour] + (book["children"] as? [[String: Any]] ?? []) + [heading] + modules
+    let pages: [[String: Any]] = book["children"] as? [[String: Any]] ?? []
+    book["children"] = try [tour] + catalog.addingSteps(to: pages) + [heading] + modules
     let index = try JSONSerialization.data(
       withJSONObject: ["interfaceLanguages": ["swift": [book]]], options: .sortedKeys)
     site[Self.indexPath] = String(decoding: index, as: UTF8.self)

@@ -38,6 +38,7 @@ import Testing
     ("a\n#### With `open`\n`b`", "a\n#### With open\n`b`"),
     ("![A\nfigure](figures/a.svg)", "![A figure](a.svg)"),
     ("[a](../tour.html)", "[a](/base/tour.html)"),
+    ("*A (b).\n(On\nGitHub, c.)* D", "*A (b).* D"),
     ("[a](../tour.html#stop=3)", "[a](/base/tour.html#stop=3)"),
     ("[your code](State.swift)", "your code (`Chapters/01-Tasks/State.swift`)"),
     ("[`Tests/a.md`](../../Tests/a.md)", "`Tests/a.md`"),
@@ -85,6 +86,23 @@ import Testing
     let examples: Site = try Site(contentsOf: context.url("Chapters/Examples"))
     let chapters: String = ["Tasks.md", "Counter.md"].compactMap { files[$0] }.joined()
     #expect(examples.filter { !chapters.contains($0.value) }.keys.sorted() == [])
+  }
+
+  @Test func `no page gives advice for GitHub`() throws {
+    let text: String = try catalog().files().values.joined()
+    #expect(text.matches(of: /.*GitHub.*/).map(\.0) == [])
+  }
+
+  @Test func `the sidebar lists every step below its chapter`() throws {
+    let paths: [String] = Curriculum.chapters.map {
+      "/documentation/workbook/\($0.folder.dropFirst(3).lowercased())"
+    }
+    let entries: [[String: Any]] = try catalog().addingSteps(to: paths.map { ["path": $0] })
+    let steps: [[String: String]] = entries.flatMap { $0["children"] as? [[String: String]] ?? [] }
+    #expect(
+      steps.map { $0["title"]?.prefix { $0 != " " } }
+        == Curriculum.chapters.flatMap(\.steps).map { $0.number[...] })
+    #expect(steps.contains { $0["path"] == "\(paths[3])#46-The-commit-rule" })
   }
 
   @Test func `with an address, every path to a page is a link`() throws {
