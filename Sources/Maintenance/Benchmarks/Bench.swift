@@ -112,6 +112,8 @@ package enum BenchCommand {
       throw UsageError("Choose only one of --cluster, --feedback and --all.")
     }
     let isAll = arguments.has("--all")
+    // Get the revision first, because the results don't cover edits made during the run.
+    let revision: Revision? = arguments.has("--record") ? try await Revision(context: context) : nil
     let bench = Bench(context: context)
     var parts: [BenchReport.Section] = []
     if isAll || selection.isEmpty { parts += try await bench.defaultSections() }
@@ -132,7 +134,8 @@ package enum BenchCommand {
       arguments.has("--json") ? [try report.json] : report.lines(style: context.console.style))
     if arguments.has("--record") {
       let table = RecordedTable.benchmarkResults
-      try table.write(report.markdown(mergingInto: table.lines(in: context)), in: context)
+      let recorded: [String] = try table.lines(in: context)
+      try table.write(report.markdown(at: revision, mergingInto: recorded), in: context)
     }
     if arguments.has("--strict") { try report.requireTargets() }
     return 0

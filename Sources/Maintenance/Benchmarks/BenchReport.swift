@@ -54,19 +54,23 @@ struct BenchReport: Encodable {
 
   /// Formats the recorded metrics as Markdown, with a heading for each section.
   ///
-  /// - Parameter previousLines: What was recorded earlier. Sections that weren't measured this time
-  ///   are kept, unless the machine or the build has changed.
-  func markdown(mergingInto previousLines: [String] = []) -> [String] {
+  /// - Parameters:
+  ///   - revision: What was measured, or nil outside a git repository.
+  ///   - previousLines: What was recorded earlier. Sections that weren't measured this time keep
+  ///     their figures and their commit, unless the machine or the build has changed.
+  func markdown(at revision: Revision? = nil, mergingInto previousLines: [String] = []) -> [String]
+  {
     let heading: String = TextStyle(width: 100, usesColor: false).wrapped(header, indent: 0)
       .joined(separator: "\n")
     var blocks: [String] = previousLines.joined(separator: "\n").components(separatedBy: "### ")
       .map(\.trimmed)
     if blocks.first != heading { blocks = [heading] }
+    let origin: String = "Measured at \(revision?.description ?? "an unknown commit")."
     for part in parts {
       let tables: [String] = part.tables
       guard !tables.isEmpty else { continue }
       let title: String = part.title.prefix(1).uppercased() + part.title.dropFirst()
-      let block: String = ([title] + tables).joined(separator: "\n")
+      let block: String = ([title, "", origin] + tables).joined(separator: "\n")
       if let index = blocks.firstIndex(where: { $0.hasPrefix(title + "\n") }) {
         blocks[index] = block
       } else {

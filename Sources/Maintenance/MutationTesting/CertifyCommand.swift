@@ -34,7 +34,7 @@ package enum CertifyCommand {
     }
     // Get the revision first, because the results don't cover edits made during the run.
     let isFullRun = arguments.has("--record") && selection == nil
-    let revision = isFullRun ? try await MutationReport.Revision(context: context) : nil
+    let revision = isFullRun ? try await Revision(context: context) : nil
     let results = try await Certifier(context).certify(items)
     let console = context.console
     for chapter in chapters {
@@ -136,7 +136,7 @@ package enum CertifyCommand {
       .shuffled(using: &rng)
     let report = try MutationReport(RecordedTable.mutationResults.lines(in: context))
     guard let commit = report.lastFullRun?.commit,
-      let changes = try await Repository(context: context).changes(since: commit)
+      let changes = try await GitRepository(context: context).changes(since: commit)
     else {
       context.console.writeWrapped(
         "Can't find the commit of the last full run, so every step counts as changed.", indent: 0)

@@ -1,3 +1,4 @@
+internal import CLI
 internal import Feedback
 internal import Foundation
 internal import Grading
@@ -96,33 +97,16 @@ struct ChangedSteps {
   }
 }
 
-struct Repository {
-  let context: CommandContext
-
-  /// Returns the abbreviated hash of `HEAD`, or nil outside a repository.
-  func head() async throws -> String? { try await git(["rev-parse", "--short", "HEAD"])?.first }
-
-  /// Returns the changes to sources, solutions and mutants since a commit, committed or not.
-  /// Returns nil if the repository doesn't have that commit.
+extension GitRepository {
+  /// Returns the old and new text of `changedPaths(since:)`.
   func changes(since commit: String) async throws -> [ChangedSteps.Change]? {
-    let scope = [
-      "--", "Package.swift", "Sources", "Solutions/*.swift", "Solutions/*/Steps.md",
-      "Tests/Mutants",
-    ]
-    guard let tracked = try await git(["diff", "--name-only", "--no-renames", commit] + scope),
-      let untracked = try await git(["ls-files", "--others", "--exclude-standard"] + scope)
-    else { return nil }
+    guard let paths = try await changedPaths(since: commit) else { return nil }
     var changes: [ChangedSteps.Change] = []
-    for path in tracked + untracked {
+    for path in paths {
       let old = try await git(["show", "\(commit):\(path)"])?.joined(separator: "\n")
       changes.append(
         .init(path: path, oldText: old ?? "", newText: (try? context.read(path)) ?? ""))
     }
     return changes
-  }
-
-  private func git(_ arguments: [String]) async throws -> [String]? {
-    let (lines, status) = try await context.program("git", arguments).output()
-    return status == .exited(0) ? lines : nil
   }
 }

@@ -29,11 +29,6 @@ struct MutationReport: Hashable {
   /// The last revision at which every chapter passed in a single run.
   var lastFullRun: Revision?
 
-  struct Revision: Hashable {
-    let commit: String
-    var hasUncommittedChanges = false
-  }
-
   init() {}
 
   /// Parses the output of `lines`, ignoring any other text.
@@ -97,7 +92,7 @@ struct MutationReport: Hashable {
     return RecordedTable.table(Self.catalogTitles, rows)
       + Self.optionalTable(Self.locationTitles, locations)
       + Self.optionalTable(Self.generatedTitles, generated)
-      + (lastFullRun.map { ["", $0.summary] } ?? [])
+      + (lastFullRun.map { ["", "Last full run: \($0)."] } ?? [])
   }
 
   /// Returns a blank line and a table of the chapters that have counts, if there are any.
@@ -141,20 +136,6 @@ struct MutationReport: Hashable {
         catalogCounts[number].map { ($0.directed, $0.owned) }, "For these, “Next” is wrong",
         \.namesOwner)
     }
-  }
-}
-
-extension MutationReport.Revision {
-  /// Describes the working tree. Returns nil outside a git repository.
-  init?(context: CommandContext) async throws {
-    let repository = Repository(context: context)
-    guard let commit = try await repository.head() else { return nil }
-    let changes = try await repository.changes(since: commit)
-    self.init(commit: commit, hasUncommittedChanges: changes?.isEmpty == false)
-  }
-
-  fileprivate var summary: String {
-    "Last full run: commit `\(commit)`\(hasUncommittedChanges ? ", with uncommitted changes" : "")."
   }
 }
 

@@ -75,10 +75,12 @@ import Testing
 
   @Test func `the Markdown table has only the recorded metrics`() {
     #expect(
-      report.markdown() == [
+      report.markdown(at: Revision(commit: "abc", hasUncommittedChanges: true)) == [
         "Abacus 7, 2 cores, 25 GB, Debian 12. Swift 6.3.1, debug build.",
         "",
         "### Graders",
+        "",
+        "Measured at commit `abc`, with uncommitted changes.",
         "",
         "| Task | Seconds | × |",
         "| --- | ---: | ---: |",
@@ -99,7 +101,7 @@ import Testing
       machine: machine, toolchain: "Swift 6.3.1", build: "debug",
       parts: [.init(title: "feedback loop", figures: figures)])
     #expect(
-      report.markdown().dropFirst(4) == [
+      report.markdown().dropFirst(6) == [
         "| Task | Seconds | × baseline | × first result |",
         "| --- | ---: | ---: | ---: |",
         "| clone | 2.00 | 8.0 |  |",
@@ -116,18 +118,21 @@ import Testing
   }
 
   @Test func `recording keeps the sections that weren't measured this time`() {
-    let oldTable = report.markdown().map { $0.replacingOccurrences(of: "3.4", with: "2.9") }
+    let (old, new): (Revision, Revision) = (.init(commit: "aaa"), .init(commit: "bbb"))
+    let oldTable = report.markdown(at: old).map { $0.replacingOccurrences(of: "3.4", with: "2.9") }
     let builds = BenchReport(
       machine: machine, toolchain: "Swift 6.3.1", build: "debug",
       parts: [
         .init(title: "builds", figures: [Metric("edit", .milliseconds(3_060), table: "Task")])
       ])
     let added: [String] = [
-      "", "### Builds", "", "| Task | ms |", "| --- | ---: |", "| edit | 3060.0 |",
+      "", "### Builds", "", "Measured at commit `bbb`.", "", "| Task | ms |", "| --- | ---: |",
+      "| edit | 3060.0 |",
     ]
     // In the file, a blank line separates the results from each marker.
-    let mergedTable = builds.markdown(mergingInto: [""] + oldTable + [""])
+    let mergedTable = builds.markdown(at: new, mergingInto: [""] + oldTable + [""])
     #expect(mergedTable == oldTable + added)
+    #expect(mergedTable.contains("Measured at commit `aaa`."))
     #expect(report.markdown(mergingInto: mergedTable) == report.markdown() + added)
   }
 
