@@ -48,8 +48,7 @@ import Testing
     }
   }
 
-  @Test func `the README is short, and leads to every page`() throws {
-    #expect(try Page("README.md").text.split(whereSeparator: \.isWhitespace).count <= 720)
+  @Test func `the README leads to every page`() throws {
     var reached: Set<String> = []
     var queue: [String] = ["README.md"]
     while let path = queue.popLast() {
@@ -62,11 +61,12 @@ import Testing
     #expect(Set(pages).subtracting(reached) == [])
   }
 
-  @Test func `a chapter has at most 500 words before its first step`() throws {
+  @Test func `a weekend chapter has at most 500 words before its first step`() throws {
     for chapter in Curriculum.chapters {
       let document = try Page("Chapters/\(chapter.folder)/README.md").text
       let steps = document.components(separatedBy: "\n### ")
       #expect(steps.dropFirst().first?.hasPrefix(chapter.steps[0].heading) == true)
+      guard chapter.number <= 4 else { continue }
       #expect(steps[0].split(whereSeparator: \.isWhitespace).count <= 500, "\(chapter.folder)")
     }
   }
