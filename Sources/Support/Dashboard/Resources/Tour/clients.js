@@ -33,15 +33,15 @@ function addClient(name, offset) {
 
 /**
  * Returns each client's latest request as of a stop.
- * @typedef {{ index: number, responses: object[] }} StopEvents
- * @type {(stop: StopEvents, previous: StopEvents) => ClientRequest[]}
+ * @typedef {{ index: number, responses: any[] }} StopEvents
+ * @type {(events: { kind: string, server: number, command: string, sentence?: string }[], stop: StopEvents, previous: StopEvents) => ClientRequest[]}
  */
-function requestsAt(stop, previous) {
+function requestsAt(events, stop, previous) {
   // A response comes after the change that causes it.
-  const [start, end] = [previous, stop].map(({ index, responses }) => Math.max(index, ...responses.map((event) => trace.events.indexOf(event))));
+  const [start, end] = [previous, stop].map(({ index, responses }) => Math.max(index, ...responses.map((event) => events.indexOf(event))));
   /** @type {ClientRequest[]} */
   const requests = [];
-  trace.events.slice(0, end + 1).forEach(({ kind, server, command, sentence = "" }, index) => {
+  events.slice(0, end + 1).forEach(({ kind, server, command, sentence = "" }, index) => {
     if (kind === "submitted") {
       const isWaiting = requests[0] && !requests[0].isResponse;
       requests[isWaiting ? 1 : 0] = { command, servers: [server], status: "waiting…", isNew: index > start };

@@ -53,7 +53,7 @@ function drawStop(stop, previous) {
   byId("picture").classList.toggle("sketch", !!sketch);
   picture.values.forEach((_, offset) => drawValue(offset, sketch ? sketch.values[offset] : valueOn(states[offset]), !!sketch));
   setAttributes(byId("ring"), { viewBox: sketch?.viewBox ?? picture.viewBox });
-  const requests = stop.caption ? sketch?.requests ?? [] : requestsAt(stop, previous);
+  const requests = stop.caption ? sketch?.requests ?? [] : requestsAt(trace.events, stop, previous);
   picture.clients.forEach((client, offset) => drawClient(client, requests[offset]));
   drawQuorums(stop.quorums ?? []);
   flyMessages(visibleMessages(stop));

@@ -1,18 +1,20 @@
 // Explains each of the picture's symbols at the stop where it first appears, and lists it from then on.
 
 /** @typedef {{ kind: string, messages: object[], index: number, sketch?: object }} SymbolStop */
+/** @typedef {{ hasLogs: boolean, servers: object[] }} SymbolRun */
+/** @typedef {(stop: SymbolStop, run: SymbolRun) => boolean} IsDrawn */
 
-/** @type {(isMatch: (symbol: { kind: string, letter?: string, isLost: boolean }) => boolean) => (stop: SymbolStop) => boolean} */
+/** @type {(isMatch: (symbol: { kind: string, letter?: string, isLost: boolean }) => boolean) => IsDrawn} */
 const drawsMessage = (isMatch) => (stop) =>
   visibleMessages(stop).some((message) => isMatch({ ...messageSymbol(message), isLost: neverArrives(message) }));
 
-/** @type {(kind: string) => (stop: SymbolStop) => boolean} */
+/** @type {(kind: string) => IsDrawn} */
 const drawsRequest = (kind) => drawsMessage((symbol) => symbol.kind === kind && !symbol.letter && !symbol.isLost);
 
-/** @type {(isMatch: (state: { commit: number, log: { count: number } }) => boolean) => (stop: SymbolStop) => boolean} */
-const drawsState = (isMatch) => (stop) => trace.hasLogs && !stop.sketch && trace.servers.some((server) => isMatch(stateAt(server, stop.index)));
+/** @type {(isMatch: (state: { commit: number, log: { count: number } }) => boolean) => IsDrawn} */
+const drawsState = (isMatch) => (stop, run) => run.hasLogs && !stop.sketch && run.servers.some((server) => isMatch(stateAt(server, stop.index)));
 
-/** @type {[meaning: string, isDrawn: (stop: SymbolStop) => boolean][]} */
+/** @type {[meaning: string, isDrawn: IsDrawn][]} */
 const SYMBOLS = [
   ["A message marked V asks for a vote.", drawsRequest("RequestVote")],
   ["✓ is a reply that says yes.", drawsMessage(({ letter, isLost }) => letter === "✓" && !isLost)],
@@ -25,9 +27,9 @@ const SYMBOLS = [
   ["A dashed red line is a partition.", ({ kind }) => kind === "partition"],
 ];
 
-/** @type {(stops: SymbolStop[], position: number) => void} */
-function renderSymbols(stops, position) {
-  const firstStops = SYMBOLS.map(([, isDrawn]) => stops.findIndex(isDrawn));
+/** @type {(run: SymbolRun, stops: SymbolStop[], position: number) => void} */
+function renderSymbols(run, stops, position) {
+  const firstStops = SYMBOLS.map(([, isDrawn]) => stops.findIndex((stop) => isDrawn(stop, run)));
   /** @type {(isMatch: (first: number) => boolean) => string} */
   const meanings = (isMatch) => SYMBOLS.filter((_, offset) => isMatch(firstStops[offset])).map(([meaning]) => meaning).join(" ");
   setText(byId("new-symbols"), meanings((first) => first === position));

@@ -71,7 +71,7 @@ function goToStop(position) {
   const stop = tour.stops[tour.position];
   drawStop(stop, tour.stops[tour.position - 1] ?? stop);
   renderCaption(stop);
-  renderSymbols(tour.stops, tour.position);
+  renderSymbols(trace, tour.stops, tour.position);
   byId("recording").hidden = !!stop.sketch;
   renderQuestion(tour.stops[tour.position + 1]?.prediction);
   renderStepper();
