@@ -162,7 +162,7 @@ import Testing
     let equivalents = EquivalentMutants(text)
     #expect(equivalents.errors == [])
     let mutants = try Curriculum.chapters.flatMap { chapter in
-      try GeneratedMutant.all(for: chapter, solution: TestWorkbook.reference(for: chapter))
+      try GeneratedMutant.all(for: chapter, solution: SolutionSet.current.reference(for: chapter))
     }
     #expect(equivalents.staleIDs(mutants: mutants, chapters: Curriculum.chapters) == [])
   }

@@ -6,9 +6,7 @@ import Testing
 
 /// The state of a chapter 9 server while its disk is busy.
 @Suite(.concurrent) struct PersistenceTests {
-  /// Comparing two logs is fast if one is a prefix of the other, and linear otherwise. A leader
-  /// compares its log with the saved log on every command, so the slow path would delay heartbeats.
-  @Test func `the saved log remains a prefix of the log while a snapshot is saved`() async throws {
+  @Test func `durableState describes the old files until both are replaced`() async throws {
     let folder = ObservedFolder()
     let server = makeServer(State.self, folder)
     await folder.observe { file in
@@ -25,7 +23,8 @@ import Testing
     }
     let (log, saved) = try #require(await folder.observedLogs)
     #expect(log.baseIndex == 6 && log.lastIndex == 12)
-    #expect(saved.baseIndex == 6 && saved.lastIndex == 8)
+    #expect(saved.baseIndex == 0 && saved.lastIndex == 8)
+    #expect(log.lastCommonIndex(with: saved) == 8)
   }
 
   @Test func `a leader's term is durable before its snapshot`() async throws {
