@@ -37,7 +37,7 @@ private func page(of trace: Trace) -> String {
 @Suite(.concurrent) struct TracePageTests {
   @Test func `a page loads no external resources`() throws {
     // These refer to arrowheads in the page itself.
-    let page = try page(of: trace()).replacing(/url\(#[^)]+\)/, with: "")
+    let page = try page(of: trace()).replacing(/url\(#(client-)?tip\)/, with: "")
     for word in [
       "http:", "https:", "src=", "@import", "url(", "import(", "fetch(", "XMLHttpRequest",
       "WebSocket", "EventSource", "<link", "<iframe", "<img", "eval(", "innerHTML",

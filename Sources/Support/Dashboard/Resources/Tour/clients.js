@@ -12,20 +12,25 @@ const CLIENT_PATHS = ["M112 112 L176 124", "M112 146 Q215 262 374 276", "M50 162
  * @typedef {{ name: string, group: Element, lines: Element[], arrows: Element[] }} ClientElements
  */
 
+/** @type {() => ClientElements[]} */
+function addClients() {
+  const tip = addElement("marker", addElement("defs", byId("ring")));
+  setAttributes(tip, { id: "client-tip", viewBox: "0 0 10 10", refX: 8, refY: 5, markerWidth: 5, markerHeight: 5, orient: "auto-start-reverse" });
+  setAttributes(addElement("path", tip), { d: "M0 0 L10 5 L0 10 z" });
+  return CLIENT_NAMES.map(addClient);
+}
+
 /** @type {(name: string, offset: number) => ClientElements} */
 function addClient(name, offset) {
-  const isMirrored = offset === 1, center = isMirrored ? 474 : 46, tipID = `client-tip-${offset}`;
+  const isMirrored = offset === 1, center = isMirrored ? 474 : 46;
   const group = addElement("g", byId("ring"), "client");
   setAttributes(group, { role: "img" });
-  const tip = addElement("marker", group);
-  setAttributes(tip, { id: tipID, viewBox: "0 0 10 10", refX: 8, refY: 5, markerWidth: 5, markerHeight: 5, orient: "auto-start-reverse" });
-  setAttributes(addElement("path", tip), { d: "M0 0 L10 5 L0 10 z" });
   setAttributes(addElement("rect", group), { x: center - 60, y: 68, width: 120, height: 88, rx: 8 });
   const lines = ["name", "term", "term"].map((className) => addElement("text", group, className));
   lines.forEach((line, row) => setAttributes(line, { x: center, y: 95 + 25 * row }));
   const arrows = (isMirrored ? [0, 2, 1] : [0, 1, 2]).map((path) => {
     const arrow = addElement("path", group);
-    setAttributes(arrow, { d: CLIENT_PATHS[path], transform: isMirrored ? "matrix(-1 0 0 1 520 0)" : "scale(1)", style: `--tip: url(#${tipID})` });
+    setAttributes(arrow, { d: CLIENT_PATHS[path], transform: isMirrored ? "matrix(-1 0 0 1 520 0)" : "scale(1)" });
     return arrow;
   });
   return { name, group, lines, arrows };

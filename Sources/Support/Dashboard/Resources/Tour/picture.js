@@ -20,7 +20,7 @@ function buildPicture() {
   byId("ring").prepend(picture.quorums);
   if (!isTourScenario) return;
   picture.values = serverElements.map(({ group }) => addValue(group));
-  picture.clients = CLIENT_NAMES.map(addClient);
+  picture.clients = addClients();
 }
 
 function addValue(server) {

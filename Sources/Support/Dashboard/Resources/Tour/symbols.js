@@ -27,9 +27,14 @@ const SYMBOLS = [
   ["A dashed red line is a partition.", ({ kind }) => kind === "partition"],
 ];
 
-/** @type {(run: SymbolRun, stops: SymbolStop[], position: number) => void} */
-function renderSymbols(run, stops, position) {
-  const firstStops = SYMBOLS.map(([, isDrawn]) => stops.findIndex((stop) => isDrawn(stop, run)));
+/**
+ * Returns the position of the first stop that draws each symbol, or -1 if there's none.
+ * @type {(run: SymbolRun, stops: SymbolStop[]) => number[]}
+ */
+const firstSymbolStops = (run, stops) => SYMBOLS.map(([, isDrawn]) => stops.findIndex((stop) => isDrawn(stop, run)));
+
+/** @type {(firstStops: number[], position: number) => void} */
+function renderSymbols(firstStops, position) {
   /** @type {(isMatch: (first: number) => boolean) => string} */
   const meanings = (isMatch) => SYMBOLS.filter((_, offset) => isMatch(firstStops[offset])).map(([meaning]) => meaning).join(" ");
   setText(byId("new-symbols"), meanings((first) => first === position));

@@ -5,7 +5,7 @@ const hasTour = [3, 4].includes(trace.header.chapter) && trace.header.seed !== u
   && !trace.hasSnapshots && trace.events[0]?.kind === "started" && trace.events[0].time === 0;
 const isTourScenario = trace.header.scenario === "tour";
 
-const tour = { stops: [], parts: [], position: 0, guesses: new Map() };
+const tour = { stops: [], parts: [], symbolStops: [], position: 0, guesses: new Map() };
 const isTourOpen = () => !byId("tour").hidden;
 
 function prepareTour() {
@@ -14,6 +14,7 @@ function prepareTour() {
   tour.stops = isTourScenario ? tellStory(trace, moves) : moves;
   tour.position = hasFailed ? tour.stops.length - 1 : 0;
   addPredictions(trace, tour.stops);
+  tour.symbolStops = firstSymbolStops(trace, tour.stops);
   buildPicture();
   addParts();
   byId("bug-warning").hidden = !hasFailed;
@@ -71,7 +72,7 @@ function goToStop(position) {
   const stop = tour.stops[tour.position];
   drawStop(stop, tour.stops[tour.position - 1] ?? stop);
   renderCaption(stop);
-  renderSymbols(trace, tour.stops, tour.position);
+  renderSymbols(tour.symbolStops, tour.position);
   byId("recording").hidden = !!stop.sketch;
   renderQuestion(tour.stops[tour.position + 1]?.prediction);
   renderStepper();
