@@ -100,7 +100,6 @@ struct MergeBases {
   /// Returns the output of a Git command, or nil if it fails or there's no Git or no repository.
   private func git(_ arguments: [String]) async -> [String]? {
     guard old.fileExists(".git") else { return nil }
-    let output = try? await old.program("git", arguments).output()
-    return output?.status == .exited(0) ? output?.lines : nil
+    return try? await GitRepository(context: old).git(arguments)
   }
 }
