@@ -132,7 +132,7 @@ extension RunLog {
   private func endSideRun(discardingFrom start: off_t?) {
     isInSideRun = false
     if isDebugging, isNarrating { showToDebugger(console: console) }
-    if let start, flushedOffset() != start { truncate(to: start) }
+    if let start, let end = flushedOffset(), end != start { truncate(to: start) }
   }
 
   private func narrate(_ lane: String, _ text: String) {
@@ -163,11 +163,14 @@ extension RunLog {
     write(OutputMarker.marker(forwardedLines: lines.count - 1))
   }
 
-  /// Returns the end of the log, or nil if standard output isn't a file.
+  /// Returns the end of the log, or nil if the log can't be edited.
+  ///
+  /// That's so if standard output isn't a file. It's also so after a trap, since the thread keeps
+  /// running for a moment, and could erase the watchdog's message and the backtrace.
   private func flushedOffset() -> off_t? {
     fflush(nil)
     let offset = lseek(STDOUT_FILENO, 0, SEEK_CUR)
-    return offset < 0 ? nil : offset
+    return offset < 0 || WatchedThread.hasTrapped ? nil : offset
   }
 
   private func truncate(to offset: off_t) {

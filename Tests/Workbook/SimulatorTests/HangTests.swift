@@ -1,4 +1,5 @@
 import Contracts
+import Foundation
 import Platform
 import Testing
 
@@ -65,6 +66,26 @@ import Testing
     #expect(try jobs(limit: 2)[0] != seen[0])
     #expect(try jobs(limit: nil) == [nil, nil, nil])
     #expect(monitor.job == nil)
+  }
+
+  @Test func `a side run that ends after a trap keeps the watchdog's message`() async throws {
+    let log: URL = URL.temporaryDirectory.appendingPathComponent("workbook-log-\(UUID())")
+    defer { try? FileManager.default.removeItem(at: log) }
+    await #expect(processExitsWith: .signal(SIGKILL)) { [path = log.path as String] in
+      let file: Int32 = open(path, O_WRONLY | O_CREAT, 0o600)
+      dup2(file, STDOUT_FILENO)
+      dup2(file, STDERR_FILENO)
+      // The runtime's handler also lets the thread continue.
+      signal(SIGTRAP, SIG_IGN)
+      RunLog.start(.grading)
+      let thread: WatchedThread = .current
+      RunLog.withSideRun {
+        Thread { thread.trap("too slow") }.start()
+        while lseek(file, 0, SEEK_CUR) == 0 { sched_yield() }
+      }
+      kill(getpid(), SIGKILL)
+    }
+    #expect(try String(contentsOf: log, encoding: .utf8) == "too slow\n")
   }
 
   @Test func `an error thrown by the body is propagated`() throws {

@@ -1,4 +1,5 @@
 internal import Foundation
+internal import Synchronization
 
 #if canImport(Darwin)
   internal import Darwin
@@ -10,7 +11,12 @@ internal import Foundation
 public struct WatchedThread: @unchecked Sendable {
   private let thread: pthread_t = pthread_self()
 
+  private static let trapFlag: Atomic<Bool> = Atomic(false)
+
   public static var current: WatchedThread { WatchedThread() }
+
+  /// Whether `trap(_:)` has been called, so that the process is about to be killed.
+  public static var hasTrapped: Bool { trapFlag.load(ordering: .acquiring) }
 
   #if os(Linux)
     /// The thread's folder, relative to `/proc`.
@@ -66,6 +72,7 @@ public struct WatchedThread: @unchecked Sendable {
   /// The runtime's signal handler suspends the other threads, prints the backtrace, and then lets
   /// every thread continue. The process is killed after this one has run or waited for a while.
   public func trap(_ message: String) {
+    Self.trapFlag.store(true, ordering: .releasing)
     Terminal.standardError.write(message + "\n")
     let initialCPUSeconds = cpuSeconds
     pthread_kill(thread, SIGTRAP)
