@@ -1,7 +1,8 @@
-import Simulator
+import Platform
 import Testing
 
 @testable import Grading
+@testable import Simulator
 
 /// Tests the generation and shrinking of random histories, on a stack with an optional bug.
 @Suite(.concurrent) struct RandomHistoryTests {
@@ -38,6 +39,18 @@ import Testing
   @Test func `correct code passes`() throws {
     #expect(try check(capacity: .max).run() == nil)
     #expect(check(capacity: .max).isEngine)
+  }
+
+  @Test(arguments: [(false, 1), (true, 5)] as [(Bool, Double)])
+  func `a large history gets more CPU time per job`(_ isLarge: Bool, _ seconds: Double) throws {
+    let monitor: JobMonitor = JobMonitor.install()
+    defer { JobMonitor.installed.value = nil }
+    let limit: Locked<Double?> = Locked(nil)
+    let check: Check = .randomHistories(
+      step: "1.1", "A stack works.", call: "pop()", count: 1, length: 1, isLarge: isLarge
+    ) { _ in limit.withLock { $0 = monitor.job?.cpuLimit } }
+    _ = try check.run()
+    #expect(limit.value == seconds)
   }
 
   @Test(arguments: [0, 3, 6])

@@ -22,7 +22,7 @@ struct LongLogHistory<State: SnapshotsContract> {
       step: step, "The rules so far hold for logs with thousands of entries.",
       call: Check.wholeServer,
       count: step == "9.3" ? 4 : step == "9.6" ? 1 : 2,
-      length: ["9.6", "9.7"].contains(step) ? 1 : step == "9.5" ? 2 : 4,
+      length: ["9.6", "9.7"].contains(step) ? 1 : step == "9.5" ? 2 : 4, isLarge: true,
       properties: [.dropsApplied, .bounded, .worthIt]
     ) { history in
       var run = Self(history)

@@ -152,8 +152,10 @@ package struct Advice: Error {
 
 extension SimulationLimits {
   /// The limits for a grading process. Trapping is safe, because each process grades one step.
-  package static var grading: SimulationLimits {
-    SimulationLimits(maxSteps: 200_000, trapsAtStepLimit: true, jobTimeout: 1)
+  package static var grading: SimulationLimits { grading(jobTimeout: 1) }
+
+  static func grading(jobTimeout: Double) -> SimulationLimits {
+    SimulationLimits(maxSteps: 200_000, trapsAtStepLimit: true, jobTimeout: jobTimeout)
   }
 }
 
