@@ -9,20 +9,22 @@ internal import Simulator
 /// traps inside the loop, so that the backtrace points to the learner's code.
 package enum Watchdog {
   /// Watches the calling thread until the process exits.
-  package static func start(cpuLimit: Duration?) {
+  ///
+  /// - Parameter cpuLimit: The seconds of CPU time for all of the thread's work.
+  package static func start(cpuLimit: Double) {
     let thread = WatchedThread.current
-    let monitor = JobMonitor.install()
+    let monitor = CallMonitor.install()
     Thread {
       var detector = HangDetector(cpuLimit: cpuLimit)
       while true {
         Thread.sleep(forTimeInterval: HangDetector.sampleInterval)
-        let job = monitor.job
+        let call = monitor.call
         let cpuSeconds = thread.cpuSeconds
         let isBlocked = thread.isBlocked && !isOutputFull
-        // This thread can be delayed too. If the job has changed, the readings may not be its own.
-        let hang = detector.sample(
-          job: monitor.job == job ? job : nil, cpuSeconds: cpuSeconds, isBlocked: isBlocked)
-        if let hang { return thread.trap(hang.rawValue) }
+        // This thread can be delayed too. If the call has changed, the readings may not be its own.
+        let limit = detector.sample(
+          call: monitor.call == call ? call : nil, cpuSeconds: cpuSeconds, isBlocked: isBlocked)
+        if let limit { return thread.trap(limit.marker) }
       }
     }.start()
   }

@@ -96,7 +96,10 @@ extension ServerHistory {
     let (oldLog, term) = (log, report.currentTerm)
     history.record(
       "S1 is given \(commands.count == 1 ? "a command" : "\(commands.count) commands")")
-    for command in commands.dropLast() { _ = await server.propose(command) }
+    for command in commands.dropLast() {
+      CallMonitor.beginCall()
+      _ = await server.propose(command)
+    }
     let outcome = SharedVariable<Contracts.Outcome?>(nil)
     let command = commands[commands.count - 1]
     if features.contains(.clients) {

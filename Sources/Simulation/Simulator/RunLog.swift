@@ -102,6 +102,7 @@ extension RunLog {
 
   private func beginRun() {
     guard !isInSideRun else { return }
+    CallMonitor.beginCall()
     guard mode != .simulating else {
       lanes = LaneNames()
       return

@@ -136,8 +136,8 @@ extension Simulation {
     let root = Task(executorPreference: taskExecutor) {
       do { box.result = .success(try await body(self)) } catch { box.result = .failure(error) }
     }
-    let monitor = JobMonitor.installed.value
-    if let limit = limits.jobTimeout { monitor?.begin(self, cpuLimit: limit) }
+    let monitor = CallMonitor.installed.value
+    if let limit = limits.jobTimeout { monitor?.begin(self, timeout: limit) }
     defer {
       // Canceled tasks still run the learner's code, so they have to be monitored too.
       shutDown(root)

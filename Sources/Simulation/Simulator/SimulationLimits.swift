@@ -9,9 +9,10 @@ public struct SimulationLimits: Hashable, Sendable {
   /// process that's dedicated to the run.
   public var trapsAtStepLimit: Bool
 
-  /// The number of seconds of CPU time that one job may use, or nil for no limit.
+  /// The number of seconds of CPU time that any job may use, or nil for no limit.
   ///
-  /// A simulation can't interrupt a job, so this applies only in a process that has a watchdog.
+  /// A simulation can't interrupt a job, so this applies only in a process that has a watchdog. The
+  /// watchdog allows more as the process goes on.
   public var jobTimeout: Double?
 
   public init(maxSteps: Int = 1_000_000, trapsAtStepLimit: Bool = false, jobTimeout: Double? = nil)
@@ -31,11 +32,14 @@ public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible 
   /// Replaying the same decisions led to a different run.
   case notReproducible
 
+  /// The end of `stepLimitExceeded`'s description, by which a parent process recognizes its trap.
+  package static let stepLimitMarker: String = "it keeps suspending without ever finishing"
+
   public var description: String {
     switch self {
     case .deadlock: "Deadlock: every task is waiting, and nothing is left to wake one."
     case .stepLimitExceeded(let steps):
-      "The code is still running after \(steps) steps: it keeps suspending without ever finishing."
+      "The code is still running after \(steps) steps: \(Self.stepLimitMarker)."
     case .notReproducible:
       "The same schedule produced a different run. The code has its own source of randomness."
     }

@@ -1,5 +1,6 @@
 import Contracts
 import Foundation
+import Grading
 package import Platform
 package import Simulator
 public import Testing
@@ -16,7 +17,7 @@ package final class SimulatedRun: Sendable {
 
   init(seed: UInt64) {
     self.seed = seed
-    let limits = SimulationLimits(maxSteps: 5_000_000, trapsAtStepLimit: true, jobTimeout: 3)
+    let limits = SimulationLimits.grading(maxSteps: 5_000_000)
     simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: limits)
   }
 

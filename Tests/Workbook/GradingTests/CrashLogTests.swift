@@ -35,13 +35,12 @@ import Testing
 
   @Test func `only the watchdog's first message counts`() {
     let memoryMessage = "watchdog: this process exceeded its memory limit\n"
-    let loopMessage = "watchdog: this job computes on and on and never suspends\n"
+    let loopMessage = "\(ExceededLimit.loop.marker)\n"
     let log = CrashLog(memoryMessage + loopMessage, signal: 5)
-    #expect(log.hangReason == nil)
+    #expect(log.exceededLimit == .memory)
     #expect(log.reason == "it exceeded the memory limit")
     #expect(
-      CrashLog(loopMessage + memoryMessage, signal: 5).hangReason?.contains("an infinite loop")
-        == true)
+      CrashLog(loopMessage + memoryMessage, signal: 5).exceededLimit == .loop)
   }
 
   @Test(arguments: [

@@ -41,16 +41,21 @@ import Testing
     #expect(check(capacity: .max).isEngine)
   }
 
-  @Test(arguments: [(false, 1), (true, 5)] as [(Bool, Double)])
-  func `a large history gets more CPU time per job`(_ isLarge: Bool, _ seconds: Double) throws {
-    let monitor: JobMonitor = JobMonitor.install()
-    defer { JobMonitor.installed.value = nil }
-    let limit: Locked<Double?> = Locked(nil)
+  @Test func `the calls before and after an expectation are timed separately`() throws {
+    let monitor: CallMonitor = CallMonitor.install()
+    defer { CallMonitor.installed.value = nil }
+    let calls: Locked<[CallMonitor.Call?]> = Locked([])
+    let property = RandomHistory.Property("A stack pops.", section: "")
     let check: Check = .randomHistories(
-      step: "1.1", "A stack works.", call: "pop()", count: 1, length: 1, isLarge: isLarge
-    ) { _ in limit.withLock { $0 = monitor.job?.cpuLimit } }
+      step: "1.1", "A stack works.", call: "pop()", count: 1, length: 1
+    ) { history in
+      calls.withLock { $0.append(monitor.call) }
+      try history.expect(true, property, "", expected: "", actual: "")
+      calls.withLock { $0.append(monitor.call) }
+    }
     _ = try check.run()
-    #expect(limit.value == seconds)
+    #expect(calls.value.map { $0?.timeout } == [TimeLimit.call, TimeLimit.call])
+    #expect(calls.value[0] != calls.value[1])
   }
 
   @Test(arguments: [0, 3, 6])

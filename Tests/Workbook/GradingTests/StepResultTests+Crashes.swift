@@ -70,7 +70,7 @@ extension StepResultTests {
 
   @Test func `an infinite loop is reported as a timeout, not a crash`() {
     let text = """
-      watchdog: this job computes on and on and never suspends
+      \(ExceededLimit.loop.marker)
         0   0x0000 State.first() + 125 in runner at /x/Chapters/01-Tasks/State.swift:33:27
       """
     let result = makeResult([checkingLine], output: text, exitStatus: .signaled(5))
@@ -89,7 +89,7 @@ extension StepResultTests {
   }
 
   @Test func `a process that uses up its CPU time is reported as a timeout`() {
-    let output = HangDetector.Hang.outOfCPUTime.rawValue + "\n"
+    let output = ExceededLimit.cpuTime.marker + "\n"
     let result = makeResult([checkingLine], output: output, exitStatus: .signaled(9))
     #expect(result.status == .timeout)
     #expect(

@@ -11,35 +11,47 @@ import Testing
   /// Samples a thread for up to an hour, and returns its hang and the time of detection.
   ///
   /// `share` is the fraction of a core that the thread gets.
-  private func diagnose(share: Double, isBlocked: Bool = false, samplesPerJob: Int = .max)
+  private func diagnose(share: Double, isBlocked: Bool = false, samplesPerCall: Int = .max)
     -> String?
   {
-    var detector = HangDetector(cpuLimit: .seconds(65))
+    var detector = HangDetector(cpuLimit: 65)
     let times = stride(from: 0, to: 3_600, by: HangDetector.sampleInterval)
     for (index, time) in times.enumerated() {
-      let job = JobMonitor.Job(run: 1, step: index / samplesPerJob, cpuLimit: 1)
-      // The thread had already used five seconds of CPU time before the first job started.
-      if let hang = detector.sample(job: job, cpuSeconds: 5 + time * share, isBlocked: isBlocked) {
+      let call = CallMonitor.Call(mark: index / samplesPerCall, job: 1, timeout: 1)
+      // The thread had already used five seconds of CPU time before the first call started.
+      if let hang = detector.sample(call: call, cpuSeconds: 5 + time * share, isBlocked: isBlocked)
+      {
         return "\(hang) after \(Int(time.rounded())) s"
       }
     }
     return nil
   }
 
-  @Test func `a job gets the same CPU time under any load`() {
-    #expect(diagnose(share: 1) == "loop after 1 s")
-    #expect(diagnose(share: 1 / 128) == "loop after 128 s")
+  @Test func `a call gets the same CPU time under any load`() {
+    #expect(diagnose(share: 1) == "loop after 6 s")
+    #expect(diagnose(share: 1 / 128) == "loop after 768 s")
   }
 
   @Test func `a step gets the same CPU time under any load`() {
-    #expect(diagnose(share: 1, samplesPerJob: 4) == "outOfCPUTime after 60 s")
-    #expect(diagnose(share: 1 / 16, samplesPerJob: 4) == "outOfCPUTime after 960 s")
+    #expect(diagnose(share: 1, samplesPerCall: 4) == "cpuTime after 60 s")
+    #expect(diagnose(share: 1 / 16, samplesPerCall: 4) == "cpuTime after 960 s")
+  }
+
+  @Test(arguments: [1, 5, 50] as [Double])
+  func `a long call after many short ones passes at any speed`(slowdown: Double) {
+    var detector = HangDetector(cpuLimit: TimeLimit.step)
+    // Thirty calls take a tenth of a second each, and the last one takes three seconds.
+    for tenths in 0...60 {
+      let call = CallMonitor.Call(mark: min(tenths, 30), job: 1, timeout: TimeLimit.call)
+      let seconds: Double = Double(tenths) / 10 * slowdown
+      #expect(detector.sample(call: call, cpuSeconds: seconds, isBlocked: false) == nil)
+    }
   }
 
   @Test func `a starved thread isn't mistaken for a blocked one`() {
     #expect(diagnose(share: 0) == nil)
     #expect(diagnose(share: 0, isBlocked: true) == "blocked after 4 s")
-    #expect(diagnose(share: 0, isBlocked: true, samplesPerJob: 4) == "blocked after 30 s")
+    #expect(diagnose(share: 0, isBlocked: true, samplesPerCall: 4) == "blocked after 30 s")
   }
 
   @Test func `a waiting thread is blocked, and a running one isn't`() async throws {

@@ -48,24 +48,24 @@ import Testing
   }
 
   @Test func `a monitor tells apart the jobs of simulations that have a limit`() throws {
-    let monitor = JobMonitor()
-    JobMonitor.installed.value = monitor
-    defer { JobMonitor.installed.value = nil }
-    func jobs(limit: Double?) throws -> [JobMonitor.Job?] {
+    let monitor = CallMonitor()
+    CallMonitor.installed.value = monitor
+    defer { CallMonitor.installed.value = nil }
+    func jobs(limit: Double?) throws -> [CallMonitor.Call?] {
       try Simulation(schedule: .inOrder, limits: SimulationLimits(jobTimeout: limit)).run { _ in
-        let first = monitor.job
+        let first = monitor.call
         try Simulation(schedule: .inOrder).run { _ in }
-        let afterNestedRun = monitor.job
+        let afterNestedRun = monitor.call
         await Task.yield()
-        return [first, afterNestedRun, monitor.job]
+        return [first, afterNestedRun, monitor.call]
       }
     }
     let seen = try jobs(limit: 2)
-    #expect(seen.map { $0?.cpuLimit } == [2, 2, 2])
+    #expect(seen.map { $0?.timeout } == [2, 2, 2])
     #expect(seen[0] == seen[1] && seen[1] != seen[2])
     #expect(try jobs(limit: 2)[0] != seen[0])
     #expect(try jobs(limit: nil) == [nil, nil, nil])
-    #expect(monitor.job == nil)
+    #expect(monitor.call == nil)
   }
 
   @Test func `a side run that ends after a trap keeps the watchdog's message`() async throws {

@@ -95,10 +95,8 @@ package struct RunnerClient: Sendable {
       let position = (lines.last ?? "").shorteningPaths(relativeTo: context.root)
       return lines.dropLast() + style.wrapped(position, indent: 0)
     case .exited, .signaled, .timedOut:
-      let isHang = HangDetector.Hang.allCases.contains { hang in
-        lines.reversed().contains { $0.hasSuffix(hang.rawValue) }
-      }
-      let reason = isHang ? "timed out" : "crashed"
+      let limit: ExceededLimit? = ExceededLimit(markedIn: lines.joined(separator: "\n"))
+      let reason = limit == nil || limit == .memory ? "crashed" : "timed out"
       let command = ("check \(request.selection)", "find out why and where")
       return Self.abbreviated(lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") })
         + style.advice("Your code \(reason) in this run.", commands: [command])

@@ -135,6 +135,7 @@ extension ReplicationChecks {
         let lastRequest = await harness.server.withIsolation { server in
           var request = server.makeAppendEntries(for: 2)
           for _ in 0...server.report.log.lastIndex.number where request.prevLogIndex > 0 {
+            CallMonitor.beginCall()
             server.receive(.init(term: request.term, success: false), from: 2, to: request)
             request = server.makeAppendEntries(for: 2)
           }

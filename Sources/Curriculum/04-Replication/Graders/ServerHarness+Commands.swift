@@ -30,6 +30,7 @@ extension ServerHarness where State: ReplicationContract {
 
   func submit(_ command: Command, to server: isolated State) async -> Outcome {
     remember(command, for: server)
+    CallMonitor.beginCall()
     return await server.submit(command)
   }
 

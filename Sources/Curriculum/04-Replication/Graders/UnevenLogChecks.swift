@@ -18,7 +18,10 @@ extension ReplicationChecks {
         let sizes = (0...1 + simulation.rng.heavyTailed(upTo: 30)).map { _ in
           simulation.rng.heavyTailed(upTo: 1 << 20)
         }
-        for size in sizes { _ = await harness.server.propose(makeCommand(size: size)) }
+        for size in sizes {
+          CallMonitor.beginCall()
+          _ = await harness.server.propose(makeCommand(size: size))
+        }
         let (request, log) = (await harness.server.makeAppendEntries(for: 2), await harness.log)
         let expected = log.suffix(from: request.prevLogIndex.next).prefix(request.entries.count)
         try check.expect(

@@ -15,7 +15,7 @@ extension DisksChecks {
       .randomHistories(
         step: "5.5",
         "However persist() calls overlap or fail, one that returns has made its state durable.",
-        call: "persist()", count: count, length: length, isLarge: length > 100,
+        call: "persist()", count: count, length: length,
         properties: [.durableOnReturn, .overlappingSaves, .keepsDurableState, .failsForGood]
       ) { history in
         let saves = PersistHistory<State>(history)

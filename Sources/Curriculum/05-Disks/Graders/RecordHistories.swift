@@ -37,7 +37,7 @@ extension DisksChecks {
     _ change: WALChange, _ other: WALChange, _ server: State, _ history: RandomHistory
   ) async throws {
     let first = await server.encodeRecord(change)
-    if first.count > 65_536 { try await history.resetWatchdog() }
+    CallMonitor.beginCall()
     let second = await server.encodeRecord(other)
     let isSame = first == second
     try history.expect(
@@ -137,11 +137,11 @@ extension DisksChecks {
   private static func expectRecords(
     in file: RecordFile, tornAt length: Int, _ server: State, _ history: RandomHistory
   ) async throws {
-    try await history.resetWatchdog()
+    CallMonitor.beginCall()
     let read = await Result.awaiting {
       try await server.decodeRecords(Array(file.bytes[..<length]))
     }
-    try await history.resetWatchdog()
+    CallMonitor.beginCall()
     let count = file.recordCount(upTo: length)
     try history.expect(
       matches(read, Array(file.changes[..<count]), validLength: file.offsets[count]),
@@ -159,7 +159,7 @@ extension DisksChecks {
     let start = file.offsets[index]
     var bytes = Array(file.bytes[..<length])
     bytes.replaceSubrange(start..<file.offsets[index + 1], with: corruption.record)
-    try await history.resetWatchdog()
+    CallMonitor.beginCall()
     let read = await Result.awaiting { try await server.decodeRecords(bytes) }
     if case .failure(let error) = read {
       if corruption.allowsAnyError || (error as? CorruptionError)?.offset == start { return }
@@ -203,13 +203,6 @@ extension DisksChecks {
       return "throws CorruptionError(at: \(error.offset), “\(error.reason)”)"
     case .failure(let error): return "throws \(error)"
     }
-  }
-}
-
-extension RandomHistory {
-  /// Starts a new job, so that the grader's own work doesn't count toward the learner's time limit.
-  fileprivate func resetWatchdog() async throws {
-    try await simulation.clock.sleep(for: .nanoseconds(1))
   }
 }
 

@@ -28,7 +28,7 @@ enum ConsistencyChecks<State: ConsistencyContract> {
   /// A generous limit on search steps. The reference solution needs a few thousand at most.
   static var maxSteps: Int { 1_000_000 }
 
-  /// Creates a check that runs `body` on each case, allowing a few seconds of CPU time per case.
+  /// Creates a check that runs `body` on each case.
   ///
   /// - Parameters:
   ///   - history: Returns the history to show if the checker gives up on a case.
@@ -43,8 +43,7 @@ enum ConsistencyChecks<State: ConsistencyContract> {
   ) -> Check {
     let section = "chapter 6, step " + id.prefix(3)
     return Check(id, statement, section: section, call: call) { check in
-      let limits = SimulationLimits(maxSteps: 1_000_000, trapsAtStepLimit: true, jobTimeout: 5)
-      try Simulation(schedule: .inOrder, limits: limits).run { _ in
+      try Simulation(schedule: .inOrder, limits: .grading).run { _ in
         for testCase in cases() {
           RunLog.beginRun()
           do {
@@ -58,7 +57,6 @@ enum ConsistencyChecks<State: ConsistencyContract> {
           } catch var violation as RuleViolation {
             var (smallestCase, index) = (testCase, 0)
             while let smallerCase = shrinking(smallestCase)(index) {
-              await Task.yield()
               RunLog.beginRun()
               do {
                 try body(check, State(searchBudget: steps), smallerCase)
@@ -69,8 +67,6 @@ enum ConsistencyChecks<State: ConsistencyContract> {
             }
             throw violation
           }
-          // The time limit applies per executor job, and yielding starts a new job.
-          await Task.yield()
         }
       }
     }

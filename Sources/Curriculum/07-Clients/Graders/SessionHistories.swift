@@ -21,11 +21,11 @@ extension ClientsChecks {
         var traffic = SessionTraffic<State.Machine>(history, step: step, stage: stage)
         try traffic.start()
         for var rng in history.events { try traffic.step(using: &rng) }
-        if stage.isLong { try await traffic.runLong() }
+        if stage.isLong { try traffic.runLong() }
         if stage > .stalledClients, step != "7.1" { try traffic.model.verifyMemory() }
         try traffic.audit()
         try traffic.model.verifyReplica()
-        if stage == .churn, step == "7.3" { try await traffic.resumeEvictedClients() }
+        if stage == .churn, step == "7.3" { try traffic.resumeEvictedClients() }
       }
     }
   }
@@ -171,28 +171,27 @@ private struct SessionTraffic<Machine: SessionStateMachine> {
   }
 
   /// Continues for long enough to reach any size threshold, and for a leak to stand out.
-  mutating func runLong() async throws {
+  mutating func runLong() throws {
     let count = model.stage == .churn ? 5_000 : model.stage == .manyClients ? 1_200 : 2_400
     model.history.record("many more requests arrive, including duplicates; the replay has them all")
     model.isAbridged = true
     var rng = setup
-    for number in 1...count {
+    for _ in 1...count {
+      CallMonitor.beginCall()
       try step(using: &rng)
-      // The time limit applies per executor job, so yield to start a new job.
-      if number % 100 == 0 { await Task.yield() }
     }
     try model.register()
   }
 
   /// Has every evicted client send more requests, which must leave nothing behind.
-  mutating func resumeEvictedClients() async throws {
+  mutating func resumeEvictedClients() throws {
     model.history.record("each evicted client retries a command and sends a new one")
     for index in model.clients.indices where model.clients[index].isEvicted {
       let last = model.clients[index].sent.last ?? model.makeCommand(.get(key: "x"), from: index)
       try model.deliver(last, from: index)
       model.clients[index].awaited = []
       try model.deliver(model.makeCommand(.put(key: "x", value: "a"), from: index), from: index)
-      if index % 100 == 0 { await Task.yield() }
+      CallMonitor.beginCall()
     }
     try model.verifyMemory()
   }

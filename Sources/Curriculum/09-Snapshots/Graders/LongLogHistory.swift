@@ -22,7 +22,7 @@ struct LongLogHistory<State: SnapshotsContract> {
       step: step, "The rules so far hold for logs with thousands of entries.",
       call: Check.wholeServer,
       count: step == "9.3" ? 4 : step == "9.6" ? 1 : 2,
-      length: ["9.6", "9.7"].contains(step) ? 1 : step == "9.5" ? 2 : 4, isLarge: true,
+      length: ["9.6", "9.7"].contains(step) ? 1 : step == "9.5" ? 2 : 4,
       properties: [.dropsApplied, .bounded, .worthIt]
     ) { history in
       var run = Self(history)
@@ -196,7 +196,10 @@ struct LongLogHistory<State: SnapshotsContract> {
     for _ in 0..<3 * Self.maxApplied / 100 where bases.count < 3 {
       await harness.run(for: .milliseconds(10))
       await harness.server.withIsolation { server in
-        for _ in 1...100 { _ = server.propose("get k1") }
+        for _ in 1...100 {
+          CallMonitor.beginCall()
+          _ = server.propose("get k1")
+        }
         let (log, term) = (server.report.log, server.report.currentTerm)
         let request = AppendEntries(
           term: term, leaderID: 1, prevLogIndex: log.lastIndex, prevLogTerm: log.lastTerm)

@@ -61,7 +61,10 @@ extension MembershipHistory {
     case .command:
       let count = burstLength(using: &rng)
       history.record("S1 appends \(count == 1 ? "a command" : "\(count) commands")")
-      for _ in 1...count { _ = await server.propose("put x 1") }
+      for _ in 1...count {
+        CallMonitor.beginCall()
+        _ = await server.propose("put x 1")
+      }
       try await observe()
     case .acknowledgment where !peers.isEmpty:
       for peer in peers.shuffled(using: &rng).prefix(rng.pick(1, 1, 2, 5)) {

@@ -150,15 +150,6 @@ package struct Advice: Error {
   package init(note: String) { self.note = note }
 }
 
-extension SimulationLimits {
-  /// The limits for a grading process. Trapping is safe, because each process grades one step.
-  package static var grading: SimulationLimits { grading(jobTimeout: 1) }
-
-  static func grading(jobTimeout: Double) -> SimulationLimits {
-    SimulationLimits(maxSteps: 200_000, trapsAtStepLimit: true, jobTimeout: jobTimeout)
-  }
-}
-
 /// Runs `body` under `count` schedules: first in FIFO order, then in seeded random orders.
 ///
 /// If a violation has no trace, the simulation's trace is attached to it.

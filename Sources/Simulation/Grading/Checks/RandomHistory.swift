@@ -47,6 +47,7 @@ package struct RandomHistory: Sendable {
     _ facts: @autoclosure () -> [Fact] = [], expected: @autoclosure () -> String,
     actual: @autoclosure () -> String
   ) throws {
+    CallMonitor.beginCall()
     if condition { return }
     throw property().violation(at: step, summary(), facts(), expected: expected(), actual: actual())
   }
@@ -56,6 +57,7 @@ package struct RandomHistory: Sendable {
     _ property: @autoclosure () -> Property, _ summary: @autoclosure () -> String,
     _ facts: @autoclosure () -> [Fact] = [], equal values: ComparedValue...
   ) throws {
+    CallMonitor.beginCall()
     guard let mismatch = values.mismatch else { return }
     try expect(
       false, property(), summary(), facts(), expected: mismatch.expected, actual: mismatch.actual)
@@ -124,21 +126,18 @@ extension Check {
   /// - Parameters:
   ///   - statement: What `rules` prints. A failure shows the property that was violated instead.
   ///   - length: The number of events in the longest history.
-  ///   - isLarge: Whether one call to the learner's code may have to process a large file or log.
-  ///     It then gets five seconds of CPU time instead of one.
   ///   - properties: Those that have a rule ID of their own, so that `rules` can list them too.
   package static func randomHistories(
-    step: StepID, _ statement: String, call: String, count: Int, length: Int, isLarge: Bool = false,
+    step: StepID, _ statement: String, call: String, count: Int, length: Int,
     properties: [RandomHistory.Property] = [],
     _ body: @escaping @Sendable (RandomHistory) async throws -> Void
   ) -> Check {
     let rule = Rule("\(step).history", statement, section: "random histories")
     let context = CheckContext(rule: rule, call: call)
-    let limits: SimulationLimits = .grading(jobTimeout: isLarge ? 5 : 1)
     @Sendable func history(_ seed: Int) -> HistoryRun {
       var rng = SeededGenerator(seed: UInt64(seed))
       return HistoryRun(
-        step: step, context: context, limits: limits, body: body, seed: rng.next(),
+        step: step, context: context, body: body, seed: rng.next(),
         eventSeeds: (0..<rng.int(in: (length + 3) / 4...length)).map { _ in rng.next() })
     }
     return Check(rule, call: call) {
@@ -174,7 +173,6 @@ private struct HistoryRun: Sendable {
 
   let step: StepID
   let context: CheckContext
-  let limits: SimulationLimits
   let body: @Sendable (RandomHistory) async throws -> Void
   let seed: UInt64
   var eventSeeds: [UInt64]
@@ -187,7 +185,7 @@ private struct HistoryRun: Sendable {
   ) throws -> RuleViolation? {
     probes.value.selected = selectedProbes
     let narration = SharedVariable<[Fact]>([])
-    let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: limits)
+    let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
     var violation: RuleViolation?
     do {
       try simulation.run { simulation in

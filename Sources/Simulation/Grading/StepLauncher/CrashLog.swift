@@ -14,8 +14,8 @@ public struct CrashLog: Sendable {
   public let position: SourcePosition?
   /// The innermost frame, if the crash was in the grader and no graded code was on the stack.
   let graderPosition: SourcePosition?
-  /// Why the watchdog or the step limit stopped the code, if either did.
-  package let hangReason: String?
+  /// The limit at which the code was stopped, if it didn't crash by itself.
+  package let exceededLimit: ExceededLimit?
 
   /// Parses a child's output. A `#fileID` in an error message is matched against `paths`.
   ///
@@ -26,28 +26,17 @@ public struct CrashLog: Sendable {
       backtrace.chapterPosition ?? Self.positionInErrorMessage(in: text, among: paths)
       ?? backtrace.position(inTests: testPaths)
       ?? Self.positionInErrorMessage(in: text, among: testPaths)
-    graderPosition = position == nil && !backtrace.includesChapter ? backtrace.graderPosition : nil
-    hangReason = Self.hangReason(in: text)
-    reason = Self.reason(in: text, signal: signal)
+    exceededLimit =
+      ExceededLimit(markedIn: text) ?? (text.contains("failed to allocate") ? .memory : nil)
+    // Memory can run out anywhere, so that doesn't show whose code used it.
+    let isInGrader: Bool = position == nil && !backtrace.includesChapter && exceededLimit != .memory
+    graderPosition = isInGrader ? backtrace.graderPosition : nil
+    reason =
+      exceededLimit == .memory
+      ? "it exceeded the memory limit" : Self.reason(in: text, signal: signal)
   }
-
-  private static func hangReason(in text: String) -> String? {
-    // Use the first watchdog message, since the code might keep running and trigger another.
-    switch text.firstMatch(of: /watchdog: this (job computes|job blocks|process exceeded)/)?.1 {
-    case "job computes": "it keeps running without ever suspending (an infinite loop?)"
-    case "job blocks": "it blocks its thread, so nothing else can run"
-    case nil where text.contains("it keeps suspending without ever finishing"):
-      "it keeps suspending without ever finishing"
-    default: nil
-    }
-  }
-
-  static let outOfMemory = "it exceeded the memory limit"
 
   private static func reason(in text: String, signal: Int32?) -> String {
-    if text.contains("failed to allocate") || text.contains(ProcessGuard.memoryLimitMessage) {
-      return outOfMemory
-    }
     let misuse = /CONTINUATION MISUSE: (.{0,200}?) tried to resume its continuation more than once/
     if let match = text.firstMatch(of: misuse) {
       return "the continuation created in \(match.1) was resumed twice"

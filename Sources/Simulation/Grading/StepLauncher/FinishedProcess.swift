@@ -130,13 +130,13 @@ struct FinishedProcess {
     var result = StepResult(
       step: step, status: status, violation: violation, position: position,
       printedLines: printedLines ?? self.printedLines(inRun: violation.run), notes: notes)
+    let limit: ExceededLimit? = ExceededLimit(markedIn: output)
     result.location = FaultLocation(
       suspects: line == nil ? (site + guesses).unique : site,
       evidence: line == nil ? .guess : .crashSite,
       // Every rerun of a step that used up its CPU time would take far too long.
-      check: output.contains(HangDetector.Hang.outOfCPUTime.rawValue)
-        ? nil : startedChecks.indices.last,
-      isSlowToRerun: output.contains("watchdog: ") || isOutputTruncated)
+      check: limit == .cpuTime ? nil : startedChecks.indices.last,
+      isSlowToRerun: (limit != nil && limit != .simulationSteps) || isOutputTruncated)
     return result
   }
 
@@ -160,15 +160,15 @@ struct FinishedProcess {
     if isOutputTruncated {
       return hang("it printed more than \(StepLauncher.outputLimit >> 20) MB")
     }
-    if let reason = log.hangReason { return hang(reason) }
-    if output.contains(HangDetector.Hang.outOfCPUTime.rawValue) {
+    if let reason = log.exceededLimit?.hangReason { return hang(reason) }
+    if log.exceededLimit == .cpuTime {
       return result(.timeout, "was still running when the step reached its limit on CPU time")
     }
     switch exitStatus {
     case .exited(let code):
       return result(.crashed, "terminated the process with exit code \(code)")
     case .signaled, .timedOut:
-      guard let position = log.graderPosition, log.reason != CrashLog.outOfMemory else {
+      guard let position = log.graderPosition else {
         return result(.crashed, "crashed: \(log.reason)")
       }
       // Use a separate ID so that a grader crash doesn't count against the rule being checked.

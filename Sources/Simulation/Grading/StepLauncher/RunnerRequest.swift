@@ -45,11 +45,10 @@ package struct RunnerRequest: Sendable {
   /// The number of the step, or of the chapter if there's no step.
   package var selection: String { step?.description ?? "\(chapter)" }
 
-  /// The CPU time that the runner may use, or nil for a benchmark.
-  package var cpuLimit: Duration? {
-    guard command != .pace else { return nil }
-    let limit = options[.trial] == nil ? StepLauncher.cpuLimit : StepLauncher.cpuLimit / 6
-    return limit + .seconds(2) * options.number(.runs, default: 0)
+  /// The seconds of CPU time that the runner may use. A benchmark has no limit.
+  package var cpuLimit: Double {
+    guard command != .pace else { return .infinity }
+    return TimeLimit.step + TimeLimit.extraRun * options.number(.runs, default: 0)
   }
 
   package var arguments: [String] {

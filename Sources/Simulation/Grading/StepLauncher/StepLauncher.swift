@@ -25,9 +25,6 @@ public struct StepLauncher: Sendable {
   /// The directory for HTML pages of failed runs, relative to the workbook's root.
   public static let pagesDirectory = ".workbook/pictures"
 
-  /// The CPU time for one step without extra runs. The runner's watchdog enforces it.
-  package static let cpuLimit: Duration = .seconds(120)
-
   /// The wall-clock limit for a runner. It's only a backstop, and says nothing about the code.
   public static let timeout: Duration = .seconds(900)
 

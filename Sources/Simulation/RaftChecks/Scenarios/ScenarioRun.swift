@@ -84,11 +84,8 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     if world == nil { scenario.configure(&options, servers: members.count, seed: seed) }
     if tracing { options.isTraced = true }
     options.droppedMessages = dropped.numbers
-    // A swarm test's client history can be long, and one job checks all of it.
-    let limits = SimulationLimits(
-      maxSteps: 5_000_000, trapsAtStepLimit: true, jobTimeout: scenario.isSwarm ? 5 : 1)
     let run = ClusterRun(
-      members, seed: seed, duration: .zero, options: options, limits: limits)
+      members, seed: seed, duration: .zero, options: options, limits: .grading(maxSteps: 5_000_000))
     let report = Mutex((remarks: [String](), violation: RuleViolation?.none))
     let outcome = try run.outcome { [scenario, plan, manualFaults] cluster in
       manualFaults?.schedule(on: cluster) { remark in report.withLock { $0.remarks.append(remark) }

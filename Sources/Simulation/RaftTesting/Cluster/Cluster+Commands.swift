@@ -57,6 +57,7 @@ extension SimulatedHost {
       if let storage { incarnation.spawn { [server] in try? await storage.persist(server) } }
     }
     return await server.withIsolation { server in
+      CallMonitor.beginCall()
       guard !incarnation.hasEnded, !machine.isPaused else { return nil }
       machine.raiseFloodLimitForCommand()
       let before = observe(server, recordsChange: true)

@@ -1,5 +1,6 @@
 package import Contracts
 package import Raft
+internal import Simulator
 internal import Tracing
 
 /// A host with its server's type erased.
@@ -63,7 +64,10 @@ final class SimulatedHost<Server: ServerContract>: AnySimulatedHost, @unchecked 
   func deliver(_ envelope: Envelope, twice: Bool) {
     if storage != nil { return handleAsync(envelope, twice: twice) }
     incarnation.spawn { [self] in
-      await server.withIsolation { receive(envelope, twice: twice, on: $0) }
+      await server.withIsolation { server in
+        CallMonitor.beginCall()
+        receive(envelope, twice: twice, on: server)
+      }
     }
   }
 

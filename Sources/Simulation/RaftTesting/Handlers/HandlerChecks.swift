@@ -156,7 +156,7 @@ func runInOrder<Value: Sendable>(_ body: @escaping @Sendable () async throws -> 
   -> Value
 {
   let simulation = Simulation(
-    schedule: .inOrder, limits: SimulationLimits(maxSteps: .max, jobTimeout: 1))
+    schedule: .inOrder, limits: .grading(maxSteps: .max))
   let value = try simulation.run { _ in try await body() }
   if let leak = simulation.leaks.first { throw leak }
   return value

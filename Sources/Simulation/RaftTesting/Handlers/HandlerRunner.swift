@@ -87,6 +87,7 @@ struct HandlerRunner<Server: ServerContract>: Sendable {
     guard let handler = specification.handler(for: call) else { return false }
     timers.clearEffects()
     execution.narrate(call, hasLog: specification.hasLog)
+    CallMonitor.beginCall()
     let output = handler.invoke(call, server)
     execution.record(
       call, handler: handler, output: output, after: server.report,
@@ -102,6 +103,7 @@ struct HandlerRunner<Server: ServerContract>: Sendable {
     -> Divergence?
   {
     for index in execution.transitions.indices.dropFirst(count) {
+      CallMonitor.beginCall()
       guard let failure = execution.transitions[index].firstFailure(step) else { continue }
       let path = EventPath(
         start: execution.path.start, events: Array(execution.path.events[...index]))

@@ -138,7 +138,10 @@ package struct ServerHarness<State: ServerContract>: Sendable {
     handler: String, _ call: @Sendable (isolated State) -> Result,
     describe: (inout Trace.Event, Result) -> Void = { _, _ in }
   ) async -> Result {
-    let (before, result, after) = await server.withIsolation { ($0.report, call($0), $0.report) }
+    let (before, result, after) = await server.withIsolation { server in
+      CallMonitor.beginCall()
+      return (server.report, call(server), server.report)
+    }
     var event = Trace.Event.changed(id, handler: handler, from: before, to: after)
     describe(&event, result)
     network.record(event, for: id)

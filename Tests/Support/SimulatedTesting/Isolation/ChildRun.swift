@@ -79,7 +79,7 @@ package final class ChildRun: Sendable {
     ProcessGuard.enableLineBuffering()
     ProcessGuard.exitWhenOrphaned()
     ProcessGuard.limit(memory: 2 << 30, fileSize: StepLauncher.outputLimit)
-    Watchdog.start(cpuLimit: StepLauncher.cpuLimit)
+    Watchdog.start(cpuLimit: TimeLimit.step)
     RunLog.start(.simulating)
     Todo.onReached { [self] step, _, _ in exit { $0.unimplementedStep = step } }
   }

@@ -90,9 +90,9 @@ package struct TestProcess: Sendable {
     let crash = CrashLog(log, signal: signal, paths: paths.swiftFiles, testPaths: testPaths)
     let position = crash.position.map { " at \($0)" } ?? ""
     let text =
-      if let reason = crash.hangReason {
+      if let reason = crash.exceededLimit?.hangReason {
         "The test hung\(position): \(reason)."
-      } else if log.contains(HangDetector.Hang.outOfCPUTime.rawValue) {
+      } else if crash.exceededLimit == .cpuTime {
         "The test reached its limit on CPU time. Try fewer seeds."
       } else {
         "The test crashed\(position): \(crash.reason)."

@@ -1,0 +1,45 @@
+internal import Foundation
+internal import Platform
+internal import Simulator
+
+/// A limit at which a child process stops the code that it's running.
+package enum ExceededLimit: CaseIterable, Sendable {
+  /// One call computed for too long.
+  case loop
+  case blocked
+  /// The whole step computed for too long.
+  case cpuTime
+  case memory
+  /// One run took too many of the simulator's steps.
+  case simulationSteps
+
+  /// What the child prints before it traps, so that its parent can tell which limit it was.
+  package var marker: String {
+    switch self {
+    case .loop: "watchdog: this job computes without ever suspending"
+    case .blocked: "watchdog: this job blocks its thread"
+    case .cpuTime: "watchdog: this process used up its CPU time"
+    case .memory: ProcessGuard.memoryLimitMessage
+    case .simulationSteps: SimulationError.stepLimitMarker
+    }
+  }
+
+  /// Finds the first marker in a child's output. The code can keep running, and reach another limit.
+  package init?(markedIn output: String) {
+    let found: [(limit: ExceededLimit, start: String.Index)] = Self.allCases.compactMap { limit in
+      output.range(of: limit.marker).map { (limit, $0.lowerBound) }
+    }
+    guard let first = found.min(by: { $0.start < $1.start }) else { return nil }
+    self = first.limit
+  }
+
+  /// Why a call never returned, or nil if this limit doesn't show that the code hung.
+  package var hangReason: String? {
+    switch self {
+    case .loop: "it keeps running without ever suspending (an infinite loop?)"
+    case .blocked: "it blocks its thread, so nothing else can run"
+    case .simulationSteps: "it keeps suspending without ever finishing"
+    case .cpuTime, .memory: nil
+    }
+  }
+}
