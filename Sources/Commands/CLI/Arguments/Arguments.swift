@@ -1,4 +1,5 @@
 internal import Curriculum
+package import Feedback
 package import Grading
 internal import Platform
 internal import Tracing
@@ -8,12 +9,14 @@ package struct Arguments: Hashable {
   private let commandName: String
   package private(set) var positionals: [String] = []
   private(set) var flags: Set<String> = []
-  /// Each option's value, or for `--of`, its last one.
+  /// Each option's last value.
   package private(set) var values: [String: String] = [:]
   /// Every value of `--of`, if the subcommand is to run more than one answer.
   package private(set) var learnerFolders: [String] = []
+  /// The options that were given again with another value, and the values that this replaced.
+  private(set) var replacedValues: [String: [String]] = [:]
 
-  /// - Throws: `UsageError` for an unknown option, a missing or second value, or an extra argument.
+  /// - Throws: `UsageError` for an unknown option, a missing value, or an extra argument.
   init(_ arguments: [String], command: Subcommand) throws {
     self.commandName = command.name
     var remaining = arguments[...]
@@ -33,13 +36,14 @@ package struct Arguments: Hashable {
         flags.insert(option.name)
         continue
       }
-      guard let value = parts.count == 2 ? parts[1] : remaining.popFirst() else {
+      if parts.count == 1, remaining.first.map(Self.isOption) ?? true {
         throw UsageError("Missing value for '\(option.term)'.")
       }
+      let value: String = parts.count == 2 ? parts[1] : remaining.removeFirst()
       if option.term == Subcommand.HelpEntry.learnerFolders.term {
         learnerFolders.append(value)
-      } else if values[option.name] ?? value != value {
-        throw UsageError("\(option.name) takes only one value, but it was given more than once.")
+      } else if let earlier = values[option.name], earlier != value {
+        replacedValues[option.name, default: []].append(earlier)
       }
       values[option.name] = value
     }
@@ -49,12 +53,38 @@ package struct Arguments: Hashable {
     }
   }
 
+  /// Returns whether a word is an option of any subcommand, and so isn't meant as a value.
+  private static func isOption(_ word: String) -> Bool {
+    let name: String = Aliases.options.current(String(word.prefix { $0 != "=" }))
+    return Subcommand.all.flatMap(\.options).contains { $0.name == name }
+  }
+
+  /// An equivalent command line, without the replaced values.
+  var words: [String] {
+    var words: [String] = [commandName] + positionals + flags.sorted()
+    for (name, last) in values.sorted(by: <) {
+      for value in name == "--of" && !learnerFolders.isEmpty ? learnerFolders : [last] {
+        words += Self.isOption(value) ? ["\(name)=\(value)"] : [name, value]
+      }
+    }
+    return words
+  }
+
   package func has(_ option: String) -> Bool { flags.contains(option) || values[option] != nil }
 
   /// Throws a `UsageError` if `option` is given along with any of `others`.
+  ///
+  /// If a release accepted the combination, call `warn(ignoring:with:on:)` instead.
   package func reject(_ option: String, with others: String...) throws {
     guard has(option), let other = others.first(where: has) else { return }
     throw UsageError("\(option) and \(other) can't be used together.")
+  }
+
+  /// Warns that each of `options` that was given has no effect together with `cause`.
+  package func warn(ignoring options: [String], with cause: String, on console: Console) {
+    for option in options where has(option) {
+      console.writeWarning("\(option) has no effect with \(cause).")
+    }
   }
 
   /// Whether to run the learner's code or the reference solution.

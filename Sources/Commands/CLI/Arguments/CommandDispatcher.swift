@@ -43,6 +43,12 @@ package struct CommandDispatcher {
       topic = command.name
       let arguments = try Arguments(
         Array(words.dropFirst(command.name.isEmpty ? 0 : 1)), command: command)
+      for (option, values) in arguments.replacedValues.sorted(by: { $0.key < $1.key }) {
+        for value in values {
+          console.writeWarning(
+            "\(option) \(value) has no effect, because \(option) is given again.")
+        }
+      }
       var context = try makeContext()
       context.runCommand = { [commands] words, context in
         await CommandDispatcher(commands: commands, console: context.console).run(words) { context }
@@ -53,7 +59,8 @@ package struct CommandDispatcher {
           ? arguments.values[Subcommand.HelpEntry.learnerFolder.name] : nil
         return try await command.run(arguments, learnerFolder.map(context.forLearner) ?? context)
       } catch let required as ExecutableRequired {
-        try CurrentProcess.exec(try await ChapterBuilder(context).executable(required), words)
+        let executable: URL = try await ChapterBuilder(context).executable(required)
+        try CurrentProcess.exec(executable, arguments.words)
       }
     } catch let error as UsageError {
       let help = Invocation.of("help \(topic)").trimmed

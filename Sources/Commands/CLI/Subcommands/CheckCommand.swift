@@ -35,7 +35,9 @@ extension Subcommand {
         + "a step, --debug and --prepare-debug use its first failure.",
     ], maxPositionals: 2
   ) { arguments, context in
-    try arguments.reject("--of", with: "--solution")
+    if arguments.has("--solution") {
+      arguments.warn(ignoring: ["--of"], with: "--solution", on: context.console)
+    }
     let rule = try RuleSelection(arguments.positionals, chapters: context.chapters)
     let selection =
       try rule.map { try ChapterSelection($0.step.number, chapters: context.chapters) }

@@ -35,14 +35,15 @@ extension Subcommand {
     let selection = try arguments.selection()
     let seed = try arguments.seed()
     let client = RunnerClient(context)
-    func reject(_ options: String...) throws {
-      guard let option = options.first(where: arguments.has) else { return }
-      throw UsageError("'explore \(selection.number)' doesn't take \(option).")
+    func ignore(_ options: String...) {
+      arguments.warn(ignoring: options, with: "'explore \(selection.number)'", on: context.console)
     }
     switch (selection.chapter.number, selection.step?.number) {
     case (2, nil):
-      try reject("--model", "--solution")
-      try arguments.reject("--threads", with: "--seed", "--tasks")
+      ignore("--model", "--solution")
+      if arguments.has("--threads") {
+        arguments.warn(ignoring: ["--seed", "--tasks"], with: "--threads", on: context.console)
+      }
       let tasks = try arguments.integer("--tasks", in: 1...12) ?? 2
       let width = context.console.style.width
       context.console.write(
@@ -50,13 +51,13 @@ extension Subcommand {
           ? RealThreads.lines() : try RacyCounter.lines(seed: seed, tasks: tasks, width: width))
       return 0
     case (2, "2.2"):
-      try reject("--model", "--threads")
+      ignore("--model", "--threads")
       let tasks = try arguments.integer("--tasks", in: 1...12) ?? 2
       let request = RunnerRequest(
         .explore, selection.chapter, step: selection.step, [.seed: seed ?? 7, .tasks: tasks])
       return try await client.show(request, target: arguments.gradingTarget)
     case (6, nil):
-      try reject("--tasks", "--threads")
+      ignore("--tasks", "--threads")
       let model = arguments.values["--model"] ?? "sequential"
       guard models.contains(model) else {
         throw UsageError("Unknown model '\(model)'. Choose from: \(modelList).")
@@ -64,7 +65,7 @@ extension Subcommand {
       let request = RunnerRequest(.explore, selection.chapter, [.model: model, .seed: seed ?? 1])
       return try await client.show(request, target: .solution)
     case (7, nil):
-      try reject("--seed", "--tasks", "--threads", "--model")
+      ignore("--seed", "--tasks", "--threads", "--model")
       return try await client.show(RunnerRequest(.explore, selection.chapter), target: .solution)
     default:
       throw UsageError(

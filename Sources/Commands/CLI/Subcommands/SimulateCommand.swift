@@ -81,8 +81,6 @@ extension Subcommand {
     if chapter.scenarios.isEmpty, let option = clusterOptions.first(where: arguments.has) {
       throw UsageError("\(option) works only with \(clusterChapters).")
     }
-    // `--checker mine` runs the learner's checker, even on the solution's cluster.
-    if arguments.values["--checker"] != "mine" { try arguments.reject("--of", with: "--solution") }
     let target = arguments.gradingTarget
     let seed = try arguments.seed()
     let maxServers = chapter.scenarios.map(\.servers.upperBound).max() ?? 5
@@ -93,6 +91,7 @@ extension Subcommand {
     let page = namedPage ?? (arguments.has("--open") ? defaultPage : nil)
     let output = try outputOptions(from: arguments, chapter: chapter, page)
     let client = RunnerClient(context)
+    if !arguments.has("--live") { warnAboutSimulationOptions(arguments, on: context.console) }
     if chapter.simulation?.kind == .clients, servers != nil {
       throw UsageError("Chapter \(chapter.number) has no servers.")
     }
@@ -130,6 +129,17 @@ extension Subcommand {
     context.console.write("")
     return try await client.show(
       RunnerRequest(.judge, checker.chapter, [.history: history.path]), target: checker.target)
+  }
+
+  /// Warns about the options that have no effect. With `--live`, the process that serves the page
+  /// calls this, so that the warnings appear only once.
+  package static func warnAboutSimulationOptions(_ arguments: Arguments, on console: Console) {
+    let isLive: Bool = arguments.has("--live")
+    if isLive { arguments.warn(ignoring: ["--checker"], with: "--live", on: console) }
+    // `--checker mine` runs the learner's checker, even on the solution's cluster.
+    if arguments.has("--solution"), isLive || arguments.values["--checker"] != "mine" {
+      arguments.warn(ignoring: ["--of"], with: "--solution", on: console)
+    }
   }
 
   private static func parseScenario(from arguments: Arguments, chapter: Chapter) throws -> String {
@@ -175,7 +185,7 @@ extension Subcommand {
       guard port == nil else { throw UsageError("--page requires --live.") }
       return nil
     }
-    try arguments.reject("--live", with: "--html", "--svg", "--trace", "--diagram", "--checker")
+    try arguments.reject("--live", with: "--html", "--svg", "--trace", "--diagram")
     return port ?? 0
   }
 

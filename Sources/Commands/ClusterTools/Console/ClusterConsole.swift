@@ -159,7 +159,9 @@ struct ClusterConsole: Sendable {
 
 extension ClusterCommands {
   static func cluster(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32 {
-    try arguments.reject("--page", with: "--no-page")
+    if arguments.has("--page") {
+      arguments.warn(ignoring: ["--no-page"], with: "--page", on: context.console)
+    }
     let chapters = Curriculum.chapters(with: .cluster)
     var plan = try LocalCluster.Plan(
       command: "cluster", arguments, chapters: chapters, context: context)

@@ -20,12 +20,15 @@ extension LocalCluster.Plan {
       folder: context.url(".workbook/\(command)"), root: context.root,
       isTraced: arguments.values["--trace"] != nil || arguments.values["--html"] != nil)
     learnerFolders = arguments.learnerFolders
-    let count: Int = learnerFolders.count + (target == .solution ? 1 : 0)
+    let count: Int = learnerFolders.count
     guard count <= serverCount else {
       let advice: String =
         count > 9 ? "Run them in groups of at most 9." : "Add --servers \(count | 1)."
-      let answers: String = "\(count) answers" + (target == .solution ? ", with the solution," : "")
-      throw UsageError("There are \(answers) for \(serverCount) servers. \(advice)")
+      throw UsageError("There are \(count) answers for \(serverCount) servers. \(advice)")
+    }
+    if count == serverCount {
+      arguments.warn(
+        ignoring: ["--solution"], with: "an answer for every server", on: context.console)
     }
     writtenBy = arguments.values["--written-by"]
     guard let writtenBy else { return }

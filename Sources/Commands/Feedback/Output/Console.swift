@@ -92,6 +92,11 @@ package final class Console: Sendable {
     }
   }
 
+  /// Writes a warning to standard error. It may quote a user's text.
+  package func writeWarning(_ text: String) {
+    writeError("Warning: \(text.escapingControlCharacters)")
+  }
+
   package func clear() {
     if isInteractive { output("\u{1B}[2J\u{1B}[3J\u{1B}[H") }
   }
