@@ -11,6 +11,8 @@ package enum ChapterResult: Sendable {
 }
 
 extension [StepResult] {
+  package var passingSteps: [Step] { filter { $0.status == .passed }.map(\.step) }
+
   /// The result of the step to work on next, or nil if the chapter is done.
   ///
   /// A step that already calls a later step's code only has to wait for it, so the unfinished steps
@@ -19,7 +21,7 @@ extension [StepResult] {
     let unfinished: [StepResult] = filter { !$0.isComplete }
     return unfinished.first { result in
       !unfinished.contains {
-        $0.step.id > result.step.id && $0.step.id == result.unimplementedStepID
+        $0.step.id > result.step.id && $0.step.id == result.unfinishedStep?.id
       }
     }
   }

@@ -11,7 +11,8 @@ final class ChapterCertifier: Sendable {
   /// The cached form of a step's result or a compile error.
   enum Outcome: Codable, Hashable, Sendable {
     case graded(
-      StepResult.Status, violation: RuleViolation?, unimplementedStep: String?, notes: [String],
+      StepResult.Status, violation: RuleViolation?, diagnosis: StepResult.Diagnosis?,
+      notes: [String],
       location: FaultLocation?)
     case compileError(String)
   }
@@ -106,10 +107,10 @@ final class ChapterCertifier: Sendable {
       }
       switch try await outcome(of: &candidate, on: step) {
       case .compileError(let error): return .doesNotCompile(error)
-      case .graded(let status, let violation, let unimplemented, let notes, let location):
+      case .graded(let status, let violation, let diagnosis, let notes, let location):
         results.append(
           StepResult(
-            step: step, status: status, violation: violation, unimplementedStep: unimplemented,
+            step: step, status: status, violation: violation, diagnosis: diagnosis,
             notes: notes))
         results[results.count - 1].location = location
       }
@@ -126,7 +127,7 @@ final class ChapterCertifier: Sendable {
 
   /// The outcome of a step that passed without reaching a `todo`.
   private static let passed = Outcome.graded(
-    .passed, violation: nil, unimplementedStep: nil, notes: [], location: nil)
+    .passed, violation: nil, diagnosis: nil, notes: [], location: nil)
 
   private func passes(_ stub: Candidate, _ step: Step) async throws -> Bool {
     let key = stub.key(for: step)
@@ -176,7 +177,7 @@ final class ChapterCertifier: Sendable {
     violation?.trace = []
     violation?.diagram = nil
     let outcome = Outcome.graded(
-      result.status, violation: violation, unimplementedStep: result.unimplementedStep,
+      result.status, violation: violation, diagnosis: result.diagnosis,
       notes: result.notes, location: result.location)
     // The system can kill a process, and CPU time varies a little from run to run, so cache a
     // crash or a timeout only if it's expected.

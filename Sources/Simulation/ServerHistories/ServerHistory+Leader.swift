@@ -184,7 +184,7 @@ extension ServerHistory {
     let end = start + request.entries.count
     let knownCommit = min(report.commitIndex, report.matchIndex[peer] ?? 0)
     try history.expect(
-      .request, "The request doesn't match S1's state.",
+      .request, "The request doesn't match S1's state.", [Fact("given", "prevLogIndex \(start)")],
       equal: ComparedValue("term", expected: report.currentTerm, actual: request.term),
       ComparedValue("prevLogTerm", expected: log.term(at: start), actual: request.prevLogTerm) {
         $0.shortDescription

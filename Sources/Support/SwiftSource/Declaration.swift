@@ -33,7 +33,6 @@ package struct Declaration: Sendable {
   package var key: String { "\(owner ?? "").\(function?.signature ?? name)" }
   /// The text of each token, without comments or formatting.
   package var code: [String] { tokens.code }
-  package var isUnimplemented: Bool { tokens.callsTodo || function?.tokens.count == 2 }
 
   package var isStoredProperty: Bool {
     guard keyword == "var" || keyword == "let" else { return false }

@@ -77,11 +77,6 @@ extension ReferenceSolution {
       listing.map { $0.body.map(indented) ?? finalLines } ?? skeleton
     }
 
-    /// Returns whether a learner's function calls `todo` or is still the placeholder.
-    package func isUnwritten(_ function: SourceFile.Function) -> Bool {
-      function.tokens.callsTodo || isPlaceholder(function)
-    }
-
     /// Returns whether a learner's function is the placeholder, ignoring comments and formatting.
     package func isPlaceholder(_ function: SourceFile.Function) -> Bool {
       listings[0].placeholder.map(function.hasBody) ?? false
@@ -90,7 +85,7 @@ extension ReferenceSolution {
     /// Returns whether a learner's function has no code but the placeholder or this step's `todo`.
     ///
     /// Only the step's number has to match, because titles change between editions.
-    package func isUntouched(_ function: SourceFile.Function) -> Bool {
+    package func isSkeleton(_ function: SourceFile.Function) -> Bool {
       guard !hasPlaceholder else { return isPlaceholder(function) }
       return function.isOnlyTodo && function.tokens.code[3].contains("\(step) ")
     }
@@ -110,8 +105,10 @@ extension ReferenceSolution {
 }
 
 extension SourceFile.Function {
-  /// Whether the body is nothing but a call to `todo`.
-  package var isOnlyTodo: Bool { tokens.callsTodo && tokens.code.count == 6 }
+  /// Whether the body is nothing but a call to `todo`, so that replacing it loses no code.
+  package var isOnlyTodo: Bool {
+    ImplementationState(of: self) == .unwritten && tokens.code.count == 6
+  }
 
   /// Returns whether the body is the given code, ignoring comments and formatting.
   package func hasBody(_ lines: [String]) -> Bool {

@@ -27,12 +27,4 @@ extension ArraySlice<Token> {
       return isTrailingComma || token.text == ";" ? nil : token.contents ?? token.text
     }
   }
-
-  /// Whether the code calls the workbook's `todo` function.
-  package var callsTodo: Bool {
-    indices.dropFirst().dropLast(2).contains { index in
-      self[index].text == "todo" && self[index].isActive && self[index - 1].text != "."
-        && self[index + 1].text == "(" && self[index + 2].text == Token.literal
-    }
-  }
 }

@@ -102,7 +102,7 @@ actor Gradebook {
     if isWholeChapter { results = try await finish(chapter: id.chapter) }
     guard !isWholeChapter || failsRun(result, among: results) else { return .skipped(reason: note) }
     let hint = Invocation.of(
-      "hint \(result.earlierFailure?.id ?? result.unimplementedStepID ?? id)")
+      "hint \(result.nextStepID)")
     return .unfinished(
       reason: "\(result.step.heading): \(note).\nIf you're stuck, run `\(hint)`.",
       at: result.position)
@@ -117,7 +117,7 @@ actor Gradebook {
     else { return false }
     return !selection.isWholeWorkbook
       || result.step.id.chapter == 1 && results.allSatisfy { $0.status == .todo }
-        && Curriculum.chapters.allSatisfy(hasEveryTodo)
+        && Curriculum.chapters.allSatisfy(isUnwritten)
   }
 
   /// Returns whether this is the first of a step's tests to report its failure.
@@ -188,14 +188,15 @@ actor Gradebook {
     return [""] + all.lines(style: style)
   }
 
-  /// Returns whether the chapter still has all of its `todo` calls.
+  /// Returns whether the learner has written none of the chapter's steps.
   ///
   /// A `todo` status isn't enough to tell, because an implemented step also gets that status if it
   /// depends on an unimplemented step.
-  private func hasEveryTodo(_ chapter: Chapter) -> Bool {
-    func todoCount(_ text: String?) -> Int { text?.ranges(of: "todo(\"").count ?? 0 }
-    return todoCount(try? context.read(chapter.statePath))
-      >= todoCount(try? context.solution(of: chapter).skeleton)
+  private func isUnwritten(_ chapter: Chapter) -> Bool {
+    guard let solution = try? context.solution(of: chapter) else { return false }
+    let files = Submission(chapter: chapter, context: context).renamed.sourceFiles
+    return chapter.steps.compactMap { solution.state(ofStep: $0.number, in: files) }
+      .allSatisfy { $0 == .unwritten }
   }
 }
 

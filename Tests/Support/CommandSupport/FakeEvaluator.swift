@@ -13,11 +13,19 @@ struct FakeEvaluator: SubmissionEvaluator {
     try errors(submission.sources.values.joined())
   }
 
-  func passingSteps(among steps: [Step], in submission: Submission, context: CommandContext)
-    -> [Step]
+  func results(of steps: [Step], in submission: Submission, context: CommandContext)
+    -> [StepResult]
   {
     let text = submission.sources.values.joined()
-    return steps.filter { passes($0, text) }
+    return steps.map { StepResult(step: $0, status: passes($0, text) ? .passed : .failed) }
+  }
+}
+
+extension SubmissionEvaluator {
+  func passingSteps(among steps: [Step], in submission: Submission, context: CommandContext)
+    async throws -> [Step]
+  {
+    try await results(of: steps, in: submission, context: context).passingSteps
   }
 }
 

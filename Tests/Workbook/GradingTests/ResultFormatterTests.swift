@@ -21,7 +21,8 @@ import Testing
 
   @Test func `an unimplemented step shows its source location`() {
     let result = StepResult(
-      step: step, status: .todo, position: position, unimplementedStep: "1.2 Concurrent reads")
+      step: step, status: .todo, position: position,
+      diagnosis: .unfinished(UnfinishedStep(Step("1.2", "Concurrent reads", []))))
     #expect(
       formatted(result)
         == "  ○ 1.2  Concurrent reads: not implemented yet (Chapters/01-Tasks/State.swift:38)")
@@ -29,7 +30,8 @@ import Testing
 
   @Test func `a blocked step names the step it depends on`() {
     let result = StepResult(
-      step: step, status: .todo, position: position, unimplementedStep: "1.1 Sequential awaits")
+      step: step, status: .todo, position: position,
+      diagnosis: .unfinished(UnfinishedStep(Step("1.1", "Sequential awaits", []))))
     #expect(
       formatted(result)
         == "  ○ 1.2  Concurrent reads: blocked until you implement step 1.1 Sequential awaits "

@@ -46,6 +46,10 @@ import Testing
         "  ✓ 9.1  A step, passing so far (the remaining checks need step 9.4)"
       ]
     )
+    for (last, steps) in [("9.5", "9.4 and 9.5"), ("9.6", "9.4 to 9.6")] {
+      let note: String? = makeResult([.needs(step: last), laterStep]).remainingChecksNote
+      #expect(note == "the remaining checks need steps \(steps)")
+    }
     let crash = makeResult([.needs(step: "9.4"), checkingLine], exitStatus: .signaled(4))
     #expect(crash.status == .crashed)
   }

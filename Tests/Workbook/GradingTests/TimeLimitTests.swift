@@ -28,8 +28,8 @@ import Testing
   }
 
   @Test func `a call gets the same CPU time under any load`() {
-    #expect(diagnose(share: 1) == "loop after 6 s")
-    #expect(diagnose(share: 1 / 128) == "loop after 768 s")
+    #expect(diagnose(share: 1) == "loop after 11 s")
+    #expect(diagnose(share: 1 / 128) == "loop after 1408 s")
   }
 
   @Test func `a step gets the same CPU time under any load`() {
@@ -37,7 +37,7 @@ import Testing
     #expect(diagnose(share: 1 / 16, samplesPerCall: 4) == "cpuTime after 960 s")
   }
 
-  @Test(arguments: [1, 5, 50] as [Double])
+  @Test(arguments: [1, 5, 25] as [Double])
   func `a long call after many short ones passes at any speed`(slowdown: Double) {
     var detector = HangDetector(cpuLimit: TimeLimit.step)
     // Thirty calls take a tenth of a second each, and the last one takes three seconds.

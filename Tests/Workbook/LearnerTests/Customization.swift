@@ -26,7 +26,9 @@ enum Customization: CaseIterable {
     let bodies: [(function: SourceFile.Function, lines: [String])] = solution.regions.flatMap {
       region in
       solution.implementations(of: region, in: [path: file]).compactMap { _, declaration in
-        guard let function = declaration.function, !region.isUnwritten(function) else { return nil }
+        guard let function = declaration.function, region.state(of: function) != .unwritten else {
+          return nil
+        }
         let isMember: Bool = declaration.owner == "State" && !declaration.has("static")
         let reminders: [String] = file.body(of: function).prefix { $0.contains(/^ *\/\//) }
         let statement: String = hasHelper && isMember ? "_ = myHelper()" : "_ = 1"

@@ -22,6 +22,7 @@ struct GeneratedLearner: CustomStringConvertible {
   /// A folder in `Tests/Mutants`, or nil for the solution's design.
   private(set) var design: String?
   private(set) var bugs: [Bug] = []
+  private(set) var habit: TodoHabit = .deletesThem
   private(set) var files: [String: String]
 
   var chapter: Chapter { state.chapter }
@@ -29,7 +30,7 @@ struct GeneratedLearner: CustomStringConvertible {
   var description: String {
     let unwritten: String = state.unwritten.map(\.number).joined(separator: " ")
     return "\(name) (chapter \(chapter.number), \(design ?? "the solution's design"), "
-      + "unwritten [\(unwritten)], bugs \(bugs.map(\.name)))"
+      + "unwritten [\(unwritten)], bugs \(bugs.map(\.name)), \(habit))"
   }
 
   /// Creates a correct answer with no optional work, in this chapter or any earlier one.
@@ -62,6 +63,13 @@ struct GeneratedLearner: CustomStringConvertible {
     for _ in 0..<count {
       if try rng.oneIn(4) || !addMutant(from: catalog, using: &rng) { try addTrap(using: &rng) }
     }
+    // This gives each chapter every habit, and pairs the habits with every `Customization`.
+    try adopt(TodoHabit.allCases[(seed / 10 + seed % 10 / 2) % TodoHabit.allCases.count])
+  }
+
+  mutating func adopt(_ habit: TodoHabit) throws {
+    self.habit = habit
+    files[chapter.statePath] = try habit.applied(to: files[chapter.statePath] ?? "", in: chapter)
   }
 
   /// Applies a mutant whose diff fits the code that's written, and returns whether there was one.

@@ -57,6 +57,12 @@ struct LearnerSession {
     await run(["check", "\(selection)", "--of", folder])
   }
 
+  /// Returns the numbers of the steps that `diff` calls unimplemented.
+  func unimplementedInDiff() async -> [String] {
+    await run(["diff", "\(learner.chapter.number)", "--of", folder]).text
+      .matches(of: /(?m)^(\d+\.\d+) .*: not implemented yet$/).map { String($0.1) }
+  }
+
   /// Returns the verdicts in the board's JSON.
   func board() async throws -> [String: Verdict] {
     struct Entry: Decodable {

@@ -17,7 +17,7 @@ struct RewriteSession {
     /// If false, every step passes.
     private let grades: Bool
     private let errors: Mutex<[Submission: [String]]> = Mutex([:])
-    private let verdicts: Mutex<[Submission: [Step: Bool]]> = Mutex([:])
+    private let verdicts: Mutex<[Submission: [Step: StepResult]]> = Mutex([:])
 
     init(grades: Bool) { self.grades = grades }
 
@@ -28,19 +28,19 @@ struct RewriteSession {
       return found
     }
 
-    func passingSteps(among steps: [Step], in code: Submission, context: CommandContext)
-      async throws -> [Step]
+    func results(of steps: [Step], in code: Submission, context: CommandContext)
+      async throws -> [StepResult]
     {
-      guard grades else { return steps }
+      guard grades else { return steps.map { StepResult(step: $0, status: .passed) } }
       let unknown: [Step] = verdicts.withLock { all in steps.filter { all[code]?[$0] == nil } }
       if !unknown.isEmpty {
-        let passing: [Step] = try await ToolchainEvaluator()
-          .passingSteps(among: unknown, in: code, context: context)
-        verdicts.withLock {
-          for step in unknown { $0[code, default: [:]][step] = passing.contains(step) }
+        for result in try await ToolchainEvaluator().results(
+          of: unknown, in: code, context: context)
+        {
+          verdicts.withLock { $0[code, default: [:]][result.step] = result }
         }
       }
-      return verdicts.withLock { all in steps.filter { all[code]?[$0] == true } }
+      return verdicts.withLock { all in steps.compactMap { all[code]?[$0] } }
     }
   }
 

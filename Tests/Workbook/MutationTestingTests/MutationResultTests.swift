@@ -41,7 +41,7 @@ import Testing
         == .rejected(step: "1.3", rule: "1.3.a", message: "It failed."))
     let optionalStep = Curriculum.chapters[3].steps[10]
     let skipped = StepResult(
-      step: optionalStep, status: .todo, unimplementedStep: optionalStep.heading)
+      step: optionalStep, status: .todo, diagnosis: .unfinished(UnfinishedStep(optionalStep)))
     #expect(
       MutationResult(mutant: mutant("m", brokenRule: nil), grade: .results([skipped])).status
         == .accepted)

@@ -109,7 +109,7 @@ extension Chapter {
     #expect(results.map(\.step) == chapter.steps)
     for result in results {
       #expect(result.status == .todo, "\(result.step.heading)")
-      let unimplemented = try #require(result.unimplementedStep)
+      let unimplemented = try #require(result.unfinishedStep?.heading)
       let headings = chapter.steps.map(\.heading)
       let index = try #require(headings.firstIndex(of: unimplemented))
       // A step may depend on an earlier step's handlers, but never on a later step's.

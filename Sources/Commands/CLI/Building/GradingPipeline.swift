@@ -127,6 +127,8 @@ package struct GradingPipeline: Sendable {
       files.allSatisfy({ (try? context.read($0.path)) == $0.text })
     else { return nil }
     return .graded(
-      chapter.steps.map { StepResult(step: $0, status: .todo, unimplementedStep: $0.heading) })
+      chapter.steps.map {
+        StepResult(step: $0, status: .todo, diagnosis: .unfinished(UnfinishedStep($0)))
+      })
   }
 }

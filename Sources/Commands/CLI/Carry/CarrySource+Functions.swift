@@ -12,10 +12,18 @@ extension CarrySource {
     else {
       throw .unclear(found.title, at: position(of: found))
     }
-    let isPlaceholder =
-      skeleton.matching(found).first?.function?.tokens.code == found.function?.tokens.code
-    guard !found.isUnimplemented, !isPlaceholder else { throw .unimplemented }
-    return found
+    switch state(of: found) {
+    case .written: return found
+    case .callsTodo where step(forKey: key).map(finishedSteps.contains) == true: return found
+    default: throw .unimplemented
+    }
+  }
+
+  private func state(of declaration: Declaration) -> ImplementationState {
+    guard let function = declaration.function else { return declaration.state }
+    let original: SourceFile.Function? = skeleton.matching(declaration).first?.function
+    return ImplementationState(
+      of: function, isPlaceholder: original?.tokens.code == function.tokens.code)
   }
 
   /// Returns the stored property that the learner added at a position.

@@ -13,7 +13,7 @@ struct ChapterCarry {
   private let verifier: RewriteVerifier
   private let rewrite: ChapterRewrite
   private let solution: ReferenceSolution
-  private let sources: [Int: CarrySource]
+  private var sources: [Int: CarrySource]
   /// Why each of the other earlier chapters couldn't be read.
   private let problems: [String]
   /// The learner's files, with the current edition's names, and the solution's, by file name.
@@ -63,7 +63,26 @@ struct ChapterCarry {
     if sources.isEmpty, let problem = problems.last {
       throw WorkbookError(problem + " Nothing was changed.")
     }
-    for problem in problems where carriesDeclarations { context.console.writeError(problem) }
+    for problem in problems { context.console.writeError(problem) }
+    var graded: ChapterCarry = self
+    for earlier in Curriculum.chapters {
+      guard let source = sources[earlier.number],
+        source.declarations.contains(where: { $0.state == .callsTodo })
+      else { continue }
+      graded.sources[earlier.number]?.finishedSteps = try await finishedSteps(of: earlier)
+    }
+    return try await graded.verifyAndWrite()
+  }
+
+  /// Returns the steps of an earlier chapter that get a verdict, and whose `todo` no check reaches.
+  private func finishedSteps(of earlier: Chapter) async throws -> Set<StepID> {
+    let code: Submission = Submission(chapter: earlier, context: context)
+    let results: [StepResult] = try await verifier.results(of: earlier.steps, in: code)
+    let graded: [StepID] = results.filter { $0.status != .todo }.map(\.step.id)
+    return Set(graded).subtracting(results.compactMap(\.unfinishedStep?.id))
+  }
+
+  private func verifyAndWrite() async throws -> [String] {
     var heldBack: [StepID: Regression] = [:]
     var carrier = makeCarrier(holdingBack: heldBack)
     let failing = try await failingSteps(carriedBy: carrier)
@@ -85,7 +104,7 @@ struct ChapterCarry {
     {
       var cautious = self
       cautious.carriesDeclarations = false
-      return try await cautious.run()
+      return try await cautious.verifyAndWrite()
     }
     var record = CarryRecord.read(for: chapter, context: context)
     var summary = CarrySummary(carrier: carrier, chapter: chapter, style: context.console.style)

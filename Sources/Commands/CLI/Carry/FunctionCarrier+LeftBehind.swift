@@ -44,7 +44,7 @@ extension FunctionCarrier {
       guard let number = region.starter.flatMap({ StepID($0.step) })?.chapter,
         let source = sources[number], let function = try? source.function(region.declaration.key),
         solution.implementations(of: region, in: later).compactMap(\.declaration.function)
-          .contains(where: region.isUnwritten)
+          .contains(where: { region.state(of: $0) != .written })
       else { return nil }
       let helpers: [Helper] = search(from: source).dependencies(of: function).dropFirst().filter {
         $0.declaration.keyword != "extension" && !keys.contains($0.declaration.key)

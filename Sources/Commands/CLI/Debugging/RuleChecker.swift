@@ -189,10 +189,14 @@ struct RuleChecker {
       let isWhole = transcript.lines.count <= Self.limits.file
       notes.append("\(path) has \(isWhole ? "the whole" : "more of the") run.")
     }
+    var culprit: String = result.stepToFix.heading
+    if case .bugInSharedFunction(let name, _) = result.diagnosis {
+      culprit = "`\(name.escapingControlCharacters)`"
+    }
     let arguments = (result.checkArguments ?? "") + (target == .solution ? " --solution" : "")
     console.write(
       style.advice(
-        (notes + ["Next: fix \(result.stepToFix.heading)."]).joined(separator: " "),
+        (notes + ["Next: fix \(culprit)."]).joined(separator: " "),
         commands: [
           ("\(arguments) --debug", "stop at breakpoints in this run"),
           ("check \(step.number)", "check your fix"),

@@ -42,7 +42,7 @@ struct ChapterDiff {
           in: files[match?.path ?? ""] ?? learnerSource)
       }
       let own = functions.filter { !$0.isRevisited }
-      let isStarted = (own.isEmpty ? functions : own).contains(where: \.isStarted)
+      let isStarted = (own.isEmpty ? functions : own).contains { $0.state != .unwritten }
       let different = (own + functions.filter(\.isRevisited)).filter { !$0.diff.isEmpty }
       return StepDiff(
         step: step, state: different.isEmpty ? .same : isStarted ? .differs : .unimplemented,
@@ -111,7 +111,10 @@ struct ChapterDiff {
     case .same: return ["\(heading): same"]
     case .unimplemented where !isSingleStep: return ["\(heading): not implemented yet"]
     case .unimplemented, .differs:
-      let state = diff.state == .differs ? "differs" : "not implemented yet"
+      var state: String = diff.state == .differs ? "differs" : "not implemented yet"
+      if diff.state == .differs, diff.functions.contains(where: { $0.state == .callsTodo }) {
+        state += ", and still has a `todo`"
+      }
       return [style.bold("\(heading): \(state)")]
         + diff.functions.flatMap { function -> [String] in
           let note =

@@ -9,8 +9,8 @@ struct FunctionDiff {
   let isMissing: Bool
   /// Whether the function belongs to an earlier step.
   let isRevisited: Bool
-  /// Whether the function differs from both the skeleton and the earlier steps' solutions.
-  let isStarted: Bool
+  /// The state of this step's work. An earlier step's solution has none of it.
+  let state: ImplementationState
 
   init(
     _ region: ReferenceSolution.Region, asOf step: String, function: SourceFile.Function?,
@@ -26,8 +26,11 @@ struct FunctionDiff {
       !$0.trimmed.hasPrefix("// TODO:") && !comments.contains($0.trimmed)
     }
     let earlier = region.steps.prefix { $0 != step }.map(region.lines)
-    isStarted =
-      function.map { !region.isUnwritten($0) && !earlier.contains(where: $0.hasBody) } ?? !isMissing
+    if let function {
+      state = earlier.contains(where: function.hasBody) ? .unwritten : region.state(of: function)
+    } else {
+      state = isMissing ? .unwritten : .written
+    }
     // The learner may have extended the function already, so a later version can be a better match.
     let versions = region.steps.dropFirst(earlier.count).map(region.lines)
     let isSame = versions.contains { function?.hasBody($0) == true }

@@ -41,7 +41,7 @@ struct CatchUp {
   func result() async throws -> (code: Submission, solved: [Step]) {
     var (plan, required): (Plan, [Step]) = try await workingPlan()
     // A step can fail because of another one, so give back each one that turns out to work.
-    for step in plan.solved where !isUnwritten(step) {
+    for step in plan.solved where state(of: step) != .unwritten {
       var fewer: Plan = plan
       fewer.solved.removeAll { $0 == step }
       let code: Submission = try code(for: fewer)
@@ -63,7 +63,9 @@ struct CatchUp {
 
   /// Returns the steps after or beside the targets that the learner has written, but that fail.
   func brokenOtherSteps() async throws -> [Step] {
-    let others: [Step] = original.chapter.steps.filter { !targets.contains($0) && isStarted($0) }
+    let others: [Step] = original.chapter.steps.filter {
+      !targets.contains($0) && state(of: $0) ?? .unwritten != .unwritten
+    }
     return try await verifier.failingSteps(among: others, in: original)
   }
 
@@ -72,12 +74,14 @@ struct CatchUp {
   private func workingPlan() async throws -> (plan: Plan, required: [Step]) {
     let all: [Step] = original.chapter.steps
     let solvable: [Step] = targets.filter { !$0.functions.isEmpty }
-    let unwritten: [Step] = solvable.filter(isUnwritten)
+    let unwritten: [Step] = solvable.filter { state(of: $0)?.hasUnwrittenFunction == true }
     // Report misplaced braces before spending time on grading.
     _ = try code(for: Plan(solved: unwritten, included: targets))
     let failed: [Step] = try await verifier.failingSteps(among: all, in: original)
     let required: [Step] = all.filter { targets.contains($0) || !failed.contains($0) }
-    let written: [Step] = all.filter { required.contains($0) || isStarted($0) }
+    let written: [Step] = all.filter {
+      required.contains($0) || state(of: $0) ?? .unwritten != .unwritten
+    }
     var problems: [Regression] = []
     // A function that includes a later step's calls can't pass if that step is broken or waiting.
     for included in [written, required, targets].unique {
@@ -95,17 +99,9 @@ struct CatchUp {
     throw Obstacle.remains(problems[0])
   }
 
-  /// Returns whether each of the functions that a step introduces is still unwritten.
-  private func unwrittenFunctions(of step: Step) -> [Bool] {
-    let files: [String: SourceFile] = original.sourceFiles
-    return solution.regions.filter { $0.step == step.number }.flatMap { region in
-      solution.implementations(of: region, in: files).compactMap(\.declaration.function)
-        .map(region.isUnwritten)
-    }
+  private func state(of step: Step) -> ImplementationState? {
+    solution.state(ofStep: step.number, in: original.sourceFiles)
   }
-
-  private func isUnwritten(_ step: Step) -> Bool { unwrittenFunctions(of: step).contains(true) }
-  private func isStarted(_ step: Step) -> Bool { unwrittenFunctions(of: step).contains(false) }
 
   private func code(for plan: Plan) throws -> Submission {
     let (files, included) = (original.sourceFiles, plan.included.map(\.number))

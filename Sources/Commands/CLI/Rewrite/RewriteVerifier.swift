@@ -28,7 +28,7 @@ final class RewriteVerifier {
   private let context: CommandContext
   private let evaluator: any SubmissionEvaluator
   private var errors: [Submission: [String]] = [:]
-  private var verdicts: [Submission: [Step: Bool]] = [:]
+  private var graded: [Submission: [Step: StepResult]] = [:]
 
   init(_ context: CommandContext) {
     self.context = context
@@ -64,13 +64,19 @@ final class RewriteVerifier {
 
   /// Returns those of the steps that don't pass, which is all of them if the code doesn't compile.
   func failingSteps(among steps: [Step], in submission: Submission) async throws -> [Step] {
-    let unknown = steps.filter { verdicts[submission]?[$0] == nil }
+    let passing: [Step] = try await results(of: steps, in: submission).passingSteps
+    return steps.filter { !passing.contains($0) }
+  }
+
+  /// Returns the steps' results, or none if the code doesn't compile.
+  func results(of steps: [Step], in submission: Submission) async throws -> [StepResult] {
+    let unknown: [Step] = steps.filter { graded[submission]?[$0] == nil }
     if !unknown.isEmpty, try await compileErrors(in: submission).isEmpty {
-      let passing = try await evaluator.passingSteps(
-        among: unknown, in: submission, context: context)
-      for step in unknown { verdicts[submission, default: [:]][step] = passing.contains(step) }
+      for result in try await evaluator.results(of: unknown, in: submission, context: context) {
+        graded[submission, default: [:]][result.step] = result
+      }
     }
-    return steps.filter { verdicts[submission]?[$0] != true }
+    return steps.compactMap { graded[submission]?[$0] }
   }
 
   /// Returns whether verification found that the code doesn't compile, so it couldn't be graded.
@@ -110,7 +116,9 @@ extension Submission {
     var isUnfinished = false
     for region in solution.regions {
       for (path, declaration) in solution.implementations(of: region, in: parsed) {
-        guard let function = declaration.function, region.isUnwritten(function) else { continue }
+        guard let function = declaration.function, region.state(of: function) != .written else {
+          continue
+        }
         bodies[path, default: []].append((function, Array(solution.lines[region.body])))
         if chapter.requiredSteps.contains(where: { $0.number == region.step }) {
           isUnfinished = true

@@ -28,7 +28,7 @@ struct StepReset {
   func resetting(_ step: Step) throws -> Submission {
     try replacing(solution.regions.filter { $0.step == step.number }) { region, function in
       // Leave an existing `todo` alone, even if its title is from an earlier edition.
-      region.isUntouched(function) || isLegacy && function.isOnlyTodo ? nil : skeleton(of: region)
+      region.isSkeleton(function) || isLegacy && function.isOnlyTodo ? nil : skeleton(of: region)
     }
   }
 

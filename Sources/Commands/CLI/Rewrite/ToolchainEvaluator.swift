@@ -20,8 +20,8 @@ struct ToolchainEvaluator: SubmissionEvaluator {
     }
   }
 
-  func passingSteps(among steps: [Step], in submission: Submission, context: CommandContext)
-    async throws -> [Step]
+  func results(of steps: [Step], in submission: Submission, context: CommandContext)
+    async throws -> [StepResult]
   {
     var chapter = submission.chapter
     chapter.steps = steps
@@ -29,13 +29,12 @@ struct ToolchainEvaluator: SubmissionEvaluator {
     let home = try? CommandContext.findRoot(from: context.products, executable: nil)
     var builder = context.withRoot(home ?? context.root)
     builder.executable = context.executable
-    let results = try await builder.withSubmissions([submission]) { context in
+    return try await builder.withSubmissions([submission]) { context in
       if let results = try? await gradePortably(chapter, context: context) { return results }
       var pipeline = GradingPipeline(context, drawsDiagrams: false)
       pipeline.explainsFailures = false
       return try await pipeline.grade(chapter).stepResults
     }
-    return results.filter { $0.status == .passed }.map(\.step)
   }
 
   /// Grades a portable library, which spares the full build a second copy of the workbook.

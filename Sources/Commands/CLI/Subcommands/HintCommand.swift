@@ -93,21 +93,17 @@ struct HintProvider {
 
   /// Returns the first step that still has a `todo` or a placeholder, required steps first.
   private func firstUnimplementedStep() throws -> Step? {
-    let text: String
     do {
-      text = try context.read(chapter.statePath)
+      _ = try context.read(chapter.statePath)
     } catch {
       let problem = try ChapterProblem.find(in: chapter, context: context)
       throw problem.map { WorkbookError($0.message(for: chapter)) } ?? error
     }
     let solution = try context.solution(of: chapter)
-    let files = Submission(chapter: chapter, context: context).sourceFiles
-    let placeholders = solution.regions.filter { region in
-      solution.implementations(of: region, in: files).compactMap(\.declaration.function)
-        .contains(where: region.isPlaceholder)
-    }.map(\.step)
-    return (chapter.requiredSteps + chapter.steps).first {
-      text.contains("todo(\"\($0.number) ") || placeholders.contains($0.number)
+    let files = Submission(chapter: chapter, context: context).renamed.sourceFiles
+    return (chapter.requiredSteps + chapter.steps).first { step in
+      guard let state = solution.state(ofStep: step.number, in: files) else { return false }
+      return state != .written
     }
   }
 

@@ -157,8 +157,8 @@ struct FileMerge {
   ) -> [String] {
     if old.isStep, !own.hasSameCode(as: old) { return answer(base: old, own: own, upstream: new) }
     if new.hasSameCode(as: old) || new.hasSameCode(as: own) {
-      let isUnwritten = old.isStep && new.code != old.code
-      guard isUnwritten || own.code == old.code else { return own.code }
+      let hasNewInstructions = old.isStep && new.code != old.code
+      guard hasNewInstructions || own.code == old.code else { return own.code }
     }
     if own.hasSameCode(as: old) {
       supersededLines += own.code
@@ -182,7 +182,9 @@ struct FileMerge {
   private mutating func answer(base old: SourceChunk, own: SourceChunk, upstream new: SourceChunk)
     -> [String]
   {
-    if own.callsTodo, new.callsTodo, let lines = Self.merge(old.code, own.code, new.code) {
+    if own.state != .written, new.state != .written,
+      let lines = Self.merge(old.code, own.code, new.code)
+    {
       return lines
     }
     guard new.signature != old.signature, new.signature != own.signature else { return own.code }

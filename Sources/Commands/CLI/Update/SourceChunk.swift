@@ -19,11 +19,11 @@ struct SourceChunk {
   var code: [String]
   /// The code without its comments and formatting.
   var tokens: [String] = []
+  var state: ImplementationState = .written
 
   /// Whether this is a function of a skeleton that the learner is meant to implement.
   var isStep: Bool { code.contains { $0.contains("todo(\"") || $0.contains("// TODO: ") } }
 
-  var callsTodo: Bool { tokens.contains("todo") }
   /// A function's tokens before its body.
   var signature: [String] { Array(tokens.prefix { $0 != "{" }) }
   /// A function's lines, up to and including the one that opens its body.
@@ -94,6 +94,6 @@ private struct Splitter {
         key: "\(key) \(keyCounts[key, default: 0])", name: isBrace ? "" : declaration.name,
         kind: kind, owner: isBrace ? declaration.name : declaration.owner,
         comments: Array(file.lines[nextLine..<start]), code: Array(file.lines[start..<end]),
-        tokens: tokens.code))
+        tokens: tokens.code, state: declaration.state))
   }
 }

@@ -78,8 +78,8 @@ struct WorkshopScoreboard {
         let message = "\(stepResult.status.rawValue)\(rule)\(position).\(summary)"
         // A step's diff doesn't include carried or added files.
         let isElsewhere = stepResult.position.map { $0.file != chapter.statePath } ?? false
-        return lines(
-          message, diffing: isElsewhere ? "\(chapter.number)" : stepResult.stepToFix.number)
+        let owner: String = stepResult.location?.owner ?? stepResult.step.number
+        return lines(message, diffing: isElsewhere ? "\(chapter.number)" : owner)
       }
     }
     guard problems.isEmpty else { return problems }

@@ -57,11 +57,13 @@ package actor FailureExplainer {
     }
     guard let location else { return result }
     result.relocate(to: location)
-    result.blamedStep = submission.chapter.steps.first { $0.number == location.owner }
-    if let cause = firstFailure?.location, cause.isConfirmed, location.isConfirmed,
+    if let first = firstFailure, let cause = first.location, cause.isConfirmed,
+      location.isConfirmed,
       cause.suspects.first?.key == location.suspects.first?.key
     {
-      result.sameCauseAs = firstFailure?.step
+      result.diagnosis = .sameCause(as: first.step)
+    } else {
+      result.diagnosis = localizer.diagnosis(of: result)
     }
     return result
   }

@@ -71,6 +71,21 @@ package struct FaultLocalizer: Sendable {
     return location
   }
 
+  /// Returns whose code a located failure points to, or nil if it's the failing step's alone.
+  func diagnosis(of failure: StepResult) -> StepResult.Diagnosis? {
+    guard let location = failure.location,
+      let first = comparison.members(for: location.suspects).first
+    else { return nil }
+    let owner: Step? = comparison.submission.chapter.steps.first { $0.number == location.owner }
+    let contributors: [Step] = comparison.ownership(of: first).contributors
+    // A broken rule is about the failing step's own part of a function, but a crash isn't.
+    let isLocatedCrash: Bool = failure.status != .failed && location.evidence != .guess
+    if contributors.count > 1, owner != nil || isLocatedCrash {
+      return .bugInSharedFunction(name: first.suspect.name, steps: contributors)
+    }
+    return owner.map(StepResult.Diagnosis.bugInStep)
+  }
+
   /// Improves a location by rerunning its check. `launcher` supplies the options of the failed run.
   package func locate(
     _ location: FaultLocation, in step: Step, compiler: SubmissionCompiler?, launcher: StepLauncher
@@ -128,7 +143,7 @@ package struct FaultLocalizer: Sendable {
     _ location: FaultLocation, in step: Step, suspecting cause: FaultLocation?,
     using program: HybridProgram?
   ) async throws -> FaultLocation {
-    guard let program, let check = location.check, let cause, cause.isConfirmed,
+    guard let program, let check = location.check, let cause,
       let cure = comparison.members.first(where: { $0.key == cause.cure }),
       try await program.run(step, check: check, replacing: [cure]) == .passed
     else { return narrow(location, in: step) }
@@ -173,7 +188,7 @@ package struct FaultLocalizer: Sendable {
     let suspects = list.suspects(blaming: members, areConfirmed: isConfirmed)
     // The solution's version ignores a property that the learner added, so it cures the failure
     // even if the bug is in the code that sets that property.
-    let hasOtherWriters = suspects.contains { $0.relation?.hasPrefix("which sets") == true }
+    let hasOtherWriters = suspects.contains { if case .sets = $0.relation { true } else { false } }
     let isCertain: Bool = isConfirmed && !hasOtherWriters
     location.cure = isCertain ? first.key : nil
     // Keep a crash's exact line if it's in the blamed function or one of its helpers.

@@ -34,7 +34,7 @@ struct HybridProgram: Sendable {
     var replaceable = Set(
       traced.filter {
         !$0.isAdded && $0.declaration.isFunction
-          && ($0.isChanged || $0.declaration.tokens.callsTodo)
+          && ($0.isChanged || $0.declaration.state == .unwritten)
       }.map(\.key))
     for attempt in 1...Self.maxCompilations {
       if attempt == Self.maxCompilations { replaceable = [] }

@@ -9,7 +9,9 @@ struct NextStepFinder {
   private let context: CommandContext
 
   init(_ submission: Submission, launcher: StepLauncher, context: CommandContext) {
-    (self.submission, self.launcher, self.context) = (submission, launcher, context)
+    self.submission = submission
+    self.context = context
+    self.launcher = launcher
     self.launcher.writesPages = false
   }
 
@@ -19,14 +21,16 @@ struct NextStepFinder {
   /// blames a later one, so that step looks for the cycle and keeps "Next" for itself.
   func directing(_ failure: StepResult) async -> StepResult {
     var first: StepResult = await addingEarlierFailure(to: failure)
-    var (last, visited): (StepResult, [Step]) = (first, [])
-    while case let next = last.earlierFailure ?? last.stepToFix, next.id > first.step.id {
+    var last: StepResult = first
+    var visited: [Step] = []
+    while last.stepToFix.id > first.step.id {
+      let next: Step = last.stepToFix
       guard !visited.contains(next), let result = await self.failure(of: next) else { return first }
       visited.append(next)
       last = await addingEarlierFailure(to: explained(result))
     }
-    if !visited.isEmpty, last.earlierFailure ?? last.stepToFix == first.step {
-      first.blamedBy = last.step
+    if !visited.isEmpty, last.stepToFix == first.step {
+      first.diagnosis = .blamedInReturn(by: last.step)
     }
     return first
   }
@@ -37,8 +41,8 @@ struct NextStepFinder {
     for step in suspectedSteps(behind: result) where step.id < result.step.id {
       guard let earlier = await failure(of: step) else { continue }
       // The earlier step's checks may have found a bug in a later step, such as this one.
-      if result.blamedStep == nil, await explained(earlier).blamedStep != nil { break }
-      result.earlierFailure = step
+      if result.location?.owner == nil, await explained(earlier).location?.owner != nil { break }
+      result.diagnosis = .earlierFailure(step)
       break
     }
     return result
@@ -46,9 +50,11 @@ struct NextStepFinder {
 
   /// Returns the steps whose code the failing check uses, or none if its own is known to be wrong.
   private func suspectedSteps(behind result: StepResult) -> [Step] {
-    if let owner = result.blamedStep { return [owner] }
     guard let location = result.location else { return [] }
     let chapter: Chapter = submission.chapter
+    // Every step that shares a function crashes in it, so that says nothing about the earliest.
+    if case .bugInSharedFunction = result.diagnosis, result.status != .failed { return [] }
+    if let owner = location.owner { return chapter.steps.filter { $0.number == owner } }
     let (written, current) = (submission.sourceFiles, submission.renamed.sourceFiles)
     func steps(implementedBy keys: Set<String>) -> [Step] {
       let found: [Step] = written.flatMap { path, file in

@@ -12,8 +12,7 @@ package struct SolutionComparison: Sendable {
     let original: (declaration: Declaration, file: SourceFile)?
     /// Whether the learner has written code here that differs from the solution's.
     let isChanged: Bool
-    /// Whether the function still has only its `todo` or its placeholder.
-    let isUntouched: Bool
+    let state: ImplementationState
     /// Finding the names takes time, and most members are never asked about.
     fileprivate let usage: @Sendable () -> NameUsage
 
@@ -65,10 +64,8 @@ package struct SolutionComparison: Sendable {
         namesakes.first { $0.declaration.key == declaration.key }
         ?? (namesakes.count == 1 && declaration.has("public") ? namesakes[0] : nil)
       let region = solution.regions.first { $0.declaration.key == declaration.key }
-      let isUntouched =
-        declaration.function.map {
-          $0.tokens.code.starts(with: ["{", "todo"]) || region?.isPlaceholder($0) == true
-        } ?? false
+      let state: ImplementationState =
+        declaration.function.flatMap { region?.state(of: $0) } ?? declaration.state
       let isSame =
         original?.declaration.codeWithoutAccessLevel == declaration.codeWithoutAccessLevel
       // A constant that `init` sets has no code of its own.
@@ -78,7 +75,7 @@ package struct SolutionComparison: Sendable {
           suspect: Suspect(old.declaration, path: old.path, among: all[old.declaration.name] ?? []),
           declaration: declaration,
           original: original.map { ($0.declaration, $0.file) },
-          isChanged: !isUntouched && !isSame && !isBare, isUntouched: isUntouched,
+          isChanged: state != .unwritten && !isSame && !isBare, state: state,
           usage: { [path = new.path] in index.usage(in: declaration, at: path) }))
     }
   }

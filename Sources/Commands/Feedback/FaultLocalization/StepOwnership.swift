@@ -6,8 +6,10 @@ internal import SwiftSource
 package struct StepOwnership: Sendable {
   /// The steps in which the learner writes or revisits the function, in order.
   package let writers: [Step]
-  /// The same steps, without those whose own functions are all untouched.
+  /// The same steps, without those whose own functions are all unwritten.
   let startedWriters: [Step]
+  /// The writers that the learner is known to have started, because they have code of their own.
+  let contributors: [Step]
   /// The other steps that list it, because their own work may go there in another design.
   fileprivate let others: [Step]
 
@@ -31,16 +33,17 @@ extension SolutionComparison {
     let steps: [Step] = submission.chapter.steps
     let writers: [Step] = steps.filter { numbers.contains($0.number) }
     return StepOwnership(
-      writers: writers, startedWriters: writers.filter(isStarted),
+      writers: writers, startedWriters: writers.filter { state(of: $0) != .unwritten },
+      contributors: writers.filter { ![nil, .unwritten].contains(state(of: $0)) },
       others: steps.filter { step in
         functions.contains { step.functions.contains(where: $0.matches) }
       })
   }
 
-  private func isStarted(_ step: Step) -> Bool {
+  private func state(of step: Step) -> ImplementationState? {
     let keys: [String] = regions.filter { $0.step == step.number }.map(\.declaration.key)
     let functions: [Member] = members.filter { keys.contains($0.declaration.key) }
-    return functions.isEmpty || !functions.allSatisfy(\.isUntouched)
+    return ImplementationState(combining: functions.map(\.state))
   }
 
   package func ownership(ofKeys keys: [String]) -> [StepOwnership] {

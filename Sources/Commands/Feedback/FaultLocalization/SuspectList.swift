@@ -23,13 +23,13 @@ struct SuspectList {
   /// - Parameter areConfirmed: Whether replacing each of the functions cures the failure.
   func suspects(blaming blamed: [Member], areConfirmed: Bool) -> [Suspect] {
     guard let first = blamed.first else { return [] }
-    var scored: [(member: Member, score: Int, relation: String?)] = []
+    var scored: [(member: Member, score: Int, relation: Suspect.Relation?)] = []
     for (rank, root) in blamed.prefix(Self.usualCount).enumerated() {
       scored.append((root, areConfirmed ? Self.strongScore : 4 - rank, nil))
       for property in addedProperties(usedBy: [root] + helpers(of: root)) {
         let writers = writers(of: property)
         let score: Int = Self.strongScore + 1 - writers.count - 2 * rank
-        scored += writers.map { ($0, score, "which sets \(property.declaration.name)") }
+        scored += writers.map { ($0, score, .sets(property: property.declaration.name)) }
         if writers.isEmpty, let origin = origin(of: property) { scored.append((origin, 1, nil)) }
       }
     }
@@ -76,6 +76,20 @@ struct SuspectList {
     comparison.members.filter {
       $0.uses(property) && $0.names.writtenNames.contains(property.declaration.name)
         && mayHaveRun($0) && !["init", "report"].contains($0.declaration.name)
+        && $0.isChanged && !meansNamesake($0, of: property)
     }
+  }
+
+  /// Returns whether a function must mean another type's property of the same name, because neither
+  /// it nor anything that it uses mentions this property's type.
+  private func meansNamesake(_ user: Member, of property: Member) -> Bool {
+    let owner: String? = property.declaration.owner
+    let hasNamesake: Bool = comparison.members.contains {
+      $0.declaration.name == property.declaration.name && $0.declaration.owner != owner
+    }
+    guard hasNamesake, user.declaration.owner != owner, let type = owner?.split(separator: ".").last
+    else { return false }
+    let used: [Member] = [user] + comparison.members.filter(user.uses)
+    return !used.contains { $0.declaration.code.contains(String(type)) }
   }
 }

@@ -37,7 +37,7 @@ package struct CarriedFile {
       let versions = chapters.flatMap { chapter in
         (sources[chapter]?.declarations ?? [])
           .filter {
-            $0.name == origin?.formerName ?? copy.name && $0.key == key && !$0.tokens.callsTodo
+            $0.name == origin?.formerName ?? copy.name && $0.key == key && $0.state != .unwritten
           }
           .map { (chapter: chapter, declaration: $0) }
       }

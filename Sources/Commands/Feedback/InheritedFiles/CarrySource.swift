@@ -11,6 +11,8 @@ package struct CarrySource: Sendable {
   /// The declarations that the learner added.
   package let additions: [Declaration]
   package let names: NameIndex
+  /// The steps that were graded without reaching any `todo` that's left in their code.
+  package var finishedSteps: Set<StepID> = []
   /// The first tokens of the properties that were carried into this chapter from an earlier one.
   private let carriedProperties: Set<Token>
   private let isLegacy: Bool

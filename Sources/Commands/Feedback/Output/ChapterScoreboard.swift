@@ -35,8 +35,8 @@ package struct ChapterScoreboard {
   /// Whether consecutive passed or unimplemented steps share a row.
   package var isCompact: Bool
   /// Whether to suggest commands that run the learner's own code, which `--of` doesn't grade.
-  private let showsSuggestions: Bool
-  private let carriedFiles: [CarriedFile]
+  let showsSuggestions: Bool
+  let carriedFiles: [CarriedFile]
   private let legacyNames: LegacyNames?
 
   package init(
@@ -54,7 +54,7 @@ package struct ChapterScoreboard {
     self.legacyNames = legacyNames
   }
 
-  private var stepResults: [StepResult] { result.stepResults }
+  var stepResults: [StepResult] { result.stepResults }
 
   package var isDone: Bool {
     guard case .graded = result else { return false }
@@ -142,17 +142,23 @@ package struct ChapterScoreboard {
   }
 
   private func blockedRow(_ stepResult: StepResult) -> String? {
-    guard stepResult.isBlockedByAnotherStep, let blocker = stepResult.unimplementedStepID,
-      stepResults.contains(where: { $0.step.id == blocker })
+    guard stepResult.isBlockedByAnotherStep, let blocker = stepResult.unfinishedStep,
+      stepResults.contains(where: { $0.step.id == blocker.id })
     else { return nil }
+    var cause: String = blocker.id.description
+    if blocker.isStarted, let position = stepResult.position {
+      cause = "the `todo` at \(position.file.fileName):\(position.line)"
+    }
     let number = stepResult.step.number.padded(to: 4)
-    return "  \(style.dim("○")) \(number) \(stepResult.step.title): blocked by \(blocker)"
+    return "  \(style.dim("○")) \(number) \(stepResult.step.title): blocked by \(cause)"
   }
 
   /// Returns a failure on one line: the step, as much of the summary as fits, and a known position.
   private func briefRow(_ stepResult: StepResult) -> String {
     let headline = ResultFormatter.headline(for: stepResult, style: style)
-    if let first = stepResult.sameCauseAs { return "\(headline): same cause as \(first.number)" }
+    if case .sameCause(let first) = stepResult.diagnosis {
+      return "\(headline): same cause as \(first.number)"
+    }
     let known = stepResult.isPositionGuessed ? nil : stepResult.position
     let position = known.map { " (\($0.file.fileName):\($0.line))" } ?? ""
     let used = ResultFormatter.headline(for: stepResult).count + 2 + position.count
@@ -173,104 +179,5 @@ package struct ChapterScoreboard {
     let column = min(style.width, 76)
     let gap = max(3, column - title.count - progress.count)
     return style.bold(title) + String(repeating: " ", count: gap) + progress
-  }
-
-  /// Advice on what to do next, with the commands to run.
-  package var nextSteps: [String] {
-    switch result {
-    case .problem(let problem): return problem.nextSteps(for: chapter, style: style)
-    case .graded:
-      let unfinished =
-        isSingleStep ? stepResults.first { $0.status != .passed } : stepResults.firstUnfinished
-      let notice = carriedFiles.outdatedNotice(
-        for: chapter, includesGuesses: stepResults.contains(where: \.isFailure), style: style)
-      return notice + (unfinished.map(advice(for:)) ?? chapterDoneAdvice)
-    }
-  }
-
-  private func advice(for stepResult: StepResult) -> [String] {
-    let step = stepResult.step
-    if let earlier = stepResult.earlierFailure {
-      let reason: String =
-        stepResult.isFailure
-        ? "That step fails too, and it may be the cause." : "This step needs it."
-      return style.advice(
-        "Next: fix \(earlier.heading). \(reason)",
-        commands: [("check \(earlier.number)", "see that failure")])
-    }
-    // The step may be blocked by an earlier step. After `reset --empty`, the blocking step can even
-    // belong to an earlier chapter.
-    let number = (stepResult.unimplementedStepID ?? step.id).description
-    let target = Curriculum.step(number)
-    let owner = target?.chapter ?? chapter
-    let stepToCheck = owner.number == chapter.number ? number : step.number
-    let check = isSingleStep ? "check \(stepToCheck)" : "check \(chapter.number)"
-    let hint = ("hint \(number)", "if you're stuck")
-    if stepResult.status == .todo {
-      let heading = target?.step.heading ?? stepResult.unimplementedStep ?? step.heading
-      if step.isOptional, stepResult.position == nil, let name = step.functions.first {
-        return style.advice(
-          "Next: implement \(heading) in \(chapter.statePath), which doesn't declare `\(name)` "
-            + "yet. If your files are from an earlier version, see Chapters/Updating.md.",
-          commands: [(check, "check your work"), hint])
-      }
-      let position = stepResult.position.map { " in \($0)" } ?? ""
-      return style.advice(
-        "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",
-        commands: [(check, "check your work"), hint])
-    }
-    if let later = stepResult.blamedBy {
-      return style.advice(
-        "Next: fix \(step.heading). There seem to be two bugs, and the checks for step "
-          + "\(later.number) point to this step's code.",
-        commands: [("check \(later.number)", "see that failure"), hint])
-    }
-    if let culprit = stepResult.blamedStep {
-      return style.advice(
-        "Next: fix \(culprit.heading). The checks for step \(step.number) found "
-          + (stepResult.isPositionGuessed
-            ? "a bug that's probably in its code." : "a bug in its code."),
-        commands: [(check, "check your fix"), ("hint \(culprit.number)", "if you're stuck")])
-    }
-    let nextFailure = stepResults.first { $0.isFailure && $0.step != step && $0.sameCauseAs == nil }
-    return style.advice(
-      "Next: fix \(step.heading).",
-      commands: [(check, "check your fix"), hint]
-        + (nextFailure.map { [("check \($0.step.number)", "see the next failure in full")] } ?? []))
-  }
-
-  private var chapterDoneAdvice: [String] {
-    guard !isSingleStep else { return stepDoneAdvice }
-    let suggestions = showsSuggestions ? chapter.suggestions : []
-    var commands =
-      suggestions.map { ($0.command, $0.purpose) }
-      + remainingOptionalSteps.map { ("hint \($0.number)", "optional: \($0.title)") }
-    let done =
-      "Chapter \(chapter.number) is done. Solutions/\(chapter.folder)/Commentary.md explains the "
-      + "reference solution."
-    guard let next = Curriculum.chapter(chapter.number + 1) else {
-      return style.advice(done, commands: commands + [("", "see your overall progress")])
-    }
-    if showsSuggestions, next.predecessor != nil {
-      commands.append(("carry \(next.number)", "copy your own code into the next chapter"))
-    }
-    commands.append(("check \(next.number)", "start the next chapter: \(next.title)"))
-    return style.advice(
-      "\(done) Continue with Chapters/\(next.folder)/README.md.", commands: commands)
-  }
-
-  private var stepDoneAdvice: [String] {
-    let checkChapter = ("check \(chapter.number)", "check the whole chapter")
-    let laterSteps = chapter.steps.drop { $0 != stepResults.last?.step }.dropFirst()
-    guard let next = laterSteps.first(where: { !$0.isOptional }) else {
-      let rest = laterSteps.first.map {
-        " The rest of the chapter is optional, starting with \($0.heading)."
-      }
-      return style.advice("Passed." + (rest ?? ""), commands: [checkChapter])
-    }
-    let purpose = next.functions.isEmpty ? "it needs no new code" : "when its code is ready"
-    return style.advice(
-      "Passed. The next step is \(next.heading).",
-      commands: [("check \(next.number)", purpose), checkChapter])
   }
 }

@@ -36,9 +36,10 @@ extension TextStyle {
   package func advice(_ sentence: String, commands: [(String, String)]) -> [String] {
     let lines = commands.map { (commandLine(for: $0.0), $0.1) }
     let width = lines.map(\.0.displayWidth).max() ?? 0
+    let fitsInColumns: Bool = lines.allSatisfy { 2 + width + 3 + $0.1.count <= self.width }
     return wrapped(sentence, indent: 0)
       + lines.flatMap { line, purpose -> [String] in
-        guard 2 + width + 3 + purpose.count <= self.width else {
+        guard fitsInColumns else {
           return ["  \(line)"] + wrapped(purpose, indent: 6)
         }
         return ["  \(line.padded(to: width))   \(dim(purpose))"]

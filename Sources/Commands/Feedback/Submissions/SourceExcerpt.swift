@@ -1,3 +1,5 @@
+internal import Platform
+
 /// A source line with a caret at the position of an error.
 package struct SourceExcerpt: Hashable, Sendable {
   /// The line without its indentation.
@@ -24,11 +26,15 @@ package struct SourceExcerpt: Hashable, Sendable {
   /// Returns the line and a caret below it. A long line is trimmed to the words around the caret.
   package func lines(width: Int) -> [String] {
     let characters = Array(text)
-    guard characters.count > width else { return [text, Self.caret(at: offset)] }
+    guard text.displayWidth > width else { return [text, Self.caret(at: offset, in: text)] }
     // Leave room for an ellipsis on each side.
     let available = width - 2
-    var start = min(max(0, offset - available / 2), characters.count - available)
-    var end = start + available
+    let offset: Int = min(offset, characters.count)
+    let head: String = String(characters[..<offset])
+    let tail: String = String(characters[offset...])
+    let shownHead: String = head.suffix(columns: max(available / 2, available - tail.displayWidth))
+    var start: Int = offset - shownHead.count
+    var end: Int = offset + tail.prefix(columns: available - shownHead.displayWidth).count
     if start > 0 { start = (start..<offset).first { characters[$0] == " " } ?? start }
     if end < characters.count {
       end = (offset + 1..<end).last { characters[$0] == " " }.map { $0 + 1 } ?? end
@@ -36,10 +42,10 @@ package struct SourceExcerpt: Hashable, Sendable {
     let before = start > 0 ? "…" : ""
     let after = end < characters.count ? "…" : ""
     let excerpt = before + String(characters[start..<end]) + after
-    return [excerpt, Self.caret(at: offset - start + before.count)]
+    return [excerpt, Self.caret(at: offset - start + before.count, in: excerpt)]
   }
 
-  private static func caret(at offset: Int) -> String {
-    String(repeating: " ", count: offset) + "^"
+  private static func caret(at offset: Int, in line: String) -> String {
+    String(repeating: " ", count: String(line.prefix(offset)).displayWidth) + "^"
   }
 }

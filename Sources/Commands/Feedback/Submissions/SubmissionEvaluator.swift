@@ -5,6 +5,7 @@ package protocol SubmissionEvaluator: Sendable {
   /// Returns the compiler's error messages, or an empty array if the code compiles.
   func compileErrors(in submission: Submission, context: CommandContext) async throws -> [String]
 
-  func passingSteps(among steps: [Step], in submission: Submission, context: CommandContext)
-    async throws -> [Step]
+  /// Grades some steps, without locating their bugs.
+  func results(of steps: [Step], in submission: Submission, context: CommandContext)
+    async throws -> [StepResult]
 }

@@ -118,7 +118,7 @@ package enum ElectionTransitions {
       "3.2.reply-term", "Figure 2",
       "A reply carries the current term, so that a stale candidate can adopt it."
     )
-    .then(.replyTerm, is: \.after.currentTerm)
+    .then(.replyTerm, is: \.after.currentTerm).given(.currentTerm)
     TransitionRule(
       "3.2.restarts-timer", "§5.2",
       "Granting a vote restarts the election timer, to give the candidate time to win."
@@ -220,7 +220,7 @@ extension ElectionTransitions {
       "\(step).reply-term", "Figure 2",
       "A reply carries the current term, so that a stale leader steps down."
     )
-    .then(.replyTerm) { $0.after.currentTerm }
+    .then(.replyTerm, is: \.after.currentTerm).given(.currentTerm)
     TransitionRule(
       "\(step).restarts-timer", "§5.2",
       "Hearing from the current leader restarts the election timer."

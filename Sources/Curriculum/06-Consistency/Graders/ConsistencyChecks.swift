@@ -43,8 +43,9 @@ enum ConsistencyChecks<State: ConsistencyContract> {
   ) -> Check {
     let section = "chapter 6, step " + id.prefix(3)
     return Check(id, statement, section: section, call: call) { check in
+      let testCases: [Case] = cases()
       try Simulation(schedule: .inOrder, limits: .grading).run { _ in
-        for testCase in cases() {
+        for testCase in testCases {
           RunLog.beginRun()
           do {
             try body(check, State(searchBudget: steps), testCase)

@@ -145,7 +145,7 @@ public struct InheritedFile: Hashable, Sendable {
 }
 
 /// One graded exercise.
-public struct Step: Hashable, Sendable {
+public struct Step: Hashable, Codable, Sendable {
   public let id: StepID
   public let title: String
   /// The functions that the learner implements. Argument labels and types are optional.

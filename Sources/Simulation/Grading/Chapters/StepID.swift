@@ -1,5 +1,5 @@
 /// A step's chapter and its position in that chapter, written as "1.4".
-public struct StepID: Hashable, Comparable, Sendable, LosslessStringConvertible {
+public struct StepID: Hashable, Codable, Comparable, Sendable, LosslessStringConvertible {
   public let chapter: Int
   public let position: Int
 

@@ -11,6 +11,8 @@ struct StepLocator {
   let inheritedPaths: [String]
   /// The solution's `State.swift`, which tells a step's function from a helper of the same name.
   private let solution: SourceFile
+  /// The chapter's steps.
+  private let steps: [Step]
   /// The functions that learners write.
   private let regions: [ReferenceSolution.Region]
   /// The chapter's number if the answer has the legacy edition's names, and otherwise nil.
@@ -18,9 +20,10 @@ struct StepLocator {
 
   init(
     files: [(path: String, source: SourceFile)], inheritedPaths: [String] = [],
-    solution: ReferenceSolution? = nil, chapter: Int
+    solution: ReferenceSolution? = nil, chapter: Int, steps: [Step] = []
   ) {
     self.files = files
+    self.steps = steps
     self.inheritedPaths = inheritedPaths
     self.solution = solution?.source ?? SourceFile("")
     regions = solution?.regions ?? []
@@ -62,11 +65,13 @@ struct StepLocator {
 
   /// Returns the function or property that contains a position.
   func suspect(at position: SourcePosition?) -> Suspect? {
-    guard let position, let source = files.first(where: { $0.path == position.file })?.source
-    else { return nil }
-    return source.declarations.first { !$0.isType && $0.lines.contains(position.line - 1) }.map {
-      Suspect($0, path: position.file, among: files.flatMap(\.source.declarations))
-    }
+    guard let position, let found = declaration(at: position) else { return nil }
+    return Suspect(found, path: position.file, among: files.flatMap(\.source.declarations))
+  }
+
+  private func declaration(at position: SourcePosition) -> Declaration? {
+    files.first { $0.path == position.file }?.source.declarations
+      .first { !$0.isType && $0.lines.contains(position.line - 1) }
   }
 
   /// Returns the only line on which a call to `suspect` can wait, if there's just one.
@@ -93,31 +98,66 @@ struct StepLocator {
       && !regions.contains { $0.step == step.number }
   }
 
-  /// Returns whether the learner has yet to start the step.
+  /// Returns the state of the step's new functions.
   ///
-  /// A step hasn't been started if all of its new functions still call `todo`. An optional step
-  /// also counts as not started if those functions were deleted rather than renamed.
-  func isUnimplemented(_ step: Step) -> Bool {
-    guard !step.functions.isEmpty else { return false }
-    let matches = newFunctions(of: step)
-    guard !matches.isEmpty else { return step.isOptional && fallbackPosition(of: step) == nil }
-    return matches.allSatisfy(\.function.tokens.callsTodo)
+  /// An optional step also counts as unwritten if those functions were deleted rather than renamed.
+  func state(of step: Step) -> ImplementationState {
+    let placeholders: [SourcePosition] = placeholderPositions(in: step)
+    let states: [ImplementationState] = newFunctions(of: step).map { match in
+      ImplementationState(of: match.function, isPlaceholder: placeholders.contains(position(match)))
+    }
+    if let state = ImplementationState(combining: states) { return state }
+    let isDeleted: Bool = !step.functions.isEmpty && fallbackPosition(of: step) == nil
+    return step.isOptional && isDeleted ? .unwritten : .written
   }
 
-  func placeholderPosition(in step: Step) -> SourcePosition? {
+  func placeholderPositions(in step: Step) -> [SourcePosition] {
     regions.filter { $0.hasPlaceholder && $0.step == step.number }.flatMap { region in
       functions(named: region.function).filter { region.isPlaceholder($0.function) }
-    }.first.map(position)
+    }.map(position)
   }
 
-  /// Returns whether the step still has its `todo` calls or one of its placeholders.
-  func isUnwritten(_ step: Step) -> Bool {
-    isUnimplemented(step) || placeholderPosition(in: step) != nil
+  /// Returns whether the step's checks are bound to fail for lack of code.
+  ///
+  /// One placeholder is enough for that, since unlike a `todo`, it doesn't stop the run.
+  func lacksCode(for step: Step) -> Bool {
+    state(of: step) == .unwritten || !placeholderPositions(in: step).isEmpty
   }
 
-  /// Returns whether any of the step's new functions still has a `todo` or its placeholder.
-  func isUnfinished(_ step: Step) -> Bool {
-    isUnwritten(step) || newFunctions(of: step).contains(where: \.function.tokens.callsTodo)
+  /// Returns the step that a `todo` belongs to, whether its label is the skeleton's or the learner's.
+  ///
+  /// - Parameter graded: The step whose checks reached it.
+  func step(ofTodo label: String, at position: SourcePosition?, grading graded: Step)
+    -> UnfinishedStep
+  {
+    let site: Declaration? = position.flatMap(declaration)
+    let isAmongOwnCode: Bool = site != nil && site?.state != .unwritten
+    // After `reset --empty`, a skeleton also has the functions of earlier chapters.
+    if let id = StepID(prefixOf: label),
+      id.chapter == graded.id.chapter
+        || id.chapter < graded.id.chapter && !isAmongOwnCode
+    {
+      return UnfinishedStep(id: id, heading: label, isStarted: isAmongOwnCode)
+    }
+    let owner: Step = site.flatMap { nearestStep(using: $0, among: [graded] + steps) } ?? graded
+    return UnfinishedStep(owner, isStarted: state(of: owner) != .unwritten)
+  }
+
+  /// Returns the step that has a function, or else that has the nearest of its callers.
+  private func nearestStep(using function: Declaration, among steps: [Step]) -> Step? {
+    var unseen: [Declaration] = files.flatMap(\.source.declarations).filter { !$0.isType }
+    var level: [Declaration] = [function]
+    while !level.isEmpty {
+      let bodies: [ArraySlice<Token>] = level.compactMap(\.function?.tokens)
+      for step in steps
+      where newFunctions(of: step).contains(where: { bodies.contains($0.function.tokens) }) {
+        return step
+      }
+      let keys: [String] = level.map(\.key)
+      unseen.removeAll { keys.contains($0.key) }
+      level = unseen.filter { !level.used(in: $0.tokens).isEmpty }
+    }
+    return nil
   }
 
   /// Returns whether a step crashed or hung in a function that the learner has written for it.
@@ -130,10 +170,10 @@ struct StepLocator {
 
   /// Returns the unwritten step that explains why `step` doesn't pass, which may be `step` itself.
   func unwrittenStep(blocking step: Step, prerequisites: [Step]) -> Step? {
-    if isUnwritten(step) { return step }
+    if lacksCode(for: step) { return step }
     return prerequisites.first { other in
       step.functions.isEmpty
-        ? isUnwritten(other) : other.id < step.id && isSilentlyMissing(other, for: step)
+        ? lacksCode(for: other) : other.id < step.id && isSilentlyMissing(other, for: step)
     }
   }
 
@@ -146,7 +186,8 @@ struct StepLocator {
     let extendsSameType: Bool = regions.contains {
       $0.steps.dropFirst().contains(earlier.number) && types.contains($0.declaration.owner)
     }
-    return placeholderPosition(in: earlier) != nil || extendsSameType && isUnfinished(earlier)
+    return !placeholderPositions(in: earlier).isEmpty
+      || extendsSameType && state(of: earlier) != .written
   }
 
   private func position(_ match: Match) -> SourcePosition {

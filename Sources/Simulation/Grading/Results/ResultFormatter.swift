@@ -149,12 +149,17 @@ public enum ResultFormatter {
       helpers.flatMap { wrapped("\($0.name): \($0.position)", indent: indent) }
     }
     let others: [String] = suspects.dropFirst().flatMap { other in
-      let relation: String = other.relation.map { ", " + $0 } ?? ""
+      let relation: String =
+        switch other.relation {
+        case .sets(let property): ", which sets \(property)"
+        case nil: ""
+        }
       return wrapped("\(title(of: other))\(relation): \(other.position)", indent: 11)
         + rows(of: other.helpers, indent: 13)
     }
     let position = result.position.map { "\($0)    ".escapingControlCharacters } ?? ""
-    let hint = "         \(position)swift run workbook hint \(result.stepToFix.number)"
+    let owner: String = result.location?.owner ?? result.step.number
+    let hint = "         \(position)swift run workbook hint \(owner)"
     return wrapped(first) + [hint] + rows(of: suspects.first?.helpers ?? [], indent: 11)
       + wrapped(others.isEmpty ? nil : "The bug could also be in:") + others
   }

@@ -28,20 +28,8 @@ public struct StepResult: Hashable, Sendable {
   public private(set) var position: SourcePosition?
   /// The functions that may have caused a failure. The first one contains `position`.
   package var location: FaultLocation?
-  /// The step that owns the faulty code, if it seems to be another one.
-  package var blamedStep: Step?
-  /// An earlier step that fails too.
-  ///
-  /// If the status is `todo`, this step can't be graded until that one passes.
-  package var earlierFailure: Step?
-  /// The earlier step whose failure is known to come from the same function as this one.
-  package var sameCauseAs: Step?
-  /// A later step that blames this one, while this one blames it or a step that leads to it.
-  package var blamedBy: Step?
-  /// The heading of the step whose `todo` call was reached during grading.
-  ///
-  /// If the status is `passed`, this names a later step that the remaining checks need.
-  public let unimplementedStep: String?
+  /// Nil if the step passes in full, or if nothing points away from its own code.
+  public package(set) var diagnosis: Diagnosis?
   /// The last lines that the learner's code printed in one run, which is the failing run if any.
   public let printedLines: [String]
   /// Summaries of what a passing step's checks covered. Not every check reports coverage.
@@ -53,19 +41,17 @@ public struct StepResult: Hashable, Sendable {
   package var warnings: [String] = []
   /// The number of additional clusters that the learner asked for.
   package var extraRuns: Int = 0
-  /// The last step that a passing step's remaining checks need, if that's known.
-  package var lastRequiredStep: StepID?
 
   public init(
     step: Step, status: Status, violation: RuleViolation? = nil, position: SourcePosition? = nil,
-    unimplementedStep: String? = nil, printedLines: [String] = [], coverage: [String] = [],
+    diagnosis: Diagnosis? = nil, printedLines: [String] = [], coverage: [String] = [],
     notes: [String] = [], peakMemory: Int? = nil
   ) {
     self.step = step
     self.status = status
     self.violation = violation
     self.position = position
-    self.unimplementedStep = unimplementedStep
+    self.diagnosis = diagnosis
     self.printedLines = printedLines
     self.coverage = coverage
     self.notes = notes
@@ -83,18 +69,6 @@ public struct StepResult: Hashable, Sendable {
     location = new
   }
 
-  /// The step that "Next", the hint and the suggested diff lead to.
-  package var stepToFix: Step { blamedStep ?? step }
-
-  /// Why a passing step's remaining checks didn't run, or nil if all of them did.
-  package var remainingChecksNote: String? {
-    guard let first = unimplementedStepID?.description ?? unimplementedStep else { return nil }
-    guard let last = lastRequiredStep, let id = unimplementedStepID, id < last else {
-      return "the remaining checks need step \(first)"
-    }
-    return "the remaining checks need steps \(first) to \(last)"
-  }
-
   /// Whether `position` is only a guess at where a failure's bug is.
   package var isPositionGuessed: Bool { position != nil && location?.isConfirmed == false }
 
@@ -109,18 +83,5 @@ public struct StepResult: Hashable, Sendable {
     guard let id = violation?.rule.id else { return nil }
     return "check " + (StepID(prefixOf: id) == step.id ? id : "\(step.number) \(id)")
       + (extraRuns > 0 ? " --runs \(extraRuns)" : "")
-  }
-
-  package var unimplementedStepID: StepID? { unimplementedStep.flatMap { StepID(prefixOf: $0) } }
-
-  /// Whether another step has to be implemented or fixed before this one can be graded.
-  public var isBlockedByAnotherStep: Bool { blockedDescription != nil }
-
-  /// A phrase that names the step that has to come first, if there is one.
-  package var blockedDescription: String? {
-    guard status == .todo else { return nil }
-    if let earlierFailure { return "blocked until step \(earlierFailure.number) passes" }
-    guard let unimplementedStep, unimplementedStepID != step.id else { return nil }
-    return "blocked until you implement step \(unimplementedStep)"
   }
 }

@@ -2,13 +2,18 @@ package import SwiftSource
 
 /// A function or property that may contain the bug behind a failure.
 package struct Suspect: Hashable, Codable, Sendable {
+  /// How a suspect is connected to the first one.
+  package enum Relation: Hashable, Codable, Sendable {
+    /// It changes a property that the learner added, and that the first suspect uses.
+    case sets(property: String)
+  }
+
   /// The declaration's key, which identifies it even if its lines move.
   package let key: String
   /// The name to show, which has parameter types only if they tell overloads apart.
   package let name: String
   package let position: SourcePosition
-  /// How it's related to the first suspect, such as "which sets votes".
-  package var relation: String?
+  package var relation: Relation?
   /// The learner's own functions that this one ran, which the evidence can't tell apart from it.
   package var helpers: [Suspect] = []
 

@@ -27,10 +27,15 @@ struct FinishedProcess {
   func result(for step: Step, locator: StepLocator, prerequisites: [Step] = []) -> StepResult {
     let reported = reportedResult(for: step, locator: locator)
     guard reported.status != .todo else {
+      guard let reached = reported.unfinishedStep?.id, reached != step.id else { return reported }
       // Earlier code can call a later step, but this step's own `todo` comes first.
-      let isWaitingForLaterStep: Bool = reported.unimplementedStepID ?? step.id > step.id
-      return isWaitingForLaterStep && locator.isUnfinished(step)
-        ? result(reported, blockedBy: step, locator: locator) : reported
+      let state: ImplementationState = locator.state(of: step)
+      let needsOwnCode: Bool =
+        reached > step.id
+        ? state.hasUnwrittenFunction
+        : state == .unwritten && reached.chapter == step.id.chapter
+          && !locator.onlyExtendsEarlierSteps(step)
+      return needsOwnCode ? result(reported, blockedBy: step, locator: locator) : reported
     }
     let (file, source) = locator.files[0]
     let forbidden = source.forbiddenCalls(
@@ -64,8 +69,9 @@ struct FinishedProcess {
   {
     StepResult(
       step: reported.step, status: .todo,
-      position: locator.placeholderPosition(in: unwritten) ?? locator.position(of: unwritten),
-      unimplementedStep: unwritten.heading, printedLines: reported.printedLines)
+      position: locator.placeholderPositions(in: unwritten).first
+        ?? locator.position(of: unwritten),
+      diagnosis: .unfinished(UnfinishedStep(unwritten)), printedLines: reported.printedLines)
   }
 
   private func reportedResult(for step: Step, locator: StepLocator) -> StepResult {
@@ -83,19 +89,18 @@ struct FinishedProcess {
         return StepResult(
           step: step, status: .passed, printedLines: latestLines, coverage: coverage, notes: notes,
           peakMemory: memory)
-      case .unimplemented(let heading, _, _)
-      where lastRequiredStep != nil && StepID(prefixOf: heading) != step.id:
-        var result = StepResult(
-          step: step, status: .passed, unimplementedStep: heading, printedLines: latestLines,
-          notes: notes)
-        result.lastRequiredStep = lastRequiredStep
-        return result
-      case .unimplemented(let heading, let path, let line):
-        let position =
-          line > 0 ? SourcePosition(file: Self.relativePath(path), line: line) : stepPosition
+      case .unimplemented(let label, let path, let line):
+        let position = line > 0 ? SourcePosition(file: Self.relativePath(path), line: line) : nil
+        let unfinished: UnfinishedStep = locator.step(ofTodo: label, at: position, grading: step)
+        if let lastRequiredStep, unfinished.id != step.id {
+          return StepResult(
+            step: step, status: .passed,
+            diagnosis: .passingSoFar(needs: unfinished, through: lastRequiredStep),
+            printedLines: latestLines, notes: notes)
+        }
         return StepResult(
-          step: step, status: .todo, position: position, unimplementedStep: heading,
-          printedLines: printedLines(), notes: notes)
+          step: step, status: .todo, position: position ?? stepPosition,
+          diagnosis: .unfinished(unfinished), printedLines: printedLines(), notes: notes)
       case .failed where line != lastFailure: break
       case .failed(let violation):
         return failure(of: step, .failed, violation, locator: locator, notes: notes)

@@ -1,3 +1,5 @@
+internal import SwiftSource
+
 /// Tells a step that's wrong from one that can't be graded yet.
 ///
 /// The source code shows only which steps look unwritten. An answer of another design can pass such
@@ -5,14 +7,14 @@
 extension StepLauncher {
   /// Returns the steps whose functions still have only their `todo` or their placeholder.
   package func unwrittenSteps(of chapter: Chapter, target: GradingTarget) -> [Step] {
-    chapter.steps.filter(locator(for: chapter, target: target).isUnwritten)
+    chapter.steps.filter(locator(for: chapter, target: target).lacksCode)
   }
 
-  /// Returns the first required step that has an unwritten function, and doesn't pass without it.
+  /// Returns the first required step that has an unwritten function or a `todo`, and needs that code.
   package func firstUnfinishedStep(of chapter: Chapter) async throws -> Step? {
     let locator: StepLocator = locator(for: chapter, target: .learner)
-    for step in chapter.requiredSteps where locator.isUnfinished(step) {
-      if try await gradeAlone(step, of: chapter, target: .learner).status != .passed { return step }
+    for step in chapter.requiredSteps where locator.state(of: step) != .written {
+      if try await !isFinished(step, of: chapter, target: .learner) { return step }
     }
     return nil
   }
@@ -27,8 +29,8 @@ extension StepLauncher {
     var others: [Step] = chapter.requiredSteps.filter { $0 != step }
     var result: StepResult = process.result(for: step, locator: locator, prerequisites: others)
     while !process.hasReachedTodo,
-      let blocker = others.first(where: { $0.id == result.unimplementedStepID }),
-      try await gradeAlone(blocker, of: chapter, target: target).status == .passed
+      let blocker = others.first(where: { $0.id == result.unfinishedStep?.id }),
+      try await isFinished(blocker, of: chapter, target: target)
     {
       others.removeAll { $0 == blocker }
       result = process.result(for: step, locator: locator, prerequisites: others)
@@ -39,11 +41,18 @@ extension StepLauncher {
     }
     for earlier in others where !earlier.functions.isEmpty {
       guard try await gradeAlone(earlier, of: chapter, target: target).isFailure else { continue }
-      var blocked: StepResult = StepResult(step: step, status: .todo)
-      blocked.earlierFailure = earlier
-      return blocked
+      return StepResult(step: step, status: .todo, diagnosis: .blockedByFailure(of: earlier))
     }
     return result
+  }
+
+  /// Returns whether a step that looks unfinished passes, or fails without reaching its `todo`.
+  private func isFinished(_ step: Step, of chapter: Chapter, target: GradingTarget) async throws
+    -> Bool
+  {
+    let result: StepResult = try await gradeAlone(step, of: chapter, target: target)
+    let state: ImplementationState = locator(for: chapter, target: target).state(of: step)
+    return result.status == .passed || result.isFailure && !state.hasUnwrittenFunction
   }
 
   /// Runs all of a step's usual checks, without regard to the other steps.

@@ -6,9 +6,9 @@ package enum TimeLimit {
   static let call: Double = 2
 
   /// The CPU time for one step without extra runs.
-  package static let step: Double = 600
+  package static let step: Double = 240
   /// The additional CPU time for each of `--runs`.
-  static let extraRun: Double = 10
+  static let extraRun: Double = 4
 
   /// How long the thread may sleep or wait for a lock, in one call and in a whole step.
   static let blockedCall: Double = 4
@@ -21,7 +21,7 @@ package enum TimeLimit {
   /// every loop shows, and the time that those take grows with the slowness of the code and of the
   /// machine. So the limit grows with it.
   static func cpuSeconds(for call: CallMonitor.Call, after usedSeconds: Double) -> Double {
-    call.timeout + usedSeconds
+    call.timeout + 2 * usedSeconds
   }
 }
 

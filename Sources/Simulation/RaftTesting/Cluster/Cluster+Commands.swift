@@ -110,6 +110,7 @@ extension ServerContract {
     _ command: Command, requestID: Int, host: SimulatedHost<Self>, _ commands: CommandHooks<Self>
   ) async {
     guard host.beginSubmission(command, requestID: requestID, server: self) else { return }
+    CallMonitor.beginCall()
     let outcome = await commands.serve(self, command)
     host.finishSubmission(outcome, requestID: requestID, server: self)
   }

@@ -25,7 +25,14 @@ struct Divergence: Sendable {
   private var server: ServerID { path.start.serverID }
 
   private var summary: String {
-    failure.summary ?? "\(server) \(outcomeDescription) when \(lastTransition.call.narration)."
+    if let summary = failure.summary { return summary }
+    let occasion: String = lastTransition.call.narration
+    guard let premise = failure.premise else {
+      return "\(server) \(outcomeDescription) when \(occasion)."
+    }
+    let subject: String = failure.source == .output ? "returned a value" : "ended up with a value"
+    return
+      "\(server) \(subject) for `\(failure.name)` that doesn't match its `\(premise.name)` when \(occasion)."
   }
 
   private func labeled(_ value: String) -> String {
@@ -69,6 +76,9 @@ struct Divergence: Sendable {
     ]
     if failure.source == nil, lastTransition.outputDescription != nil {
       facts.append(Fact("\(server) after", lastTransition.after.shortDescription))
+    }
+    if let premise = failure.premise {
+      facts.append(Fact("given", "\(premise.name) \(premise.value)"))
     }
     return facts
   }

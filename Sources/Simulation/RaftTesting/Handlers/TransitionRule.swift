@@ -76,6 +76,19 @@ package struct TransitionRule<Call: HandlerCall>: Sendable {
     return copy
   }
 
+  /// Shows another field if the last requirement fails, because its expected value is derived from
+  /// the learner's own value for that field. Either one may be the mistake.
+  package func given<Value: Describable>(_ field: TransitionField<Call, Value>) -> Self {
+    var copy = self
+    guard let requirement = copy.requirements.popLast() else { return self }
+    copy.requirements.append { transition in
+      guard var failure = requirement(transition) else { return nil }
+      failure.premise = (field.name, field.value(transition).shortDescription)
+      return failure
+    }
+    return copy
+  }
+
   /// Adds requirements that apply only when `condition` is true.
   package func then(where condition: @escaping Condition, _ addRequirements: (Self) -> Self) -> Self
   {
@@ -251,6 +264,8 @@ struct RuleFailure: Sendable {
   let name: String
   let expected, actual: String
   fileprivate(set) var summary: String?
+  /// The field that the expected value is derived from, if the learner's code set that too.
+  fileprivate(set) var premise: (name: String, value: String)?
   /// The statement about the incorrect value, once a requirement or rule has supplied it.
   fileprivate var statement: String?
   /// The functions that the rule itself blames.

@@ -241,6 +241,12 @@ import Testing
     #expect(SourceExcerpt("  }", column: 9).lines(width: 40) == ["}", " ^"])
   }
 
+  @Test func `the caret lines up after wide characters`() {
+    let excerpt: SourceExcerpt = SourceExcerpt("f(新しい任期, 任期, x)", column: 28)
+    #expect(excerpt.lines(width: 40)[1] == String(repeating: " ", count: 20) + "^")
+    #expect(excerpt.lines(width: 12) == ["… 任期, x)", "        ^"])
+  }
+
   @Test func `a conflict with a compatibility file comes with advice to delete it`() async throws {
     let chapter = Curriculum.chapters[8]
     let workbook = try makeWorkbook([

@@ -17,7 +17,7 @@ import Testing
         violation: [.passed, .todo].contains(status)
           ? nil : RuleViolation(rule, "It happened.", expected: "right", actual: "wrong"),
         position: status == .passed ? nil : SourcePosition(file: tasks.statePath, line: 32),
-        unimplementedStep: status == .todo ? step.heading : nil)
+        diagnosis: status == .todo ? .unfinished(UnfinishedStep(step)) : nil)
     }
   }
 
@@ -62,7 +62,7 @@ import Testing
         StepResult(
           step: tasks.steps[1], status: .todo,
           position: SourcePosition(file: tasks.statePath, line: 32),
-          unimplementedStep: "1.1 In turn")
+          diagnosis: .unfinished(UnfinishedStep(Step("1.1", "In turn", []))))
       ]
     let scoreboard = ChapterScoreboard(chapter: tasks, result: .graded(stepResults), style: .plain)
     #expect(
@@ -77,7 +77,8 @@ import Testing
       let scoreboards = zip(Curriculum.chapters, statuses).map { chapter, status in
         let stepResults = chapter.steps.map { step in
           StepResult(
-            step: step, status: status, unimplementedStep: status == .todo ? step.heading : nil)
+            step: step, status: status,
+            diagnosis: status == .todo ? .unfinished(UnfinishedStep(step)) : nil)
         }
         return ChapterScoreboard(chapter: chapter, result: .graded(stepResults), style: .plain)
       }
@@ -170,7 +171,7 @@ import Testing
             ? RuleViolation(
               Rule("4.11.rule", "The rule.", section: "§1"), "It happened.", expected: "right",
               actual: "wrong") : nil,
-          unimplementedStep: status == .todo ? step.heading : nil)
+          diagnosis: status == .todo ? .unfinished(UnfinishedStep(step)) : nil)
       }
       return ChapterScoreboard(
         chapter: chapter,

@@ -13,7 +13,7 @@ import Testing
     let stepResults = chapter.steps.map { step in
       numbers.contains(step.number)
         ? StepResult(step: step, status: .passed)
-        : StepResult(step: step, status: .todo, unimplementedStep: step.heading)
+        : StepResult(step: step, status: .todo, diagnosis: .unfinished(UnfinishedStep(step)))
     }
     return ChapterScoreboard(chapter: chapter, result: .graded(stepResults), style: .plain)
   }

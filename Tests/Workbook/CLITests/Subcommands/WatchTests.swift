@@ -22,7 +22,7 @@ import Testing
     return tasks.steps.enumerated().map { index, step in
       index == 0
         ? StepResult(step: step, status: .failed, violation: violation)
-        : StepResult(step: step, status: .todo, unimplementedStep: step.heading)
+        : StepResult(step: step, status: .todo, diagnosis: .unfinished(UnfinishedStep(step)))
     }
   }
 

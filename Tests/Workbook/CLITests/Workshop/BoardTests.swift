@@ -18,7 +18,7 @@ import Testing
     let stepResults = chapter.steps.enumerated().map { index, step -> StepResult in
       if index < count { return StepResult(step: step, status: .passed) }
       if index == count, let stepResult = stepResult(step) { return stepResult }
-      return StepResult(step: step, status: .todo, unimplementedStep: step.heading)
+      return StepResult(step: step, status: .todo, diagnosis: .unfinished(UnfinishedStep(step)))
     }
     return (chapter, .graded(stepResults))
   }

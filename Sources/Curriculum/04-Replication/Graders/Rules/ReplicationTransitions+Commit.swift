@@ -101,6 +101,7 @@ extension ReplicationTransitions {
     }
     .blaming("applyCommitted")
     .then(.lastApplied) { min($0.before.lastApplied, $0.after.commitIndex)...$0.after.commitIndex }
+    .given(.commitIndex)
     TransitionRule(
       "4.7.everything-committed", "Figure 2, All Servers",
       "A server applies every committed entry, not just the next entry."
@@ -108,10 +109,10 @@ extension ReplicationTransitions {
     .when { $0.after.commitIndex > $0.before.commitIndex.next }
     .whenOutcome { $0.after.lastApplied > $0.before.lastApplied }
     .blaming("applyCommitted")
-    .then(.lastApplied, is: \.after.commitIndex)
+    .then(.lastApplied, is: \.after.commitIndex).given(.commitIndex)
     TransitionRule(id, "Figure 2, All Servers", statement)
       .when { $0.after.commitIndex > $0.before.commitIndex }
-      .then(.lastApplied, is: \.after.commitIndex)
+      .then(.lastApplied, is: \.after.commitIndex).given(.commitIndex)
   }
 }
 

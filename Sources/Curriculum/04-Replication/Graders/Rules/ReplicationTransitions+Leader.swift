@@ -110,8 +110,9 @@ extension ReplicationTransitions {
       "prevLogIndex and prevLogTerm describe the entry just before nextIndex."
     )
     .then(.prevLogIndex) { 0...max(0, $0.peerNextIndex.previous) }
-    .then(.prevLogTerm) { $0.before.log.term(at: $0.output.prevLogIndex) ?? 0 }
     .then(where: \.startsAtNextIndex) { $0.then(.prevLogIndex, is: \.peerNextIndex.previous) }
+    .then(.prevLogTerm) { $0.before.log.term(at: $0.output.prevLogIndex) ?? 0 }
+    .given(.prevLogIndex)
     TransitionRule(
       "4.3.sends-what-is-missing", "§5.3",
       "A request carries the entries that the peer is missing, starting at nextIndex."
@@ -132,6 +133,7 @@ extension ReplicationTransitions {
       let suffix = $0.before.log.suffix(from: $0.output.prevLogIndex.next)
       return Log(Array(suffix.prefix($0.output.entries.count)))
     }
+    .given(.prevLogIndex)
     TransitionRule(
       "4.3.commit-index", "§5.3", "A request carries the leader's commit index."
     )

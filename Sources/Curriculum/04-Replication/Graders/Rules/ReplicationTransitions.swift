@@ -69,7 +69,7 @@ package enum ReplicationTransitions {
       "An up-to-date log isn't enough: the voting rules from chapter 3 still apply."
     )
     .stating("A reply carries the current term, so that a stale candidate can adopt it.")
-    .then(.replyTerm, is: \.after.currentTerm)
+    .then(.replyTerm, is: \.after.currentTerm).given(.currentTerm)
     .stating("A vote request doesn't change the voter's log.")
     .keeps(.log)
     .leavesHeartbeatTimerUnchanged()
