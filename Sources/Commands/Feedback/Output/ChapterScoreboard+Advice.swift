@@ -45,7 +45,8 @@ extension ChapterScoreboard {
     case .bugInSharedFunction(let name, let steps):
       let numbers: String = steps.map(\.id).joined(conjunction: "and")
       return style.advice(
-        "Next: fix `\(name.escapingControlCharacters)`, which steps \(numbers) share. \(found) in it.",
+        "Next: fix `\(name.escapingControlCharacters)`, which steps \(numbers) share. "
+          + "\(found) in it.",
         commands: [check]
           + steps.map { ("hint \($0.number)", "if you're stuck on step \($0.number)'s part") })
     case .sameCause, nil:

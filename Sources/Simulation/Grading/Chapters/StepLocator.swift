@@ -124,7 +124,7 @@ struct StepLocator {
     state(of: step) == .unwritten || !placeholderPositions(in: step).isEmpty
   }
 
-  /// Returns the step that a `todo` belongs to, whether its label is the skeleton's or the learner's.
+  /// Returns the step that a `todo` belongs to, even if the learner wrote its label.
   ///
   /// - Parameter graded: The step whose checks reached it.
   func step(ofTodo label: String, at position: SourcePosition?, grading graded: Step)

@@ -24,7 +24,7 @@ package enum ExceededLimit: CaseIterable, Sendable {
     }
   }
 
-  /// Finds the first marker in a child's output. The code can keep running, and reach another limit.
+  /// Finds the first marker in a child's output. The code can run on to another limit.
   package init?(markedIn output: String) {
     let found: [(limit: ExceededLimit, start: String.Index)] = Self.allCases.compactMap { limit in
       output.range(of: limit.marker).map { (limit, $0.lowerBound) }

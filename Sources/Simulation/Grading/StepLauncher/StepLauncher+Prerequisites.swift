@@ -10,7 +10,7 @@ extension StepLauncher {
     chapter.steps.filter(locator(for: chapter, target: target).lacksCode)
   }
 
-  /// Returns the first required step that has an unwritten function or a `todo`, and needs that code.
+  /// Returns the first required step whose checks need code that it doesn't have yet.
   package func firstUnfinishedStep(of chapter: Chapter) async throws -> Step? {
     let locator: StepLocator = locator(for: chapter, target: .learner)
     for step in chapter.requiredSteps where locator.state(of: step) != .written {

@@ -31,8 +31,8 @@ struct Divergence: Sendable {
       return "\(server) \(outcomeDescription) when \(occasion)."
     }
     let subject: String = failure.source == .output ? "returned a value" : "ended up with a value"
-    return
-      "\(server) \(subject) for `\(failure.name)` that doesn't match its `\(premise.name)` when \(occasion)."
+    return "\(server) \(subject) for `\(failure.name)` that doesn't match its `\(premise.name)` "
+      + "when \(occasion)."
   }
 
   private func labeled(_ value: String) -> String {

@@ -4,6 +4,7 @@ import Grading
 import Testing
 
 @testable import CLI
+@testable import CommandSupport
 @testable import Feedback
 
 @Suite(.concurrent) struct ChapterScoreboardTests {
@@ -184,10 +185,8 @@ import Testing
       board(.todo).lines.last == "  ○ 4.11 Fast log backtracking: optional, not implemented yet")
     #expect(board(.todo).nextSteps[0].hasPrefix("Chapter 4 is done."))
     #expect(
-      board(.todo).nextSteps.contains {
-        $0.hasPrefix("  swift run workbook hint 4.11 ")
-          && $0.hasSuffix("   optional: Fast log backtracking")
-      })
+      board(.todo).nextSteps.joined().collapsingWhitespace
+        .contains("swift run workbook hint 4.11 optional: Fast log backtracking"))
     #expect(board(.passed).lines[0].hasSuffix("   10 of 10 steps, plus 1 optional"))
     #expect(!board(.failed).isDone)
     #expect(board(.failed).nextSteps[0] == "Next: fix 4.11 Fast log backtracking.")

@@ -71,7 +71,9 @@ import Testing
 
   @Test func `a step whose function is missing still gets a location`() throws {
     let selection = try ChapterSelection("10.11")
-    let result = StepResult(step: try #require(selection.step), status: .todo)
+    let result = StepResult(
+      step: try #require(selection.step), status: .todo,
+      diagnosis: .unfinished(UnfinishedStep(try #require(selection.step))))
     let scoreboard = ChapterScoreboard(
       chapter: selection.chapter, result: .graded([result]), style: .plain, isSingleStep: true)
     #expect(scoreboard.nextSteps.joined().contains(selection.chapter.statePath))
