@@ -27,19 +27,13 @@ jobs:
           # The released answers come from Git's history.
           fetch-depth: 0
 
-      - name: Build actionlint, which Debian 12 doesn't package
-        run: CGO_ENABLED=0 GOBIN=$RUNNER_TEMP go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+      - name: Build the dev container
+        run: docker build --tag workbook .devcontainer
 
-      # This version of Swift recorded the tour and the figures, so it can tell if they're stale.
       - name: Run the checks
         run: |
-          docker run --rm --init --shm-size 1g --workdir /workbook \
-            --volume "$PWD:/workbook:ro" --volume "$RUNNER_TEMP/actionlint:/usr/local/bin/actionlint" \
-            swift:6.3.1-bookworm bash -ec '
-              apt-get update -q
-              apt-get install -qy --no-install-recommends curl procps python3-pip
-              git config --global safe.directory "*"
-              .ci/run'
+          docker run --rm --init --shm-size 1g --volume "$PWD:/workbook:ro" --workdir /workbook \
+            workbook bash -ec 'git config --global safe.directory "*"; .ci/run'
 
   linux:
     name: Linux
@@ -58,7 +52,7 @@ jobs:
     uses: ./.github/workflows/test.yml
     with:
       report: doctor-arm
-      # This is what the dev container runs on Apple silicon.
+      # Containers on Apple silicon have this architecture.
       runner: ubuntu-24.04-arm
       image: swift:6.3-noble
 

@@ -90,7 +90,7 @@ package enum CertifyCommand {
     return printTotals(results.map(\.isSuccess), to: context.console)
   }
 
-  /// Certifies a sample, then the steps that have changed since the last full run.
+  /// Certifies the steps that have changed since the last full run, and then a sample.
   private static func certifyChanges(
     in chapters: [Chapter], sample: EntrySample?, timeLimit: Duration?, _ context: CommandContext
   ) async throws -> Int32 {
@@ -106,23 +106,25 @@ package enum CertifyCommand {
       console.write(results.problems(style: console.style))
       return results.count == items.count
     }
-    if let sample {
-      _ = try await certify("Sample", Catalog.entries(of: chapters, sample: sample, in: context))
-    }
     var remainingSteps = steps[...]
     while let (chapter, step) = remainingSteps.first, !certifier.isOutOfTime,
       try await certify(step.number, Catalog.entries(for: step, chapter: chapter, in: context))
     {
       remainingSteps.removeFirst()
     }
-    if !remainingSteps.isEmpty {
-      let numbers = remainingSteps.map(\.step.number).joined(separator: ", ")
-      console.writeWrapped("Time ran out before these steps were certified: \(numbers).", indent: 0)
+    var unfinished: [String] = remainingSteps.map(\.step.number)
+    if let sample,
+      try await !certify("Sample", Catalog.entries(of: chapters, sample: sample, in: context))
+    {
+      unfinished.append("the sample")
     }
-    guard !allResults.isEmpty || !certifier.isOutOfTime else {
-      throw WorkbookError("Time ran out before anything was certified.")
+    let exitCode: Int32 = printTotals(allResults.map(\.isSuccess), to: console)
+    guard unfinished.isEmpty else {
+      throw WorkbookError(
+        "Time ran out before these were certified: \(unfinished.joined(conjunction: "and")). Run "
+          + "the command again to continue.")
     }
-    return printTotals(allResults.map(\.isSuccess), to: console)
+    return exitCode
   }
 
   /// Returns the directly changed steps, followed by the indirectly changed steps.

@@ -14,7 +14,9 @@ extension Chapter {
 }
 
 /// The reference solution, graded exactly like a learner's file.
-@Suite(.concurrent) struct Reference {
+///
+/// `SOLUTION=1 swift test` makes the same checks on every commit.
+@Suite(.concurrent, .exhaustiveOnly) struct Reference {
   @Test("passes", arguments: Curriculum.chapters.flatMap { chapter in chapter.steps.map(\.number) })
   func passes(_ number: String) async throws {
     let (chapter, step) = try #require(Curriculum.step(number))

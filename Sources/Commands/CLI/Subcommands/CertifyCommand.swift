@@ -19,8 +19,8 @@ extension Subcommand {
       .init("--only <name>", "Grade only the mutant or variant with this name or generated ID."),
       .init("--sample <n>", "Grade a random sample of this many entries."),
       .init("--seed <seed>", "The random seed for the sample. (default: 1)"),
-      .init("--changed", "Grade the sample, then every step changed since the last full run."),
-      .init("--seconds <n>", "With --changed, stop after this long and list the remaining steps."),
+      .init("--changed", "Grade every step changed since the last full run, then the sample."),
+      .init("--seconds <n>", "With --changed, fail after this long, and list the remaining steps."),
       .init("--engines", "Turn off the scripted checks, and count what the generated ones catch."),
       .init("--experiments", "Run only the commands that the chapters tell learners to try."),
       .init("--generate", "Use mutants generated from the solutions."),
@@ -39,7 +39,7 @@ extension Subcommand {
       success:
         "Every mutant was killed by its rule and every variant was accepted. With --generate, "
         + "every mutant was killed, doesn't compile, or is listed as equivalent.",
-      failure: "An entry failed, or an error occurred.") + [.interrupted],
+      failure: "An entry failed, time ran out, or an error occurred.") + [.interrupted],
     notes: [
       "Results are cached by content in .build/certify, so an interrupted run resumes where it "
         + "stopped, and editing a comment doesn't invalidate the cache. To start over, delete "
