@@ -9,6 +9,11 @@ extension StringProtocol {
   }
 }
 
+extension String {
+  /// The last component of this path.
+  package var fileName: Substring { split(separator: "/").last ?? "" }
+}
+
 extension Sequence where Element: Hashable {
   /// The elements in their original order, without duplicates.
   package var unique: [Element] {

@@ -1,5 +1,6 @@
 internal import Feedback
 internal import Grading
+internal import Platform
 
 /// Errors that are caused by an earlier release's names or files, or by the code that supports
 /// them.

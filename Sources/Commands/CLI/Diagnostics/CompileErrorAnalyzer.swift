@@ -1,5 +1,6 @@
 internal import Feedback
 internal import Grading
+internal import Platform
 internal import SwiftSource
 
 /// Extracts one chapter's errors from a failed build, explains them, and ranks them.

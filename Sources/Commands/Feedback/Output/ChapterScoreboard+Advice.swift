@@ -65,10 +65,10 @@ extension ChapterScoreboard {
     let target = Curriculum.step(unfinished.id.description)
     let owner: Chapter = target?.chapter ?? chapter
     let heading: String = target?.step.heading ?? unfinished.heading
-    let isCheckedAlone: Bool = owner.number == chapter.number && !unfinished.isStarted
+    let isCheckedAlone: Bool = owner.number == chapter.number && unfinished.ownTodo == nil
     let check: String = checkCommand(for: isCheckedAlone ? unfinished.id : step.id)
     let commands: [(String, String)] = [(check, "check your work"), hint(for: unfinished.id)]
-    if unfinished.isStarted, let position = stepResult.position {
+    if let position = unfinished.ownTodo {
       return style.advice(
         "Next: finish the code at \(position), where step \(step.number) stops at a `todo`. If "
           + "there's nothing left to write there, delete that call.", commands: commands)

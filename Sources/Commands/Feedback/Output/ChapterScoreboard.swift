@@ -145,10 +145,8 @@ package struct ChapterScoreboard {
     guard stepResult.isBlockedByAnotherStep, let blocker = stepResult.unfinishedStep,
       stepResults.contains(where: { $0.step.id == blocker.id })
     else { return nil }
-    var cause: String = blocker.id.description
-    if blocker.isStarted, let position = stepResult.position {
-      cause = "the `todo` at \(position.file.fileName):\(position.line)"
-    }
+    let cause: String =
+      blocker.ownTodo.map { "the `todo` at \($0.shortDescription)" } ?? "\(blocker.id)"
     let number = stepResult.step.number.padded(to: 4)
     return "  \(style.dim("○")) \(number) \(stepResult.step.title): blocked by \(cause)"
   }
@@ -160,7 +158,7 @@ package struct ChapterScoreboard {
       return "\(headline): same cause as \(first.number)"
     }
     let known = stepResult.isPositionGuessed ? nil : stepResult.position
-    let position = known.map { " (\($0.file.fileName):\($0.line))" } ?? ""
+    let position = known.map { " (\($0.shortDescription))" } ?? ""
     let used = ResultFormatter.headline(for: stepResult).count + 2 + position.count
     let summary = stepResult.violation.flatMap { truncated($0.summary, to: style.width - used) }
     return headline + (summary.map { ": \($0)" } ?? "") + position

@@ -16,7 +16,4 @@ extension String {
   package func contains(byte: UInt8) -> Bool {
     withCString { memchr($0, Int32(byte), utf8.count) != nil }
   }
-
-  /// The last component of this path.
-  package var fileName: Substring { split(separator: "/").last ?? "" }
 }

@@ -11,8 +11,6 @@ struct StepLocator {
   let inheritedPaths: [String]
   /// The solution's `State.swift`, which tells a step's function from a helper of the same name.
   private let solution: SourceFile
-  /// The chapter's steps.
-  private let steps: [Step]
   /// The functions that learners write.
   private let regions: [ReferenceSolution.Region]
   /// The chapter's number if the answer has the legacy edition's names, and otherwise nil.
@@ -20,10 +18,9 @@ struct StepLocator {
 
   init(
     files: [(path: String, source: SourceFile)], inheritedPaths: [String] = [],
-    solution: ReferenceSolution? = nil, chapter: Int, steps: [Step] = []
+    solution: ReferenceSolution? = nil, chapter: Int
   ) {
     self.files = files
-    self.steps = steps
     self.inheritedPaths = inheritedPaths
     self.solution = solution?.source ?? SourceFile("")
     regions = solution?.regions ?? []
@@ -132,32 +129,38 @@ struct StepLocator {
   {
     let site: Declaration? = position.flatMap(declaration)
     let isAmongOwnCode: Bool = site != nil && site?.state != .unwritten
-    // After `reset --empty`, a skeleton also has the functions of earlier chapters.
-    if let id = StepID(prefixOf: label),
-      id.chapter == graded.id.chapter
-        || id.chapter < graded.id.chapter && !isAmongOwnCode
-    {
-      return UnfinishedStep(id: id, heading: label, isStarted: isAmongOwnCode)
+    if let id = StepID(prefixOf: label) {
+      let isInChapter: Bool = regions.contains { $0.steps.contains(id.description) }
+      // After `reset --empty`, a skeleton also has the functions of earlier chapters.
+      if isInChapter || id.chapter <= graded.id.chapter && !isAmongOwnCode {
+        return UnfinishedStep(id: id, heading: label, ownTodo: isAmongOwnCode ? position : nil)
+      }
     }
-    let owner: Step = site.flatMap { nearestStep(using: $0, among: [graded] + steps) } ?? graded
-    return UnfinishedStep(owner, isStarted: state(of: owner) != .unwritten)
+    let users: [ReferenceSolution.Region] = site.map(nearestRegions) ?? []
+    guard let owner = users.first(where: { $0.step == graded.number }) ?? users.first,
+      let id = StepID(owner.step)
+    else { return UnfinishedStep(graded, ownTodo: position) }
+    let isStarted: Bool = functions(named: owner.function).contains {
+      owner.state(of: $0.function) != .unwritten
+    }
+    return UnfinishedStep(id: id, heading: owner.heading, ownTodo: isStarted ? position : nil)
   }
 
-  /// Returns the step that has a function, or else that has the nearest of its callers.
-  private func nearestStep(using function: Declaration, among steps: [Step]) -> Step? {
+  /// Returns a function's own region, or else those of its nearest callers.
+  private func nearestRegions(using function: Declaration) -> [ReferenceSolution.Region] {
     var unseen: [Declaration] = files.flatMap(\.source.declarations).filter { !$0.isType }
     var level: [Declaration] = [function]
     while !level.isEmpty {
       let bodies: [ArraySlice<Token>] = level.compactMap(\.function?.tokens)
-      for step in steps
-      where newFunctions(of: step).contains(where: { bodies.contains($0.function.tokens) }) {
-        return step
+      let found: [ReferenceSolution.Region] = regions.filter { region in
+        functions(named: region.function).contains { bodies.contains($0.function.tokens) }
       }
+      guard found.isEmpty else { return found }
       let keys: [String] = level.map(\.key)
       unseen.removeAll { keys.contains($0.key) }
       level = unseen.filter { !level.used(in: $0.tokens).isEmpty }
     }
-    return nil
+    return []
   }
 
   /// Returns whether a step crashed or hung in a function that the learner has written for it.

@@ -2,13 +2,13 @@
 public struct UnfinishedStep: Hashable, Codable, Sendable {
   package let id: StepID
   package let heading: String
-  /// Whether the check stopped at a `todo` among the learner's own code.
-  package let isStarted: Bool
+  /// The `todo` that stopped the check, or nil if the learner has written nothing around it.
+  package let ownTodo: SourcePosition?
 }
 
 extension UnfinishedStep {
-  package init(_ step: Step, isStarted: Bool = false) {
-    self.init(id: step.id, heading: step.heading, isStarted: isStarted)
+  package init(_ step: Step, ownTodo: SourcePosition? = nil) {
+    self.init(id: step.id, heading: step.heading, ownTodo: ownTodo)
   }
 }
 
@@ -61,8 +61,9 @@ extension StepResult {
   package var blockedDescription: String? {
     switch diagnosis {
     case .blockedByFailure(let earlier): "blocked until step \(earlier.number) passes"
-    case .unfinished(let own) where own.id == step.id: own.isStarted ? "stops at a `todo`" : nil
-    case .unfinished(let other) where other.isStarted: "blocked by a `todo` in your code"
+    case .unfinished(let own) where own.id == step.id:
+      own.ownTodo != nil ? "stops at a `todo`" : nil
+    case .unfinished(let other) where other.ownTodo != nil: "blocked by a `todo` in your code"
     case .unfinished(let other): "blocked until you implement step \(other.heading)"
     default: nil
     }
@@ -71,7 +72,9 @@ extension StepResult {
   /// Why a passing step's remaining checks didn't run, or nil if all of them did.
   package var remainingChecksNote: String? {
     guard case .passingSoFar(let first, let last) = diagnosis else { return nil }
-    if first.isStarted { return "the remaining checks stop at a `todo` in your code" }
+    if let todo = first.ownTodo {
+      return "the remaining checks stop at the `todo` at \(todo.shortDescription)"
+    }
     guard first.id < last else { return "the remaining checks need step \(first.id)" }
     let areAdjacent: Bool =
       first.id.chapter == last.chapter && first.id.position + 1 == last.position

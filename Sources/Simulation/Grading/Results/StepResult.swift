@@ -1,3 +1,5 @@
+internal import Platform
+
 /// A file, relative to the workbook's root, and a one-based line number.
 public struct SourcePosition: Hashable, Codable, Sendable, CustomStringConvertible {
   public let file: String
@@ -9,6 +11,8 @@ public struct SourcePosition: Hashable, Codable, Sendable, CustomStringConvertib
   }
 
   public var description: String { "\(file):\(line)" }
+  /// The position without the file's folders.
+  package var shortDescription: String { "\(file.fileName):\(line)" }
 }
 
 /// The code to grade: either the learner's or the reference solution.

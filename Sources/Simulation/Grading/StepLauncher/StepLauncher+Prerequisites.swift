@@ -35,6 +35,14 @@ extension StepLauncher {
       others.removeAll { $0 == blocker }
       result = process.result(for: step, locator: locator, prerequisites: others)
     }
+    // If the step that has a `todo` passes, nothing else would lead the learner to it.
+    if case .passingSoFar(let unfinished, _) = result.diagnosis, let todo = unfinished.ownTodo,
+      let owner = others.first(where: { $0.id == unfinished.id }),
+      try await gradeAlone(owner, of: chapter, target: target).status == .passed
+    {
+      return StepResult(
+        step: step, status: .todo, position: todo, diagnosis: .unfinished(unfinished))
+    }
     // Only its checks can tell whether such a step has been started, and they need working code.
     guard result.isFailure, step.isOptional, locator.onlyExtendsEarlierSteps(step) else {
       return result

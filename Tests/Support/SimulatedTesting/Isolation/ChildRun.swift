@@ -81,7 +81,12 @@ package final class ChildRun: Sendable {
     ProcessGuard.limit(memory: 2 << 30, fileSize: StepLauncher.outputLimit)
     Watchdog.start(cpuLimit: TimeLimit.step)
     RunLog.start(.simulating)
-    Todo.onReached { [self] step, _, _ in exit { $0.unimplementedStep = step } }
+    Todo.onReached { [self] label, path, line in
+      exit {
+        $0.unimplementedStep = label
+        $0.todoPosition = "\(path.fileName):\(line)"
+      }
+    }
   }
 
   /// Marks the start of a run in the log, dropping earlier runs if they leave too little room.

@@ -27,6 +27,8 @@ package struct TestReport: Codable, Sendable {
   package var issues: [Issue] = []
   /// The heading of the step whose `todo` ended the test.
   package var unimplementedStep: String?
+  /// The file name and line of that `todo`.
+  var todoPosition: String = ""
   /// The reason that the test gave for canceling itself, if it did.
   var cancellation: String?
   /// The events that led to the first failure, and the servers' states, if there's a cluster.
@@ -45,7 +47,9 @@ package struct TestReport: Codable, Sendable {
 
   /// Why the test couldn't give a result, if it reached a `todo` before anything failed.
   var blockage: String? {
-    failures.isEmpty ? unimplementedStep.map { "blocked until you implement step \($0)" } : nil
+    guard failures.isEmpty, let label = unimplementedStep else { return nil }
+    guard StepID(prefixOf: label) != nil else { return "blocked by the `todo` at \(todoPosition)" }
+    return "blocked until you implement step \(label)"
   }
 
   /// Adds what only Swift Testing knows.
