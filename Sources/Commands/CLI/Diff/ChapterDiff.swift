@@ -33,7 +33,9 @@ struct ChapterDiff {
     self.inherited = inherited
     self.added = added
     let learnerSource = SourceFile(learner)
-    let files = Dictionary(added + [(chapter.statePath, learnerSource)]) { first, _ in first }
+    var files = Dictionary(added + [(chapter.statePath, learnerSource)]) { first, _ in first }
+    // A design of the learner's own can have a step's functions in an inherited file.
+    for file in inherited { files[file.name] = file.source }
     steps = chapter.steps.map { step in
       let functions = solution.regions.filter { $0.steps.contains(step.number) }.map { region in
         let match = solution.implementations(of: region, in: files).first
@@ -42,7 +44,14 @@ struct ChapterDiff {
           in: files[match?.path ?? ""] ?? learnerSource)
       }
       let own = functions.filter { !$0.isRevisited }
-      let isStarted = (own.isEmpty ? functions : own).contains { $0.state != .unwritten }
+      let states: [ImplementationState] = (own.isEmpty ? functions : own).compactMap(\.state)
+      // It can also do without them, and then an optional step is recognized by its RPC field.
+      let isStarted: Bool =
+        if let state = ImplementationState(combining: states) {
+          state != .unwritten
+        } else {
+          !step.isOptional || learnerSource.tokens.contains { $0.text == step.fallbackField }
+        }
       let different = (own + functions.filter(\.isRevisited)).filter { !$0.diff.isEmpty }
       return StepDiff(
         step: step, state: different.isEmpty ? .same : isStarted ? .differs : .unimplemented,

@@ -9,8 +9,8 @@ struct FunctionDiff {
   let isMissing: Bool
   /// Whether the function belongs to an earlier step.
   let isRevisited: Bool
-  /// The state of this step's work. An earlier step's solution has none of it.
-  let state: ImplementationState
+  /// The state of this step's part of the function, or nil if the function is missing.
+  let state: ImplementationState?
 
   init(
     _ region: ReferenceSolution.Region, asOf step: String, function: SourceFile.Function?,
@@ -29,7 +29,7 @@ struct FunctionDiff {
     if let function {
       state = earlier.contains(where: function.hasBody) ? .unwritten : region.state(of: function)
     } else {
-      state = isMissing ? .unwritten : .written
+      state = isMissing ? nil : .written
     }
     // The learner may have extended the function already, so a later version can be a better match.
     let versions = region.steps.dropFirst(earlier.count).map(region.lines)

@@ -5,6 +5,7 @@ package import SwiftSource
 /// An inherited file, compared with the solution and with the chapters that it was carried from.
 package struct CarriedFile {
   package let name: String
+  package let source: SourceFile
   /// The steps that were carried here, haven't been edited since, and differ from the solution.
   package private(set) var carriedSteps: [StepID] = []
   /// The declarations that have changed in their own chapter since they were carried.
@@ -25,6 +26,7 @@ package struct CarriedFile {
     sources: [Int: CarrySource], record: CarryRecord.File?
   ) {
     name = inherited.name
+    source = file
     self.solution = solution
     restoredLines = file.lines
     guard file.problem == nil else { return }
@@ -76,7 +78,10 @@ package struct CarriedFile {
     name: String, file: SourceFile, copies: [Declaration], sources: [Int: CarrySource],
     record: CarryRecord.File
   ) {
-    (self.name, solution, restoredLines) = (name, file, file.lines)
+    self.name = name
+    source = file
+    solution = file
+    restoredLines = file.lines
     for copy in copies {
       let originals = sources.sorted { $0.key < $1.key }.flatMap { chapter, source in
         source.additions.filter { $0.key == copy.key && !source.isCopy($0) }
