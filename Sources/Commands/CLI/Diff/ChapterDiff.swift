@@ -36,6 +36,9 @@ struct ChapterDiff {
     var files = Dictionary(added + [(chapter.statePath, learnerSource)]) { first, _ in first }
     // A design of the learner's own can have a step's functions in an inherited file.
     for file in inherited { files[file.name] = file.source }
+    let ownTokens: [Token] =
+      learnerSource.tokens + added.flatMap(\.source.tokens)
+      + inherited.flatMap(\.edited).flatMap(\.tokens)
     steps = chapter.steps.map { step in
       let functions = solution.regions.filter { $0.steps.contains(step.number) }.map { region in
         let match = solution.implementations(of: region, in: files).first
@@ -50,7 +53,7 @@ struct ChapterDiff {
         if let state = ImplementationState(combining: states) {
           state != .unwritten
         } else {
-          !step.isOptional || learnerSource.tokens.contains { $0.text == step.fallbackField }
+          !step.isOptional || ownTokens.contains { $0.text == step.fallbackField }
         }
       let different = (own + functions.filter(\.isRevisited)).filter { !$0.diff.isEmpty }
       return StepDiff(

@@ -11,6 +11,21 @@ import Testing
 @Suite(.concurrent) struct DiffTests {
   private let tasks = Curriculum.chapters[0]
 
+  @Test(arguments: ["04-Machine", "04-Tasks"])
+  func `a finished answer of another design has no unimplemented step`(_ name: String) async throws
+  {
+    let workbook: TestWorkbook = try TestWorkbook(solutions: .current)
+    defer { workbook.remove() }
+    for file in ["State.swift", "Elections.swift"] {
+      let url: URL = TestWorkbook.repositoryRoot.appending(
+        path: "Tests/Mutants/Different/\(name)/\(file)")
+      try workbook.write(
+        String(contentsOf: url, encoding: .utf8), to: "Chapters/04-Replication/\(file)")
+    }
+    #expect(await workbook.run("diff 4") == 0)
+    #expect(!workbook.output.text.contains("not implemented"))
+  }
+
   private func editedSolution(_ changes: [(String, String)]) throws -> String {
     var text = try TestWorkbook.solution(of: tasks)
     for (old, new) in changes {
