@@ -34,6 +34,15 @@ struct CommitsWithoutQuorum: ModelVariant {
   }
 }
 
+/// Leaves `commitIndex` alone while it leads, even once a quorum has an entry.
+struct NeverCommits: ModelVariant {
+  func afterHandler(on server: inout ModelServer, stateBefore before: ServerReport) {
+    guard server.report.role == .leader else { return }
+    server.report.commitIndex = before.commitIndex
+    server.report.lastApplied = before.lastApplied
+  }
+}
+
 /// Tells followers that its entire log is committed.
 struct OverstatesLeaderCommit: ModelVariant {
   func entries(for peer: ServerID, on server: ModelServer) -> AppendEntries {

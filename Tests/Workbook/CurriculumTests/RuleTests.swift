@@ -46,6 +46,22 @@ import Testing
     #expect(firstViolation(checks) == nil)
   }
 
+  @Test func `each replication step rejects its classic bugs`() {
+    func expectRejection<Bug: ModelVariant>(of bug: Bug.Type, at step: StepID) {
+      let checks: [Check] = HandlerChecks<ReplicationRules<VariantNode<Bug>>>
+        .checks(forStep: step.position, calling: "")
+      #expect(firstViolation(checks)?.rule.step == step, "\(bug)")
+    }
+    expectRejection(of: ComparesLengthOnly.self, at: "4.1")
+    expectRejection(of: AppendsWithHigherTerm.self, at: "4.2")
+    expectRejection(of: SendsWrongPrevLogTerm.self, at: "4.3")
+    expectRejection(of: IgnoresPrevLogTerm.self, at: "4.4")
+    expectRejection(of: SetsMatchIndexToLogEnd.self, at: "4.5")
+    expectRejection(of: CommitsOldTerms.self, at: "4.6")
+    expectRejection(of: CommitsOnHalfOfServers.self, at: "4.6")
+    expectRejection(of: NeverCommits.self, at: "4.6")
+  }
+
   @Test func `correct variants are accepted`() {
     #expect(firstViolation(RestartsTimerOnHigherTerm.self, steps: 1...1) == nil)
     #expect(firstViolation(KeepsElectionTimerRunning.self, steps: 1...1) == nil)
