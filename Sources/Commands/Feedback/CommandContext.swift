@@ -1,4 +1,3 @@
-internal import Curriculum
 package import Foundation
 package import Grading
 package import Platform
@@ -46,10 +45,29 @@ package struct CommandContext: Sendable {
 
   /// Returns a context that reads the learner's Swift files from `path` and never changes them.
   package func forLearner(in path: String) throws -> CommandContext {
+    forLearner(try LearnerWork(in: SentFiles(at: path), workbook: root))
+  }
+
+  package func forLearner(_ work: LearnerWork) -> CommandContext {
     var context: CommandContext = self
-    context.learnerWork = try LearnerWork(at: path, chapters: Curriculum.chapters, workbook: root)
-    context.console = console.forLearner(path)
+    context.learnerWork = work
+    let isThisWorkbook: Bool = work.root.path == root.realPath.path
+    let paths: [String: String] =
+      isThisWorkbook ? [:] : work.actualPaths(showingOthersWith: displayPath)
+    context.console = console.describing(.learner(folder: work.path), at: paths)
     return context
+  }
+
+  /// A context for results in JSON, which are the same wherever the learner's work is.
+  package var forJSON: CommandContext {
+    var context: CommandContext = self
+    context.console = console.describing(.own)
+    return context
+  }
+
+  /// Warns if the path given to `--of` holds more work than the command is using.
+  package func warnAboutUnusedWork() {
+    for warning in learnerWork?.warnings ?? [] { console.writeWarning(warning) }
   }
 
   package func url(_ path: String) -> URL {
@@ -83,16 +101,17 @@ package struct CommandContext: Sendable {
       guard !text.contains(byte: 0) else { throw CocoaError(.fileReadInapplicableStringEncoding) }
       return text
     } catch {
+      let name: String = console.style.path(path)
       if let data = try? Data(contentsOf: url(path)) {
         let index = SourceFile(String(decoding: data, as: UTF8.self)).lines
           .firstIndex { $0.contains("\u{FFFD}") || $0.contains("\0") }
         throw WorkbookError(
-          "\(path) isn't valid UTF-8 (see line \((index ?? 0) + 1)). Choose UTF-8 in your editor "
+          "\(name) isn't valid UTF-8 (see line \((index ?? 0) + 1)). Choose UTF-8 in your editor "
             + "and save the file again.")
       }
-      guard fileExists(path) else { throw WorkbookError("\(path) is missing.") }
+      guard fileExists(path) else { throw WorkbookError("\(name) is missing.") }
       throw WorkbookError(
-        "Can't read \(path). Check that it's a text file and that you have permission.")
+        "Can't read \(name). Check that it's a text file and that you have permission.")
     }
   }
 
@@ -112,9 +131,9 @@ package struct CommandContext: Sendable {
 extension CommandContext {
   /// Returns the files in the learner's folder for a chapter that can affect its build.
   package func files(of chapter: Chapter) -> TargetFiles {
+    if let learnerWork { return learnerWork.files(of: chapter) }
     let folder = "Chapters/\(chapter.folder)"
     return TargetFiles(in: url(folder), path: folder)
-      .including(learnerWork?.relocatedFiles(of: chapter) ?? [])
   }
 
   /// Returns the paths of the chapter's Swift files that didn't come with the workbook.
@@ -133,7 +152,13 @@ extension CommandContext {
 
   /// Returns the files that a learner starts with: the skeleton and any inherited files.
   package func starterFiles(of chapter: Chapter) throws -> [(path: String, text: String)] {
-    let skeleton = (path: chapter.statePath, text: try solution(of: chapter).skeleton)
+    try starterFiles(of: chapter, solution: solution(of: chapter))
+  }
+
+  package func starterFiles(of chapter: Chapter, solution: ReferenceSolution) throws -> [(
+    path: String, text: String
+  )] {
+    let skeleton = (path: chapter.statePath, text: solution.skeleton)
     let inherited = zip(chapter.paths, chapter.solutionPaths).dropFirst()
     return try [skeleton] + inherited.map { ($0, try read($1)) }
   }

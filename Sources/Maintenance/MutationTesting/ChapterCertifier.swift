@@ -111,7 +111,7 @@ final class ChapterCertifier: Sendable {
         results.append(
           StepResult(
             step: step, status: status, violation: violation, diagnosis: diagnosis,
-            notes: notes))
+            advice: notes.map { Advice(note: $0) }))
         results[results.count - 1].location = location
       }
       guard let last = results.last, !last.isComplete else { continue }

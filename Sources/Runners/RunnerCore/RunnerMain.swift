@@ -129,7 +129,7 @@ extension RunnerMain {
 
   /// Returns the heading and the distinct rules of each requested step, or only the IDs.
   private static func rules(_ request: RunnerRequest, grader: any ChapterGrader.Type) -> [String] {
-    let style = TextStyle(width: request.options.width, usesColor: false)
+    let style: TextStyle = request.options.style
     let steps = Curriculum.chapter(request.chapter)?.steps ?? []
     return steps.filter { (request.step ?? $0.id) == $0.id }.flatMap { step -> [String] in
       var seen: Set<String> = []

@@ -14,7 +14,11 @@ extension String {
 
   /// The string as one word of a shell command, with quotes only if it needs them.
   package var shellQuoted: String {
-    wholeMatch(of: #/[-A-Za-z0-9_./]+/#) != nil ? self : "'\(replacing("'", with: #"'\''"#))'"
+    let isPlain: Bool = allSatisfy { character in
+      character.isASCII
+        && (character.isLetter || character.isNumber || "-_./:,".contains(character))
+    }
+    return isPlain && !isEmpty ? self : "'\(replacing("'", with: #"'\''"#))'"
   }
 
   /// Returns the string left-aligned in a column of the given width.

@@ -29,6 +29,7 @@ package enum ImplementationState: Comparable, Sendable {
     self = least == .unwritten && states.max() != .unwritten ? .partlyWritten : least
   }
 
+  package var isStarted: Bool { self != .unwritten }
   package var hasUnwrittenFunction: Bool { self <= .partlyWritten }
 
   private static func isTodoCall(at index: Int, in tokens: [Token]) -> Bool {

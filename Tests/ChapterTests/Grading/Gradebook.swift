@@ -35,6 +35,7 @@ actor Gradebook {
   private init() {
     var style = TextStyle.plain
     style.suggestsTests = true
+    style.code = CodeSelection(Self.target)
     let console = Console(
       style: style, printsSlowActivities: true, output: { _ in },
       errors: { Terminal.standardError.write($0) })
@@ -101,10 +102,9 @@ actor Gradebook {
     let note = ResultFormatter.unimplementedNote(result)
     if isWholeChapter { results = try await finish(chapter: id.chapter) }
     guard !isWholeChapter || failsRun(result, among: results) else { return .skipped(reason: note) }
-    let hint = Invocation.of(
-      "hint \(result.nextStepID)")
+    let hint: WorkbookCommand = "hint \(result.nextStepID)"
     return .unfinished(
-      reason: "\(result.step.heading): \(note).\nIf you're stuck, run `\(hint)`.",
+      reason: "\(result.step.heading): \(note).\nIf you're stuck, run `\(hint.line)`.",
       at: result.position)
   }
 
@@ -179,7 +179,8 @@ actor Gradebook {
     let style = context.console.style
     guard Self.target == .learner else {
       let lines = all.flatMap { all.count > 1 && $0.isDone ? [$0.summary] : $0.lines }
-      let command = ("check \(all.first?.chapter.number ?? 1)", "test your own code")
+      let command = Suggestion(
+        "check \(all.first?.chapter.number ?? 1)", "test your own code", running: .own)
       return [""] + lines + [""] + style.advice("That was the solution.", commands: [command])
     }
     guard selection.isWholeWorkbook else {

@@ -9,8 +9,9 @@ struct FakeEvaluator: SubmissionEvaluator {
   var errors: @Sendable (String) throws -> [String] = { _ in [] }
   var passes: @Sendable (Step, String) -> Bool = { _, _ in true }
 
-  func compileErrors(in submission: Submission, context: CommandContext) throws -> [String] {
-    try errors(submission.sources.values.joined())
+  func compileErrors(in submission: Submission, context: CommandContext) throws -> [SubmissionError]
+  {
+    try errors(submission.sources.values.joined()).map(SubmissionError.init)
   }
 
   func results(of steps: [Step], in submission: Submission, context: CommandContext)

@@ -10,7 +10,7 @@ import Testing
 @Suite(.concurrent) struct IgnoredOptionTests {
   /// Each row has a command line, and the part of it that has no effect.
   @Test(arguments: [
-    ("check 1.1 --json --of . --solution", "--of ."), ("simulate 1 --of . --solution", "--of ."),
+    ("check 1.1 --of . --solution", "--of ."), ("simulate 1 --of . --solution", "--of ."),
     ("check 1.1 --of nowhere --of .", "--of nowhere"),
     ("diff 1 --of nowhere --of .", "--of nowhere"),
     ("explore 2 --seed 1 --seed 2", "--seed 1"), ("explore 2 --solution", "--solution"),

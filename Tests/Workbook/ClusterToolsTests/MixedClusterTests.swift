@@ -36,7 +36,7 @@ import Testing
     -> [Answer.Owner]
   {
     var plan = try helper.plan(3, chapter: chapter)
-    plan.learnerFolders = folders
+    plan.code = .mixed(folders: folders, includesSolution: false)
     return try plan.owners(in: workbook.context)
   }
 

@@ -43,7 +43,7 @@ import Testing
     var violation = RuleViolation(
       rule, "b started after a finished.",
       facts: [Fact("files", "three, 1 s each")], expected: "1 s", actual: "3 s")
-    violation.replayCommand = "swift run workbook explore 1.2 --seed 4"
+    violation.replayCommand = "explore 1.2 --seed 4"
     violation.trace = [
       TaskEvent(time: .zero, lane: "a", text: "requested"),
       TaskEvent(time: .seconds(1), lane: "a", text: "ready"),
@@ -106,8 +106,8 @@ import Testing
     for word in (violation.summary + " " + violation.facts[0].value).split(separator: " ") {
       #expect(words.contains(word))
     }
-    // The last line isn't wrapped, because it holds a path and a command to copy.
-    for line in narrowLines.dropLast(2) { #expect(line.count <= 40, "\(line)") }
+    // The last lines aren't wrapped, because they hold a path and two commands to copy.
+    for line in narrowLines.dropLast(3) { #expect(line.count <= 40, "\(line)") }
   }
 
   @Test(arguments: [

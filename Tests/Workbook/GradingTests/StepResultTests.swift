@@ -47,7 +47,8 @@ import Testing
       ]
     )
     for (last, steps) in [("9.5", "9.4 and 9.5"), ("9.6", "9.4 to 9.6")] {
-      let note: String? = makeResult([.needs(step: last), laterStep]).remainingChecksNote
+      let note: String? = makeResult([.needs(step: last), laterStep]).remainingChecksNote(
+        style: .plain)
       #expect(note == "the remaining checks need steps \(steps)")
     }
     let crash = makeResult([.needs(step: "9.4"), checkingLine], exitStatus: .signaled(4))

@@ -16,14 +16,17 @@ struct RewriteSession {
   private final class CachingEvaluator: SubmissionEvaluator {
     /// If false, every step passes.
     private let grades: Bool
-    private let errors: Mutex<[Submission: [String]]> = Mutex([:])
+    private let errors: Mutex<[Submission: [SubmissionError]]> = Mutex([:])
     private let verdicts: Mutex<[Submission: [Step: StepResult]]> = Mutex([:])
 
     init(grades: Bool) { self.grades = grades }
 
-    func compileErrors(in code: Submission, context: CommandContext) async throws -> [String] {
+    func compileErrors(in code: Submission, context: CommandContext) async throws
+      -> [SubmissionError]
+    {
       if let known = errors.withLock({ $0[code] }) { return known }
-      let found: [String] = try await ToolchainEvaluator().compileErrors(in: code, context: context)
+      let found: [SubmissionError] = try await ToolchainEvaluator().compileErrors(
+        in: code, context: context)
       errors.withLock { $0[code] = found }
       return found
     }
@@ -119,7 +122,7 @@ struct RewriteSession {
   /// Runs a command twice, checks the guarantee, and returns the first run's outcome.
   func rewrite(_ arguments: String, changing chapter: Chapter) async throws -> Outcome {
     let old: Set<String> = Set(workbook.list(".workbook/backups"))
-    let outcome: Outcome = try await run(Invocation.of(arguments), changing: chapter)
+    let outcome: Outcome = try await run(WorkbookCommand(arguments).line, changing: chapter)
     let backups: [String] = workbook.list(".workbook/backups")
       .filter { !old.contains($0) && $0.hasSuffix(".swift") }
     guard outcome.exitCode == 0 else {
@@ -134,7 +137,7 @@ struct RewriteSession {
     }
     if arguments != "reset \(chapter.number)" { try expectLossesAreNamed(in: outcome) }
     try expectTodosRemain(in: outcome)
-    let second: Outcome = try await run(Invocation.of(arguments), changing: chapter)
+    let second: Outcome = try await run(WorkbookCommand(arguments).line, changing: chapter)
     #expect(second.exitCode == 0 && second.after == outcome.after, comment(second))
     return outcome
   }

@@ -21,7 +21,7 @@ extension MutationReport {
         discrepancies.append(
           "\(RecordedTable.path), chapter \(chapter.number): expected \(current), but found "
             + "\(recorded). Run: "
-            + Invocation.of("certify \(chapter.number)\(option) --record"))
+            + WorkbookCommand("certify \(chapter.number)\(option) --record").line)
       }
       if !catalogCounts.isEmpty {
         let (old, new) = (

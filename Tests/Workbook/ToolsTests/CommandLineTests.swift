@@ -134,9 +134,20 @@ import Testing
     }
   }
 
-  @Test func `advice adds a learner's folder to exactly the commands that take one`() {
-    let names = Subcommand.all.filter { $0.options.contains { $0.name == "--of" } }.map(\.name)
-    #expect(Set(names) == Invocation.learnerFolderCommands)
+  @Test func `advice chooses the code for exactly the commands that have that option`() {
+    let choices: [(code: CodeSelection, option: String)] = [
+      (.solution, "--solution"), (.learner(folder: "a"), "--of <folder>"),
+      (.mixed(folders: ["a", "b"], includesSolution: false), "--of <folder> ..."),
+    ]
+    for command in Subcommand.all where !["hint", "rules"].contains(command.name) {
+      for (code, option) in choices {
+        // `carry --solution` is for maintainers, and means something else.
+        let hasOption: Bool =
+          command.name != "carry" && command.options.contains { $0.term.hasPrefix(option) }
+        let line: String? = WorkbookCommand(command.name).line(running: code)
+        #expect((line != nil) == hasOption, "\(command.name) \(option)")
+      }
+    }
   }
 
   @Test func `help pages fit a narrow terminal`() throws {

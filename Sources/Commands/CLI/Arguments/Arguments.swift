@@ -11,14 +11,16 @@ package struct Arguments: Hashable {
   private(set) var flags: Set<String> = []
   /// Each option's last value.
   package private(set) var values: [String: String] = [:]
-  /// Every value of `--of`, if the subcommand is to run more than one answer.
-  package private(set) var learnerFolders: [String] = []
+  /// The values of `--of` that count. Only the cluster commands can have more than one.
+  private(set) var learnerFolders: [String] = []
+  private let mixesAnswers: Bool
   /// The options that were given again with another value, and the values that this replaced.
   private(set) var replacedValues: [String: [String]] = [:]
 
   /// - Throws: `UsageError` for an unknown option, a missing value, or an extra argument.
   init(_ arguments: [String], command: Subcommand) throws {
     self.commandName = command.name
+    mixesAnswers = command.options.contains { $0.term == Subcommand.HelpEntry.learnerFolders.term }
     var remaining = arguments[...]
     while let argument = remaining.popFirst() {
       guard argument.hasPrefix("-"), argument != "-" else {
@@ -40,14 +42,14 @@ package struct Arguments: Hashable {
         throw UsageError("Missing value for '\(option.term)'.")
       }
       let value: String = parts.count == 2 ? parts[1] : remaining.removeFirst()
-      if option.term == Subcommand.HelpEntry.learnerFolders.term {
+      if option.name == "--of", mixesAnswers {
         learnerFolders.append(value)
       } else if let earlier = values[option.name], earlier != value {
         replacedValues[option.name, default: []].append(earlier)
       }
       values[option.name] = value
     }
-    if learnerFolders.count == 1, gradingTarget == .learner { learnerFolders = [] }
+    if !mixesAnswers, let folder = values["--of"] { learnerFolders = [folder] }
     if positionals.count > command.maxPositionals {
       throw UsageError("Unexpected argument '\(positionals[command.maxPositionals])'.")
     }
@@ -63,7 +65,7 @@ package struct Arguments: Hashable {
   var words: [String] {
     var words: [String] = [commandName] + positionals + flags.sorted()
     for (name, last) in values.sorted(by: <) {
-      for value in name == "--of" && !learnerFolders.isEmpty ? learnerFolders : [last] {
+      for value in name == "--of" ? learnerFolders : [last] {
         words += Self.isOption(value) ? ["\(name)=\(value)"] : [name, value]
       }
     }
@@ -89,6 +91,16 @@ package struct Arguments: Hashable {
 
   /// Whether to run the learner's code or the reference solution.
   package var gradingTarget: GradingTarget { has("--solution") ? .solution : .learner }
+
+  /// Whose code the subcommand runs.
+  package var code: CodeSelection {
+    let includesSolution: Bool = gradingTarget == .solution
+    let answerCount: Int = learnerFolders.count + (includesSolution ? 1 : 0)
+    if mixesAnswers, answerCount > 1 {
+      return .mixed(folders: learnerFolders, includesSolution: includesSolution)
+    }
+    return CodeSelection(gradingTarget, folder: learnerFolders.first)
+  }
 
   /// Returns the parsed value of `option`, or nil if the option is absent.
   ///

@@ -1,5 +1,6 @@
 package import Feedback
 internal import Foundation
+internal import Grading
 internal import Platform
 
 /// Parses a command line and runs the subcommand that it names.
@@ -54,17 +55,14 @@ package struct CommandDispatcher {
         await CommandDispatcher(commands: commands, console: context.console).run(words) { context }
       }
       do {
-        let learnerFolder: String? =
-          arguments.learnerFolders.isEmpty
-          ? arguments.values[Subcommand.HelpEntry.learnerFolder.name] : nil
-        return try await command.run(arguments, learnerFolder.map(context.forLearner) ?? context)
+        return try await command.run(arguments, context.selectingCode(for: arguments))
       } catch let required as ExecutableRequired {
         let executable: URL = try await ChapterBuilder(context).executable(required)
         try CurrentProcess.exec(executable, arguments.words)
       }
     } catch let error as UsageError {
-      let help = Invocation.of("help \(topic)").trimmed
-      console.writeError("\(error.message)\n  See '\(help)' for more information.")
+      let help: WorkbookCommand = "help \(topic)"
+      console.writeError("\(error.message)\n  See '\(help.line)' for more information.")
       return 2
     } catch is CancellationError {
       // The user pressed Ctrl-C, and cleanup has finished.
@@ -89,5 +87,19 @@ package struct CommandDispatcher {
     if let command = commands.first(where: { $0.name == name }) { return command }
     let knownNames = commands.map(\.name).filter { !$0.isEmpty } + ["help"]
     throw UsageError("Unknown subcommand '\(name)'.\(name.suggestion(among: knownNames))")
+  }
+}
+
+extension CommandContext {
+  /// Returns a context for the code that `--of` and `--solution` choose.
+  fileprivate func selectingCode(for arguments: Arguments) throws -> CommandContext {
+    // A mixed cluster makes a context for each answer.
+    if case .mixed = arguments.code { return self }
+    var context: CommandContext = self
+    if let folder = arguments.learnerFolders.first { context = try forLearner(in: folder) }
+    if arguments.code == .solution {
+      context.console = console.describing(.solution, at: context.console.style.actualPaths)
+    }
+    return context
   }
 }

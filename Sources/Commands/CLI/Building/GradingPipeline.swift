@@ -70,7 +70,7 @@ package struct GradingPipeline: Sendable {
     for chapter: Chapter, target: GradingTarget
   ) async throws -> Result<ChapterProgram, WorkbookError> {
     try await build(Submission(chapter: chapter, context: context), target: target)
-      .mapError { WorkbookError($0.message(for: chapter)) }
+      .mapError { WorkbookError($0.message(for: chapter, style: context.console.style)) }
   }
 
   private func build(
@@ -98,7 +98,8 @@ package struct GradingPipeline: Sendable {
   private var unsupportedFileError: WorkbookError? {
     let workbook = context.withRoot(context.root)
     return Curriculum.chapters.flatMap { workbook.files(of: $0).unsupportedFiles }.first.map {
-      WorkbookError(StrayFile(path: $0, reason: .unsupported).message.escapingControlCharacters)
+      WorkbookError(
+        StrayFile(path: $0, reason: .unsupported).message(style: .plain).escapingControlCharacters)
     }
   }
 

@@ -15,7 +15,7 @@ package struct RunnerClient: Sendable {
   func show(_ request: RunnerRequest, target: GradingTarget) async throws -> Int32 {
     let runner = try await runner(for: request, target: target)
     let output = try await run(request, using: runner, target: target)
-    context.console.write(format(output, of: request, style: context.console.style))
+    context.console.write(format(output, of: request, target: target, style: context.console.style))
     return output.status == .exited(0) ? 0 : 1
   }
 
@@ -30,7 +30,9 @@ package struct RunnerClient: Sendable {
     request.options[.trace] = file.path
     let output = try await run(request, using: runner, target: target)
     guard output.status == .exited(0), let trace = try? Data(contentsOf: file) else {
-      let lines = format(output, of: request, style: .plain)
+      var style: TextStyle = .plain
+      style.actualPaths = context.console.style.actualPaths
+      let lines = format(output, of: request, target: target, style: style)
       throw WorkbookError(lines.joined(separator: "\n"))
     }
     return (output.lines, trace)
@@ -52,7 +54,8 @@ package struct RunnerClient: Sendable {
       // Several parts may stop at the same `todo`, so report it only once.
       if output.status != .exited(0), output.lines == lastError { continue }
       lastError = output.status == .exited(0) ? [] : output.lines
-      context.console.write(format(output, of: request, style: context.console.style) + [""])
+      context.console.write(
+        format(output, of: request, target: target, style: context.console.style) + [""])
     }
     return 0
   }
@@ -75,6 +78,7 @@ package struct RunnerClient: Sendable {
     defer { progress.end() }
     var request = request
     request.options.merge([.subject: target.rawValue, .width: context.console.style.width])
+    request.options[.learnerFolder] = context.console.style.code.folders.first
     let child = runner.process(request.arguments, environment: environment)
     let (lines, status) = try await child.output(timeout: StepLauncher.timeout)
     if status == .timedOut { throw StepLauncher.timeoutError }
@@ -85,19 +89,23 @@ package struct RunnerClient: Sendable {
   ///
   /// The runner prints its own explanation for exit codes 1 (a failure) and 74 (a write error).
   private func format(
-    _ output: ChildProcess.Output, of request: RunnerRequest, style: TextStyle
+    _ output: ChildProcess.Output, of request: RunnerRequest, target: GradingTarget,
+    style: TextStyle
   ) -> [String] {
     let (lines, status) = output
     switch status {
     case .exited(0), .exited(1), .exited(74): return lines
     case .exited(3):
       // `todo` prints its source position on the last line before it exits.
-      let position = (lines.last ?? "").shorteningPaths(relativeTo: context.root)
+      let position = (lines.last ?? "").shorteningPaths(relativeTo: context.root, style: style)
       return lines.dropLast() + style.wrapped(position, indent: 0)
     case .exited, .signaled, .timedOut:
       let limit: ExceededLimit? = ExceededLimit(markedIn: lines.joined(separator: "\n"))
       let reason = limit == nil || limit == .memory ? "crashed" : "timed out"
-      let command = ("check \(request.selection)", "find out why and where")
+      // `simulate --checker` can run both a learner's code and the solution.
+      let code = CodeSelection(target, folder: context.learnerWork?.path)
+      let command = Suggestion(
+        "check \(request.selection)", "find out why and where", running: code)
       return Self.abbreviated(lines.prefix { !$0.contains("Fatal error") && !$0.hasPrefix("***") })
         + style.advice("Your code \(reason) in this run.", commands: [command])
     }
@@ -113,8 +121,9 @@ package struct RunnerClient: Sendable {
 }
 
 extension String {
-  /// Returns the string with paths made relative to the workbook, or to a scratch copy of it.
-  package func shorteningPaths(relativeTo root: URL) -> String {
+  /// Returns a runner's output with the compiler's paths replaced by ones that the reader can open.
+  package func shorteningPaths(relativeTo root: URL, style: TextStyle) -> String {
     replacing(root.path + "/", with: "").replacing(/\.build\/copy(?:-\d+)?\//, with: "")
+      .replacing(/Chapters\/[^:]+\.swift/) { style.path(String($0.output)) }
   }
 }

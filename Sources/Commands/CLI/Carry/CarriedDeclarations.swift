@@ -130,6 +130,18 @@ struct CarriedDeclarations: Sendable {
     return result
   }
 
+  /// Removes the imports that came with carried properties, if the rest is still the skeleton.
+  ///
+  /// Otherwise they stay, because the learner's own code may have come to rely on them.
+  static func removingImports(from submission: Submission, skeleton: String) -> Submission {
+    let path: String = submission.chapter.statePath
+    let lines: [String] = SourceFile(submission.text(at: path) ?? "").lines
+    let rest: ArraySlice<String> = lines.drop { $0.contains("import ") }
+    var result: Submission = submission
+    if rest.joined(separator: "\n") == skeleton { result.setText(skeleton, at: path) }
+    return result
+  }
+
   private static func topLevelLines(of item: Item) -> [String] {
     guard let owner = item.declaration.owner else { return item.lines }
     let block: Declaration? = item.file.block(containing: item.declaration)

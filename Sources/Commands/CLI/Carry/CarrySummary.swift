@@ -14,6 +14,14 @@ struct CarrySummary {
   var extendedFunctions: [FunctionCarrier.ExtendedFunction] = []
   /// Whether the later chapter's own compile errors kept it from being graded.
   var isUnverified: Bool = false
+  private let missedFunctions: [FunctionCarrier.Function]
+
+  init(carrier: FunctionCarrier, style: TextStyle) {
+    self.carrier = carrier
+    self.style = style
+    chapter = carrier.chapter
+    missedFunctions = carrier.findMissedFunctions()
+  }
 
   var hasCarriedFunctions: Bool { carrier.functions.contains { $0.skipReason == nil } }
 
@@ -39,7 +47,7 @@ struct CarrySummary {
       ? ["Chapter \(chapter.number) has no carried functions. Nothing was changed."]
       : ["Chapter \(chapter.number) has the solution's functions again."] + keptLines
     return outcome + receipt.lines(style: style)
-      + style.advice("Next:", commands: [("check \(chapter.number)", "check your work")])
+      + style.advice("Next:", commands: [Suggestion("check \(chapter.number)", "check your work")])
   }
 
   private func paragraph(_ text: String) -> [String] {
@@ -82,7 +90,7 @@ struct CarrySummary {
     var warnings = failingSteps.map(\.chapter).unique.map { number in
       let steps = failingSteps.filter { $0.chapter == number }
       return "Your chapter \(number) fails \(steps.joined(conjunction: "and")). Run "
-        + "`\(Invocation.of("check \(steps[0])"))`, fix the problem there, and carry again."
+        + "`\(WorkbookCommand("check \(steps[0])").line)`, fix the problem there, and carry again."
     }
     // The advice for an uninitialized property already covers the code that uses it.
     let covered: [String] = carrier.functions.flatMap { function -> [String] in
@@ -112,7 +120,7 @@ struct CarrySummary {
   }
 
   private var skippedLines: [String] {
-    let skipped = carrier.missedFunctions.compactMap { function in
+    let skipped = missedFunctions.compactMap { function in
       function.skipReason.map { (function: function, reason: describe($0, step: function.step)) }
     }
     return skipped.map(\.reason).unique.flatMap { reason in
@@ -172,17 +180,18 @@ struct CarrySummary {
 
   private var nextSteps: [String] {
     let number = chapter.number
-    var commands = [("check \(number)", "grade chapter \(number) with your code")]
+    var commands = [Suggestion("check \(number)", "grade chapter \(number) with your code")]
     guard carrier.adaptedStep == nil else {
       return style.advice(
         "Now make the change described in the comment above your function. Then:",
         commands: commands)
     }
-    if !carrier.missedFunctions.isEmpty {
-      commands.append(("carry \(number)", "run this again when you have more to carry"))
+    if !missedFunctions.isEmpty {
+      commands.append(Suggestion("carry \(number)", "run this again when you have more to carry"))
     }
     if let step = steps(where: .requiresAdapting).first {
-      commands.append(("carry \(number) --adapt \(step)", "optional: adapt your own \(step)"))
+      commands.append(
+        Suggestion("carry \(number) --adapt \(step)", "optional: adapt your own \(step)"))
     }
     return style.advice("Next:", commands: commands)
   }

@@ -107,7 +107,7 @@ struct ChapterCarry {
       return try await cautious.verifyAndWrite()
     }
     var record = CarryRecord.read(for: chapter, context: context)
-    var summary = CarrySummary(carrier: carrier, chapter: chapter, style: context.console.style)
+    var summary = CarrySummary(carrier: carrier, style: context.console.style)
     summary.failingSteps = failing
     summary.changesLeftBehind = carrier.changesLeftBehind(in: rewrite.proposed, solution: solution)
     summary.extendedFunctions = carrier.extendedFunctions(in: rewrite.proposed, solution: solution)
@@ -129,34 +129,27 @@ struct ChapterCarry {
   /// Puts the solution's functions back, and returns the summary's lines.
   func undo() async throws -> [String] {
     var rewrite: ChapterRewrite = rewrite
-    rewrite.proposed = try await undone()
+    let (code, carrier) = try await undone()
+    rewrite.proposed = code
     rewrite.records = [(CarryRecord.path(for: chapter), nil)]
-    return CarrySummary(carrier: undoingCarrier, chapter: chapter, style: context.console.style)
+    return CarrySummary(carrier: carrier, style: context.console.style)
       .undoLines(receipt: try rewrite.commit())
   }
 
-  /// Returns the chapter with the solution's functions again.
-  func undone() async throws -> Submission {
-    var result: Submission = submission(from: undoingCarrier)
-    // Carried properties bring their imports, which go at the top of the file.
-    let lines: [String] = SourceFile(result.text(at: chapter.statePath) ?? "").lines
-    let rest: ArraySlice<String> = lines.drop { $0.contains("import ") }
-    if rest.joined(separator: "\n") == solution.skeleton {
-      result.setText(solution.skeleton, at: chapter.statePath)
-    }
+  /// Returns the chapter with the solution's functions again, and the carrier that made it.
+  func undone() async throws -> (code: Submission, carrier: FunctionCarrier) {
+    let carrier = FunctionCarrier(
+      chapter: chapter, learnerFiles: learnerFiles, solutionFiles: solutionFiles, sources: [:],
+      skeleton: solution.skeleton, carriesDeclarations: true, startsOver: true)
+    let result: Submission = CarriedDeclarations.removingImports(
+      from: submission(from: carrier), skeleton: solution.skeleton)
     // A step may fail without the learner's own design, but that's what they asked for.
     if let regression = try await verifier.regression(from: baseline, to: result, steps: []) {
       throw WorkbookError(
         "Nothing was changed, because chapter \(chapter.number) "
           + "\(regression.phrase.escapingControlCharacters) with the solution's functions.")
     }
-    return result
-  }
-
-  private var undoingCarrier: FunctionCarrier {
-    FunctionCarrier(
-      chapter: chapter, learnerFiles: learnerFiles, solutionFiles: solutionFiles, sources: [:],
-      skeleton: solution.skeleton, carriesDeclarations: true, startsOver: true)
+    return (result, carrier)
   }
 
   private func makeCarrier(holdingBack heldBack: [StepID: Regression]) -> FunctionCarrier {

@@ -15,8 +15,8 @@ extension FunctionCarrier {
     let helpers: [(name: String, position: SourcePosition)]
   }
 
-  /// The functions that weren't carried, apart from those that the learner doesn't need.
-  var missedFunctions: [Function] {
+  /// Returns the functions that weren't carried, apart from those that the learner doesn't need.
+  func findMissedFunctions() -> [Function] {
     let others: [Declaration] = files.values.flatMap { SourceFile($0).declarations }
     return functions.filter { function in
       switch function.skipReason {

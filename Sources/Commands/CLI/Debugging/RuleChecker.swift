@@ -95,9 +95,9 @@ struct RuleChecker {
     let ids = try await ruleIDs(using: launcher, step: nil) + Rule.generalIDs
     guard !ids.contains(rule.id) else { return }
     let suggestion = rule.closestMatch(among: ids).map { " Did you mean '\($0)'?" } ?? ""
-    let command = Invocation.of("rules \(step.number)")
+    let command: WorkbookCommand = "rules \(step.number)"
     throw UsageError(
-      "Unknown rule '\(rule.id)'.\(suggestion)\n  '\(command)' lists the step's rules.")
+      "Unknown rule '\(rule.id)'.\(suggestion)\n  '\(command.line)' lists the step's rules.")
   }
 
   /// Reports that the rule passes, or what keeps it from being checked.
@@ -113,13 +113,15 @@ struct RuleChecker {
     var sentences = [
       passes ? "\(style.success("✓")) \(name) passes" : "\(name) can't be checked yet"
     ]
-    if passes, let note = result.remainingChecksNote { sentences[0] += " so far (\(note))" }
+    if passes, let note = result.remainingChecksNote(style: style) {
+      sentences[0] += " so far (\(note))"
+    }
     if action.isDebugging { sentences[0] += ", so there's no failing run to debug" }
-    var commands = [("check \(chapter.number)", "check the whole chapter")]
+    var commands = [Suggestion("check \(chapter.number)", "check the whole chapter")]
     let failure = passes ? stepResult : result
-    if let other = failure.violation?.rule.id, let arguments = failure.checkArguments {
+    if let other = failure.violation?.rule.id, let command = failure.rerunCommand {
       sentences.append("Step \(step.number) fails \(other)\(passes ? "" : " first")")
-      commands = [(arguments, "see that failure")]
+      commands = [Suggestion(command, "see that failure")]
     }
     console.write(
       ResultFormatter.notes(of: result, style: style, namingStep: true)
@@ -144,7 +146,7 @@ struct RuleChecker {
       return 1
     }
     let style = console.style
-    console.write(ResultFormatter.failureLines(for: result, style: style).flatMap(style.fitted))
+    console.write(ResultFormatter.failureLines(for: result, style: style))
     console.write()
     guard let run = result.violation?.run else {
       console.writeWrapped(
@@ -193,13 +195,14 @@ struct RuleChecker {
     if case .bugInSharedFunction(let name, _) = result.diagnosis {
       culprit = "`\(name.escapingControlCharacters)`"
     }
-    let arguments = (result.checkArguments ?? "") + (target == .solution ? " --solution" : "")
+    var debug: WorkbookCommand = result.rerunCommand ?? "check \(step.number)"
+    debug.add("--debug")
     console.write(
       style.advice(
         (notes + ["Next: fix \(culprit)."]).joined(separator: " "),
         commands: [
-          ("\(arguments) --debug", "stop at breakpoints in this run"),
-          ("check \(step.number)", "check your fix"),
+          Suggestion(debug, "stop at breakpoints in this run"),
+          Suggestion("check \(step.number)", "check your fix"),
         ]))
   }
 }

@@ -74,12 +74,14 @@ extension CompileErrorAnalyzer {
     let current = Rename.all(inChapter: chapter.number).first {
       $0.owner == "State" && $0.old.title == name
     }
-    let advice = current.map {
-      " The solution calls it \($0.new.title). To use that name, run "
-        + "`\(Invocation.of("update \(chapter.number)"))`."
-    }
-    return "\(name) is missing, but chapter \(chapter.number) requires it. Run "
-      + "`\(Invocation.of("diff \(chapter.number)"))` to see its signature." + (advice ?? "")
+    let style: TextStyle = context.console.style
+    let message: String = style.text(
+      "\(name) is missing, but chapter \(chapter.number) requires it.",
+      suggesting: Suggestion("diff \(chapter.number)", "see its signature"))
+    guard let current else { return message }
+    return style.text(
+      "\(message) The solution calls it \(current.new.title).",
+      suggesting: Suggestion("update \(chapter.number)", "use that name"))
   }
 
   private static func message(for note: String, requirement: String) -> String {

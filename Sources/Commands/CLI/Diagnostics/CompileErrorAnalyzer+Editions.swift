@@ -21,7 +21,7 @@ extension CompileErrorAnalyzer {
       return error
     }
     var error = error
-    error.explanation = "\(note) \(names.updateAdvice)"
+    error.explanation = context.console.style.text(note, suggesting: names.updateSuggestion)
     return error
   }
 
@@ -35,7 +35,8 @@ extension CompileErrorAnalyzer {
     error.explanation =
       "Your Given.swift is from release 0.2, whose store is too old for this code."
     error.fileToFix = path
-    error.remedy = "copy Solutions/\(chapter.folder)/Given.swift over \(path)."
+    error.remedy =
+      "copy Solutions/\(chapter.folder)/Given.swift over \(context.console.style.path(path))."
     return error
   }
 
@@ -48,7 +49,7 @@ extension CompileErrorAnalyzer {
       "Your design conflicts with \(path.fileName), which only supports answers and saved clusters "
       + "from earlier releases. Delete that file."
     error.fileToFix = path
-    error.remedy = "delete \(path)."
+    error.remedy = "delete \(context.console.style.path(path))."
     return error
   }
 }

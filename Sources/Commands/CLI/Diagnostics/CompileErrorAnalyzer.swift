@@ -111,7 +111,7 @@ struct CompileErrorAnalyzer {
     guard let name = error.message.firstMatch(of: /invalid redeclaration of '(\w+)/)?.1 else {
       return nil
     }
-    let positions = context.swiftFiles(in: "Chapters/\(chapter.folder)").compactMap { path in
+    let positions = context.files(of: chapter).swiftFiles.compactMap { path in
       (try? context.read(path))?.line(declaring: String(name)).map {
         SourcePosition(file: path, line: $0)
       }

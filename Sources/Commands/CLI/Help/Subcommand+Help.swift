@@ -1,5 +1,6 @@
 internal import Feedback
 internal import Grading
+internal import Platform
 
 // Help pages follow the layout of swift-argument-parser, which Swift developers already know.
 
@@ -20,7 +21,7 @@ extension Subcommand {
       let named = group.commands.filter { !$0.name.isEmpty }
       page.addSection("\(group.title) SUBCOMMANDS", named.map { HelpEntry($0.name, $0.summary) })
     }
-    let footer = "See '\(Invocation.of("help <subcommand>"))' for detailed help."
+    let footer = "See '\(WorkbookCommand.program) help <subcommand>' for detailed help."
     return page.lines + [""] + style.wrapped(footer, indent: 2)
   }
 
@@ -30,7 +31,7 @@ extension Subcommand {
       usage: usage.map { name.isEmpty ? $0 : "\(name) \($0)" })
     page.addSection("ARGUMENTS", arguments)
     page.addSection("OPTIONS", options + [Self.helpOption])
-    page.addSection("EXAMPLES", examples.map { .init(Invocation.of($0.term), $0.description) })
+    page.addExamples(examples)
     page.addSection("EXIT CODES", exitCodes)
     return page.lines
   }
@@ -46,27 +47,36 @@ private struct HelpPage {
     lines = style.wrapped("OVERVIEW: \(summary)", indent: 0)
     for note in notes { lines += [""] + style.wrapped(note, indent: 0) }
     let label = "USAGE: "
-    // A synopsis isn't for pasting, so it can break anywhere.
     let forms: [String] = usage.flatMap { form in
       style.wrapped(
-        words: Invocation.of(form).split(separator: " ").map(String.init), indent: label.count,
+        "\(WorkbookCommand.program) \(form)".trimmed, indent: label.count,
         hanging: label.count + 2)
     }
     lines += ["", label + forms[0].dropFirst(label.count)] + forms.dropFirst()
   }
 
-  mutating func addSection(_ title: String, _ entries: [Subcommand.HelpEntry]) {
+  mutating func addExamples(_ examples: [Subcommand.HelpEntry]) {
+    let entries: [Subcommand.HelpEntry] = examples.map {
+      .init("\(WorkbookCommand.program) \($0.term)".trimmed, $0.description)
+    }
+    addSection("EXAMPLES", entries, wrapsTerms: false)
+  }
+
+  mutating func addSection(
+    _ title: String, _ entries: [Subcommand.HelpEntry], wrapsTerms: Bool = true
+  ) {
     guard !entries.isEmpty else { return }
     lines += ["", style.bold("\(title):")]
     // A narrow terminal has no room for two columns.
     let column = style.width < 50 ? 6 : 26
     for entry in entries {
       let term = "  \(entry.term)"
-      lines +=
-        term.count < column
-        ? style.wrapped(entry.description, label: term, column: column)
-        : style.wrapped(entry.term, indent: 2, hanging: 4)
-          + style.wrapped(entry.description, indent: column)
+      if term.count < column {
+        lines += style.wrapped(entry.description, label: term, column: column)
+      } else {
+        lines += wrapsTerms ? style.wrapped(entry.term, indent: 2, hanging: 4) : [term]
+        lines += style.wrapped(entry.description, indent: column)
+      }
     }
   }
 }

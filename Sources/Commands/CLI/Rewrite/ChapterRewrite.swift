@@ -73,7 +73,8 @@ struct ChapterRewrite {
     let solution: ReferenceSolution = try context.solution(of: chapter)
     let result: Submission = proposed.restoringReminders(replacing: original, solution: solution)
     let starters: [String: String] =
-      try provided ?? Dictionary(uniqueKeysWithValues: context.starterFiles(of: chapter))
+      try provided
+      ?? Dictionary(uniqueKeysWithValues: context.starterFiles(of: chapter, solution: solution))
     let replacedCode: ReplacedCode = ReplacedCode(
       from: original, to: result, provided: Submission(starters, chapter: chapter),
       solution: solution)

@@ -1,18 +1,17 @@
 internal import Feedback
-internal import Foundation
 internal import Grading
 internal import Platform
 internal import SwiftSource
 
 /// Something that worked before a change and doesn't afterward.
 enum Regression: Hashable, Sendable {
-  case compileError(String)
+  case compileError(SubmissionError)
   case failingStep(Step)
 
   /// A phrase that can follow "the code".
   var phrase: String {
     switch self {
-    case .compileError(let error): "wouldn't compile (\(error.replacing("\n", with: ", ")))"
+    case .compileError(let error): "wouldn't compile (\(error))"
     case .failingStep(let step): "wouldn't pass step \(step.number)"
     }
   }
@@ -27,7 +26,7 @@ enum Regression: Hashable, Sendable {
 final class RewriteVerifier {
   private let context: CommandContext
   private let evaluator: any SubmissionEvaluator
-  private var errors: [Submission: [String]] = [:]
+  private var errors: [Submission: [SubmissionError]] = [:]
   private var graded: [Submission: [Step: StepResult]] = [:]
 
   init(_ context: CommandContext) {
@@ -46,20 +45,25 @@ final class RewriteVerifier {
     guard newErrors.isEmpty else {
       let oldErrors = try await compileErrors(in: old)
       if !oldErrors.isEmpty { try await requireWorkingCompiler(for: old.chapter) }
-      // An error's second line says where it is, which the change may have altered.
-      let known: [Substring] = oldErrors.map { $0.prefix { $0 != "\n" } }
-      return newErrors.first { !known.contains($0.prefix { $0 != "\n" }) }.map(
-        Regression.compileError)
+      // The change may have moved an error, so compare only the messages.
+      let known: [String] = oldErrors.map(\.message)
+      return newErrors.first { !known.contains($0.message) }.map(Regression.compileError)
     }
     let failing = try await failingSteps(among: steps ?? new.chapter.steps, in: new)
     let failedBefore = try await failingSteps(among: failing, in: old)
     return failing.first { !failedBefore.contains($0) }.map(Regression.failingStep)
   }
 
-  /// Returns the code's first compile error, or else the first of the steps that doesn't pass.
+  /// Returns the code's first compile error, or else one of the steps that doesn't pass.
   func firstProblem(in submission: Submission, steps: [Step]) async throws -> Regression? {
     if let error = try await compileErrors(in: submission).first { return .compileError(error) }
-    return try await failingSteps(among: steps, in: submission).first.map(Regression.failingStep)
+    // A cluster step takes the longest, so don't start it until the others pass.
+    for batch in [steps.filter { !$0.functions.isEmpty }, steps] {
+      if let step = try await failingSteps(among: batch, in: submission).first {
+        return .failingStep(step)
+      }
+    }
+    return nil
   }
 
   /// Returns those of the steps that don't pass, which is all of them if the code doesn't compile.
@@ -82,7 +86,7 @@ final class RewriteVerifier {
   /// Returns whether verification found that the code doesn't compile, so it couldn't be graded.
   func foundErrors(in submission: Submission) -> Bool { errors[submission]?.isEmpty == false }
 
-  private func compileErrors(in submission: Submission) async throws -> [String] {
+  func compileErrors(in submission: Submission) async throws -> [SubmissionError] {
     if let known = errors[submission] { return known }
     let progress = ProgressIndicator(
       "verifying chapter \(submission.chapter.number) …", console: context.console)
@@ -112,24 +116,20 @@ extension Submission {
   /// Optional steps are filled in only along with required ones, whose solutions may call them.
   func completed(with solution: ReferenceSolution) -> Submission {
     let parsed = sourceFiles
-    var bodies: [String: [(function: SourceFile.Function, lines: [String])]] = [:]
+    var bodies: [NewBody] = []
     var isUnfinished = false
     for region in solution.regions {
       for (path, declaration) in solution.implementations(of: region, in: parsed) {
         guard let function = declaration.function, region.state(of: function) != .written else {
           continue
         }
-        bodies[path, default: []].append((function, Array(solution.lines[region.body])))
+        bodies.append(
+          NewBody(path: path, function: function, lines: Array(solution.lines[region.body])))
         if chapter.requiredSteps.contains(where: { $0.number == region.step }) {
           isUnfinished = true
         }
       }
     }
-    guard isUnfinished else { return self }
-    var result = self
-    for (path, file) in parsed {
-      result.files[path] = Data(file.replacingBodies(bodies[path] ?? []).utf8)
-    }
-    return result
+    return isUnfinished ? replacingBodies(bodies) : self
   }
 }

@@ -37,7 +37,7 @@ struct StepReset {
     _ regions: [ReferenceSolution.Region],
     with body: (ReferenceSolution.Region, SourceFile.Function) -> [String]?
   ) throws -> Submission {
-    var bodies: [String: [(function: SourceFile.Function, lines: [String])]] = [:]
+    var bodies: [Submission.NewBody] = []
     for region in regions {
       for (path, declaration) in try implementations(of: region) {
         guard let file = files[path], let function = declaration.function,
@@ -52,14 +52,10 @@ struct StepReset {
         }
         let indent = file.indentation(of: declaration) + file.indentationUnit
         let lines = newLines.map { $0.isEmpty ? "" : indent + $0.dropFirst(region.indent.count) }
-        bodies[path, default: []].append((function, lines))
+        bodies.append(Submission.NewBody(path: path, function: function, lines: lines))
       }
     }
-    var result = submission
-    for (path, replacements) in bodies {
-      result.files[path] = files[path].map { Data($0.replacingBodies(replacements).utf8) }
-    }
-    return result
+    return submission.replacingBodies(bodies)
   }
 
   private func skeleton(of region: ReferenceSolution.Region) -> [String] {
@@ -86,7 +82,7 @@ struct StepReset {
       throw refusal(ChapterProblem.malformed(path, problem).message(for: chapter))
     }
     guard let first = found.first else {
-      let command = Invocation.of("reset \(chapter.number)")
+      let command = WorkbookCommand("reset \(chapter.number)").line
       throw WorkbookError(
         "Can't find the function \(name) in \(chapter.statePath). Run `\(command)` to back up "
           + "your file and restore the whole skeleton.")
@@ -117,6 +113,6 @@ struct StepReset {
   }
 
   private func refusal(_ reason: String) -> WorkbookError {
-    WorkbookError("\(reason.escapingControlCharacters) Nothing was changed.")
+    WorkbookError(reason.escapingControlCharacters)
   }
 }

@@ -1,5 +1,4 @@
 internal import Feedback
-internal import Foundation
 internal import Grading
 internal import Platform
 internal import SwiftSource
@@ -10,8 +9,9 @@ extension Submission {
   func restoringReminders(replacing old: Submission, solution: ReferenceSolution) -> Submission {
     let revisited: [ReferenceSolution.Region] = solution.regions.filter { $0.steps.count > 1 }
     guard self != old, !revisited.isEmpty else { return self }
-    let (files, oldFiles) = (sourceFiles, old.renamed.sourceFiles)
-    var bodies: [String: [(function: SourceFile.Function, lines: [String])]] = [:]
+    let files: [String: SourceFile] = sourceFiles
+    let oldFiles: [String: SourceFile] = old.renamed.sourceFiles
+    var bodies: [NewBody] = []
     for region in revisited {
       let before: [[String]] = solution.implementations(of: region, in: oldFiles)
         .map(\.declaration.code)
@@ -23,14 +23,10 @@ extension Submission {
         let missing: [[String]] = reminders.filter { !body.map(\.trimmed).contains($0[0].trimmed) }
         guard !missing.isEmpty else { continue }
         let indent: String = file.indentation(of: declaration) + file.indentationUnit
-        bodies[path, default: []].append(
-          (function, missing.joined().map { indent + $0.trimmed } + body))
+        let lines: [String] = missing.joined().map { indent + $0.trimmed } + body
+        bodies.append(NewBody(path: path, function: function, lines: lines))
       }
     }
-    var result: Submission = self
-    for (path, replacements) in bodies {
-      result.files[path] = files[path].map { Data($0.replacingBodies(replacements).utf8) }
-    }
-    return result
+    return replacingBodies(bodies)
   }
 }

@@ -6,18 +6,16 @@ internal import SwiftSource
 
 /// Evaluates code with the real compiler and graders.
 struct ToolchainEvaluator: SubmissionEvaluator {
-  func compileErrors(in submission: Submission, context: CommandContext) async throws -> [String] {
+  func compileErrors(in submission: Submission, context: CommandContext) async throws
+    -> [SubmissionError]
+  {
     let (log, compiles) = try await submission.diagnose(in: context)
     guard !compiles else { return [] }
-    guard !log.errors.isEmpty else { return [log.lines.first ?? "the compiler failed"] }
-    let files: [String: SourceFile] = submission.sourceFiles
-    return log.errors.map { error in
-      // This code exists only in memory, so a line number would be no use.
-      let place: Declaration? = files[error.file]?.declarations.last {
-        $0.lines.contains(error.line - 1)
-      }
-      return error.message + (place.map { "\nin \($0.title) in \(error.file.fileName)" } ?? "")
+    guard !log.errors.isEmpty else {
+      return [SubmissionError(log.lines.first ?? "the compiler failed")]
     }
+    let files: [String: SourceFile] = submission.sourceFiles
+    return log.errors.map { SubmissionError($0, in: files) }
   }
 
   func results(of steps: [Step], in submission: Submission, context: CommandContext)

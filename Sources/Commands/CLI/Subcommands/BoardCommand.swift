@@ -45,14 +45,14 @@ extension Subcommand {
     let paths: [String] =
       arguments.positionals.isEmpty ? [context.root.path] : arguments.positionals
     let entries: [String] = paths.filter {
-      !LearnerWorkSearch.clutter.contains(URL(fileURLWithPath: $0).lastPathComponent)
+      !SentFiles.clutter.contains(URL(fileURLWithPath: $0).lastPathComponent)
     }
     let requested: [String] = entries.isEmpty ? paths : entries
     // Report invalid folders first, because grading the others can take a while.
     var folders: [String] = []
     for folder in requested {
       do {
-        _ = try context.forBoardEntry(at: folder)
+        try context.forBoardEntry(in: SentFiles(at: folder)).warnAboutUnusedWork()
         folders.append(folder)
       } catch { console.writeError("\(error)") }
     }
@@ -64,12 +64,13 @@ extension Subcommand {
       try await Workshop(folders: requested, chapters: chapters, context: context).watch()
     }
     let workshop = Workshop(
-      folders: folders, chapters: selectedChapters ?? context.chapters, context: context)
+      folders: folders, chapters: selectedChapters ?? context.chapters, context: context,
+      isForJSON: wantsJSON)
     try await workshop.refresh()
     if wantsJSON {
       console.write(try ["learners": workshop.learners.map(LearnerReport.init)].json)
     } else {
-      console.write(WorkshopScoreboard(learners: workshop.learners, style: console.style).table)
+      console.write(workshop.scoreboard.table)
     }
     return folders.count == requested.count ? 0 : 1
   }

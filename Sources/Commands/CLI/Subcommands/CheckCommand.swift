@@ -35,8 +35,11 @@ extension Subcommand {
         + "a step, --debug and --prepare-debug use its first failure.",
     ], maxPositionals: 2
   ) { arguments, context in
+    let context: CommandContext = arguments.has("--json") ? context.forJSON : context
     if arguments.has("--solution") {
       arguments.warn(ignoring: ["--of"], with: "--solution", on: context.console)
+    } else {
+      context.warnAboutUnusedWork()
     }
     let rule = try RuleSelection(arguments.positionals, chapters: context.chapters)
     let selection =
@@ -67,7 +70,7 @@ extension Subcommand {
     let console = context.console
     let scoreboard = ChapterScoreboard(
       chapter: selection.chapter, result: result, style: console.style,
-      isSingleStep: selection.step != nil, showsSuggestions: !arguments.has("--of"),
+      isSingleStep: selection.step != nil,
       carriedFiles: await carried,
       legacyNames: arguments.gradingTarget == .learner
         ? LegacyNames(selection.chapter, context: context) : nil)

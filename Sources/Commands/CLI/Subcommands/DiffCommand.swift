@@ -28,8 +28,9 @@ extension Subcommand {
     let chapter = selection.chapter
     let console = context.console
     let style = console.style
+    context.warnAboutUnusedWork()
     if let problem = try ChapterProblem.find(in: chapter, context: context) {
-      throw WorkbookError(problem.message(for: chapter))
+      throw WorkbookError(problem.message(for: chapter, style: style))
     }
     let addedPaths = context.addedFiles(in: chapter)
     let files = try ([chapter.statePath] + addedPaths).map { ($0, try context.read($0)) }
@@ -49,8 +50,9 @@ extension Subcommand {
         Submission(chapter: chapter, context: context), context: context)
       let sources: [String: SourceFile] = comparison.submission.sourceFiles
       diff.helpers = comparison.helpers(of: step).map { path, helper in
-        (
-          "\(helper.title), your helper (\(path.fileName):\(helper.line))",
+        let position = SourcePosition(file: path, line: helper.line)
+        return (
+          "\(helper.title), your helper (\(style.shortLocation(position)))",
           Array(sources[path]?.lines[helper.lines] ?? [])
         )
       }
@@ -62,18 +64,21 @@ extension Subcommand {
     if let names = LegacyNames(chapter, context: context) {
       let sentences = [
         "Your code is shown with the current edition's names.",
-        names.note(code: lines.joined(separator: " ")), names.updateAdvice,
+        names.note(code: lines.joined(separator: " ")),
       ]
-      console.write(
-        style.wrapped(sentences.compactMap(\.self).joined(separator: " "), indent: 0) + [""])
+      let text: String = style.text(
+        sentences.compactMap(\.self).joined(separator: " "), suggesting: names.updateSuggestion)
+      console.write(style.wrapped(text, indent: 0) + [""])
     }
     let pending = diff.steps.first { $0.state == .unimplemented }?.step
     if selection.step == nil, let pending {
       let advice = "To see the solution to a step that you haven't implemented, ask for that step."
-      console.write(style.advice(advice, commands: [("diff \(pending.number)", "show one step")]))
+      console.write(
+        style.advice(advice, commands: [Suggestion("diff \(pending.number)", "show one step")]))
     } else {
       let advice = "Different doesn't mean wrong. To find out whether your code is correct:"
-      console.write(style.advice(advice, commands: [("check \(selection.number)", "grade it")]))
+      console.write(
+        style.advice(advice, commands: [Suggestion("check \(selection.number)", "grade it")]))
     }
     return 0
   }

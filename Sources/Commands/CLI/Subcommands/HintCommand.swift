@@ -45,7 +45,8 @@ struct HintProvider {
     guard let step = try step ?? firstUnimplementedStep() else {
       return style.advice(
         "You've started every step of chapter \(chapter.number), so name the step that you need a "
-          + "hint for.", commands: [("check \(chapter.number)", "find out which step is failing")])
+          + "hint for.",
+        commands: [Suggestion("check \(chapter.number)", "find out which step is failing")])
     }
     let hints = Array(StepSections(try context.read(chapter.hintsPath))[step].dropFirst())
     guard hints.count == Self.titles.count else {
@@ -80,13 +81,13 @@ struct HintProvider {
       "Can't write \(Self.progressPath), so the workbook won't remember which hints you've seen."
     if level < 3 {
       let option = isLevelExplicit || !isSaved ? " --level \(level + 1)" : ""
-      let command = ("hint \(step.number)\(option)", "show the next hint")
+      let command = Suggestion("hint \(step.number)\(option)", "show the next hint")
       return style.advice(isSaved ? "Still stuck?" : warning, commands: [command])
     }
     guard isSaved else { return style.wrapped(warning, indent: 0) }
     let commands = [
-      ("hint \(step.number)", "show all three again"),
-      ("diff \(step.number)", "see all the code for this step"),
+      Suggestion("hint \(step.number)", "show all three again"),
+      Suggestion("diff \(step.number)", "see all the code for this step"),
     ]
     return style.advice("That was the last hint.", commands: commands)
   }

@@ -27,11 +27,11 @@ extension Subcommand {
     }
     let folder = URL(fileURLWithPath: path)
     guard let chapter = chapter(ofServerIn: folder) else {
-      let command = Invocation.of(
-        "cluster --chapter \(Curriculum.chapters(with: .persistence)[0].number)")
+      let number: Int = Curriculum.chapters(with: .persistence)[0].number
       throw WorkbookError(
-        "\(path) isn't the data folder of a server that persists its own state. Run `\(command)` "
-          + "to create one for each server.")
+        context.console.style.text(
+          "\(path) isn't the data folder of a server that persists its own state.",
+          suggesting: Suggestion("cluster --chapter \(number)", "create one for each server")))
     }
     let request = RunnerRequest(.records, chapter, [.folder: folder.path])
     return try await RunnerClient(context).show(request, target: arguments.gradingTarget)

@@ -123,8 +123,12 @@ struct ChapterResetter {
   func resetStep(_ step: Step) throws -> [String] {
     var rewrite = ChapterRewrite(chapter, context: context)
     _ = try context.read(chapter.statePath)
-    rewrite.proposed = try StepReset(rewrite.original, solution: context.solution(of: chapter))
-      .resetting(step)
+    let reset = StepReset(rewrite.original, solution: try context.solution(of: chapter))
+    do {
+      rewrite.proposed = try reset.resetting(step)
+    } catch let reason as WorkbookError {
+      throw WorkbookError("\(reason) Nothing was changed.")
+    }
     guard !rewrite.changedPaths.isEmpty else {
       return report("\(step.heading) isn't implemented yet. Nothing was changed.")
     }
@@ -134,25 +138,22 @@ struct ChapterResetter {
 
   /// Writes the solution for the unfinished steps through `step`.
   func catchUp(through step: Step) async throws -> [String] {
-    var rewrite: ChapterRewrite = ChapterRewrite(chapter, context: context)
-    let solution: ReferenceSolution = try context.solution(of: chapter)
-    let verifier: RewriteVerifier = RewriteVerifier(context)
-    let catchUp: CatchUp = CatchUp(
-      rewrite.original, through: step, solution: solution, verifier: verifier)
-    let solved: [Step]
+    var rewrite = ChapterRewrite(chapter, context: context)
+    let catchUp = try CatchUp(rewrite.original, through: step, context: context)
+    let summary: CatchUpSummary
     do {
       if let reason = reasonNotToCatchUp { throw CatchUp.Obstacle.unusableFiles(reason) }
-      (rewrite.proposed, solved) = try await catchUp.result()
+      summary = try await catchUp.result()
     } catch let obstacle as CatchUp.Obstacle {
-      throw try await CatchUpAdvice(
-        catchUp: catchUp, last: step, solution: solution, verifier: verifier, context: context
-      ).error(for: obstacle)
+      throw try await CatchUpAdvice(catchUp: catchUp, context: context).error(for: obstacle)
     }
+    rewrite.proposed = try summary.draft.code()
     let outcome: String = "The code for every step through \(step.number) passes."
     guard !rewrite.changedPaths.isEmpty else { return report("Nothing was changed. \(outcome)") }
+    let solved: String = summary.solvedSteps.map(\.id).joined(conjunction: "and")
     return report(
-      "Wrote the solution for \(solved.map(\.id).joined(conjunction: "and")). \(outcome)",
-      backupLines: try commit(rewrite))
+      "Wrote the solution for \(solved). \(outcome)",
+      backupLines: try summary.reasonLines(style: style) + commit(rewrite))
   }
 
   private var reasonNotToCatchUp: String? {
@@ -160,7 +161,7 @@ struct ChapterResetter {
       return problem.message(for: chapter)
     }
     return LegacyNames(chapter, context: context).map {
-      "The solution doesn't fit your edition. \($0.updateAdvice)"
+      style.text("The solution doesn't fit your edition.", suggesting: $0.updateSuggestion)
     }
   }
 
@@ -181,6 +182,6 @@ struct ChapterResetter {
   private func nextSteps(hasBackup: Bool) -> [String] {
     style.advice(
       hasBackup ? "Otherwise, continue with:" : "Next:",
-      commands: [("check \(chapter.number)", "check your work")])
+      commands: [Suggestion("check \(chapter.number)", "check your work")])
   }
 }

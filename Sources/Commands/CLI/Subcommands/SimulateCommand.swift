@@ -91,7 +91,7 @@ extension Subcommand {
     let page = namedPage ?? (arguments.has("--open") ? defaultPage : nil)
     let output = try outputOptions(from: arguments, chapter: chapter, page)
     let client = RunnerClient(context)
-    if !arguments.has("--live") { warnAboutSimulationOptions(arguments, on: context.console) }
+    if !arguments.has("--live") { warnAboutSimulationOptions(arguments, in: context) }
     if chapter.simulation?.kind == .clients, servers != nil {
       throw UsageError("Chapter \(chapter.number) has no servers.")
     }
@@ -133,12 +133,16 @@ extension Subcommand {
 
   /// Warns about the options that have no effect. With `--live`, the process that serves the page
   /// calls this, so that the warnings appear only once.
-  package static func warnAboutSimulationOptions(_ arguments: Arguments, on console: Console) {
+  package static func warnAboutSimulationOptions(_ arguments: Arguments, in context: CommandContext)
+  {
+    let console: Console = context.console
     let isLive: Bool = arguments.has("--live")
     if isLive { arguments.warn(ignoring: ["--checker"], with: "--live", on: console) }
     // `--checker mine` runs the learner's checker, even on the solution's cluster.
     if arguments.has("--solution"), isLive || arguments.values["--checker"] != "mine" {
       arguments.warn(ignoring: ["--of"], with: "--solution", on: console)
+    } else {
+      context.warnAboutUnusedWork()
     }
   }
 

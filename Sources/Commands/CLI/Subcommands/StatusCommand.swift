@@ -28,7 +28,7 @@ extension Subcommand {
     if context.track == .short {
       let note =
         "You're on the short track, which needs only some of the steps in chapters 1 and 2."
-      let command = ("--full", "switch back to the full track")
+      let command = Suggestion("--full", "switch back to the full track")
       console.write([""] + console.style.advice(note, commands: [command]))
     }
     return 0

@@ -60,12 +60,13 @@ extension Console {
     }
     // A failure and its location are worth more than the advice.
     let location = result.stepResults.first(where: \.isFailure).map {
-      ResultFormatter.location(of: $0, style: style).flatMap(style.fitted)
+      ResultFormatter.location(of: $0, style: style)
     }
     let ending = location.map { $0 + footer(watching: selection) } ?? trailer
     let rowCount = height - ending.count - 2
     guard rowCount >= Self.minScoreboardRows else { return lines + trailer }
-    let notice = "  … `\(Invocation.of("check \(selection.number)"))` shows the rest."
+    let check: WorkbookCommand = "check \(selection.number)"
+    let notice = "  … `\(check.line)` shows the rest."
     return lines.prefix(rowCount).prefix { $0 != location?.first } + [notice] + ending
   }
 

@@ -42,6 +42,6 @@ struct InPlaceUpdate {
     return style.wrapped(
       "Chapter \(chapter.number): \(summary)".escapingControlCharacters, indent: 0)
       + receipt.lines(style: style)
-      + style.advice("Next:", commands: [("check \(chapter.number)", "check your work")])
+      + style.advice("Next:", commands: [Suggestion("check \(chapter.number)", "check your work")])
   }
 }

@@ -58,7 +58,8 @@ struct UpdateSummary {
     }
     return wrapped(heading) + rows.flatMap { wrapped($0, indent: 2) } + [""]
       + notes.flatMap { wrapped($0) }
-      + style.advice("Next:", commands: [("", "grade your chapters and see what to do next")])
+      + style.advice(
+        "Next:", commands: [Suggestion("", "grade your chapters and see what to do next")])
   }
 
   private var notes: [String] {
@@ -113,10 +114,10 @@ struct UpdateSummary {
       return "skipped, because it was edited in the old folder during the update. Update again."
     case (.skipped, _):
       return "skipped, because you've also edited it in this folder. To use the old folder's code "
-        + "instead, run `\(Invocation.of("reset \(number)"))` and update again."
+        + "instead, run `\(WorkbookCommand("reset \(number)").line)` and update again."
     case (_, .failure(let conflict)):
       return "copied as is, because \(conflict.reason). You can keep using these files. Once "
-        + "you've fixed that here, `\(Invocation.of("update \(number)"))` will merge them."
+        + "you've fixed that here, `\(WorkbookCommand("update \(number)").line)` will merge them."
     case (.alreadyUpdated, .success): return "already up to date."
     case (.updated, .success): return update.mergeDescription ?? ""
     }
@@ -131,7 +132,8 @@ extension ChapterUpdate {
     if let reason = legacyReason {
       text =
         "kept your State.swift with its old names, because \(reason). You can keep using it. "
-        + "Once you've fixed that, `\(Invocation.of("update \(chapter.number)"))` will rename it."
+        + "Once you've fixed that, `\(WorkbookCommand("update \(chapter.number)").line)` will "
+        + "rename it."
     }
     if !merge.newSteps.isEmpty {
       text += " New in this version: \(merge.newSteps.joined(conjunction: "and"))."

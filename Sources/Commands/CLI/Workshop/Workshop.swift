@@ -22,16 +22,24 @@ final class Workshop: Sendable {
     var result: ChapterResult
   }
 
+  /// What one of the paths held at the last refresh.
+  private struct Entry {
+    let files: SentFiles
+    /// Nil if there was no learner's work.
+    let context: CommandContext?
+  }
+
   private let folders: [String]
   private let chapters: [Chapter]
   private let context: CommandContext
   /// The latest results, keyed by folder and then by chapter number.
   private let graded = Mutex<[String: [Int: GradedChapter]]>([:])
-  /// The folders that had no learner's work at the last refresh.
-  private let skipped: Mutex<[String]> = Mutex([])
+  private let entries = Mutex<[String: Entry]>([:])
+  private let isForJSON: Bool
 
   /// - Parameter folders: The path to each learner's work, as the mentor entered it.
-  init(folders: [String], chapters: [Chapter], context: CommandContext) {
+  init(folders: [String], chapters: [Chapter], context: CommandContext, isForJSON: Bool = false) {
+    self.isForJSON = isForJSON
     self.folders = folders
     self.chapters = chapters
     self.context = context
@@ -39,14 +47,36 @@ final class Workshop: Sendable {
 
   /// The results so far, in the order of the folders.
   var learners: [LearnerProgress] {
-    let skipped: [String] = skipped.withLock { $0 }
-    return graded.withLock { graded in
-      folders.filter { !skipped.contains($0) }.map { folder in
-        let results = chapters.compactMap { chapter in
-          graded[folder]?[chapter.number].map { (chapter, $0.result) }
-        }
-        return LearnerProgress(name: folder, results: results)
+    folders.compactMap { folder in
+      guard let context = learnerContext(for: folder) else { return nil }
+      let known: [Int: GradedChapter] = graded.withLock { $0[folder] ?? [:] }
+      let results: [(Chapter, ChapterResult)] = chapters.compactMap { chapter in
+        known[chapter.number].map { (chapter, $0.result) }
       }
+      return LearnerProgress(
+        name: folder, results: results, actualPaths: context.console.style.actualPaths)
+    }
+  }
+
+  var scoreboard: WorkshopScoreboard {
+    WorkshopScoreboard(
+      learners: learners, style: context.console.style,
+      skipped: folders.filter { learnerContext(for: $0) == nil },
+      warnings: folders.flatMap { learnerContext(for: $0)?.learnerWork?.warnings ?? [] })
+  }
+
+  private func learnerContext(for folder: String) -> CommandContext? {
+    entries.withLock { $0[folder]?.context }
+  }
+
+  /// Searches each path again if its files have changed.
+  private func findWork() {
+    for folder in folders {
+      let files = SentFiles(at: folder)
+      guard files != entries.withLock({ $0[folder]?.files }) else { continue }
+      let found: CommandContext? = try? context.forBoardEntry(in: files)
+      let entry = Entry(files: files, context: isForJSON ? found?.forJSON : found)
+      entries.withLock { $0[folder] = entry }
     }
   }
 
@@ -54,10 +84,10 @@ final class Workshop: Sendable {
   ///
   /// - Parameter onUpdate: Called whenever there is a new result.
   func refresh(_ onUpdate: @escaping @Sendable () -> Void = {}) async throws {
-    let contexts: [CommandContext?] = folders.map { try? context.forBoardEntry(at: $0) }
-    skipped.withLock { $0 = zip(folders, contexts).filter { $1 == nil }.map(\.0) }
+    findWork()
     onUpdate()
-    for case (let folder, let learnerContext?) in zip(folders, contexts) {
+    for folder in folders {
+      guard let learnerContext = learnerContext(for: folder) else { continue }
       let snapshots = Dictionary(
         uniqueKeysWithValues: chapters.map {
           ($0.number, Snapshot(chapter: $0, context: learnerContext))
@@ -72,16 +102,19 @@ final class Workshop: Sendable {
   private func grade(
     _ snapshots: [Int: Snapshot], folder: String, _ onUpdate: @escaping @Sendable () -> Void
   ) async throws {
-    let progress = ProgressIndicator("grading \(folder) …", console: context.console)
+    let progress = ProgressIndicator(
+      "grading \(folder.escapingControlCharacters) …", console: context.console)
     defer { progress.end() }
     // The learner may save during grading, so grade a snapshot of their folder.
-    try await context.withSubmissions(snapshots.values.map(\.submission)) { copy in
+    let console: Console? = learnerContext(for: folder)?.console
+    try await context.withSubmissions(snapshots.values.map(\.submission), console: console) {
+      copy in
       let pipeline = GradingPipeline(copy, drawsDiagrams: false) { chapter, stepResult in
         self.record(stepResult, chapter: chapter, folder: folder)
         onUpdate()
       }
       try await pipeline.gradeAll(chapters) { chapter in
-        snapshots[chapter.number].flatMap(knownResult)
+        snapshots[chapter.number].flatMap { knownResult(for: $0, in: folder) }
       } _: { chapter, result in
         let entry = GradedChapter(snapshot: snapshots[chapter.number], result: result)
         graded.withLock { $0[folder, default: [:]][chapter.number] = entry }
@@ -101,12 +134,16 @@ final class Workshop: Sendable {
   }
 
   /// Returns the snapshot's problem, or the result of any learner whose code is identical.
-  private func knownResult(for snapshot: Snapshot) -> ChapterResult? {
+  private func knownResult(for snapshot: Snapshot, in folder: String) -> ChapterResult? {
     if let problem = snapshot.problem { return .problem(problem) }
-    return graded.withLock { graded in
-      graded.values.lazy.compactMap { $0[snapshot.submission.chapter.number] }
-        .first { $0.snapshot == snapshot }?.result
+    for (owner, chapters) in graded.withLock({ $0 }) {
+      guard let known = chapters[snapshot.submission.chapter.number], known.snapshot == snapshot
+      else { continue }
+      // A compile error's message can name its owner's folder.
+      if case .problem = known.result, owner != folder { continue }
+      return known.result
     }
+    return nil
   }
 
   /// Shows the projector view, and keeps it up to date until the process is stopped.
@@ -115,9 +152,7 @@ final class Workshop: Sendable {
     let shownLines = Mutex<[String]>([])
     let show: @Sendable () -> Void = {
       shownLines.withLock { shownLines in
-        let board: WorkshopScoreboard = WorkshopScoreboard(
-          learners: self.learners, style: console.style, skipped: self.skipped.withLock { $0 })
-        let lines = board.projectorView(of: self.chapters)
+        let lines = self.scoreboard.projectorView(of: self.chapters)
         guard lines != shownLines else { return }
         shownLines = lines
         console.redraw(with: lines)
@@ -139,11 +174,11 @@ final class Workshop: Sendable {
 
 extension CommandContext {
   /// Like `forLearner(in:)`, but the work has to say which chapters it's for.
-  func forBoardEntry(at path: String) throws -> CommandContext {
-    let context: CommandContext = try forLearner(in: path)
-    guard context.learnerWork?.isUnidentified == true else { return context }
+  func forBoardEntry(in files: SentFiles) throws -> CommandContext {
+    let work = try LearnerWork(in: files, workbook: root)
+    guard work.isUnidentified else { return forLearner(work) }
     throw WorkbookError(
-      "Can't tell which chapter \(path.escapingControlCharacters) is for, because it doesn't "
+      "Can't tell which chapter \(work.path.escapingControlCharacters) is for, because it doesn't "
         + "adopt a chapter's contract.")
   }
 }

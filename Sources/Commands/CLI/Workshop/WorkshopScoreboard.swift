@@ -7,6 +7,8 @@ struct LearnerProgress: Sendable {
   /// The learner's folder, as the mentor entered it.
   let name: String
   let results: [(chapter: Chapter, result: ChapterResult)]
+  /// Where the learner's files are. See `TextStyle.actualPaths`.
+  var actualPaths: [String: String] = [:]
 }
 
 extension ChapterResult {
@@ -19,6 +21,8 @@ struct WorkshopScoreboard {
   let style: TextStyle
   /// The paths that have no learner's work yet.
   var skipped: [String] = []
+  /// The warnings about unused work, which a live view must repeat each time it's redrawn.
+  var warnings: [String] = []
 
   private static let columnWidth = 13
 
@@ -38,10 +42,17 @@ struct WorkshopScoreboard {
           fullName.displayWidth > width ? "…" + fullName.suffix(columns: width - 1) : fullName
         let counts = learner.results.prefix(columnCount).map { progress($0.result) }
         let notes = learner.results.flatMap(\.result.stepResults).flatMap {
-          ResultFormatter.notes(of: $0, style: style, namingStep: true)
+          ResultFormatter.notes(of: $0, style: style(for: learner), namingStep: true)
         }
         return [style.bold(row(name, counts, width))] + problems(of: learner) + notes + [""]
       }
+  }
+
+  private func style(for learner: LearnerProgress) -> TextStyle {
+    var style: TextStyle = style
+    style.code = .learner(folder: learner.name)
+    style.actualPaths = learner.actualPaths
+    return style
   }
 
   private func row(_ name: String, _ cells: [String], _ width: Int) -> String {
@@ -59,27 +70,27 @@ struct WorkshopScoreboard {
 
   /// Returns each chapter's first problem and how to inspect it, or else the learner's next step.
   private func problems(of learner: LearnerProgress) -> [String] {
+    let style: TextStyle = style(for: learner)
     func lines(_ summary: String, diffing selection: String) -> [String] {
-      let folder = learner.name.shellQuoted.escapingControlCharacters
-      let invocation = Invocation.of("diff \(selection) --of \(folder)")
-      return style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
-        + ["    " + style.dim(invocation)]
+      let lines: [String] = style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
+      guard let command = style.commandLine(for: "diff \(selection)") else { return lines }
+      return lines + ["    " + style.dim(command)]
     }
     let sent: [(chapter: Chapter, result: ChapterResult)] = learner.results.filter(\.result.isSent)
     let problems: [String] = sent.flatMap { chapter, result -> [String] in
       switch result {
       case .problem(let problem):
-        return lines(problem.message(for: chapter), diffing: "\(chapter.number)")
+        return lines(problem.message(for: chapter, style: style), diffing: "\(chapter.number)")
       case .graded(let stepResults):
         guard let stepResult = stepResults.first(where: \.isFailure) else { return [] }
         let rule = stepResult.violation.map { " \($0.rule.id)" } ?? ""
-        let position = stepResult.position.map { ", \($0)" } ?? ""
+        let position = stepResult.position.map { ", \(style.location($0))" } ?? ""
         let summary = stepResult.violation.map { " \($0.summary)" } ?? ""
         let message = "\(stepResult.status.rawValue)\(rule)\(position).\(summary)"
         // A step's diff doesn't include carried or added files.
         let isElsewhere = stepResult.position.map { $0.file != chapter.statePath } ?? false
-        let owner: String = stepResult.location?.owner ?? stepResult.step.number
-        return lines(message, diffing: isElsewhere ? "\(chapter.number)" : owner)
+        return lines(
+          message, diffing: isElsewhere ? "\(chapter.number)" : stepResult.blamedStepNumber)
       }
     }
     guard problems.isEmpty else { return problems }
@@ -108,9 +119,12 @@ struct WorkshopScoreboard {
       lines.append(row(style.bold(name.prefix(columns: nameWidth)), cells))
     }
     lines.append(style.dim("✓ passed  ✗ failed  ○ not implemented  ? build error"))
-    guard !skipped.isEmpty else { return lines }
-    let list: String = LearnerWork.names(for: skipped).joined(conjunction: "and")
-    return lines + style.wrapped("No answer found in \(list).", indent: 0).map(style.dim)
+    var notices: [String] = warnings.map(\.escapingControlCharacters)
+    if !skipped.isEmpty {
+      let list: String = LearnerWork.names(for: skipped).joined(conjunction: "and")
+      notices.append("No answer found in \(list).")
+    }
+    return lines + notices.flatMap { style.wrapped($0, indent: 0) }.map(style.dim)
   }
 
   private func width(of chapter: Chapter) -> Int { max(chapter.steps.count, chapter.title.count) }

@@ -26,7 +26,7 @@ extension ClusterCommands {
     }
     let outcome = plan.spareCount > 0 ? "replaced" : "killed and restarted"
     let summary = "Done: \(plan.serverCount) servers were \(outcome), and no data was lost."
-    let clusterTip = (plan.clusterCommandLine, "run the same servers and inject your own faults")
+    let clusterTip = plan.clusterSuggestion(to: "run the same servers and inject your own faults")
     console.write([""] + console.style.advice(summary, commands: [clusterTip]))
     return 0
   }

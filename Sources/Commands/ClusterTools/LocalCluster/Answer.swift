@@ -16,9 +16,9 @@ struct Answer: Sendable {
     let submission: Submission
     let context: CommandContext
 
-    /// Returns the workbook's arguments for grading a chapter or a step of this person's code.
-    func checkCommand(_ selection: some CustomStringConvertible) -> String {
-      "check \(selection) --of \(folder.shellQuoted.escapingControlCharacters)"
+    /// Suggests grading a chapter or a step of this person's code.
+    func check(_ selection: some CustomStringConvertible, to purpose: String) -> Suggestion {
+      Suggestion("check \(selection)", purpose, running: .learner(folder: folder))
     }
   }
 
@@ -26,6 +26,8 @@ struct Answer: Sendable {
   var target: GradingTarget
   /// Nil for the solution, and in a cluster whose servers all run the same code.
   var owner: Owner?
+  /// The style for messages about this code.
+  var style: TextStyle = .plain
 
   /// Grades the answer without locating its bugs.
   func session(for owner: Owner) -> GradingSession {
@@ -62,15 +64,18 @@ extension LocalCluster.Plan {
     func build(_ target: GradingTarget, in context: CommandContext) async throws -> Result<
       Answer, WorkbookError
     > {
-      try await GradingPipeline(context, hostsServers: true).runner(for: chapter, target: target)
-        .map { Answer(program: $0, target: target) }
+      context.warnAboutUnusedWork()
+      return try await GradingPipeline(context, hostsServers: true).runner(
+        for: chapter, target: target
+      )
+      .map { Answer(program: $0, target: target, style: context.console.style) }
     }
-    if learnerFolders.isEmpty { return [try await build(target, in: context).get()] }
+    guard case .mixed = code else { return [try await build(target, in: context).get()] }
     let owners: [Answer.Owner] = try owners(in: context)
     var answers: [Answer] = []
     var problems: [String] = []
     for owner in owners {
-      let tip = (owner.checkCommand(chapter.number), "see what's wrong")
+      let tip: Suggestion = owner.check(chapter.number, to: "see what's wrong")
       guard case .success(var answer) = try await build(.learner, in: owner.context) else {
         problems += context.console.style.advice(
           "\(owner.name)'s answer doesn't compile.", commands: [tip])
@@ -95,8 +100,8 @@ extension LocalCluster.Plan {
 
   /// Finds each learner's work, and names them as the board does.
   func owners(in context: CommandContext) throws -> [Answer.Owner] {
-    let names: [String] = LearnerWork.names(for: learnerFolders)
-    let owners: [Answer.Owner] = try zip(learnerFolders, names).map { folder, name in
+    let names: [String] = LearnerWork.names(for: code.folders)
+    let owners: [Answer.Owner] = try zip(code.folders, names).map { folder, name in
       let context: CommandContext = try context.forLearner(in: folder)
       let problem: ChapterProblem? = .findIncludingUnreadable(in: chapter, context: context)
       if let problem, case .notSent = problem { throw WorkbookError(problem.message(for: chapter)) }

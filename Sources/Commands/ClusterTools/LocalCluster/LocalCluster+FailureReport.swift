@@ -17,7 +17,7 @@ extension LocalCluster {
       return ["", "    \(style.failure("✗")) " + message] + style.advice("", commands: tips)
     }
     let (verdict, checkTips) = await checkResults()
-    let tips = checkTips + [(plan.clusterCommandLine, "explore the same servers interactively")]
+    let tips = checkTips + [plan.clusterSuggestion(to: "explore the same servers interactively")]
     guard let failure = error as? RuleViolation else {
       return [""] + style.advice((namingOwners(in: "\(error) ") + verdict).trimmed, commands: tips)
     }
@@ -33,21 +33,22 @@ extension LocalCluster {
       + [""] + style.advice(verdict + "Next:", commands: tips)
   }
 
-  /// Returns the command that grades a server's code, and its purpose.
-  func checkTip(for server: Int) -> (String, String) {
-    let (answer, chapter) = (answer(of: server), plan.chapter.number)
-    let own: String = "check \(chapter)" + (answer.target == .solution ? " --solution" : "")
-    return (answer.owner?.checkCommand(chapter) ?? own, "grade each step to locate the bug")
+  /// Suggests grading a server's code.
+  func checkTip(for server: Int) -> Suggestion {
+    let answer: Answer = answer(of: server)
+    let code = CodeSelection(answer.target, folder: answer.owner?.folder ?? plan.code.folders.first)
+    return Suggestion(
+      "check \(plan.chapter.number)", "grade each step to locate the bug", running: code)
   }
 
   /// Returns sentences that say whose code fails `check`, and the commands that show why.
   ///
   /// This grades every learner's answer, because a symptom can appear on a correct server, such as
   /// a follower that has trusted a buggy leader.
-  private func checkResults() async -> (verdict: String, tips: [(String, String)]) {
+  private func checkResults() async -> (verdict: String, tips: [Suggestion]) {
     guard answers.count > 1 else { return ("", [checkTip(for: 1)]) }
     var sentences: [String] = []
-    var tips: [(String, String)] = []
+    var tips: [Suggestion] = []
     for answer in answers {
       guard let owner = answer.owner else { continue }
       do {
@@ -57,11 +58,11 @@ extension LocalCluster {
         }
         let verb: String = result.isFailure ? "fails" : "hasn't finished"
         sentences.append("\(owner.name)'s answer \(verb) step \(result.step.heading).")
-        tips.append((owner.checkCommand(result.step.number), "see why"))
+        tips.append(owner.check(result.step.number, to: "see why"))
       } catch {
         let reason: String = "\(error)".printable(maxLength: 200)
         sentences.append("\(owner.name)'s answer couldn't be graded (\(reason)).")
-        tips.append((owner.checkCommand(plan.chapter.number), "try again"))
+        tips.append(owner.check(plan.chapter.number, to: "try again"))
       }
     }
     guard !tips.isEmpty else {

@@ -19,8 +19,8 @@ extension LocalCluster.Plan {
       serverCount: try arguments.integer("--servers", in: minServers...9) ?? 5,
       folder: context.url(".workbook/\(command)"), root: context.root,
       isTraced: arguments.values["--trace"] != nil || arguments.values["--html"] != nil)
-    learnerFolders = arguments.learnerFolders
-    let count: Int = learnerFolders.count
+    code = arguments.code
+    let count: Int = code.folders.count
     guard count <= serverCount else {
       let advice: String =
         count > 9 ? "Run them in groups of at most 9." : "Add --servers \(count | 1)."
@@ -45,12 +45,12 @@ extension LocalCluster.Plan {
     simulatesPowerFailure = chapter.features.contains(.persistence)
   }
 
-  /// The command that runs the same servers interactively.
-  var clusterCommandLine: String {
-    "cluster" + (chapter.number == Chapter.defaultNumber ? "" : " --chapter \(chapter.number)")
-      + (target == .solution ? " --solution" : "")
-      + (learnerFolders.count >= 5 && serverCount > 5 ? " --servers \(serverCount)" : "")
-      + learnerFolders.map { " --of \($0.shellQuoted.escapingControlCharacters)" }.joined()
+  /// Suggests the command that runs the same servers interactively.
+  func clusterSuggestion(to purpose: String) -> Suggestion {
+    var command: WorkbookCommand = "cluster"
+    if chapter.number != Chapter.defaultNumber { command.add("--chapter", chapter.number) }
+    if code.folders.count >= 5, serverCount > 5 { command.add("--servers", serverCount) }
+    return Suggestion(command, purpose, running: code)
   }
 }
 

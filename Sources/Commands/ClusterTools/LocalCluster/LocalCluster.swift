@@ -29,8 +29,8 @@ package final class LocalCluster: Sendable {
     var timeoutScale: Int = 1
     /// The release that wrote the servers' folders, if the user has named it.
     var writtenBy: String?
-    /// The workbooks whose answers the servers run, if there are several.
-    var learnerFolders: [String] = []
+    /// Whose answers the servers run.
+    var code: CodeSelection
     /// Whether to carry on when a server exits, which ends a test run but not an interactive one.
     var survivesExits: Bool = false
 
@@ -40,6 +40,7 @@ package final class LocalCluster: Sendable {
     ) {
       self.chapter = chapter
       self.target = target
+      code = CodeSelection(target)
       self.serverCount = serverCount
       self.folder = folder
       self.root = root
@@ -257,17 +258,15 @@ package final class LocalCluster: Sendable {
       guard processes[server - 1].state != .killed else { return nil }
       let exit = ServerExit(
         server, status: status, lines: processes[server - 1].outputLines, root: plan.root,
-        chapter: plan.chapter)
+        chapter: plan.chapter, style: answer(of: server).style)
       processes[server - 1].state = .exited(exit)
       return exit
     }
     guard let exit else { return }
     unexpectedExits.withLock { $0.append(exit) }
-    let tip: String? = answer(of: server).owner.map {
-      Invocation.of($0.checkCommand(plan.chapter.number))
-    }
-    onNotice(
-      namingOwners(in: exit.message) + (tip.map { " To look for a bug, run `\($0)`." } ?? ""))
+    let tip: Suggestion? = answer(of: server).owner?.check(
+      plan.chapter.number, to: "look for a bug")
+    onNotice(TextStyle.plain.text(namingOwners(in: exit.message), suggesting: tip))
   }
 
   /// The number of output lines to keep for explaining an unexpected exit.

@@ -11,9 +11,13 @@ package struct ServerExit: Hashable, Sendable {
   let isUnimplemented: Bool
 
   /// Determines why a server exited, based on its exit status and last lines of output.
-  init(_ server: Int, status: ProcessExit, lines: [String], root: URL, chapter: Chapter? = nil) {
+  init(
+    _ server: Int, status: ProcessExit, lines: [String], root: URL, chapter: Chapter? = nil,
+    style: TextStyle = .plain
+  ) {
     self.server = server
-    let lastLine = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(relativeTo: root)
+    let lastLine = (lines.last { !$0.isEmpty } ?? "").shorteningPaths(
+      relativeTo: root, style: style)
     isUnimplemented = status == .exited(3)
     let isCrash = lines.contains { $0.contains("Fatal error") || $0.hasPrefix("*** ") }
     switch status {
@@ -27,7 +31,7 @@ package struct ServerExit: Hashable, Sendable {
       let chapters = chapter.map { [$0] } ?? Curriculum.chapters
       let paths = chapters.flatMap { $0.paths + $0.solutionPaths }
       let log = CrashLog(lines.joined(separator: "\n"), signal: signal, paths: paths)
-      let location = log.position.map { " (\($0))" } ?? ""
+      let location = log.position.map { " (\(style.location($0)))" } ?? ""
       message = "S\(server) crashed: \(log.reason)\(location)."
     }
   }

@@ -17,7 +17,7 @@ package struct LegacyNames {
   package init?(_ submission: Submission) {
     chapter = submission.chapter
     // Checking the bytes first saves parsing a current chapter.
-    let contract = Data("\(chapter.folder.dropFirst(3))Chapter".utf8)
+    let contract = Data(chapter.legacyContractName.utf8)
     let files = submission.files.filter { !$0.key.isCompatibilityFile }
     guard files.values.contains(where: { $0.range(of: contract) != nil }),
       submission.isLegacyEdition
@@ -30,8 +30,8 @@ package struct LegacyNames {
   }
 
   /// The advice for a learner who would rather have the current names.
-  package var updateAdvice: String {
-    "`\(Invocation.of("update \(chapter.number)"))` gives your files the current names."
+  package var updateSuggestion: Suggestion {
+    Suggestion("update \(chapter.number)", "give your files the current names")
   }
 
   /// Returns a sentence that gives the old names for those in some text, or nil if it has none.

@@ -21,7 +21,7 @@ extension Submission {
     else { return all }
     var others = files
     let isUnedited = others.removeValue(forKey: chapter.path(of: file)) == Data(original.utf8)
-    let legacyContract = Data("\(chapter.folder.dropFirst(3))Chapter".utf8)
+    let legacyContract = Data(chapter.legacyContractName.utf8)
     let isUsed = others.values.contains { $0.range(of: legacyContract) != nil }
     return isUnedited && !isUsed ? others.keys.sorted() : all
   }

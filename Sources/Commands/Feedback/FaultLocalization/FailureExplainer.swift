@@ -35,7 +35,8 @@ package actor FailureExplainer {
     let facts: [Fact] = await events
     explained.violation?.facts += facts
     if warnings == nil { warnings = await submission.warnings(for: launcher.program, in: context) }
-    explained.warnings = submission.describe(warnings ?? [], relevantTo: explained)
+    explained.warnings = submission.describe(
+      warnings ?? [], relevantTo: explained, style: context.console.style)
     if isFirst { firstFailure = explained }
     return explained
   }

@@ -29,11 +29,11 @@ struct MissingFunction {
     let name = original.name.closestMatch(among: members.map(\.declaration.name))
     let similar = members.first { $0.declaration.name == name }
     attempt = similar.map { Suspect($0.declaration, path: $0.path, among: []) }
-    let command = Invocation.of("diff \(step.number)")
-    explanation =
-      "\(original.title) "
-      + (name == original.name ? "doesn't have the required signature" : "is missing")
-      + ", so a default ran instead of your code. Run `\(command)` to see its signature."
+    let problem: String =
+      name == original.name ? "doesn't have the required signature" : "is missing"
+    explanation = context.console.style.text(
+      "\(original.title) \(problem), so a default ran instead of your code.",
+      suggesting: Suggestion("diff \(step.number)", "see its signature"))
   }
 
   /// Ignores the types, which an answer may spell differently, except for an optional result.

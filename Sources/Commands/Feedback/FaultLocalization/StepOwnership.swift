@@ -34,7 +34,7 @@ extension SolutionComparison {
     let writers: [Step] = steps.filter { numbers.contains($0.number) }
     return StepOwnership(
       writers: writers, startedWriters: writers.filter { state(of: $0) != .unwritten },
-      contributors: writers.filter { ![nil, .unwritten].contains(state(of: $0)) },
+      contributors: writers.filter { state(of: $0)?.isStarted == true },
       others: steps.filter { step in
         functions.contains { step.functions.contains(where: $0.matches) }
       })

@@ -131,10 +131,9 @@ extension [CarriedFile] {
       }
     }
     guard !notes.isEmpty else { return [] }
-    let advice = "To update it, run `\(Invocation.of("carry \(chapter.number)"))`."
-    return (notes + [advice]).flatMap { style.wrapped($0.escapingControlCharacters, indent: 0) } + [
-      ""
-    ]
+    let text: String = style.text(
+      notes.joined(separator: " "), suggesting: Suggestion("carry \(chapter.number)", "update it"))
+    return style.wrapped(text.escapingControlCharacters, indent: 0) + [""]
   }
 }
 

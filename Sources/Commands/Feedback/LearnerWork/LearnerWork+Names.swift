@@ -13,7 +13,7 @@ extension LearnerWork {
     let all: [[String]] = paths.map { URL(fileURLWithPath: $0).standardizedFileURL.pathComponents }
     let names: [String] = all.map { components in
       let name: String = components.dropFirst().last { !isGeneric($0) } ?? components.last ?? ""
-      return name.hasSuffix(".swift") ? String(name.dropLast(".swift".count)) : name
+      return name.replacing(/( ?\(\d+\))?\.swift(\.txt)?$/, with: "")
     }
     return zip(all, names).map { components, name in
       let namesakes: [[String]] = zip(all, names).filter { $1 == name }.map(\.0).unique
@@ -23,10 +23,20 @@ extension LearnerWork {
     }
   }
 
+  /// Returns a name without its extension, or what a browser or a file manager adds to a copy.
+  static func originalName(of name: String) -> String {
+    let addition: Regex<Substring> = /(?i)(?:\.swift|\.txt| ?\(\d+\)|[ ._-]\d+|(?: -)? copy)$/
+    var original: Substring = name.trimmingPrefix("Copy of ")
+    while let match = original.firstMatch(of: addition) {
+      original = original[..<match.range.lowerBound]
+    }
+    return String(original)
+  }
+
   /// Returns whether a file or folder could have this name for every learner.
   private static func isGeneric(_ name: String) -> Bool {
-    ["Chapters", "State.swift"].contains(name) || Curriculum.chapters.contains { $0.folder == name }
-      || name.wholeMatch(of: /raft-workbook(-main)?( \d+| ?\(\d+\))?/) != nil
+    let common: [String] = ["raft-workbook", "raft-workbook-main", "Chapters", "State"]
+    return (common + Curriculum.chapters.map(\.folder)).contains(originalName(of: name))
   }
 
   /// Returns a path without the leading and trailing components that all the paths share.

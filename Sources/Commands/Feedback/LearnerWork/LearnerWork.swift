@@ -1,3 +1,4 @@
+internal import Curriculum
 package import Foundation
 internal import Grading
 internal import Platform
@@ -6,50 +7,83 @@ internal import Platform
 package struct LearnerWork: Sendable {
   /// The path that the mentor gave.
   package let path: String
-  /// The folder with the learner's `Chapters` and `.workbook`, or else whatever they sent.
-  package let root: URL
+  /// The file or folder in which the search found the work.
+  let item: SentItem
   /// The chapters' folders and files that aren't in the usual place, by their usual paths.
   private var locations: [String: URL] = [:]
+  /// What's in a chapter's folder without being part of the chapter, by its usual path.
+  private var excludedPaths: [String] = []
   /// Whether the work is a single chapter that doesn't say which one it is, so it stands for any.
   package private(set) var isUnidentified: Bool = false
+  /// Sentences that name any other work at the same path.
+  package private(set) var warnings: [String] = []
+
+  /// The folder with the learner's `Chapters` and `.workbook`, or else whatever they sent.
+  package var root: URL { item.url.realPath }
 
   /// Creates the work in a folder that has the workbook's layout.
-  init(root: URL) { (path, self.root) = (root.path, root) }
+  init(root: URL) {
+    path = root.path
+    item = SentItem(path: root.path, url: root)
+  }
 
-  /// Finds the work at a path.
+  /// Finds the work among some files.
   ///
   /// - Parameter workbook: The folder whose solutions supply the inherited files for a chapter that
   ///   was sent without them.
-  /// - Throws: `WorkbookError` unless there's exactly one learner's work there.
-  init(at path: String, chapters: [Chapter], workbook: URL) throws {
-    let found: LearnerWorkSearch.Match = try LearnerWorkSearch(path: path, chapters: chapters).run()
-    (self.path, root) = (path, found.url)
-    var sent: [(chapter: Chapter, url: URL)] = []
-    switch found.layout {
-    case .workbook:
-      // Grade a whole clone exactly as its owner would, even if files are missing.
-      guard !root.appending(path: "Package.swift").exists else { return }
-      sent = chapters.map { ($0, root.appending(path: "Chapters/\($0.folder)")) }
-    case .chapters: sent = chapters.map { ($0, root.appending(path: $0.folder)) }
-    case .chapter(let chapter):
-      isUnidentified = chapter == nil
-      sent = (chapter.map { [$0] } ?? chapters).map { ($0, root) }
+  /// - Throws: `WorkbookError` if there's no work, or if it's unclear which is meant.
+  package init(in sent: SentFiles, workbook: URL) throws {
+    let match: LearnerWorkSearch.Match = try LearnerWorkSearch(sent: sent).run()
+    path = sent.start.path
+    item = match.item
+    if case .chapter(nil) = match.layout { isUnidentified = true }
+    for chapter in Curriculum.chapters {
+      guard let place = place(of: chapter, in: match.layout), place.url.exists else { continue }
+      if place.url.isFolder {
+        locations["Chapters/\(chapter.folder)"] = place.url
+        chooseAnswer(to: chapter, in: place, among: sent)
+        supplyInheritedFiles(of: chapter, from: workbook)
+      } else {
+        locations["Chapters/\(chapter.folder)"] = workbook.appending(
+          path: "Solutions/\(chapter.folder)")
+        locations[chapter.statePath] = place.url
+      }
     }
-    for (chapter, url) in sent where url.exists { add(chapter, at: url, workbook: workbook) }
+    warnings = unusedWorkWarnings(among: sent)
   }
 
-  /// - Parameter url: The chapter's folder, or its `State.swift` under any name.
-  private mutating func add(_ chapter: Chapter, at url: URL, workbook: URL) {
-    let folder: String = "Chapters/\(chapter.folder)"
-    guard url.isFolder else {
-      locations[folder] = workbook.appending(path: "Solutions/\(chapter.folder)")
-      locations[chapter.statePath] = url
-      return
+  /// Returns where a chapter would be, or nil if there's nothing to rearrange.
+  private func place(of chapter: Chapter, in layout: LearnerWorkSearch.Layout) -> SentItem? {
+    switch layout {
+    // Grade a whole clone exactly as its owner would, even if files are missing.
+    case .workbook where item.child("Package.swift").url.exists: nil
+    case .workbook: item.child("Chapters").child(chapter.folder)
+    case .chapters: item.child(chapter.folder)
+    case .chapter(nil), .chapter(chapter): item
+    case .chapter: nil
     }
-    locations[folder] = url
-    guard !chapter.inheritedFiles.contains(where: { url.appending(path: $0.name).exists }) else {
-      return
+  }
+
+  /// Decides which file in a folder is the chapter's `State.swift`, and leaves out other answers.
+  private mutating func chooseAnswer(
+    to chapter: Chapter, in folder: SentItem, among sent: SentFiles
+  ) {
+    let hasUsualName: Bool = folder.child("State.swift").url.exists
+    // A stray copy in the learner's own folder breaks their build, which the mentor should see.
+    if hasUsualName, folder.chapterByName != nil { return }
+    let answers: [SentItem] = sent.files.filter { folder.contains($0.url) && $0.isAnswer }
+    if !hasUsualName {
+      guard let renamed = answers.first, renamed.depth == folder.depth + 1 else { return }
+      locations[chapter.statePath] = renamed.url
     }
+    for answer in answers {
+      let name: String = answer.url.pathComponents[folder.url.pathComponents.count]
+      if name != "State.swift" { excludedPaths.append("Chapters/\(chapter.folder)/\(name)") }
+    }
+  }
+
+  private mutating func supplyInheritedFiles(of chapter: Chapter, from workbook: URL) {
+    if chapter.inheritedFiles.contains(where: { url(chapter.path(of: $0)).exists }) { return }
     for file in chapter.inheritedFiles {
       locations[chapter.path(of: file)] = workbook.appending(path: chapter.solutionPath(of: file))
     }
@@ -60,14 +94,37 @@ package struct LearnerWork: Sendable {
     if let url = locations[path] { return url }
     let parts: [Substring] = path.split(separator: "/", maxSplits: 2)
     guard parts.count == 3, let folder = locations["Chapters/\(parts[1])"] else {
-      return root.appendingPathComponent(path)
+      return item.url.appendingPathComponent(path)
     }
     return folder.appendingPathComponent(String(parts[2]))
   }
 
-  /// Returns the paths of a chapter's files that are somewhere other than its folder.
-  func relocatedFiles(of chapter: Chapter) -> [String] {
-    chapter.paths.filter { locations[$0] != nil }
+  func files(of chapter: Chapter) -> TargetFiles {
+    let folder: String = "Chapters/\(chapter.folder)"
+    return TargetFiles(in: url(folder), path: folder).excluding(excludedPaths)
+      .including(chapter.paths.filter { locations[$0] != nil })
+  }
+
+  /// Returns the paths at which the mentor can open the chapters' folders and files.
+  ///
+  /// - Parameter displayPath: Returns the path of a file that the mentor's workbook supplies.
+  func actualPaths(showingOthersWith displayPath: (URL) -> String) -> [String: String] {
+    var paths: [String: String] = [:]
+    for chapter in Curriculum.chapters {
+      let folder: String = "Chapters/\(chapter.folder)"
+      paths[folder] = typedPath(of: url(folder)) ?? item.path
+      for file in chapter.paths {
+        paths[file] = typedPath(of: url(file)) ?? displayPath(url(file))
+      }
+    }
+    return paths.mapValues(\.escapingControlCharacters)
+  }
+
+  /// Returns a path that continues the one the mentor gave, or nil if the file wasn't sent.
+  func typedPath(of file: URL) -> String? {
+    guard item.contains(file) else { return nil }
+    let rest = String(file.path.dropFirst(item.url.path.count + 1))
+    return rest.isEmpty ? item.path : item.child(rest).path
   }
 
   /// Returns a message if the work doesn't include a chapter at all.
@@ -78,14 +135,5 @@ package struct LearnerWork: Sendable {
     let others: String = "chapter\(sent.count == 1 ? "" : "s") \(sent.joined(conjunction: "and"))"
     return "\(path) has no code for chapter \(chapter.number)"
       + (sent.isEmpty ? "." : ", only for \(others).")
-  }
-}
-
-extension URL {
-  var exists: Bool { FileManager.default.fileExists(atPath: path) }
-
-  var isFolder: Bool {
-    var info: stat = stat()
-    return stat(path, &info) == 0 && info.st_mode & S_IFMT == S_IFDIR
   }
 }

@@ -1,10 +1,9 @@
 internal import Foundation
 internal import Grading
 internal import Platform
-internal import SwiftSource
 
 /// Looks for a learner's work at a path, or inside the wrapper folders that unzipping leaves.
-package struct LearnerWorkSearch {
+struct LearnerWorkSearch {
   enum Layout {
     /// A folder that contains `Chapters`.
     case workbook
@@ -15,97 +14,63 @@ package struct LearnerWorkSearch {
   }
 
   struct Match {
-    /// The path as the mentor would type it.
-    let path: String
-    let url: URL
+    let item: SentItem
     let layout: Layout
   }
 
-  /// The files and folders that macOS and Windows leave behind.
-  package static let clutter: Set<String> = ["__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini"]
+  let sent: SentFiles
 
-  /// The limits keep a wrong path, such as a home folder, from starting a long search.
-  private static let maxDepth: Int = 3
-  private static let maxFolderCount: Int = 200
-  private static let maxFileSize: Int = 1_000_000
-
-  let path: String
-  let chapters: [Chapter]
-
-  /// Returns the work that's nearest to the path.
+  /// Returns the work that's nearest to the path. The usual names take precedence over others.
   func run() throws -> Match {
-    let start: URL = URL(fileURLWithPath: path).realPath
-    guard start.exists else { throw error("doesn't exist.") }
-    guard start.isFolder else { return try match(file: start) }
-    var level: [(path: String, url: URL)] = [(path, start)]
-    for _ in 0...Self.maxDepth where level.count <= Self.maxFolderCount {
-      let matches: [Match] = level.compactMap { match(folder: $0.url, path: $0.path) }
-      if matches.count == 1 { return matches[0] }
-      guard matches.isEmpty else {
-        let candidates: [String] = matches.map(\.path.shellQuoted)
-        throw error("has more than one answer. Choose \(candidates.joined(conjunction: "or")).")
-      }
-      level = level.flatMap { path, url in
-        entries(of: url).map {
-          (path + (path.hasSuffix("/") ? "" : "/") + $0, url.appending(path: $0))
-        }
-      }.filter(\.url.isFolder)
+    guard sent.start.url.exists else { throw error("doesn't exist.") }
+    guard sent.start.url.isFolder else { return try match(file: sent.start) }
+    if let match = try nearest(among: sent.folders, matching: match(folder:)) { return match }
+    if let match = try nearest(among: sent.files, matching: match(renamedFile:)) { return match }
+    if let archive = sent.files.first(where: \.isArchive) {
+      throw error("has no Chapters folder or State.swift. Try unpacking \(archive.path).")
     }
     throw error("has no Chapters folder, chapter's folder or State.swift.")
   }
 
-  private func match(folder: URL, path: String) -> Match? {
-    func hasChapters(_ parent: URL) -> Bool {
-      chapters.contains { parent.appending(path: $0.folder).isFolder }
-    }
-    let url: URL = folder.realPath
-    let state: URL = url.appending(path: "State.swift")
-    if hasChapters(url.appending(path: "Chapters")) {
-      return Match(path: path, url: url, layout: .workbook)
-    }
-    if hasChapters(url) { return Match(path: path, url: url, layout: .chapters) }
-    let named: Chapter? = chapters.first { $0.folder == url.lastPathComponent }
-    guard named != nil || state.exists else { return nil }
-    return Match(path: path, url: url, layout: .chapter(named ?? chapter(ofFile: state)))
+  /// - Throws: `WorkbookError` if several matches are equally near.
+  private func nearest(among items: [SentItem], matching match: (SentItem) -> Match?) throws
+    -> Match?
+  {
+    guard let first = items.first(where: { match($0) != nil }) else { return nil }
+    let rivals: [SentItem] = items.filter { $0.depth == first.depth && match($0) != nil }
+    guard rivals.count > 1 else { return match(first) }
+    let choices: String = rivals.map(\.path.shellQuoted).joined(conjunction: "or")
+    throw error("has more than one answer. Choose \(choices).")
   }
 
-  private func match(file: URL) throws -> Match {
-    let (name, folder): (String, URL) = (file.lastPathComponent, file.deletingLastPathComponent())
+  private func match(folder: SentItem) -> Match? {
+    if folder.child("Chapters").hasChapters { return Match(item: folder, layout: .workbook) }
+    if folder.hasChapters { return Match(item: folder, layout: .chapters) }
+    if let chapter = folder.chapterByName { return Match(item: folder, layout: .chapter(chapter)) }
+    let state: SentItem = folder.child("State.swift")
+    guard state.url.exists else { return nil }
+    return Match(item: folder, layout: .chapter(state.chapterByContract))
+  }
+
+  private func match(renamedFile file: SentItem) -> Match? {
+    guard file.isAnswer else { return nil }
+    return Match(item: file.parent, layout: .chapter(file.chapterByContract))
+  }
+
+  private func match(file: SentItem) throws -> Match {
     // A State.swift that's still in its chapter's folder may need the files beside it.
-    if name == "State.swift",
-      let chapter = chapters.first(where: { $0.folder == folder.lastPathComponent })
-    {
-      return Match(path: path, url: folder, layout: .chapter(chapter))
+    if file.name == "State.swift", let chapter = file.parent.chapterByName {
+      return Match(item: file.parent, layout: .chapter(chapter))
     }
-    if [".zip", ".tar", ".gz", ".tgz"].contains(where: name.lowercased().hasSuffix) {
-      throw error("is an archive. Unpack it, and give the folder instead.")
-    }
-    let chapter: Chapter? = chapter(ofFile: file)
-    guard chapter != nil || name.hasSuffix(".swift") else {
+    if file.isArchive { throw error("is an archive. Unpack it, and give the folder instead.") }
+    let chapter: Chapter? = file.chapterByContract
+    guard chapter != nil || file.hasSourceName else {
       throw error("isn't a folder or a Swift file.")
     }
-    return Match(path: path, url: file, layout: .chapter(chapter))
-  }
-
-  /// Identifies a `State.swift` by the contract that it adopts, in either edition.
-  private func chapter(ofFile file: URL) -> Chapter? {
-    var info: stat = stat()
-    // Reading a named pipe or a device could block forever.
-    guard stat(file.path, &info) == 0, info.st_mode & S_IFMT == S_IFREG,
-      info.st_size <= Self.maxFileSize, let data = try? Data(contentsOf: file)
-    else { return nil }
-    let words: Set<String> = Set(SourceFile(String(decoding: data, as: UTF8.self)).code)
-    return chapters.last {
-      words.contains($0.contractName) || words.contains("\($0.folder.dropFirst(3))Chapter")
-    }
-  }
-
-  private func entries(of folder: URL) -> [String] {
-    let names: [String]? = try? FileManager.default.contentsOfDirectory(atPath: folder.path)
-    return (names ?? []).filter { !$0.hasPrefix(".") && !Self.clutter.contains($0) }.sorted()
+    return Match(item: file, layout: .chapter(chapter))
   }
 
   private func error(_ predicate: String) -> WorkbookError {
-    WorkbookError("\(path) \(predicate)".escapingControlCharacters)
+    WorkbookError("\(sent.start.path) \(predicate)".escapingControlCharacters)
   }
 }

@@ -18,7 +18,7 @@ extension ChapterScoreboard {
 
   private func advice(for stepResult: StepResult) -> [String] {
     let step: Step = stepResult.step
-    let check = (checkCommand(for: step.id), "check your fix")
+    let check = Suggestion(checkCommand(for: step.id), "check your fix")
     let found: String =
       "The checks for step \(step.number) found a bug"
       + (stepResult.isPositionGuessed ? " that's probably" : "")
@@ -28,16 +28,16 @@ extension ChapterScoreboard {
     case .blockedByFailure(let earlier):
       return style.advice(
         "Next: fix \(earlier.heading). This step needs it.",
-        commands: [("check \(earlier.number)", "see that failure")])
+        commands: [Suggestion("check \(earlier.number)", "see that failure")])
     case .earlierFailure(let earlier):
       return style.advice(
         "Next: fix \(earlier.heading). That step fails too, and it may be the cause.",
-        commands: [("check \(earlier.number)", "see that failure")])
+        commands: [Suggestion("check \(earlier.number)", "see that failure")])
     case .blamedInReturn(let later):
       return style.advice(
         "Next: fix \(step.heading). There seem to be two bugs, and the checks for step "
           + "\(later.number) point to this step's code.",
-        commands: [("check \(later.number)", "see that failure"), hint(for: step.id)])
+        commands: [Suggestion("check \(later.number)", "see that failure"), hint(for: step.id)])
     case .bugInStep(let culprit):
       return style.advice(
         "Next: fix \(culprit.heading). \(found) in its code.",
@@ -48,13 +48,17 @@ extension ChapterScoreboard {
         "Next: fix `\(name.escapingControlCharacters)`, which steps \(numbers) share. "
           + "\(found) in it.",
         commands: [check]
-          + steps.map { ("hint \($0.number)", "if you're stuck on step \($0.number)'s part") })
+          + steps.map {
+            Suggestion("hint \($0.number)", "if you're stuck on step \($0.number)'s part")
+          })
     case .sameCause, nil:
-      var commands: [(String, String)] = [check, hint(for: step.id)]
+      var commands: [Suggestion] = [check, hint(for: step.id)]
       let next: StepResult? = stepResults.first {
         $0.isFailure && $0.step != step && $0.diagnosis != .sameCause(as: step)
       }
-      if let next { commands.append(("check \(next.step.number)", "see the next failure in full")) }
+      if let next {
+        commands.append(Suggestion("check \(next.step.number)", "see the next failure in full"))
+      }
       return style.advice("Next: fix \(step.heading).", commands: commands)
     }
   }
@@ -66,53 +70,56 @@ extension ChapterScoreboard {
     let owner: Chapter = target?.chapter ?? chapter
     let heading: String = target?.step.heading ?? unfinished.heading
     let isCheckedAlone: Bool = owner.number == chapter.number && unfinished.ownTodo == nil
-    let check: String = checkCommand(for: isCheckedAlone ? unfinished.id : step.id)
-    let commands: [(String, String)] = [(check, "check your work"), hint(for: unfinished.id)]
+    let check: WorkbookCommand = checkCommand(for: isCheckedAlone ? unfinished.id : step.id)
+    let commands: [Suggestion] = [Suggestion(check, "check your work"), hint(for: unfinished.id)]
     if let position = unfinished.ownTodo {
       return style.advice(
-        "Next: finish the code at \(position), where step \(step.number) stops at a `todo`. If "
-          + "there's nothing left to write there, delete that call.", commands: commands)
+        "Next: finish the code at \(style.location(position)), where step \(step.number) stops "
+          + "at a `todo`. If there's nothing left to write there, delete that call.",
+        commands: commands)
     }
     if step.isOptional, stepResult.position == nil, let name = step.functions.first {
       return style.advice(
-        "Next: implement \(heading) in \(chapter.statePath), which doesn't declare `\(name)` "
-          + "yet. If your files are from an earlier version, see Chapters/Updating.md.",
+        "Next: implement \(heading) in \(style.path(chapter.statePath)), which doesn't declare "
+          + "`\(name)` yet. If your files are from an earlier version, see Chapters/Updating.md.",
         commands: commands)
     }
-    let position: String = stepResult.position.map { " in \($0)" } ?? ""
+    let position: String = stepResult.position.map { " in \(style.location($0))" } ?? ""
     return style.advice(
       "Next: implement \(heading)\(position). Chapters/\(owner.folder)/README.md explains it.",
       commands: commands)
   }
 
-  private func checkCommand(for step: StepID) -> String {
+  private func checkCommand(for step: StepID) -> WorkbookCommand {
     isSingleStep ? "check \(step)" : "check \(chapter.number)"
   }
 
-  private func hint(for step: StepID) -> (String, String) { ("hint \(step)", "if you're stuck") }
+  private func hint(for step: StepID) -> Suggestion {
+    Suggestion("hint \(step)", "if you're stuck")
+  }
 
   private var chapterDoneAdvice: [String] {
     guard !isSingleStep else { return stepDoneAdvice }
-    let suggestions = showsSuggestions ? chapter.suggestions : []
     var commands =
-      suggestions.map { ($0.command, $0.purpose) }
-      + remainingOptionalSteps.map { ("hint \($0.number)", "optional: \($0.title)") }
+      chapter.suggestions
+      + remainingOptionalSteps.map { Suggestion("hint \($0.number)", "optional: \($0.title)") }
     let done =
       "Chapter \(chapter.number) is done. Solutions/\(chapter.folder)/Commentary.md explains the "
       + "reference solution."
     guard let next = Curriculum.chapter(chapter.number + 1) else {
-      return style.advice(done, commands: commands + [("", "see your overall progress")])
+      return style.advice(done, commands: commands + [Suggestion("", "see your overall progress")])
     }
-    if showsSuggestions, next.predecessor != nil {
-      commands.append(("carry \(next.number)", "copy your own code into the next chapter"))
+    if next.predecessor != nil {
+      commands.append(
+        Suggestion("carry \(next.number)", "copy your own code into the next chapter"))
     }
-    commands.append(("check \(next.number)", "start the next chapter: \(next.title)"))
+    commands.append(Suggestion("check \(next.number)", "start the next chapter: \(next.title)"))
     return style.advice(
       "\(done) Continue with Chapters/\(next.folder)/README.md.", commands: commands)
   }
 
   private var stepDoneAdvice: [String] {
-    let checkChapter = ("check \(chapter.number)", "check the whole chapter")
+    let checkChapter = Suggestion("check \(chapter.number)", "check the whole chapter")
     let laterSteps = chapter.steps.drop { $0 != stepResults.last?.step }.dropFirst()
     guard let next = laterSteps.first(where: { !$0.isOptional }) else {
       let rest = laterSteps.first.map {
@@ -123,6 +130,6 @@ extension ChapterScoreboard {
     let purpose = next.functions.isEmpty ? "it needs no new code" : "when its code is ready"
     return style.advice(
       "Passed. The next step is \(next.heading).",
-      commands: [("check \(next.number)", purpose), checkChapter])
+      commands: [Suggestion("check \(next.number)", purpose), checkChapter])
   }
 }

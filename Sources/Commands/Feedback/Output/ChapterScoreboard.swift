@@ -21,8 +21,8 @@ extension [ChapterScoreboard] {
     return lines
       + style.advice(
         optionalSteps.isEmpty ? "Every step of every chapter passes." : "Every chapter is done.",
-        commands: flatMap(\.chapter.suggestions).map { ($0.command, $0.purpose) }
-          + optionalSteps.map { ("hint \($0.number)", "optional: \($0.title)") })
+        commands: flatMap(\.chapter.suggestions)
+          + optionalSteps.map { Suggestion("hint \($0.number)", "optional: \($0.title)") })
   }
 }
 
@@ -34,14 +34,12 @@ package struct ChapterScoreboard {
   package var isSingleStep: Bool
   /// Whether consecutive passed or unimplemented steps share a row.
   package var isCompact: Bool
-  /// Whether to suggest commands that run the learner's own code, which `--of` doesn't grade.
-  let showsSuggestions: Bool
   let carriedFiles: [CarriedFile]
   private let legacyNames: LegacyNames?
 
   package init(
     chapter: Chapter, result: ChapterResult, style: TextStyle, isSingleStep: Bool = false,
-    isCompact: Bool = false, showsSuggestions: Bool = true, carriedFiles: [CarriedFile] = [],
+    isCompact: Bool = false, carriedFiles: [CarriedFile] = [],
     legacyNames: LegacyNames? = nil
   ) {
     self.chapter = chapter
@@ -49,7 +47,6 @@ package struct ChapterScoreboard {
     self.style = style
     self.isSingleStep = isSingleStep
     self.isCompact = isCompact
-    self.showsSuggestions = showsSuggestions
     self.carriedFiles = carriedFiles
     self.legacyNames = legacyNames
   }
@@ -83,11 +80,18 @@ package struct ChapterScoreboard {
     let rows = isCompact ? compactRows : stepResults.flatMap(self.rows(for:))
     let oldNames = legacyNames?.note(forProse: rows.joined(separator: " "))
       .map { style.wrapped($0, indent: 2) }
-    return ([heading] + rows + (oldNames ?? []) + outputNotice).flatMap(style.fitted)
+    return style.fitted(heading) + rows + (oldNames ?? []) + outputNotice
   }
 
   private func rows(for stepResult: StepResult) -> [String] {
-    if stepResult.isFailure, stepResult != stepResults.first(where: \.isFailure) {
+    if stepResult == stepResults.first(where: \.isFailure) {
+      return ResultFormatter.lines(for: stepResult, style: style)
+    }
+    return briefRows(for: stepResult).flatMap(style.fitted)
+  }
+
+  private func briefRows(for stepResult: StepResult) -> [String] {
+    if stepResult.isFailure {
       return [briefRow(stepResult)] + ResultFormatter.notes(of: stepResult, style: style)
     }
     if stepResult.status == .passed, !isSingleStep {
@@ -119,8 +123,9 @@ package struct ChapterScoreboard {
   /// A note on how to see a passing step's output, which the scoreboard omits.
   private var outputNotice: [String] {
     let step = stepResults.first { $0.status == .passed && !$0.printedLines.isEmpty }?.step
-    guard !isSingleStep, let step else { return [] }
-    return ["  `\(style.commandLine(for: "check \(step.number)"))` shows what your code printed."]
+    guard !isSingleStep, let step, let line = style.commandLine(for: "check \(step.number)")
+    else { return [] }
+    return style.wrapped("`\(line)` shows what your code printed.", indent: 2, hanging: 4)
   }
 
   package var summary: String { heading(progress: progress) }
@@ -146,7 +151,7 @@ package struct ChapterScoreboard {
       stepResults.contains(where: { $0.step.id == blocker.id })
     else { return nil }
     let cause: String =
-      blocker.ownTodo.map { "the `todo` at \($0.shortDescription)" } ?? "\(blocker.id)"
+      blocker.ownTodo.map { "the `todo` at \(style.shortLocation($0))" } ?? "\(blocker.id)"
     let number = stepResult.step.number.padded(to: 4)
     return "  \(style.dim("○")) \(number) \(stepResult.step.title): blocked by \(cause)"
   }
@@ -158,7 +163,7 @@ package struct ChapterScoreboard {
       return "\(headline): same cause as \(first.number)"
     }
     let known = stepResult.isPositionGuessed ? nil : stepResult.position
-    let position = known.map { " (\($0.shortDescription))" } ?? ""
+    let position = known.map { " (\(style.shortLocation($0)))" } ?? ""
     let used = ResultFormatter.headline(for: stepResult).count + 2 + position.count
     let summary = stepResult.violation.flatMap { truncated($0.summary, to: style.width - used) }
     return headline + (summary.map { ": \($0)" } ?? "") + position

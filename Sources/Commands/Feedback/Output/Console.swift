@@ -44,14 +44,27 @@ package final class Console: Sendable {
     Console(style: .plain, output: sink, errors: sink)
   }
 
-  /// Returns a console whose suggested commands refer to the given learner's folder.
-  package func forLearner(_ folder: String) -> Console {
-    var style = style
-    style.learner = folder.shellQuoted.escapingControlCharacters
+  /// Returns a console whose suggested commands run some code, and whose locations open it.
+  package func describing(_ code: CodeSelection, at actualPaths: [String: String] = [:]) -> Console
+  {
+    func adjusted(_ original: TextStyle) -> TextStyle {
+      var style: TextStyle = original
+      style.code = code
+      style.actualPaths = actualPaths
+      return style
+    }
     return Console(
-      style: style, errorStyle: errorStyle, isInteractive: isInteractive,
+      style: adjusted(style), errorStyle: adjusted(errorStyle), isInteractive: isInteractive,
       hasStatusLine: hasStatusLine, printsSlowActivities: printsSlowActivities, height: height,
       output: output, errors: errors)
+  }
+
+  /// A console for the parts of an activity that shows its own progress on this one.
+  package var withoutProgress: Console {
+    Console(style: style, errorStyle: errorStyle, output: output) { text in
+      self.endProgress()
+      self.errors(text)
+    }
   }
 
   /// Returns a console for standard output and standard error that respects `TERM` and `NO_COLOR`.
@@ -82,12 +95,12 @@ package final class Console: Sendable {
     write(style.wrapped(text, indent: indent))
   }
 
-  /// Writes to the error stream, wrapping each line and keeping its indentation.
+  /// Writes to the error stream. Lines are wrapped unless they're indented, as commands are.
   package func writeError(_ text: String) {
     endProgress()
     for paragraph in text.split(separator: "\n", omittingEmptySubsequences: false) {
-      let indent = paragraph.prefix { $0 == " " }.count
-      let lines = errorStyle.wrapped(String(paragraph.dropFirst(indent)), indent: indent)
+      let line = String(paragraph)
+      let lines: [String] = line.hasPrefix(" ") ? [line] : errorStyle.wrapped(line, indent: 0)
       errors(lines.joined(separator: "\n") + "\n")
     }
   }

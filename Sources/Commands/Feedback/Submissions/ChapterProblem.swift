@@ -78,34 +78,36 @@ package enum ChapterProblem: Error, Hashable, Sendable {
     return (try? context.read(chapter.path(of: given)))?.contains("AtMostOnce") == false
   }
 
-  package func message(for chapter: Chapter) -> String {
+  package func message(for chapter: Chapter, style: TextStyle = .plain) -> String {
     // A file's name can contain any character.
-    rawMessage(for: chapter).escapingControlCharacters
+    rawMessage(for: chapter, style: style).escapingControlCharacters
   }
 
-  private func rawMessage(for chapter: Chapter) -> String {
+  private func rawMessage(for chapter: Chapter, style: TextStyle) -> String {
+    let path: String = style.path(path(in: chapter))
     switch self {
-    case .missing(let path), .empty(let path):
-      let state = self == .missing(path) ? "missing" : "empty"
-      return "\(path) is \(state). Run `\(Invocation.of(remedy(for: chapter)))` to restore "
-        + "\(path == chapter.statePath ? "the skeleton" : "it")."
-    case .renamed(let path):
-      return "\(chapter.statePath) is missing, but \(path) declares `State`. "
-        + (Self.isInSubfolder(path) ? "Move that file back." : "Rename that file to State.swift.")
-    case .notDownloaded(let path):
+    case .missing:
+      return style.text("\(path) is missing.", suggesting: remedy(for: chapter, style: style))
+    case .empty:
+      return style.text("\(path) is empty.", suggesting: remedy(for: chapter, style: style))
+    case .renamed(let other):
+      return "\(style.path(chapter.statePath)) is missing, but \(path) declares `State`. "
+        + (Self.isInSubfolder(other) ? "Move that file back." : "Rename that file to State.swift.")
+    case .notDownloaded:
       return "\(path) is in iCloud, but not on this computer. Download it in the Finder, and then "
         + "move the workbook to a folder that iCloud doesn't sync."
     case .notSent(let message), .unreadable(let message): return message
-    case .malformed(let path, .unbalancedBraces):
-      return "The braces in \(path) are unbalanced, so its functions can't be located. Run "
-        + "`\(Invocation.of("check \(chapter.number)"))` to see the compiler's errors."
-    case .malformed(let path, let problem):
+    case .malformed(_, .unbalancedBraces):
+      return style.text(
+        "The braces in \(path) are unbalanced, so its functions can't be located.",
+        suggesting: Suggestion("check \(chapter.number)", "see the compiler's errors"))
+    case .malformed(_, let problem):
       guard case .conflictMarker = problem else { return "\(problem.reason(in: path))." }
       return "\(problem.reason(in: path)). Chapters/Updating.md explains how to undo a `git pull`."
-    case .stray(let file): return file.message
+    case .stray(let file): return file.message(style: style)
     case .doesNotCompile(let errors):
-      let detail = errors.first.map { " \($0.position): \($0.message)" } ?? ""
-      return "\(path(in: chapter)) doesn't compile.\(detail)"
+      let detail = errors.first.map { " \(style.location($0.position)): \($0.message)" } ?? ""
+      return "\(path) doesn't compile.\(detail)"
     }
   }
 
@@ -120,30 +122,35 @@ package enum ChapterProblem: Error, Hashable, Sendable {
     }
   }
 
-  /// Returns a command that restores the file. It's `reset` only if State.swift is the problem.
-  package func remedy(for chapter: Chapter) -> String {
-    "\(path(in: chapter) == chapter.statePath ? "reset" : "carry") \(chapter.number)"
+  /// Returns a command that restores the file, or nil if it's someone else's.
+  private func remedy(for chapter: Chapter, style: TextStyle) -> Suggestion? {
+    guard style.actualPaths.isEmpty else { return nil }
+    if path(in: chapter) == chapter.statePath {
+      return Suggestion("reset \(chapter.number)", "restore the skeleton", running: .own)
+    }
+    return Suggestion("carry \(chapter.number)", "restore it", running: .own)
   }
 
   /// Returns advice on what to do next, with any command to run.
   package func nextSteps(for chapter: Chapter, style: TextStyle) -> [String] {
+    let usualPath: String = path(in: chapter)
+    let path: String = style.path(usualPath)
     let action: String
     switch self {
-    case .missing(let path), .empty(let path):
-      let file = path == chapter.statePath ? "the skeleton" : "the file"
-      return style.advice("Next:", commands: [(remedy(for: chapter), "restore \(file)")])
-    case .renamed(let path):
-      action =
-        Self.isInSubfolder(path)
-        ? "move \(path) to \(chapter.statePath)." : "rename \(path.fileName) to State.swift."
-    case .notSent: action = "ask the learner for \(path(in: chapter))."
-    case .notDownloaded(let path): action = "download \(path) from iCloud."
-    case .unreadable: action = "make every Swift file in \(path(in: chapter)) readable as UTF-8."
-    case .stray(let file): action = file.remedy
+    case .missing, .empty, .notSent:
+      if let remedy = remedy(for: chapter, style: style) {
+        return style.advice("Next:", commands: [remedy])
+      }
+      action = "ask the learner for \(usualPath)."
+    case .renamed where Self.isInSubfolder(usualPath):
+      action = "move \(path) to \(style.path(chapter.statePath))."
+    case .renamed: action = "rename \(path.fileName) to State.swift."
+    case .notDownloaded: action = "download \(path) from iCloud."
+    case .unreadable: action = "make every Swift file in \(path) readable as UTF-8."
+    case .stray(let file): action = file.remedy(style: style)
     case .malformed(_, .conflictMarker): action = "undo the pull, or resolve the conflict."
-    case .doesNotCompile(let errors):
-      action = errors.first?.remedy ?? "make \(path(in: chapter)) compile."
-    case .malformed: action = "make \(path(in: chapter)) compile."
+    case .doesNotCompile(let errors): action = errors.first?.remedy ?? "make \(path) compile."
+    case .malformed: action = "make \(path) compile."
     }
     return style.advice("Next: \(action.escapingControlCharacters)", commands: [])
   }
@@ -172,11 +179,11 @@ package enum ChapterProblem: Error, Hashable, Sendable {
   /// Only the first compile error is included, because fixing it often fixes the others.
   package func lines(for chapter: Chapter, style: TextStyle) -> [String] {
     guard case .doesNotCompile(let errors) = self, let error = errors.first else {
-      return style.wrapped(message(for: chapter), indent: 2)
+      return style.wrapped(message(for: chapter, style: style), indent: 2)
     }
     var lines = ["  \(style.failure("✗")) \(style.bold("doesn't compile"))"]
     lines += style.wrapped(
-      "\(error.position): \(error.message)".escapingControlCharacters, indent: 4)
+      "\(style.location(error.position)): \(error.message)".escapingControlCharacters, indent: 4)
     if let excerpt = error.excerpt {
       lines += excerpt.lines(width: style.width - 6).map { "      " + style.dim($0) }
     }

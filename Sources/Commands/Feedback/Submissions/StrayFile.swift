@@ -65,8 +65,9 @@ package struct StrayFile: Hashable, Sendable {
     return nil
   }
 
-  /// Why the file breaks the build, and what to do about it.
-  package var message: String {
+  /// Returns why the file breaks the build, and what to do about it.
+  package func message(style: TextStyle) -> String {
+    let path: String = style.path(path)
     switch reason {
     case .unsupported:
       return "\(path) keeps the whole workbook from building, because a chapter can't contain C, "
@@ -78,9 +79,9 @@ package struct StrayFile: Hashable, Sendable {
       return "\(path) turns the chapter into a program, but the graders need a library. If the "
         + "file holds helpers, rename it. Otherwise, move it out of the Chapters folder."
     case .sameName(let other):
-      return "\(path) has the same name as \(other). Swift compiles subfolders too, and every "
-        + "file needs its own name. If it's a backup, move it out of the Chapters folder. "
-        + "Otherwise, rename it."
+      return "\(path) has the same name as \(style.path(other)). Swift compiles subfolders too, "
+        + "and every file needs its own name. If it's a backup, move it out of the Chapters "
+        + "folder. Otherwise, rename it."
     case .copy(let original, let others):
       let also = others.map(\.fileName).joined(separator: ", ")
       return "\(path) looks like a copy of \(original.fileName)"
@@ -91,9 +92,10 @@ package struct StrayFile: Hashable, Sendable {
     }
   }
 
-  /// The fix in a few words, to follow "Next:".
-  package var remedy: String {
-    switch reason {
+  /// Returns the fix in a few words, to follow "Next:".
+  package func remedy(style: TextStyle) -> String {
+    let path: String = style.path(path)
+    return switch reason {
     case .circularLink: "remove the link \(path)."
     case .entryPoint, .sameName: "rename \(path), or move it out of the Chapters folder."
     case .unsupported: "move \(path) out of the Chapters folder."

@@ -34,9 +34,11 @@ extension Submission {
   }
 
   /// Returns the lines that show the warnings that could explain a failure.
-  func describe(_ warnings: [Diagnostic], relevantTo failure: StepResult) -> [String] {
+  func describe(_ warnings: [Diagnostic], relevantTo failure: StepResult, style: TextStyle)
+    -> [String]
+  {
     select(warnings, for: failure).prefix(Self.maxWarnings)
-      .map { "\($0.position): warning: \($0.message)" }
+      .map { "\(style.location($0.position)): warning: \($0.message)" }
   }
 
   /// Returns the warnings in the step's functions, the failure's function, and what those call.

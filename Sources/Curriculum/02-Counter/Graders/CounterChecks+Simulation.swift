@@ -9,7 +9,7 @@ extension CounterChecks {
     let tasks = options.number(.tasks, default: 2)
     let title =
       "\(tasks) tasks call your increment(pausing:) concurrently, scheduled by seed \(seed):"
-    return try render(title, seed: seed, width: options.width, command: exploreCommand) {
+    return try render(title, seed: seed, style: options.style, command: exploreCommand) {
       await IncrementRun(
         state: makeState(), simulation: $0, tasks: tasks, pause: IncrementRun.displayPause)
     } summary: { run, style in
@@ -31,7 +31,7 @@ extension CounterChecks {
       "\(servers) servers each run \(CounterCluster<State>.rounds) exchanges over a network that "
       + "loses, delays, duplicates, and reorders messages. A final exchange has no faults. "
       + "Seed \(seed):"
-    return try render(title, seed: seed, width: options.width, command: simulateCommand) {
+    return try render(title, seed: seed, style: options.style, command: simulateCommand) {
       await CounterCluster<State>(servers: servers, simulation: $0)
     } summary: { cluster, style in
       let conclusion =
@@ -43,19 +43,18 @@ extension CounterChecks {
     }
   }
 
-  static func exploreCommand(_ seed: UInt64) -> String {
-    "swift run workbook explore 2.2 --seed \(seed)"
+  static func exploreCommand(_ seed: UInt64) -> WorkbookCommand {
+    "explore 2.2 --seed \(seed)"
   }
 
-  static func simulateCommand(_ seed: UInt64) -> String {
-    "swift run workbook simulate 2 --seed \(seed)"
+  static func simulateCommand(_ seed: UInt64) -> WorkbookCommand {
+    "simulate 2 --seed \(seed)"
   }
 
   private static func render<Run: Sendable>(
-    _ title: String, seed: UInt64, width: Int, command: (UInt64) -> String,
+    _ title: String, seed: UInt64, style: TextStyle, command: (UInt64) -> WorkbookCommand,
     _ body: @escaping @Sendable (Simulation) async -> Run, summary: (Run, TextStyle) -> [String]
   ) throws -> RunOutput {
-    let style = TextStyle(width: width, usesColor: false)
     let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
     simulation.onPrint = { [unowned simulation] in simulation.record($0.lane, $0.markedText) }
     let conclusion: [String]
@@ -64,10 +63,10 @@ extension CounterChecks {
     } catch SimulationError.deadlock(let time) {
       conclusion = style.wrapped("\(SimulationError.deadlock(after: time))", indent: 0)
     }
-    let table = TraceTable(simulation.trace, width: width - 2, maxRows: .max).lines.map {
+    let table = TraceTable(simulation.trace, width: style.width - 2, maxRows: .max).lines.map {
       "  " + $0
     }
-    let next = "Another run: \(command(seed &+ 1))"
-    return .lines(style.wrapped(title, indent: 0) + [""] + table + [""] + conclusion + ["", next])
+    let next: [String] = [""] + style.lines("Another run", command: command(seed &+ 1))
+    return .lines(style.wrapped(title, indent: 0) + [""] + table + [""] + conclusion + next)
   }
 }

@@ -19,9 +19,9 @@ public enum RacyCounter {
     if let note = try describeInterleavings(tasks: tasks) {
       lines += style.wrapped(note, indent: 0)
     }
-    let tasksFlag = tasks == 2 ? "" : " --tasks \(tasks)"
-    let command = "swift run workbook explore 2 --seed \((seed ?? 6) &+ 1)\(tasksFlag)"
-    return lines + ["", "Another run: \(command)"]
+    var command: WorkbookCommand = "explore 2 --seed \((seed ?? 6) &+ 1)"
+    if tasks != 2 { command.add("--tasks", tasks) }
+    return lines + [""] + style.lines("Another run", command: command)
   }
 
   private struct Run {

@@ -1,4 +1,5 @@
 internal import Foundation
+internal import Grading
 internal import Platform
 internal import Synchronization
 
@@ -19,6 +20,7 @@ public enum RealThreads {
     run { locked.withLock { $0 += 1 } }
     let lockedTotal = locked.withLock { $0 }
     let expected = threadCount * incrementsPerThread
+    let simulator: WorkbookCommand = "explore 2 --seed 7"
     return [
       "\(threadCount) threads each increment a counter \(formatted(incrementsPerThread)) times.",
       "",
@@ -28,7 +30,7 @@ public enum RealThreads {
       unlockedTotal == expected
         ? "No updates were lost this time, but that doesn't prove anything. Run it again."
         : "The threads interleave unpredictably, so the number of lost updates varies.",
-      "For a reproducible schedule, use the simulator: swift run workbook explore 2 --seed 7",
+      "For a reproducible schedule, use the simulator: \(simulator.line)",
     ]
   }
 

@@ -19,10 +19,12 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
       clientCount: 3, keyCount: 2, operationCount: 10, unansweredPercent: 5,
       stalePercent: seed % 2 == 0 ? 50 : 0)
     let history = generator.history(seed: seed)
+    let next: [String] = options.style.lines(
+      "Try another history", command: "simulate 6 --seed \(seed &+ 1)")
     return .history(
       ["A history of clients using one store (seed \(seed)):", ""]
         + (try checkLinearizability(history, width: options.width))
-        + ["", "Try another history: swift run workbook simulate 6 --seed \(seed &+ 1)"],
+        + [""] + next,
       history.normalized)
   }
 
@@ -85,12 +87,10 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
     guard !examples.isEmpty else { return nil }
     let history = examples[(max(seed, 1) - 1) % examples.count]
     let style = TextStyle(width: options.width, usesColor: false)
+    let next: WorkbookCommand = "explore 6 --model \(name) --seed \(seed &+ 1)"
     return .lines(
       Timeline(history).lines + [""]
         + model.explanation(of: history, style: style)
-        + [
-          "",
-          "Try another history: swift run workbook explore 6 --model \(name) --seed \(seed + 1)",
-        ])
+        + [""] + style.lines("Try another history", command: next))
   }
 }

@@ -15,7 +15,7 @@ public struct Chapter: Hashable, Sendable {
   /// What `simulate` shows for this chapter, if anything.
   public let simulation: ChapterSimulation?
   /// Commands to try after finishing the chapter.
-  public let suggestions: [Suggestion]
+  package let suggestions: [Suggestion]
 
   /// The file that the learner edits.
   public var statePath: String { "Chapters/\(folder)/State.swift" }
@@ -31,6 +31,8 @@ public struct Chapter: Hashable, Sendable {
   }
   /// The protocol in `Contracts` that the chapter's `State` conforms to.
   public var contractName: String { "\(folder.dropFirst(3))Contract" }
+  /// That protocol's name in the legacy edition.
+  package var legacyContractName: String { "\(folder.dropFirst(3))Chapter" }
   /// All of the learner's files, starting with `State.swift`.
   public var paths: [String] { [statePath] + inheritedFiles.map(path(of:)) }
   /// The solution's counterparts of `paths`.
@@ -53,18 +55,7 @@ public struct Chapter: Hashable, Sendable {
     case persistence
   }
 
-  /// A `workbook` command to suggest, and its purpose.
-  public struct Suggestion: Hashable, Sendable {
-    public let command: String
-    public let purpose: String
-
-    public init(_ command: String, _ purpose: String) {
-      self.command = command
-      self.purpose = purpose
-    }
-  }
-
-  public init(
+  package init(
     _ number: Int, _ folder: String, _ title: String, _ steps: [Step],
     inheritedFiles: [InheritedFile] = [], features: Set<Feature> = [],
     simulation: ChapterSimulation? = nil, suggestions: [Suggestion] = []

@@ -144,10 +144,16 @@ extension [Check] {
 }
 
 /// A suggestion for improving code that already passes.
-package struct Advice: Error {
+package struct Advice: Error, Hashable, Codable {
   let note: String
+  let suggestion: Suggestion?
 
-  package init(note: String) { self.note = note }
+  package init(note: String, suggestion: Suggestion? = nil) {
+    self.note = note
+    self.suggestion = suggestion
+  }
+
+  func text(style: TextStyle) -> String { style.text(note, suggesting: suggestion) }
 }
 
 /// Runs `body` under `count` schedules: first in FIFO order, then in seeded random orders.

@@ -65,7 +65,7 @@ package struct CheckContext: Sendable {
 
   package func runSeeds(
     _ count: UInt64, onDeadlock: DeadlockPolicy = .violatesRule,
-    replay: ((UInt64) -> String)? = nil,
+    replay: ((UInt64) -> WorkbookCommand)? = nil,
     _ body: @escaping @Sendable (Simulation) async throws -> Void
   ) throws {
     for seed in 1...count {

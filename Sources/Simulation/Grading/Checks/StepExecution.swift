@@ -51,7 +51,7 @@ extension [Check] {
       if let coverage = try check.run() { report(.coverage(coverage)) }
       return nil
     } catch let advice as Advice {
-      report(.note(advice.note))
+      report(.note(advice))
       return nil
     } catch let shrinkable as ShrinkableViolation {
       report(.failed(shrinkable.violation))
@@ -110,7 +110,7 @@ enum ReportLine: Codable, Hashable, Sendable {
   /// A summary of what a passing check covered.
   case coverage(String)
   /// Advice that doesn't affect the result.
-  case note(String)
+  case note(Advice)
   /// Every check passed. `peakMemory` is in bytes.
   case passed(peakMemory: Int)
 }

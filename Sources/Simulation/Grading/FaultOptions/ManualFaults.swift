@@ -28,7 +28,7 @@ public struct ManualFaults: Hashable, Sendable, CustomStringConvertible {
   ///
   /// - Throws: `WorkbookError` that quotes the invalid command and explains the syntax.
   public init(_ text: String, serverCount: Int) throws {
-    // The replay command puts this text in single quotes, so it must be safe to quote.
+    // The replay command repeats this text, and should stay easy to read and paste.
     guard !text.utf8.contains(UInt8(ascii: "'")),
       text.unicodeScalars.allSatisfy({ $0.value >= 0x20 })
     else { throw WorkbookError("Faults can't contain single quotes or control characters.") }

@@ -11,9 +11,9 @@ public enum ResultFormatter {
   }
 
   /// Describes what a passing step tested, or what can't be tested yet.
-  private static func coverageNote(for result: StepResult) -> String? {
+  private static func coverageNote(for result: StepResult, style: TextStyle) -> String? {
     guard result.status == .passed else { return nil }
-    if let note = result.remainingChecksNote { return "passing so far (\(note))" }
+    if let note = result.remainingChecksNote(style: style) { return "passing so far (\(note))" }
     return result.coverage.isEmpty ? nil : result.coverage.joined(separator: ", ")
   }
 
@@ -43,8 +43,9 @@ public enum ResultFormatter {
         + printedOutput(of: result, style: style)
     case .failed, .crashed, .timeout:
       return description(ofFailure: result, style: style) + notes(of: result, style: style)
-        + printedOutput(of: result, style: style) + nextSteps(after: result, style: style)
-        + debugCommand(for: result, style: style)
+        + printedOutput(of: result, style: style).flatMap(style.fitted)
+        + nextSteps(after: result, style: style)
+        + style.lines("Debug", command: result.rerunCommand, indent: 9)
     }
   }
 
@@ -53,7 +54,9 @@ public enum ResultFormatter {
     -> [String]
   {
     let label = namingStep ? "Note on \(result.step.number)" : "Note"
-    return result.notes.flatMap { style.wrapped("\(label): \($0)", indent: namingStep ? 2 : 4) }
+    return result.advice.flatMap {
+      style.wrapped("\(label): \($0.text(style: style))", indent: namingStep ? 2 : 4)
+    }
   }
 
   /// Returns a failure for display above its run's transcript, which has the code's output.
@@ -62,11 +65,17 @@ public enum ResultFormatter {
   }
 
   private static func description(ofFailure result: StepResult, style: TextStyle) -> [String] {
-    [headline(for: result, style: style)]
-      + (result.violation.map { details(of: $0, for: result, style: style) } ?? [])
-      + result.warnings.flatMap {
-        style.wrapped($0.escapingControlCharacters, indent: 9, hanging: 11)
+    var lines: [String] = [headline(for: result, style: style)]
+    if var violation = result.violation {
+      if let site = result.crashSite {
+        violation.facts.append(Fact("stopped at", style.location(site)))
       }
+      lines += details(of: violation, for: result, style: style)
+    }
+    for warning in result.warnings {
+      lines += style.wrapped(warning.escapingControlCharacters, indent: 9, hanging: 11)
+    }
+    return lines.flatMap(style.fitted)
   }
 
   /// Returns a step's status and title on one line.
@@ -74,10 +83,10 @@ public enum ResultFormatter {
     let heading = "\(result.step.number.padded(to: 4)) \(result.step.title)"
     switch result.status {
     case .passed:
-      let coverage = coverageNote(for: result).map { style.dim(", \($0)") } ?? ""
+      let coverage = coverageNote(for: result, style: style).map { style.dim(", \($0)") } ?? ""
       return "  \(style.success("✓")) \(heading)\(coverage)"
     case .todo:
-      let position = result.position.map { " (\($0))" } ?? ""
+      let position = result.position.map { " (\(style.location($0)))" } ?? ""
       return "  \(style.dim("○")) \(heading): \(unimplementedNote(result))\(position)"
     case .failed, .crashed, .timeout:
       return "  \(style.failure("✗")) \(style.bold(heading))"
@@ -130,12 +139,6 @@ public enum ResultFormatter {
       + result.printedLines.map { "           \(style.dim($0.printable(maxLength: 200)))" }
   }
 
-  private static func debugCommand(for result: StepResult, style: TextStyle) -> [String] {
-    guard let arguments = result.checkArguments else { return [] }
-    let learner = style.learner.map { " --of \($0)" } ?? ""
-    return ["         Debug: swift run workbook \(arguments)\(learner)"]
-  }
-
   /// Returns where to look for the bug, and the hint command.
   package static func location(of result: StepResult, style: TextStyle) -> [String] {
     let suspects = result.location?.suspects ?? []
@@ -146,7 +149,7 @@ public enum ResultFormatter {
       return style.wrapped(text, indent: indent, hanging: indent == 9 ? 9 : indent + 2)
     }
     func rows(of helpers: [Suspect], indent: Int) -> [String] {
-      helpers.flatMap { wrapped("\($0.name): \($0.position)", indent: indent) }
+      helpers.flatMap { wrapped("\($0.name): \(style.location($0.position))", indent: indent) }
     }
     let others: [String] = suspects.dropFirst().flatMap { other in
       let relation: String =
@@ -154,14 +157,21 @@ public enum ResultFormatter {
         case .sets(let property): ", which sets \(property)"
         case nil: ""
         }
-      return wrapped("\(title(of: other))\(relation): \(other.position)", indent: 11)
+      return wrapped(
+        "\(title(of: other))\(relation): \(style.location(other.position))", indent: 11)
         + rows(of: other.helpers, indent: 13)
     }
-    let position = result.position.map { "\($0)    ".escapingControlCharacters } ?? ""
-    let owner: String = result.location?.owner ?? result.step.number
-    let hint = "         \(position)swift run workbook hint \(owner)"
-    return wrapped(first) + [hint] + rows(of: suspects.first?.helpers ?? [], indent: 11)
+    return wrapped(first) + positionAndHint(for: result, style: style)
+      + rows(of: suspects.first?.helpers ?? [], indent: 11)
       + wrapped(others.isEmpty ? nil : "The bug could also be in:") + others
+  }
+
+  private static func positionAndHint(for result: StepResult, style: TextStyle) -> [String] {
+    let hint: WorkbookCommand = "hint \(result.blamedStepNumber)"
+    guard let position = result.position else { return ["         \(hint.line)"] }
+    let location: String = "         " + style.location(position).escapingControlCharacters
+    let line: String = "\(location)    \(hint.line)"
+    return line.displayWidth <= style.width ? [line] : [location, "           \(hint.line)"]
   }
 
   private static func title(of suspect: Suspect) -> String {
@@ -173,14 +183,12 @@ public enum ResultFormatter {
   }
 
   private static func nextSteps(after result: StepResult, style: TextStyle) -> [String] {
-    let replay: String? = result.violation?.replayCommand.map { command in
-      let learner: String? = command.contains(" simulate ") ? style.learner : nil
-      return "Replay: \(command)" + (learner.map { " --of \($0)" } ?? "")
+    var lines: [String] = location(of: result, style: style)
+    lines += style.lines("Replay", command: result.violation?.replayCommand, indent: 9)
+    if let page = result.violation?.pagePath {
+      lines += style.wrapped(
+        "To step through the run, open \(page) in a browser.", indent: 9, hanging: 11)
     }
-    let page = result.violation?.pagePath.map {
-      "To step through the run, open \($0) in a browser."
-    }
-    return location(of: result, style: style)
-      + [replay, page].compactMap(\.self).map { "         " + $0 }
+    return lines
   }
 }

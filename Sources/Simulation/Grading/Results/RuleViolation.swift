@@ -101,7 +101,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   /// The HTML page that shows the run, relative to the workbook's root.
   public var pagePath: String?
   /// The command that repeats this exact run.
-  public var replayCommand: String?
+  package var replayCommand: WorkbookCommand?
   /// The number of the run that failed, or nil if the violation was found in the source code.
   package var run: Int? = RunLog.currentRun
 

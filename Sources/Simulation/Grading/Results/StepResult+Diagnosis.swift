@@ -69,11 +69,11 @@ extension StepResult {
     }
   }
 
-  /// Why a passing step's remaining checks didn't run, or nil if all of them did.
-  package var remainingChecksNote: String? {
+  /// Returns why a passing step's remaining checks didn't run, or nil if all of them did.
+  package func remainingChecksNote(style: TextStyle) -> String? {
     guard case .passingSoFar(let first, let last) = diagnosis else { return nil }
     if let todo = first.ownTodo {
-      return "the remaining checks stop at the `todo` at \(todo.shortDescription)"
+      return "the remaining checks stop at the `todo` at \(style.shortLocation(todo))"
     }
     guard first.id < last else { return "the remaining checks need step \(first.id)" }
     let areAdjacent: Bool =

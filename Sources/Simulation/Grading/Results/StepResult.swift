@@ -11,8 +11,6 @@ public struct SourcePosition: Hashable, Codable, Sendable, CustomStringConvertib
   }
 
   public var description: String { "\(file):\(line)" }
-  /// The position without the file's folders.
-  package var shortDescription: String { "\(file.fileName):\(line)" }
 }
 
 /// The code to grade: either the learner's or the reference solution.
@@ -30,6 +28,8 @@ public struct StepResult: Hashable, Sendable {
   public package(set) var violation: RuleViolation?
   /// The line that the learner should look at.
   public private(set) var position: SourcePosition?
+  /// Where the code crashed or hung, if the bug turned out to be in another function.
+  private(set) var crashSite: SourcePosition?
   /// The functions that may have caused a failure. The first one contains `position`.
   package var location: FaultLocation?
   /// Nil if the step passes in full, or if nothing points away from its own code.
@@ -38,7 +38,7 @@ public struct StepResult: Hashable, Sendable {
   public let printedLines: [String]
   /// Summaries of what a passing step's checks covered. Not every check reports coverage.
   public let coverage: [String]
-  public package(set) var notes: [String]
+  package let advice: [Advice]
   /// The peak memory use of a passing step, in bytes.
   public let peakMemory: Int?
   /// The compiler's warnings about the code of a failing step, each starting with its position.
@@ -46,10 +46,10 @@ public struct StepResult: Hashable, Sendable {
   /// The number of additional clusters that the learner asked for.
   package var extraRuns: Int = 0
 
-  public init(
+  package init(
     step: Step, status: Status, violation: RuleViolation? = nil, position: SourcePosition? = nil,
     diagnosis: Diagnosis? = nil, printedLines: [String] = [], coverage: [String] = [],
-    notes: [String] = [], peakMemory: Int? = nil
+    advice: [Advice] = [], peakMemory: Int? = nil
   ) {
     self.step = step
     self.status = status
@@ -58,20 +58,24 @@ public struct StepResult: Hashable, Sendable {
     self.diagnosis = diagnosis
     self.printedLines = printedLines
     self.coverage = coverage
-    self.notes = notes
+    self.advice = advice
     self.peakMemory = peakMemory
   }
 
   /// Points the failure at a better location. An exact line is kept if it's in the same function.
   package mutating func relocate(to new: FaultLocation) {
     if new.suspects.first?.key != location?.suspects.first?.key {
-      if location?.evidence == .crashSite, let position {
-        violation?.facts.append(Fact("stopped at", position.description))
-      }
+      if location?.evidence == .crashSite { crashSite = position }
       position = new.suspects.first?.position
     }
     location = new
   }
+
+  /// The advice, as the learner sees it.
+  public var notes: [String] { advice.map { $0.text(style: .plain) } }
+
+  /// The number of the step whose code has the bug, as far as that's known.
+  package var blamedStepNumber: String { location?.owner ?? step.number }
 
   /// Whether `position` is only a guess at where a failure's bug is.
   package var isPositionGuessed: Bool { position != nil && location?.isConfirmed == false }
@@ -82,10 +86,12 @@ public struct StepResult: Hashable, Sendable {
   /// Whether the step passed, or is optional and hasn't been started.
   public var isComplete: Bool { status == .passed || (step.isOptional && status == .todo) }
 
-  /// The workbook's arguments for rerunning only the failure, such as "check 4.4.stale-term".
-  package var checkArguments: String? {
+  /// The command that reruns only the failure, such as `check 4.4.stale-term`.
+  package var rerunCommand: WorkbookCommand? {
     guard let id = violation?.rule.id else { return nil }
-    return "check " + (StepID(prefixOf: id) == step.id ? id : "\(step.number) \(id)")
-      + (extraRuns > 0 ? " --runs \(extraRuns)" : "")
+    var command: WorkbookCommand =
+      StepID(prefixOf: id) == step.id ? "check \(id)" : "check \(step.number) \(id)"
+    if extraRuns > 0 { command.add("--runs", extraRuns) }
+    return command
   }
 }

@@ -1,11 +1,13 @@
 internal import Platform
 
-/// The width and color settings for terminal output.
+/// How to present output: its width and colors, and whose code it's about.
 public struct TextStyle: Hashable, Sendable {
   public let width: Int
   public let usesColor: Bool
-  /// The directory passed to `--of`, quoted for a shell; nil for the user's own code.
-  public var learner: String?
+  /// The code that suggested commands should run.
+  package var code: CodeSelection = .own
+  /// Where someone else's files and folders are, by their usual paths, escaped for printing.
+  package var actualPaths: [String: String] = [:]
   /// Whether to suggest `swift test` in place of `check`.
   package var suggestsTests: Bool = false
 
@@ -29,13 +31,43 @@ public struct TextStyle: Hashable, Sendable {
 
   /// Word-wraps text, indenting the first line by `indent` and the rest by `hanging`.
   ///
-  /// A shell command is never split, even if it's too wide, so that it can be copied and pasted.
+  /// Code in backticks and a learner's paths are never split, even if they're too wide, so that
+  /// they can be pasted or clicked.
   public func wrapped(_ text: String, indent: Int, hanging: Int? = nil) -> [String] {
-    wrapped(words: text.wordsAndCommands, indent: indent, hanging: hanging)
+    wrapped(words: words(in: text), indent: indent, hanging: hanging)
+  }
+
+  /// Returns `line` unchanged if its visible text fits. Otherwise, strips its colors and wraps it.
+  package func fitted(_ line: String) -> [String] {
+    let visible: String = line.withoutANSICodes
+    guard visible.displayWidth > width else { return [line] }
+    let indent: Int = visible.prefix { $0 == " " }.count
+    return wrapped(String(visible.dropFirst(indent)), indent: indent, hanging: indent + 2)
+  }
+
+  /// Splits text wherever a line may end. A run of spaces gives empty words, so columns survive.
+  private func words(in text: String) -> [String] {
+    var unbreakable: Set<String.Index> = []
+    let backticks: [String.Index] = text.indices.filter { text[$0] == "`" }
+    for closing in stride(from: 1, to: backticks.count, by: 2) {
+      unbreakable.formUnion(text[backticks[closing - 1]..<backticks[closing]].indices)
+    }
+    for path in actualPaths.values where path.contains(" ") {
+      for range in text.ranges(of: path) { unbreakable.formUnion(text[range].indices) }
+    }
+    var words: [String] = [""]
+    for index in text.indices {
+      if text[index] == " ", !unbreakable.contains(index) {
+        words.append("")
+      } else {
+        words[words.count - 1].append(text[index])
+      }
+    }
+    return words
   }
 
   /// Fills lines with the words, which can contain spaces themselves.
-  package func wrapped(words: [String], indent: Int, hanging: Int? = nil) -> [String] {
+  private func wrapped(words: [String], indent: Int, hanging: Int? = nil) -> [String] {
     var lines: [String] = []
     var line: String = ""
     var margin: Int = indent

@@ -28,14 +28,8 @@ struct FinishedProcess {
     let reported = reportedResult(for: step, locator: locator)
     guard reported.status != .todo else {
       guard let reached = reported.unfinishedStep?.id, reached != step.id else { return reported }
-      // Earlier code can call a later step, but this step's own `todo` comes first.
-      let state: ImplementationState = locator.state(of: step)
-      let needsOwnCode: Bool =
-        reached > step.id
-        ? state.hasUnwrittenFunction
-        : state == .unwritten && reached.chapter == step.id.chapter
-          && !locator.onlyExtendsEarlierSteps(step)
-      return needsOwnCode ? result(reported, blockedBy: step, locator: locator) : reported
+      guard Self.comesFirst(step, before: reached, locator: locator) else { return reported }
+      return result(reported, blockedBy: step, locator: locator)
     }
     let (file, source) = locator.files[0]
     let forbidden = source.forbiddenCalls(
@@ -59,6 +53,16 @@ struct FinishedProcess {
     return result(reported, blockedBy: unwritten, locator: locator)
   }
 
+  /// Returns whether a step should be written before another whose `todo` its checks reached.
+  private static func comesFirst(_ step: Step, before reached: StepID, locator: StepLocator) -> Bool
+  {
+    let state: ImplementationState = locator.state(of: step)
+    // Earlier code can call a later step, but this step's own `todo` comes first.
+    if reached > step.id { return state.hasUnwrittenFunction }
+    guard reached.chapter == step.id.chapter else { return false }
+    return state == .unwritten && !locator.onlyExtendsEarlierSteps(step)
+  }
+
   /// Whether a check reached a `todo`.
   var hasReachedTodo: Bool {
     report.contains { if case .unimplemented = $0 { true } else { false } }
@@ -77,17 +81,19 @@ struct FinishedProcess {
   private func reportedResult(for step: Step, locator: StepLocator) -> StepResult {
     let stepPosition = locator.position(of: step)
     var lastRequiredStep: StepID?
-    var (coverage, notes) = ([String](), [String]())
+    var coverage: [String] = []
+    var advice: [Advice] = []
     let lastFailure = report.last { if case .failed = $0 { true } else { false } }
     for line in report {
       switch line {
       case .checking: break
       case .needs(let step): lastRequiredStep = StepID(step)
       case .coverage(let summary): coverage.append(summary)
-      case .note(let note): notes.append(note)
+      case .note(let note): advice.append(note)
       case .passed(let memory):
         return StepResult(
-          step: step, status: .passed, printedLines: latestLines, coverage: coverage, notes: notes,
+          step: step, status: .passed, printedLines: latestLines, coverage: coverage,
+          advice: advice,
           peakMemory: memory)
       case .unimplemented(let label, let path, let line):
         let position = line > 0 ? SourcePosition(file: Self.relativePath(path), line: line) : nil
@@ -96,14 +102,14 @@ struct FinishedProcess {
           return StepResult(
             step: step, status: .passed,
             diagnosis: .passingSoFar(needs: unfinished, through: lastRequiredStep),
-            printedLines: latestLines, notes: notes)
+            printedLines: latestLines, advice: advice)
         }
         return StepResult(
           step: step, status: .todo, position: position ?? stepPosition,
-          diagnosis: .unfinished(unfinished), printedLines: printedLines(), notes: notes)
+          diagnosis: .unfinished(unfinished), printedLines: printedLines(), advice: advice)
       case .failed where line != lastFailure: break
       case .failed(let violation):
-        return failure(of: step, .failed, violation, locator: locator, notes: notes)
+        return failure(of: step, .failed, violation, locator: locator, advice: advice)
       case .deadlocked(let violation):
         return failure(of: step, .timeout, violation, locator: locator)
       }
@@ -122,7 +128,7 @@ struct FinishedProcess {
   private func failure(
     of step: Step, _ status: StepResult.Status, _ violation: RuleViolation,
     at line: SourcePosition? = nil, locator: StepLocator, printedLines: [String]? = nil,
-    notes: [String] = []
+    advice: [Advice] = []
   ) -> StepResult {
     let guesses = locator.suspects(
       in: step, calls: violation.functions + startedChecks.suffix(1).map(\.call))
@@ -134,7 +140,7 @@ struct FinishedProcess {
     let site = locator.suspect(at: position).map { [$0] } ?? []
     var result = StepResult(
       step: step, status: status, violation: violation, position: position,
-      printedLines: printedLines ?? self.printedLines(inRun: violation.run), notes: notes)
+      printedLines: printedLines ?? self.printedLines(inRun: violation.run), advice: advice)
     let limit: ExceededLimit? = ExceededLimit(markedIn: output)
     result.location = FaultLocation(
       suspects: line == nil ? (site + guesses).unique : site,

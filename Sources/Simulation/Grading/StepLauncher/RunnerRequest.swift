@@ -61,6 +61,7 @@ package struct RunOptions: Sendable, ExpressibleByDictionaryLiteral {
   package enum Key: String, CaseIterable, Sendable {
     // Options for any command.
     case subject, width
+    case learnerFolder = "of"
     // Options for `check`.
     case report, runs, pictures, engines, rule
     // The number of the run that `check` should narrate, or stop in.
@@ -103,4 +104,12 @@ package struct RunOptions: Sendable, ExpressibleByDictionaryLiteral {
 
   /// The maximum length of an output line.
   package var width: Int { number(.width, default: 100) }
+
+  /// The style for the runner's output.
+  package var style: TextStyle {
+    var style = TextStyle(width: width, usesColor: false)
+    let target: GradingTarget = self[.subject].flatMap(GradingTarget.init) ?? .learner
+    style.code = CodeSelection(target, folder: self[.learnerFolder])
+    return style
+  }
 }

@@ -17,7 +17,7 @@ extension ModelChecker {
     return violation
   }
 
-  private var command: String { "swift run workbook search \(chapter)" }
+  private var command: WorkbookCommand { "search \(chapter)" }
 
   func diagram(of counterexample: Counterexample, width: Int) -> [String] {
     SequenceDiagram(trace(of: counterexample)).lines(width: width) + ["", SequenceDiagram.legend]
@@ -27,7 +27,7 @@ extension ModelChecker {
     Trace(
       header: Trace.Header(
         chapter: chapter, servers: setup.servers, seed: nil, scenario: setup.name,
-        command: command), events: counterexample.events)
+        command: command.line), events: counterexample.events)
   }
 }
 

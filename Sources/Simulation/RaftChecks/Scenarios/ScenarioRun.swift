@@ -65,12 +65,14 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     return description
   }
 
-  var replayCommand: String {
-    "swift run workbook simulate \(Scenario.chapter) --servers \(members.count) --seed \(seed)"
-      + (scenario == .none ? "" : " --faults \(scenario.rawValue)")
-      + (selection.map { " --keep \($0)" } ?? "")
-      + (dropped.numbers.isEmpty ? "" : " --drop \(dropped)")
-      + (manualFaults.map { " --inject '\($0)'" } ?? "")
+  var replayCommand: WorkbookCommand {
+    var command: WorkbookCommand =
+      "simulate \(Scenario.chapter) --servers \(members.count) --seed \(seed)"
+    if scenario != .none { command.add("--faults", scenario.rawValue) }
+    if let selection { command.add("--keep", selection) }
+    if !dropped.numbers.isEmpty { command.add("--drop", dropped) }
+    if let manualFaults { command.add("--inject", manualFaults) }
+    return command
   }
 
   var plan: FaultPlan {
@@ -200,7 +202,7 @@ extension ScenarioRun {
     var trace = Trace(
       header: Trace.Header(
         chapter: Scenario.chapter, servers: members.count, seed: seed, scenario: scenario.rawValue,
-        command: learnerID == nil ? replayCommand : nil, learnerServer: learnerID),
+        command: learnerID == nil ? replayCommand.line : nil, learnerServer: learnerID),
       events: result.outcome.events)
     if let violation = result.violation {
       // Later events don't help to explain the failure.

@@ -19,7 +19,7 @@ extension ClusterGrader {
     let rule = strictRule ?? Scenario.properties.safety
     let isStrict = strictRule != nil || !(Server.self is any LegacyContract.Type)
     let check = Check(rule, call: "The cluster (faults: swarm)") {
-      var note: String?
+      var advice: Advice?
       for seed in seeds {
         var rng = SeededGenerator(seed: seed)
         let count = rng.pick(from: [3, 3, 3, 3] + scenario.clusterSizes)
@@ -33,9 +33,11 @@ extension ClusterGrader {
         if isStrict || !result.remarks.contains(SwarmRun.unsavedTermNote) {
           try run.grade(result)
         }
-        note = note ?? result.remarks.last.map { "\($0) To see it, run `\(run.replayCommand)`." }
+        if advice == nil, let remark = result.remarks.last {
+          advice = Advice(note: remark, suggestion: Suggestion(run.replayCommand, "see it"))
+        }
       }
-      if let note { throw Advice(note: note) }
+      if let advice { throw advice }
       return nil
     }
     return [(strictRule == nil ? check : check.reportingUnderOwnRule()).asEngine()]

@@ -39,6 +39,18 @@ public struct TargetFiles: Hashable, Sendable {
     return result
   }
 
+  /// Returns these files without the given ones, and without those in the given folders.
+  package func excluding(_ paths: [String]) -> TargetFiles {
+    func isExcluded(_ file: String) -> Bool {
+      paths.contains { file == $0 || file.hasPrefix($0 + "/") }
+    }
+    var result: TargetFiles = self
+    result.swiftFiles.removeAll(where: isExcluded)
+    result.unsupportedFiles.removeAll(where: isExcluded)
+    result.circularLinks.removeAll(where: isExcluded)
+    return result
+  }
+
   /// Every path whose addition, removal, or modification can change the result of a build.
   public var allPaths: [String] { swiftFiles + unsupportedFiles + circularLinks }
 

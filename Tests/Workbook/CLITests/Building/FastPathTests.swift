@@ -217,7 +217,7 @@ import Testing
       let position = try implementFirstStep("return nonsense(3)", in: other)
       let before = other.list("")
       #expect(await workbook.run("check 1.1 --of \(other.url.path)", in: context) == 1)
-      #expect(workbook.output.text.contains("\(position): error: "))
+      #expect(workbook.output.text.contains("\(other.url.path)/\(position):"))
       #expect(workbook.output.text.contains("return nonsense(3)"))
       #expect(workbook.builds.count == 1 && !workbook.exists(".build/copy"))
       #expect(other.list("") == before)

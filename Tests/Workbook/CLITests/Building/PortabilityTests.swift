@@ -14,12 +14,6 @@ import Testing
     #expect(folders.prefix(4).map(\.path) == ["/Zoë's Raft/a", "/Zoë's Raft", "/"])
   }
 
-  @Test func `suggested commands quote the learner's folder`() {
-    let lines = Console.silent.forLearner("../Zoë's Raft").style
-      .advice("Next:", commands: [("check 1", "grade it")])
-    #expect(lines.joined().contains(#"check 1 --of '../Zoë'\''s Raft'"#))
-  }
-
   @Test func `a copy keeps links and executables, and is writable`() throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }

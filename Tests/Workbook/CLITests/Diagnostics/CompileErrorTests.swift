@@ -274,7 +274,7 @@ import Testing
       to: chapter.statePath)
     #expect(
       try await errorLines(chapter, workbook).contains(
-        "In your edition, `lastTicket` is `tickets`. `swift run workbook update 2` gives your files "
+        "In your edition, `lastTicket` is `tickets`. Run `swift run workbook update 2` to give your files "
           + "the current names."))
   }
 }

@@ -194,7 +194,8 @@ import Testing
   }
 
   @Test func `a note appears wherever results do`() throws {
-    let noted = StepResult(step: tasks.steps[1], status: .passed, notes: ["it's slow."])
+    let noted = StepResult(
+      step: tasks.steps[1], status: .passed, advice: [Advice(note: "it's slow.")])
     let result = ChapterResult.graded(stepResults([.passed]) + [noted])
     let learner = LearnerProgress(name: "ada", results: [(tasks, result)])
     let scoreboard = ChapterScoreboard(chapter: tasks, result: result, style: .plain)

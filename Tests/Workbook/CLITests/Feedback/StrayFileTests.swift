@@ -125,7 +125,7 @@ import Testing
     let copy = StrayFile(
       path: "\(folder)/\(names[0])", reason: .copy(of: tasks.statePath, others: others))
     #expect(try await grade(workbook) == .stray(copy))
-    #expect(names.allSatisfy(copy.message.contains))
+    #expect(names.allSatisfy(copy.message(style: .plain).contains))
   }
 
   @Test(.fastPath) func `a helper that repeats one function isn't called a copy`() async throws {

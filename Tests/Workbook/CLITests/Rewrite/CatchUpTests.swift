@@ -1,5 +1,6 @@
 import Grading
 import SwiftSource
+import Synchronization
 import Testing
 
 @testable import CLI
@@ -35,11 +36,66 @@ import Testing
     let before: String = try workbook.read(path)
     #expect(await workbook.run("reset 3.4 --catch-up", in: try workbook.withProducts()) == 0)
     #expect(workbook.output.text.hasPrefix("Wrote the solution for \(solved). The code for every"))
+    let reason: String =
+      condition.hasPrefix("and")
+      ? "3.2: Your `receive(_:)` didn't compile (" : "3.2: With your version, step 3.2 failed. "
+    #expect(workbook.output.text.contains(reason) == solved.contains("3.2"))
     let after: String = try workbook.read(path)
     #expect(after.contains(mine) && after.contains("todo(\"3.5") && !after.contains("todo(\"3.4"))
     #expect(after.contains(condition) == !solved.contains("3.2"))
     #expect(
       try workbook.read(".workbook/backups/03-Elections/State.2026-11-20T21-15-07.swift") == before)
+  }
+
+  /// The real compiler, with a grader that passes every step and records what it's asked for.
+  private final class RecordingEvaluator: SubmissionEvaluator {
+    let gradedSteps: Mutex<[Step]> = Mutex([])
+
+    func compileErrors(in code: Submission, context: CommandContext) async throws
+      -> [SubmissionError]
+    {
+      try await ToolchainEvaluator().compileErrors(in: code, context: context)
+    }
+
+    func results(of steps: [Step], in code: Submission, context: CommandContext) -> [StepResult] {
+      gradedSteps.withLock { $0 += steps }
+      return steps.map { StepResult(step: $0, status: .passed) }
+    }
+  }
+
+  @Test(.fastPath) func `compile errors cost only their functions, and one grading`() async throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    // The syntax error hides the misspelled name.
+    let errors: [String: String] = ["3.2": "    _ = nonsense", "3.7": "    let = 1"]
+    let solution: ReferenceSolution = try TestWorkbook.reference(for: CarryFixture.elections)
+    try workbook.write(
+      solution.replacingBodies { region in
+        ["    // Mine", errors[region.step, default: ""]] + region.lines(asOf: "3.7")
+      }, to: path)
+    var context: CommandContext = try workbook.withProducts()
+    let evaluator = RecordingEvaluator()
+    context.evaluator = evaluator
+    #expect(await workbook.run("reset 3.8 --catch-up", in: context) == 0)
+    #expect(workbook.output.text.hasPrefix("Wrote the solution for 3.2 and 3.7."))
+    #expect(evaluator.gradedSteps.withLock { $0 } == CarryFixture.elections.steps)
+    let keptCount: Int = solution.regions.count { errors[$0.step] == nil }
+    #expect(try workbook.read(path).ranges(of: "// Mine").count == keptCount)
+  }
+
+  @Test(.fastPath) func `the advice for an error in a helper starts with seeing it`() async throws {
+    let workbook: TestWorkbook = try makeWorkbook(voting: "&& canVote")
+    defer { workbook.remove() }
+    try workbook.write(workbook.read(path) + "func helper() { nonsense() }\n", to: path)
+    let context: CommandContext = try workbook.withProducts()
+    #expect(await workbook.run("reset 3.4 --catch-up", in: context) == 1)
+    let commands: [String] = workbook.errors.text.matches(of: /swift run workbook (.*)/).map {
+      String($0.1)
+    }
+    try #require(commands == ["check 3", "reset 3", "reset 3.4 --catch-up"])
+    _ = try await ChapterBuilder(context).runner(for: CarryFixture.elections)
+    #expect(await workbook.run(commands[0], in: context) == 1)
+    #expect(workbook.output.text.contains("func helper() { nonsense() }"))
   }
 
   @Test func `an error outside the steps changes nothing`() async throws {
@@ -67,6 +123,7 @@ import Testing
     #expect(try !workbook.read(state).contains("TODO: 4.6 "))
     #expect(workbook.output.text.ranges(of: "Replaced").count == 1)
     #expect(workbook.output.text.contains("\nReplaced `propose(_:)` (4.2).\n"))
+    #expect(workbook.output.text.contains("  4.2: The solution for 4.6 extends `propose(_:)`.\n"))
   }
 
   @Test func `a function keeps the work of the later steps that are written`() async throws {
@@ -103,7 +160,7 @@ import Testing
     #expect(await workbook.run(catchUp, with: evaluator) == 1)
     #expect(
       workbook.errors.text.hasSuffix(
-        ":\n  \(Invocation.of(command))\n  \(Invocation.of(catchUp))\n"))
+        ":\n  \(WorkbookCommand(command).line)\n  \(WorkbookCommand(catchUp).line)\n"))
     for line in [command, catchUp] { #expect(await workbook.run(line, with: evaluator) == 0) }
   }
 }

@@ -111,7 +111,7 @@ import Testing
     #expect(
       workbook.errors.text.split(separator: "\n").joined(separator: " ")
         == "Can't find the function readSequentially(_:) in Chapters/01-Tasks/State.swift. Run `swift "
-        + "run workbook reset 1` to back up your file and restore the whole skeleton."
+        + "run workbook reset 1` to back up your file and restore the whole skeleton. Nothing was changed."
     )
     #expect(try workbook.read(tasks.statePath) == "public actor State {}")
   }

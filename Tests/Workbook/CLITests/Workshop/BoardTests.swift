@@ -42,7 +42,7 @@ import Testing
           },
           (chapters[2], .problem(.missing(chapters[2].statePath))),
           graded(chapters[3], passedCount: 0),
-        ]),
+        ], actualPaths: ["Chapters/03-Elections": "../room/ben/03"]),
       LearnerProgress(
         name: "cem", results: chapters.map { graded($0, passedCount: $0.steps.count) }),
     ]
@@ -61,9 +61,7 @@ import Testing
           + "2, which had",
         "    waited longer for it.",
         "    swift run workbook diff 2.4 --of ../room/ben",
-        "  ✗ Chapters/03-Elections/State.swift is missing. Run `swift run workbook reset 3` to "
-          + "restore the",
-        "    skeleton.",
+        "  ✗ ../room/ben/03/State.swift is missing.",
         "    swift run workbook diff 3 --of ../room/ben",
         "",
         "cem  7 of 7       6 of 6       8 of 8       10 of 10",

@@ -20,6 +20,11 @@ import Testing
     ("ada/raft-workbook-main/Chapters/04-Replication/State.swift", "ada"),
     ("ada/04-Replication/State.swift", "ada/"), ("ada/State.swift", "ada"),
     ("ada/State.swift", "ada/State.swift"), ("ada.swift", "ada.swift"),
+    ("ada/State (1).swift", "ada"), ("ada/State (1).swift", "ada/State (1).swift"),
+    ("ada/State.swift.txt", "ada"), ("ada/State copy 2.swift", "ada/State copy 2.swift"),
+    ("ada/04-Replication/State-2.swift", "ada"), ("ada/mine.swift", "ada"),
+    ("ada/Chapters 2/04-Replication/State.swift", "ada/Chapters 2"),
+    ("ada/a/b/c/d/e/State.swift", "ada"), ("ada (1).swift.txt", "ada (1).swift.txt"),
   ])
   func `a chapter is found, and gets the solution's inherited files`(_ file: String, _ path: String)
     throws
@@ -39,17 +44,76 @@ import Testing
       try ChapterProblem.find(in: CarryFixture.elections, context: context)
         == .notSent(message: "\(argument) has no code for chapter 3, only for chapter 4."))
     #expect(LearnerWork.names(for: [argument]) == ["ada"])
+    #expect(context.learnerWork?.warnings == [])
+    let style: TextStyle = context.console.style
+    #expect(style.path(chapter.statePath) == "\(workbook.url.path)/room/\(file)")
+    #expect(style.path(CarryFixture.path) == "Solutions/04-Replication/Elections.swift")
+  }
+
+  @Test(
+    arguments: ["Chapters/04-Replication/State.swift", "State.swift"],
+    [
+      "State (1).swift", "new/State.swift", "Chapters 2/04-Replication/State.swift", "new.zip",
+      "Chapters/04-Replication copy/State.swift", "a/b/c/d/e/Chapters/04-Replication/State.swift",
+    ])
+  func `work that isn't used is named`(_ used: String, _ ignored: String) async throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let folder: String = workbook.url.path + "/ada"
+    try workbook.write(answer, to: "ada/\(used)")
+    try workbook.write(answer + "\nlet secondTry = 1", to: "ada/\(ignored)")
+    for command in ["diff 4 --of", "board --chapters 1"] {
+      #expect(await workbook.run("\(command) \(folder)") == 0)
+    }
+    let warning: String = "Using `\(folder)/\(used)`, and ignoring `\(folder)/\(ignored)`."
+    #expect(workbook.errors.text.collapsingWhitespace.ranges(of: warning).count == 2)
+    #expect(!workbook.output.text.contains("secondTry"))
+    #expect(await workbook.run("diff 4 --of \(folder)/\(used)") == 0)
+    #expect(workbook.errors.text.ranges(of: "Warning").count == 2)
+  }
+
+  @Test func `the workbook's own code isn't mistaken for other work`() throws {
+    let root: URL = TestWorkbook.repositoryRoot
+    let context = try CommandContext(root: root, console: .silent).forLearner(in: root.path)
+    #expect(context.learnerWork?.warnings == [])
+  }
+
+  @Test(.fastPath, arguments: ["return nonsense", "return [names[99]]", "var x = 1; return []"])
+  func `every printed location is in the learner's file, and JSON has the usual path`(
+    _ body: String
+  )
+    async throws
+  {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let usual: String = try workbook.chapter(1).statePath
+    let folder: String = workbook.url.path + "/ada"
+    try workbook.write(
+      workbook.read(usual).replacing(/todo\("1\.1 .*/, with: body), to: "ada/State (1).swift")
+    let context: CommandContext = try workbook.withProducts()
+    for command in ["check 1 --of", "board --chapters 1", "simulate 1 --of", "diff 1 --of"] {
+      _ = await workbook.run("\(command) \(folder)", in: context)
+    }
+    let text: String = workbook.output.text + workbook.errors.text
+    #expect(
+      text.contains("\(folder)/State (1).swift:") && !text.contains("State.swift:"), "\(text)")
+    #expect(!text.contains(usual), "\(text)")
+    #expect(await workbook.run("check 1.1 --json --of \(folder)", in: context) == 1)
+    let json: Substring = try #require(workbook.output.text.split(separator: "\n").last)
+    #expect(json.contains(usual) && !json.contains(folder))
   }
 
   @Test func `a chapter's own inherited and added files are used`() throws {
     let workbook: TestWorkbook = try TestWorkbook()
     defer { workbook.remove() }
-    let names: [String] = ["Elections.swift", "Mine.swift", "State.swift"]
-    for name in names { try workbook.write(answer, to: "ada/\(name)") }
+    let files: [String: String] = [
+      "Elections.swift": "// A", "Mine.swift": "// B", "State.swift": answer,
+    ]
+    for (name, text) in files { try workbook.write(text, to: "ada/\(name)") }
     let context: CommandContext = try workbook.context.forLearner(in: workbook.url.path + "/ada")
     #expect(
       Submission(chapter: chapter, context: context).sources
-        == Dictionary(uniqueKeysWithValues: names.map { ("Chapters/04-Replication/\($0)", answer) })
+        == Dictionary(uniqueKeysWithValues: files.map { ("Chapters/04-Replication/\($0)", $1) })
     )
   }
 
@@ -82,6 +146,9 @@ import Testing
     #expect(
       WorkshopScoreboard(learners: workshop.learners, style: .plain).table
         == ["     Elections", "ada  –", "  sent none of these chapters", ""])
+    try workbook.write(answer, to: "ada/State (1).swift")
+    try await workshop.refresh()
+    #expect(workshop.scoreboard.projectorView(of: [chapter]).joined().contains("State (1).swift"))
   }
 
   @Test func `a name depends on the other paths only if it's ambiguous`() {

@@ -1,0 +1,195 @@
+internal import Feedback
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// Writes the solution for the unfinished steps through a given one, and keeps the others.
+///
+/// Afterward, those steps pass, and so does every step that passed before.
+struct CatchUp {
+  /// What to take from the solution. The plans are tried in order, and each adds to the last.
+  private enum Plan: CaseIterable {
+    case unwrittenSteps
+    case functionsWithErrors
+    case failingSteps
+    /// A step that passes by itself can still have the bug that makes another one fail.
+    case allSteps
+
+    var subject: String {
+      switch self {
+      case .unwrittenSteps: "the unwritten steps"
+      case .functionsWithErrors: "the functions that don't compile"
+      case .failingSteps: "the steps that fail"
+      case .allSteps: "all the steps"
+      }
+    }
+  }
+
+  /// The reason why no plan works.
+  enum Obstacle: Error {
+    /// The files can't be rewritten, for the reason in this message.
+    case unusableFiles(String)
+    /// What's wrong with the code that comes closest.
+    case remains(Regression)
+  }
+
+  /// What went wrong with the learner's version of a step.
+  enum Reason {
+    case compileError(SubmissionError)
+    /// The result is nil if the chapter couldn't be graded at all.
+    case failingStep(Step, StepResult?)
+  }
+
+  private(set) var original: Submission
+  let last: Step
+  let solution: ReferenceSolution
+  let verifier: RewriteVerifier
+  private var console: Console
+
+  init(_ code: Submission, through last: Step, context: CommandContext) throws {
+    original = code
+    self.last = last
+    solution = try context.solution(of: code.chapter)
+    console = context.console
+    var quiet: CommandContext = context
+    quiet.console = console.withoutProgress
+    verifier = RewriteVerifier(quiet)
+  }
+
+  /// The steps that the learner is catching up on.
+  var targets: [Step] { original.chapter.requiredSteps.filter { $0.id < last.id } + [last] }
+
+  /// The same steps, without the cluster step, which has no code of its own.
+  private var solvableSteps: [Step] { targets.filter { !$0.functions.isEmpty } }
+
+  /// Returns the new code, and why each of the learner's steps in it had to be replaced.
+  ///
+  /// - Throws: `Obstacle` if there's no such code.
+  func result() async throws -> CatchUpSummary {
+    let required: [Step] = try await stepsThatMustPass()
+    var draft: CatchUpDraft = try await firstWorkingDraft(passing: required)
+    var reasons: [Step: Reason] = [:]
+    // A step can fail because of another one, so give back each one that turns out to work.
+    for step in solvableSteps
+    where draft.solvedSteps.contains(step) && state(of: step) != .unwritten {
+      let progress = ProgressIndicator("trying to keep your \(step.number) …", console: console)
+      defer { progress.end() }
+      var smaller: CatchUpDraft = draft
+      smaller.solvedSteps.remove(step)
+      reasons[step] = try await reasonToReplace(step, in: smaller.code(), required: required)
+      if reasons[step] == nil { draft = smaller }
+    }
+    return CatchUpSummary(draft: draft, reasons: reasons)
+  }
+
+  /// Returns whether the learner could catch up if they had some other code.
+  func isPossible(from code: Submission) async throws -> Bool {
+    var other: CatchUp = self
+    other.original = code
+    other.console = console.withoutProgress
+    do {
+      _ = try await other.firstWorkingDraft(passing: other.stepsThatMustPass())
+      return true
+    } catch is Obstacle {
+      return false
+    }
+  }
+
+  func isStarted(_ step: Step) -> Bool { state(of: step)?.isStarted == true }
+
+  private func state(of step: Step) -> ImplementationState? {
+    solution.state(ofStep: step.number, in: original.sourceFiles)
+  }
+
+  /// Returns the targets, and the other steps that pass now.
+  private func stepsThatMustPass() async throws -> [Step] {
+    let progress = ProgressIndicator("checking your code as it is …", console: console)
+    defer { progress.end() }
+    let steps: [Step] = original.chapter.steps
+    let others: [Step] = steps.filter { !targets.contains($0) }
+    guard try await verifier.compileErrors(in: original).isEmpty else { return targets }
+    let failing: [Step] = try await verifier.failingSteps(among: others, in: original)
+    return steps.filter { !failing.contains($0) }
+  }
+
+  private func firstWorkingDraft(passing required: [Step]) async throws -> CatchUpDraft {
+    let written: [Step] = original.chapter.steps.filter { required.contains($0) || isStarted($0) }
+    do {
+      return try await tryPlans(including: written, passing: required)
+    } catch Obstacle.remains(let problem) {
+      // A function that includes a later step's calls can't pass if that step is broken or waiting.
+      for fewer in [required, targets] {
+        do {
+          return try await tryPlans(including: fewer, passing: required)
+        } catch Obstacle.remains {
+          continue
+        }
+      }
+      throw Obstacle.remains(problem)
+    }
+  }
+
+  /// Returns the draft of the first plan that works. The verifier never grades the same code twice.
+  private func tryPlans(including included: [Step], passing required: [Step]) async throws
+    -> CatchUpDraft
+  {
+    var draft = CatchUpDraft(original: original, solution: solution, includedSteps: included)
+    for plan in Plan.allCases {
+      let progress = ProgressIndicator(
+        "trying the solution for \(plan.subject) …", console: console)
+      defer { progress.end() }
+      try await apply(plan, to: &draft)
+      guard let problem = try await verifier.firstProblem(in: draft.code(), steps: required)
+      else { break }
+      if plan == Plan.allCases.last { throw Obstacle.remains(problem) }
+    }
+    return draft
+  }
+
+  private func apply(_ plan: Plan, to draft: inout CatchUpDraft) async throws {
+    switch plan {
+    case .unwrittenSteps:
+      draft.solvedSteps = Set(solvableSteps.filter { state(of: $0)?.hasUnwrittenFunction == true })
+    case .functionsWithErrors:
+      // One error can hide or cause others, so compile again after each repair.
+      while let repair = try await nextRepair(of: draft) { draft.repairs.append(repair) }
+    case .failingSteps:
+      // Likewise, one bug can make several steps fail.
+      while let step = try await nextFailingStep(in: draft) { draft.solvedSteps.insert(step) }
+    case .allSteps:
+      draft.solvedSteps = Set(solvableSteps)
+    }
+  }
+
+  /// Returns nil if the draft compiles, or if its first error isn't in a function to replace.
+  private func nextRepair(of draft: CatchUpDraft) async throws -> CatchUpDraft.Repair? {
+    guard let error = try await verifier.compileErrors(in: draft.code()).first,
+      let region = solution.region(containing: error, in: original),
+      let step = solvableSteps.first(where: region.isNeeded(by:)),
+      !draft.regions.contains(where: { $0.body == region.body })
+    else { return nil }
+    return CatchUpDraft.Repair(region: region, step: step, error: error)
+  }
+
+  private func nextFailingStep(in draft: CatchUpDraft) async throws -> Step? {
+    let kept: [Step] = solvableSteps.filter { !draft.solvedSteps.contains($0) }
+    let results: [StepResult] = try await verifier.results(of: kept, in: draft.code())
+    return results.first { $0.status != .passed }?.step
+  }
+
+  /// Returns what's wrong with some code that has the learner's version of a step, if anything.
+  private func reasonToReplace(_ step: Step, in code: Submission, required: [Step]) async throws
+    -> Reason?
+  {
+    // Grading the step alone is usually enough to tell.
+    for steps in [[step], required] {
+      switch try await verifier.firstProblem(in: code, steps: steps) {
+      case .compileError(let error): return .compileError(error)
+      case .failingStep(let failing):
+        return .failingStep(failing, try await verifier.results(of: [failing], in: code).first)
+      case nil: continue
+      }
+    }
+    return nil
+  }
+}

@@ -1,0 +1,93 @@
+internal import Curriculum
+internal import Foundation
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// A file or folder at or below a path that a mentor gave.
+struct SentItem: Hashable, Sendable {
+  private static let maxFileSize: Int = 1_000_000
+
+  /// The path as the mentor would type it.
+  let path: String
+  let url: URL
+  /// The number of levels below the path that the mentor gave.
+  var depth: Int = 0
+
+  var name: String { url.lastPathComponent }
+
+  var parent: SentItem {
+    let folder: URL = url.deletingLastPathComponent()
+    let typed: String = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+    // The last part of the path may be a link to somewhere else.
+    let isSame: Bool = URL(fileURLWithPath: typed + "/").realPath.path == folder.realPath.path
+    return SentItem(path: isSame ? typed : folder.path, url: folder, depth: depth - 1)
+  }
+
+  func child(_ name: String) -> SentItem {
+    let folder: String = path.hasSuffix("/") ? path : path + "/"
+    return SentItem(path: folder + name, url: url.appending(path: name), depth: depth + 1)
+  }
+
+  /// Returns whether a file is this item, or is inside it.
+  func contains(_ file: URL) -> Bool { (file.path + "/").hasPrefix(url.path + "/") }
+
+  var isArchive: Bool {
+    [".zip", ".tar", ".gz", ".tgz"].contains(where: name.lowercased().hasSuffix)
+  }
+
+  /// Whether the name is a Swift file's, or what a download may have made of one.
+  var hasSourceName: Bool {
+    name.hasSuffix(".swift") || name.contains(".swift") && name.hasSuffix(".txt")
+      || isNamedState
+  }
+
+  private var isNamedState: Bool {
+    name.contains("State") && LearnerWork.originalName(of: name) == "State"
+  }
+
+  /// Whether this folder has any chapter's folder directly inside it.
+  var hasChapters: Bool { Curriculum.chapters.contains { child($0.folder).url.isFolder } }
+
+  /// The chapter whose folder has this name.
+  var chapterByName: Chapter? {
+    let name: String = url.realPath.lastPathComponent
+    return Curriculum.chapters.first { $0.folder == name }
+  }
+
+  /// The chapter whose contract this file mentions, in either edition.
+  var chapterByContract: Chapter? {
+    let words: Set<String> = Set(SourceFile(text).code)
+    return Curriculum.chapters.last {
+      words.contains($0.contractName) || words.contains($0.legacyContractName)
+    }
+  }
+
+  /// Whether this is some chapter's `State.swift`, under any name.
+  var isAnswer: Bool {
+    guard hasSourceName else { return false }
+    if isNamedState { return true }
+    let text: String = text
+    return text.contains("State") && text.line(declaring: "State") != nil
+      && chapterByContract != nil
+  }
+
+  /// The file's contents, or an empty string if it can't be an answer.
+  private var text: String {
+    var info = stat()
+    // Reading a named pipe or a device could block forever.
+    guard stat(url.path, &info) == 0, info.st_mode & S_IFMT == S_IFREG,
+      info.st_size <= Self.maxFileSize, let data = try? Data(contentsOf: url)
+    else { return "" }
+    return String(decoding: data, as: UTF8.self)
+  }
+}
+
+extension URL {
+  var exists: Bool { FileManager.default.fileExists(atPath: path) }
+
+  var isFolder: Bool {
+    var info = stat()
+    return stat(path, &info) == 0 && info.st_mode & S_IFMT == S_IFDIR
+  }
+}

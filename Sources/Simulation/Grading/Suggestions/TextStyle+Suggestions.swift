@@ -1,0 +1,54 @@
+internal import Platform
+
+/// Suggested commands run the code that the output is about. Any that can't are left out.
+extension TextStyle {
+  package func commandLine(for command: WorkbookCommand) -> String? {
+    commandLine(for: command, running: code)
+  }
+
+  /// Returns a line such as "Replay: swift run workbook search 4", or no lines.
+  package func lines(_ label: String, command: WorkbookCommand?, indent: Int = 0) -> [String] {
+    guard let command, let line = commandLine(for: command) else { return [] }
+    return [String(repeating: " ", count: indent) + "\(label): \(line)"]
+  }
+
+  /// Returns the text, followed by a sentence that makes the suggestion.
+  package func text(_ text: String, suggesting suggestion: Suggestion?) -> String {
+    guard let suggestion, let line = commandLine(for: suggestion) else { return text }
+    return "\(text) Run `\(line)` to \(suggestion.purpose)."
+  }
+
+  /// Returns a sentence, followed by a table of commands and their purposes.
+  package func advice(_ sentence: String, commands suggestions: [Suggestion]) -> [String] {
+    let rows: [(line: String, purpose: String)] = suggestions.compactMap { suggestion in
+      guard let line = commandLine(for: suggestion) else { return nil }
+      return (line, suggestion.purpose)
+    }
+    let column: Int = rows.map(\.line.displayWidth).max() ?? 0
+    let fitsInColumns: Bool = rows.allSatisfy { 2 + column + 3 + $0.purpose.count <= width }
+    var lines: [String] = wrapped(sentence, indent: 0)
+    for (line, purpose) in rows {
+      if fitsInColumns {
+        lines.append("  \(line.padded(to: column))   \(dim(purpose))")
+      } else {
+        lines += ["  \(line)"] + wrapped(purpose, indent: 6)
+      }
+    }
+    return lines
+  }
+
+  private func commandLine(for suggestion: Suggestion) -> String? {
+    commandLine(for: suggestion.command, running: suggestion.code ?? code)
+  }
+
+  private func commandLine(for command: WorkbookCommand, running code: CodeSelection) -> String? {
+    if suggestsTests, code == .own, command.words.count == 2, command.words[0] == "check" {
+      let selection: String = command.words[1]
+      if let chapter = Int(selection) { return "CHAPTER=\(chapter) swift test" }
+      if let step = StepID(selection) {
+        return "CHAPTER=\(step.chapter) swift test --filter \(step)"
+      }
+    }
+    return command.line(running: code)
+  }
+}
