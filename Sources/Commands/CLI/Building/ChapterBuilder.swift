@@ -9,7 +9,7 @@ internal import Platform
 /// or if compilation fails through no fault of the submission, it uses `swift build`.
 package struct ChapterBuilder: Sendable {
   private let context: CommandContext
-  private let builder: PackageBuilder
+  private var builder: PackageBuilder
   private let hostsServers: Bool
 
   /// - Parameter hostsServers: Whether the program must be able to run as a real server.
@@ -41,10 +41,20 @@ package struct ChapterBuilder: Sendable {
 
   /// Returns the chapter's runner, building it only if the workbook itself has changed.
   ///
-  /// The runner may contain an outdated version of the learner's code.
+  /// The runner may not contain the learner's current code, so load a library into it.
   package func runner(for chapter: Chapter) async throws -> Result<URL, BuildLog> {
     if let runner = upToDateRunner(for: chapter) { return .success(runner) }
-    return try await buildRunner(for: chapter)
+    return try await buildHost(for: chapter)
+  }
+
+  /// Builds a runner that can load libraries, even if the learner's own code doesn't compile.
+  private func buildHost(for chapter: Chapter) async throws -> Result<URL, BuildLog> {
+    let result: Result<URL, BuildLog> = try await buildRunner(for: chapter)
+    // With the solution in the learner's place, the package has only the runners that grade.
+    guard case .failure(let log) = result, !log.errors.isEmpty, !hostsServers else { return result }
+    var substituting: ChapterBuilder = self
+    substituting.builder.substitutesSolution = true
+    return try await substituting.buildRunner(for: chapter)
   }
 
   /// Returns a compiler of portable libraries for this workbook's own runner.
@@ -52,7 +62,7 @@ package struct ChapterBuilder: Sendable {
   /// Even the full build reuses the runner here, because the learner's code may not compile.
   func portableCompiler(for chapter: Chapter) async throws -> SubmissionCompiler {
     let existing = currentProduct(runnerName(for: chapter))
-    let runner = if let existing { existing } else { try await buildRunner(for: chapter).get() }
+    let runner = if let existing { existing } else { try await buildHost(for: chapter).get() }
     return SubmissionCompiler(portableFor: runner, context: context)
   }
 

@@ -17,6 +17,8 @@ package struct PackageBuilder: Sendable {
   let products: URL?
   /// The options that make `swift build` use that folder.
   let options: [String]
+  /// Whether to link the solutions in place of the learner's code, as `SOLUTION=1` does.
+  var substitutesSolution: Bool = false
 
   /// - Parameter executable: The running program, whose build settings are reused. If it's inside
   ///   `root`, new products go in the same folder, so that they share build artifacts.
@@ -137,6 +139,7 @@ package struct PackageBuilder: Sendable {
     // Keep the environment of the `swift run` that started us, because SwiftPM replans the build
     // whenever the environment changes. The exceptions would make the package omit some products.
     for name in ["CHAPTER", "OWN_TESTS", "SOLUTION"] { environment[name] = nil }
+    if substitutesSolution { environment["SOLUTION"] = "1" }
     return ChildProcess(
       executable: swift, arguments: ["build"] + arguments + options, environment: environment,
       directory: root)

@@ -42,6 +42,19 @@ import Testing
     #expect(workbook.builds.count == 1 && !workbook.exists(".build/copy"))
   }
 
+  @Test(.fastPath) func `a chapter that doesn't compile needs no copy either`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context = try workbook.withProducts()
+    try workbook.writeScript(
+      """
+      echo "[$SOLUTION]" >>builds
+      [ "$SOLUTION" ] || { echo '\(tasks.statePath):1:1: error: no'; exit 1; }
+      """, to: "bin/swift")
+    for _ in 1...2 { #expect(try await passingSteps(in: workbook, context) == ["1.1"]) }
+    #expect(workbook.builds == ["[]", "[1]"] && !workbook.exists(".build/copy"))
+  }
+
   @Test(arguments: TestWorkbook.brokenCompilers)
   func `without a library that loads, verification builds a copy`(swiftc: String) async throws {
     let workbook = try TestWorkbook()
