@@ -51,7 +51,7 @@ struct ChapterDiff {
       // It can also do without them, and then an optional step is recognized by its RPC field.
       let isStarted: Bool =
         if let state = ImplementationState(combining: states) {
-          state != .unwritten
+          state.isStarted
         } else {
           !step.isOptional || ownTokens.contains { $0.text == step.fallbackField }
         }
@@ -62,19 +62,21 @@ struct ChapterDiff {
     }
     let placeholders = solution.regions.flatMap { region in
       solution.implementations(of: region, in: [chapter.statePath: learnerSource])
-        .compactMap(\.declaration.function).map {
-          (function: $0, lines: [Self.placeholder(region)])
+        .compactMap { _, declaration -> (function: SourceFile.Function, lines: [String])? in
+          guard let function = declaration.function else { return nil }
+          let indent: String = learnerSource.indentation(of: declaration) + "  "
+          return (function, [indent + Self.placeholder(region)])
         }
     }
     let learnerOutline = SourceFile(learnerSource.replacingBodies(placeholders))
-    let solutionOutline = solution.replacingBodies { [Self.placeholder($0)] }
+    let solutionOutline = solution.replacingBodies { [$0.indent + Self.placeholder($0)] }
     elsewhere = LineDiff(
       ignoringCommentsFrom: learnerOutline.lines, to: solutionOutline.components(separatedBy: "\n"))
   }
 
   /// Returns the line that replaces a step's body when the rest of the file is compared.
   private static func placeholder(_ region: ReferenceSolution.Region) -> String {
-    "\(region.indent)<\(region.heading)>"
+    "<\(region.heading)>"
   }
 
   func lines(for selectedStep: Step?, style: TextStyle) -> [String] {
@@ -82,7 +84,7 @@ struct ChapterDiff {
     let shown = steps.filter { selectedStep == nil || $0.step == selectedStep }
     if shown.contains(where: { $0.state == .differs }) || (selectedStep == nil && hasOtherEdits) {
       let (minus, plus) = (style.failure("-"), style.success("+"))
-      let legend = "\(minus) \(chapter.statePath)   \(plus) \(chapter.solutionPath)"
+      let legend = "\(minus) \(style.path(chapter.statePath))   \(plus) \(chapter.solutionPath)"
       lines += style.wrapped(legend, indent: 0) + [""]
     }
     lines += shown.flatMap { self.lines(for: $0, isSingleStep: selectedStep != nil, style: style) }
@@ -142,7 +144,7 @@ struct ChapterDiff {
   }
 
   private static func render(_ diff: LineDiff, context: Int = 2, style: TextStyle) -> [String] {
-    let lines = diff.lines(context: context)
+    let lines = diff.reindented.lines(context: context)
     let margin =
       lines.filter { !$0.text.isEmpty && $0.text != "…" }
       .map { $0.text.prefix { $0 == " " }.count }.min() ?? 0

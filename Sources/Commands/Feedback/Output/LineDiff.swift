@@ -23,6 +23,9 @@ package struct LineDiff: Hashable {
 
   package var isEmpty: Bool { old.map(\.trimmed) == new.map(\.trimmed) }
 
+  /// The same diff, with both sides indented by two spaces per level.
+  package var reindented: LineDiff { LineDiff(from: Self.reindent(old), to: Self.reindent(new)) }
+
   /// Returns the changed lines with `context` lines around them. An ellipsis marks each gap.
   package func lines(context: Int) -> [(sign: Character, text: String)] {
     var lines: [(sign: Character, text: String)] = new.map { (" ", $0) }
@@ -48,6 +51,20 @@ package struct LineDiff: Hashable {
     // The first line of each gap becomes its ellipsis.
     return lines.indices.filter { $0 == 0 || isShown[$0] || isShown[$0 - 1] }
       .map { isShown[$0] ? lines[$0] : (sign: " ", text: "…") }
+  }
+
+  /// Treats each increase in indentation as one level, since a file can mix several widths.
+  private static func reindent(_ lines: [String]) -> [String] {
+    var enclosingWidths: [Int] = []
+    return lines.map { line in
+      let code: String = line.trimmed
+      guard !code.isEmpty else { return "" }
+      let width: Int = line.prefix(while: \.isWhitespace).replacing("\t", with: "    ").count
+      let outer: [Int] = enclosingWidths.filter { $0 < width }
+      // Xcode puts commented-out code and `#if` in the first column, without ending a block.
+      if !code.hasPrefix("//"), !code.hasPrefix("#") { enclosingWidths = outer + [width] }
+      return String(repeating: "  ", count: outer.count) + code
+    }
   }
 
   /// Removes comment lines, and collapses the runs of blank lines that this leaves behind.

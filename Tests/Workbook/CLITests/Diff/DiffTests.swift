@@ -119,6 +119,22 @@ import Testing
     }
   }
 
+  @Test(arguments: ["    ", "\t", "        "])
+  func `the style of indentation doesn't show`(_ unit: String) throws {
+    let solution: ReferenceSolution = try TestWorkbook.reference(for: tasks)
+    let text: String = solution.replacingBodies { region in
+      ["    if mine {", "//  print(1)", "      print(2)", "    }"] + region.lines(asOf: "1.10")
+    }.replacing("  let clock:", with: "  var mine = true\n  let clock:")
+    let restyled: String = text.replacing(/(?m)^ +/) {
+      String(repeating: unit, count: $0.count / 2)
+    }
+    let outputs: [[String]] = [text, restyled].map {
+      ChapterDiff(chapter: tasks, learner: $0, solution: solution).lines(for: nil, style: .plain)
+    }
+    #expect(outputs[0] == outputs[1])
+    #expect(outputs[1].contains("    - if mine {") && outputs[1].contains("    -   print(2)"))
+  }
+
   @Test func `a change outside the steps is listed under Elsewhere`() throws {
     let text = try editedSolution([
       ("  let clock: any Clock<Duration>\n", "  let clock: any Clock<Duration>\n  var mine = 0\n")
