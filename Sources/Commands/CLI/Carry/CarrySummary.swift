@@ -23,7 +23,8 @@ struct CarrySummary {
     missedFunctions = carrier.findMissedFunctions()
   }
 
-  var hasCarriedFunctions: Bool { carrier.functions.contains { $0.skipReason == nil } }
+  /// A skipped function can still bring the type of a property that the learner has to copy.
+  var hasCarriedCode: Bool { !steps(where: nil).isEmpty || !carrier.helpers.isEmpty }
 
   var nothingCarriedMessage: String {
     (["Nothing could be carried, so nothing was changed."] + skippedLines + warningLines).joined(
@@ -63,8 +64,11 @@ struct CarrySummary {
   }
 
   private var carriedLines: [String] {
-    guard hasCarriedFunctions else { return [] }
+    guard hasCarriedCode else { return [] }
     let names: String = carrier.helpers.unique.joined(conjunction: "and")
+    if steps(where: nil).isEmpty {
+      return paragraph("Carried only \(names) into Chapters/\(chapter.folder).")
+    }
     return paragraph("Carried \(steps(where: nil).rangeList) into Chapters/\(chapter.folder).")
       + (names.isEmpty ? [] : item("helpers: \(names)"))
   }

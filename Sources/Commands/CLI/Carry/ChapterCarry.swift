@@ -112,7 +112,7 @@ struct ChapterCarry {
     summary.changesLeftBehind = carrier.changesLeftBehind(in: rewrite.proposed, solution: solution)
     summary.extendedFunctions = carrier.extendedFunctions(in: rewrite.proposed, solution: solution)
     summary.isUnverified = verifier.foundErrors(in: rewrite.proposed)
-    guard summary.hasCarriedFunctions || !rewrite.changedPaths.isEmpty else {
+    guard summary.hasCarriedCode || !rewrite.changedPaths.isEmpty else {
       throw WorkbookError(summary.nothingCarriedMessage)
     }
     record.files.merge(carrier.record.files) { _, new in new }

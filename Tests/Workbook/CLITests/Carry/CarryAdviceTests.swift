@@ -40,6 +40,18 @@ import Testing
     #expect(!workbook.output.text.contains("Warnings"))
   }
 
+  @Test func `carrying only a property's type says so, each time`() async throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let path: String = CarryFixture.elections.statePath
+    try edit(path, votes, votes + "\n  var seats: Seats", in: workbook)
+    try edit(path, "id = setup.id", "id = setup.id; seats = Seats(count: 1)", in: workbook)
+    let text: String = try workbook.read(path).replacing(/todo\("3\.1 .*/, with: "seats.count += 1")
+    try workbook.write(text + "struct Seats { var count: Int }\n", to: path)
+    for _ in 1...2 { #expect(await workbook.run("carry 4") == 0) }
+    #expect(workbook.output.text.ranges(of: "Carried only Seats into").count == 2)
+  }
+
   @Test(arguments: ["private", "private(set)"])
   func `a property that the later chapter keeps private is named`(_ modifier: String) async throws {
     let property: String = "\(votes)\n  \(modifier) var asked = 0"
