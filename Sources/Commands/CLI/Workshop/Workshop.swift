@@ -62,7 +62,7 @@ final class Workshop: Sendable {
     WorkshopScoreboard(
       learners: learners, style: context.console.style,
       skipped: folders.filter { learnerContext(for: $0) == nil },
-      warnings: folders.flatMap { learnerContext(for: $0)?.learnerWork?.warnings ?? [] })
+      ignored: folders.flatMap { learnerContext(for: $0)?.learnerWork?.ignoredPaths ?? [] })
   }
 
   private func learnerContext(for folder: String) -> CommandContext? {

@@ -21,8 +21,8 @@ struct WorkshopScoreboard {
   let style: TextStyle
   /// The paths that have no learner's work yet.
   var skipped: [String] = []
-  /// The warnings about unused work, which a live view must repeat each time it's redrawn.
-  var warnings: [String] = []
+  /// The paths of work that was sent but isn't used.
+  var ignored: [String] = []
 
   private static let columnWidth = 13
 
@@ -119,7 +119,10 @@ struct WorkshopScoreboard {
       lines.append(row(style.bold(name.prefix(columns: nameWidth)), cells))
     }
     lines.append(style.dim("✓ passed  ✗ failed  ○ not implemented  ? build error"))
-    var notices: [String] = warnings.map(\.escapingControlCharacters)
+    var notices: [String] = []
+    if !ignored.isEmpty {
+      notices.append("Ignoring \(ignored.joined(conjunction: "and")).".escapingControlCharacters)
+    }
     if !skipped.isEmpty {
       let list: String = LearnerWork.names(for: skipped).joined(conjunction: "and")
       notices.append("No answer found in \(list).")

@@ -4,19 +4,15 @@ internal import Grading
 internal import Platform
 
 extension LearnerWork {
-  /// Returns a warning that names what else was sent, since it may be newer.
-  func unusedWorkWarnings(among sent: SentFiles) -> [String] {
-    let used: [URL] = Curriculum.chapters.flatMap { files(of: $0).swiftFiles.map(url) }
-    let usedPaths: Set<String> = Set(used.map(\.realPath.path))
-    let unused: [SentItem] = sent.files.filter { !usedPaths.contains($0.url.realPath.path) }
+  /// Sentences that name any other work at the same path.
+  var warnings: [String] {
     var warnings: [String] = []
-    if !unused.isEmpty {
-      let names: [String] = Self.summarize(unused, in: sent, keepingApartFrom: used)
+    if !ignoredPaths.isEmpty {
+      let list: String = ignoredPaths.map { "`\($0)`" }.joined(conjunction: "and")
       warnings.append(
-        "Using `\(usedPath)`, and ignoring \(names.map { "`\($0)`" }.joined(conjunction: "and")). "
-          + "To use other work, give its own path.")
+        "Using `\(usedPath)`, and ignoring \(list). To use other work, give its own path.")
     }
-    if sent.isTruncated {
+    if isSearchIncomplete {
       warnings.append(
         "Only the first \(SentFiles.maxCount) files and folders in `\(path)` were searched, so it "
           + "may hold other work.")
@@ -32,11 +28,11 @@ extension LearnerWork {
     return typedPath(of: answers.count == 1 ? first : chapters) ?? item.path
   }
 
-  /// Returns the files' paths, with one folder standing for several if nothing in it is used.
-  private static func summarize(
-    _ files: [SentItem], in sent: SentFiles, keepingApartFrom used: [URL]
-  ) -> [String] {
-    var remaining: [SentItem] = files
+  /// Returns the unused files' paths. A folder stands for several if nothing in it is used.
+  func unusedPaths(among sent: SentFiles) -> [String] {
+    let used: [URL] = Curriculum.chapters.flatMap { files(of: $0).swiftFiles.map(url) }
+    let realPaths: Set<String> = Set(used.map(\.realPath.path))
+    var remaining: [SentItem] = sent.files.filter { !realPaths.contains($0.url.realPath.path) }
     var paths: [String] = []
     for folder in sent.folders.dropFirst() where !used.contains(where: folder.contains) {
       guard remaining.count(where: { folder.contains($0.url) }) > 1 else { continue }

@@ -15,8 +15,10 @@ package struct LearnerWork: Sendable {
   private var excludedPaths: [String] = []
   /// Whether the work is a single chapter that doesn't say which one it is, so it stands for any.
   package private(set) var isUnidentified: Bool = false
-  /// Sentences that name any other work at the same path.
-  package private(set) var warnings: [String] = []
+  /// The paths of any other work that was sent along with this, and may be newer.
+  package private(set) var ignoredPaths: [String] = []
+  /// Whether there were too many files to look at all of them.
+  private(set) var isSearchIncomplete: Bool = false
 
   /// The folder with the learner's `Chapters` and `.workbook`, or else whatever they sent.
   package var root: URL { item.url.realPath }
@@ -49,7 +51,8 @@ package struct LearnerWork: Sendable {
         locations[chapter.statePath] = place.url
       }
     }
-    warnings = unusedWorkWarnings(among: sent)
+    ignoredPaths = unusedPaths(among: sent)
+    isSearchIncomplete = sent.isTruncated
   }
 
   /// Returns where a chapter would be, or nil if there's nothing to rearrange.

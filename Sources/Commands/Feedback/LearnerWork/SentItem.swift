@@ -30,7 +30,9 @@ struct SentItem: Hashable, Sendable {
   }
 
   /// Returns whether a file is this item, or is inside it.
-  func contains(_ file: URL) -> Bool { (file.path + "/").hasPrefix(url.path + "/") }
+  func contains(_ file: URL) -> Bool {
+    url.path == "/" || (file.path + "/").hasPrefix(url.path + "/")
+  }
 
   var isArchive: Bool {
     [".zip", ".tar", ".gz", ".tgz"].contains(where: name.lowercased().hasSuffix)

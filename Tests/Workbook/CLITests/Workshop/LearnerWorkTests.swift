@@ -148,7 +148,9 @@ import Testing
         == ["     Elections", "ada  –", "  sent none of these chapters", ""])
     try workbook.write(answer, to: "ada/State (1).swift")
     try await workshop.refresh()
-    #expect(workshop.scoreboard.projectorView(of: [chapter]).joined().contains("State (1).swift"))
+    #expect(
+      workshop.scoreboard.projectorView(of: [chapter]).joined(separator: " ").contains(
+        "State (1).swift"))
   }
 
   @Test func `a name depends on the other paths only if it's ambiguous`() {
