@@ -34,6 +34,7 @@ extension Subcommand {
     }
     let addedPaths = context.addedFiles(in: chapter)
     let files = try ([chapter.statePath] + addedPaths).map { ($0, try context.read($0)) }
+    warnAboutCopies(among: files.dropFirst(), on: console)
     let renamed = ChapterRenamer(Dictionary(uniqueKeysWithValues: files), chapter: chapter).files
     let folder = "Chapters/\(chapter.folder)/"
     var diff = ChapterDiff(
@@ -81,5 +82,16 @@ extension Subcommand {
         style.advice(advice, commands: [Suggestion("check \(selection.number)", "grade it")]))
     }
     return 0
+  }
+
+  /// Only a build would otherwise reveal that an added file is another version of `State.swift`.
+  private static func warnAboutCopies(
+    among files: ArraySlice<(String, String)>, on console: Console
+  ) {
+    for (path, text) in files where text.line(declaring: "State") != nil {
+      console.writeWarning(
+        "`\(console.style.path(path))` also declares `State`, so it may be another version of "
+          + "this answer.")
+    }
   }
 }

@@ -17,8 +17,9 @@ extension LearnerWork {
     }
     return zip(all, names).map { components, name in
       let namesakes: [[String]] = zip(all, names).filter { $1 == name }.map(\.0).unique
-      let result: String =
-        namesakes.count == 1 ? name : difference(of: components, among: namesakes)
+      guard namesakes.count > 1 else { return name.escapingControlCharacters }
+      var result: String = difference(of: components, among: namesakes)
+      if isGeneric(result) { result = "\(name)/\(result)" }
       return result.escapingControlCharacters
     }
   }
@@ -35,7 +36,7 @@ extension LearnerWork {
 
   /// Returns whether a file or folder could have this name for every learner.
   private static func isGeneric(_ name: String) -> Bool {
-    let common: [String] = ["raft-workbook", "raft-workbook-main", "Chapters", "State"]
+    let common: [String] = ["raft-workbook", "raft-workbook-main", "Chapters", "State", "state"]
     return (common + Curriculum.chapters.map(\.folder)).contains(originalName(of: name))
   }
 

@@ -39,8 +39,10 @@ struct LearnerWorkSearch {
     guard let first = items.first(where: { match($0) != nil }) else { return nil }
     let rivals: [SentItem] = items.filter { $0.depth == first.depth && match($0) != nil }
     guard rivals.count > 1 else { return match(first) }
-    let choices: String = rivals.map(\.path.shellQuoted).joined(conjunction: "or")
-    throw error("has more than one answer. Choose \(choices).")
+    let lines: [String] =
+      ["\(sent.start.path) has more than one answer. Choose one of these:"]
+      + rivals.map { "  " + $0.path.shellQuoted }
+    throw WorkbookError(lines.map(\.escapingControlCharacters).joined(separator: "\n"))
   }
 
   private func match(folder: SentItem) -> Match? {

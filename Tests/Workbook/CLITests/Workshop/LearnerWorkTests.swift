@@ -72,6 +72,14 @@ import Testing
     #expect(workbook.errors.text.ranges(of: "Warning").count == 2)
   }
 
+  @Test func `a step's diff mentions a second answer in the chapter's folder`() async throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write(answer, to: "Chapters/04-Replication/State (1).swift")
+    #expect(await workbook.run("diff 4.1") == 0)
+    #expect(workbook.errors.text.contains("State (1).swift` also declares `State`"))
+  }
+
   @Test func `the workbook's own code isn't mistaken for other work`() throws {
     let root: URL = TestWorkbook.repositoryRoot
     let context = try CommandContext(root: root, console: .silent).forLearner(in: root.path)
@@ -120,7 +128,7 @@ import Testing
   @Test(arguments: [
     ("room/nobody", "room/nobody doesn't exist."), ("room/cem.zip", "cem.zip is an archive."),
     ("room/notes", "notes has no Chapters folder"), ("room/notes/a.txt", "isn't a folder or a"),
-    ("room", "room has more than one answer. Choose ROOT/room/ada or 'ROOT/room/ben b'."),
+    ("room", "room has more than one answer. Choose one of these: ROOT/room/ada 'ROOT/room/ben b'"),
   ])
   func `a path that has no single answer says why`(_ path: String, _ message: String) async throws {
     let workbook: TestWorkbook = try TestWorkbook()
@@ -157,6 +165,8 @@ import Testing
     let paths: [String] = ["/a/ada/raft-workbook", "/a/ben/wb", "/a/cem/wb", "/b/dan\u{1B}"]
     #expect(LearnerWork.names(for: paths) == ["ada", "ben", "cem", "dan\\u{1B}"])
     #expect(LearnerWork.names(for: ["/a/ada", "/b/ada", "/b/ada"]) == ["a", "b", "b"])
+    let versions: [String] = ["ada/state.swift", "ada/State (1).swift"]
+    #expect(LearnerWork.names(for: versions) == versions)
   }
 
   @Test(arguments: [("山田太郎", 8), ("さくら", 6), ("か\u{3099}く", 4), ("ｶﾞｸ", 3), ("Zoë", 3)])
