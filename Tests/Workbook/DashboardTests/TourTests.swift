@@ -53,12 +53,13 @@ private struct VotesTwice: ModelVariant {
     let stops = try await Browser.run(in: committedTour(), walk + "stops.forEach(note);")
     var remaining = stops[...]
     for expected in [
-      "One server works, until it fails.", "called consensus", "S1 and S2 vote for S3 in term 1.",
+      "One server works, until it fails.", "in different orders",
+      "S1 and S2 vote for S3 in term 1.",
       "S3 becomes the leader of term 1.", "but the message to S2 is lost",
       "“put x 1” is stored on 2 of 3 servers, which is a quorum.", "S3, the leader, crashes.",
       "S1 won't vote for S2. S2's log is empty", "any two quorums overlap",
       "S1 becomes the leader of term 3.", "A network partition isolates S1, the leader.",
-      "The vote is split", "S1 is still in term 3", "The network heals.",
+      "The vote is split", "S1 is still in term 3", "Bob sends “put x 3”", "The network heals.",
       "S1 accepted “put x 2” while a partition kept it from a quorum", "That's Raft", "Figure 8",
       "A quorum stores “put x 4”, but S2 doesn't commit it.",
       "“put x 4” had reached a quorum, but it wasn't committed.", "Every server has the same log.",

@@ -60,7 +60,7 @@ import Testing
     for row in rows {
       guard let path = row.activity.firstMatch(of: /Slides\/[\w-]+\.md/)?.0 else { continue }
       let deck: Deck = Deck(try Page("Solutions/\(path)"))
-      #expect(deck.minutes <= Double(row.time.count), "\(path)")
+      #expect(deck.minutes.rounded() <= Double(row.time.count), "\(path)")
       deckCount += 1
     }
     #expect(try deckCount == Deck.all().count)

@@ -87,7 +87,6 @@ const CAPTIONS = {
     `S${event.server} restarts as a ${after.role} in term ${after.term}.`,
     isFirst && after.lastIndex > 0 && !after.commitIndex && "Its log was on disk, but it has to find out again which entries are committed.",
     isFirst && !run.hasLogs && "A server has to remember its term and its vote across a crash.",
-    isFirst && RULES.higherTerm,
   ],
   partition: captionPartition,
   healing: () => ["The network heals.", "Every message can get through again."],
@@ -154,11 +153,11 @@ function captionAppend(move, run) {
   const { server, log } = move.event;
   const entries = nameEntries(log.kept, move.after.lastIndex);
   return [
-    move.isRequested && log.appended.length === 1 ? `A client sends ${quote(log.appended[0])} to S${server}, which appends it as ${entries}.`
+    move.isRequested && log.appended.length === 1 ? `${move.client ?? "A client"} sends ${quote(log.appended[0])} to S${server}, which appends it as ${entries}.`
       : `S${server} appends ${entries} to its log.`,
     move.messages.length && `S${server} sends it to ${nameRecipients(move.messages)}${describeLosses(move.messages)}.`,
     move.isFirst && move.after.commitIndex < move.after.lastIndex && `The entry isn't committed, or final, yet. ${RULES.commit}`,
-    isInMinority(run, server, move.index) && `A leader that can't reach a quorum must not commit the entry${move.isRequested && !move.responses.length ? ", so the client waits" : ""}.`,
+    isInMinority(run, server, move.index) && `A leader that can't reach a quorum must not commit the entry${move.isRequested && !move.responses.length ? `, so ${move.client ?? "the client"} waits` : ""}.`,
   ];
 }
 

@@ -13,11 +13,11 @@ const PREDICTIONS = {
   splitVote: ({ servers, index }, run) => servers.every((number) => reachesOnly(run, number, servers, index)) && {
     topic: "split vote", rule: RULES.oneVote, question: "Will either candidate win this election?", ...yesOrNo(false, false),
   },
-  append({ event, after, index, isRequested }, run) {
+  append({ event, after, index, isRequested, client = "A client" }, run) {
     const [commit, wait] = ["Commit it", "Keep the client waiting"];
     return isRequested && isInMinority(run, event.server, index) && {
       topic: "isolated leader", rule: RULES.commit,
-      question: `A client is about to send ${quote(event.log.appended.at(-1))} to S${event.server}. What will S${event.server} do?`,
+      question: `${client} is about to send ${quote(event.log.appended.at(-1))} to S${event.server}. What will S${event.server} do?`,
       choices: [commit, wait], answer: wait, outcome: after.commitIndex < after.lastIndex ? wait : commit,
     };
   },

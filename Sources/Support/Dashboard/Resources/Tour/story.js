@@ -22,15 +22,16 @@ function tellStory(run, moves) {
   const figure8 = after(healing, ({ isRequested }) => isRequested);
   if (!figure8) return moves;
 
+  for (const stop of stops) if (stop.isRequested) stop.client = senderOf(run, stop);
   Object.assign(start, { part: "Election", caption: OPENING_CAPTION });
   write.part = "Write";
-  Object.assign(crash, { part: "Crash", note: `The client was told that its write succeeded, so the next leader must have it. ${RULES.upToDate}` });
-  denial.note = RULES.lastTerm;
+  Object.assign(crash, { part: "Crash", note: `Ann was told that her write succeeded, so the next leader must have it. ${RULES.upToDate}` });
+  denial.note = `${RULES.lastTerm} ${RULES.higherTerm}`;
   partition.part = "Partition";
   const newCommit = after(partition, ({ kind, index }) => kind === "commit" && index < healing.index);
   if (newCommit) newCommit.note = "The old leader's value is now stale, which is why reads need a quorum too.";
   const newWrite = after(after(partition, ({ isRequested }) => isRequested), ({ isRequested, index }) => isRequested && index < healing.index);
-  if (newWrite) newWrite.note = "This client is Bob. Ann is still waiting.";
+  if (newWrite) newWrite.note = "Ann is still waiting.";
   stops.splice(stops.indexOf(denial) + 1, 0, overlapStop(entry, holders, denial));
   const optional = stops.splice(stops.indexOf(figure8));
   const [overwrite, repeat] = optional.filter(({ kind }) => kind === "truncation");
@@ -38,6 +39,12 @@ function tellStory(run, moves) {
   // By now, the reader knows how an election starts.
   const isWorthShowing = (move, offset) => move.kind !== "candidacy" || optional[offset + 1].kind !== "victory";
   return [...problemStops(start), ...stops, summaryStop(stops.at(-1)), figure8Stop(moves, stops.at(-1)), ...optional.filter(isWorthShowing)];
+}
+
+// Returns the name of the client that the picture shows with a stop's new entry.
+function senderOf(run, stop) {
+  const { command } = stop.event.log.appended.at(-1);
+  return CLIENT_NAMES[requestsAt(run.events, stop, stop).findIndex((request) => request.command === command)];
 }
 
 function isRoutine(move) {
@@ -68,7 +75,8 @@ const problemStops = (start) => [
     caption: [
       "Copies survive a crash, but they can disagree.",
       "Two clients write x at once. Ann's write reaches S1 and S3, and Bob's reaches only S2, so now the seat has two owners.",
-      "Getting servers to agree is called consensus. It's the problem that Raft solves.",
+      "Resending wouldn't fix it, because the servers would get the writes in different orders.",
+      "Getting servers to agree on one order is called consensus. It's the problem that Raft solves.",
     ],
   }),
 ];
