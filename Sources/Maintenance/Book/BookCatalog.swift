@@ -81,20 +81,24 @@ struct BookCatalog {
     return home
   }
 
-  /// Returns the sidebar's entries with each chapter's steps below it, where the filter looks.
-  func addingSteps(to entries: [[String: Any]]) throws -> [[String: Any]] {
+  /// Returns the sidebar's entries with the steps and the glossary's terms, where the filter looks.
+  func addingChildren(to entries: [[String: Any]]) throws -> [[String: Any]] {
     try entries.map { entry in
-      guard let path = entry["path"] as? String,
-        let chapter = Curriculum.chapters.first(where: {
-          path == "/documentation/workbook/\($0.folder.pageName.lowercased())"
-        })
-      else { return entry }
-      let text: BookPage = try page("Chapters/\(chapter.folder)/README.md", named: "")
-      let steps: [[String: String]] = text.stepLinks.map {
+      guard let path = entry["path"] as? String else { return entry }
+      let children: [[String: String]] = try links(inPageAt: path).map {
         ["title": $0.title, "type": "article", "path": path + $0.fragment]
       }
-      return entry.merging(["children": steps]) { $1 }
+      return children.isEmpty ? entry : entry.merging(["children": children]) { $1 }
     }
+  }
+
+  private func links(inPageAt path: String) throws -> [(title: String, fragment: String)] {
+    let name: Substring = path.trimmingPrefix("/documentation/workbook/")
+    if name == "glossary" { return try page("Chapters/Glossary.md", named: "").termLinks }
+    guard
+      let chapter = Curriculum.chapters.first(where: { $0.folder.pageName.lowercased() == name })
+    else { return [] }
+    return try page("Chapters/\(chapter.folder)/README.md", named: "").stepLinks
   }
 
   /// Fills in the links to the book in a chapter's run or, if `chapter` is nil, in the tour.

@@ -75,6 +75,20 @@ struct BookPage {
     steps.map { ($0.heading.filter { $0 != "`" }, Self.fragment(forHeading: String($0.heading))) }
   }
 
+  /// The glossary's terms, each with the fragment of the heading that it's under.
+  var termLinks: [(title: String, fragment: String)] {
+    var links: [(title: String, fragment: String)] = []
+    var fragment: String = ""
+    for line in text.split(separator: "\n") {
+      if line.hasPrefix("## ") {
+        fragment = Self.fragment(forHeading: String(line.dropFirst(3)))
+      } else if let term = line.prefixMatch(of: /- \[([^\]]+)\]\([^)]+\):/)?.1 {
+        links.append((term.filter { $0 != "`" }, fragment))
+      }
+    }
+    return links
+  }
+
   /// Lists the chapter's steps, and ends each one with a link to its hints.
   mutating func linkSteps(to hints: BookPage) throws {
     let list: [String] = steps.map { "- [\($0.heading)](#\(Self.slug($0.heading.lowercased())))" }

@@ -101,7 +101,7 @@ struct SiteBuilder {
     // A node of type "module" would replace the whole sidebar while one of its pages is open.
     let modules = roots.dropFirst().map { $0.merging(["type": "collection"]) { $1 } }
     let pages: [[String: Any]] = book["children"] as? [[String: Any]] ?? []
-    book["children"] = try [tour] + catalog.addingSteps(to: pages) + [heading] + modules
+    book["children"] = try [tour] + catalog.addingChildren(to: pages) + [heading] + modules
     let index = try JSONSerialization.data(
       withJSONObject: ["interfaceLanguages": ["swift": [book]]], options: .sortedKeys)
     site[Self.indexPath] = String(decoding: index, as: UTF8.self)
