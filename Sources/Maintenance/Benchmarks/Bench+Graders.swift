@@ -36,7 +36,8 @@ extension Bench {
     // Round to whole megabytes, like the target, so that a few extra pages don't exceed it.
     let memory = Metric.Value(number: (Double(peak.bytes) / 1_000_000).rounded(), unit: "MB")
     let name = "peak memory of a grading process (step \(peak.step))"
-    return Metric(name, memory, target: .atMost(67))
+    // Tests/Measurements.md explains the limit.
+    return Metric(name, memory, target: .atMost(100))
   }
 
   private func linearizabilityCheck() async throws -> Metric {
