@@ -83,10 +83,11 @@ const CAPTIONS = {
     `S${event.server}${wasLeader ? ", the leader," : ""} crashes.`,
     isFirst && wasLeader && "The others notice only that the heartbeats have stopped.",
   ],
-  restart: ({ event, after, isFirst }, run) => [
+  restart: ({ event, after, isFirst, isTermRuleKnown }, run) => [
     `S${event.server} restarts as a ${after.role} in term ${after.term}.`,
     isFirst && after.lastIndex > 0 && !after.commitIndex && "Its log was on disk, but it has to find out again which entries are committed.",
     isFirst && !run.hasLogs && "A server has to remember its term and its vote across a crash.",
+    isFirst && !isTermRuleKnown && RULES.higherTerm,
   ],
   partition: captionPartition,
   healing: () => ["The network heals.", "Every message can get through again."],

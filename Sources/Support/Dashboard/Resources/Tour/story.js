@@ -27,6 +27,7 @@ function tellStory(run, moves) {
   write.part = "Write";
   Object.assign(crash, { part: "Crash", note: `Ann was told that her write succeeded, so the next leader must have it. ${RULES.upToDate}` });
   denial.note = `${RULES.lastTerm} ${RULES.higherTerm}`;
+  for (const stop of stops.slice(stops.indexOf(denial))) stop.isTermRuleKnown = true;
   partition.part = "Partition";
   const newCommit = after(partition, ({ kind, index }) => kind === "commit" && index < healing.index);
   if (newCommit) newCommit.note = "The old leader's value is now stale, which is why reads need a quorum too.";
