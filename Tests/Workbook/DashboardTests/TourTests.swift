@@ -302,6 +302,19 @@ private struct VotesTwice: ModelVariant {
     #expect(notes == ["done"])
   }
 
+  @Test(Browser.isAvailable)
+  func `the rule about higher terms is stated once, with or without the story`() async throws {
+    let notes = try await Browser.run(
+      in: committedTour(),
+      """
+      for (const stops of [tellStory(trace, findMoves(trace)), findMoves(trace)]) {
+        const statesRule = (stop) => JSON.stringify(writeCaption(trace, stop)).includes(RULES.higherTerm);
+        note(stops.filter(statesRule).map(({ kind }) => kind).join());
+      }
+      """)
+    #expect(notes == ["denial", "restart"])
+  }
+
   @Test(Browser.isAvailable) func `later chapters offer no tour`() async throws {
     let notes = try await Browser.run(
       in: recordedTrace(chapter: 5, faults: "power-failure"), fragment: "#stop=2",
