@@ -102,6 +102,15 @@ private final class BundleAnchor {}
     #expect(missing.isEmpty)
   }
 
+  /// This world has a distant leader, slow disks and frequent snapshots, so no round is fast.
+  @Test func `a new server that compaction outpaces doesn't count as a stall`() async throws {
+    let chapter = try #require(Curriculum.chapter(10))
+    let options = ScenarioExpectation.Options(servers: 4, seed: 1700)
+    let run = try await simulate(chapter, "swarm", options)
+    #expect(run.events.all(.failed).isEmpty)
+    #expect(!run.narration.contains("Note:"))
+  }
+
   private func check(_ expectation: ScenarioExpectation, against run: RecordedRun) {
     let isMet = expectation.holds(run)
     let message = "Unmet expectation for \(run.command): \(expectation.summary)"

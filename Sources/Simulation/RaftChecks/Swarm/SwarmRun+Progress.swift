@@ -17,6 +17,8 @@ extension SwarmRun {
     let expected: String
     let actual: String
     var isAboutElections: Bool = false
+    /// Whether a correct server may be unable to reach the goal until the writes pause.
+    var isExpectedUnderLoad: Bool = false
   }
 
   /// Returns what's still missing, given the leader and its state when the wait began.
@@ -147,8 +149,20 @@ extension SwarmRun {
       return Shortfall(
         summary: "\(id) still hadn't \(isAddition ? "added" : "removed") \(server)",
         expected: "a committed configuration \(isAddition ? "with" : "without") \(server)",
-        actual: members(of: id).listed + (uncommittedChange(at: id) == nil ? "" : ", uncommitted"))
+        actual: members(of: id).listed + (uncommittedChange(at: id) == nil ? "" : ", uncommitted"),
+        isExpectedUnderLoad: isAddition && isOutpacedByCompaction(server, leader: id))
     }
+  }
+
+  /// Returns whether the hosts' snapshots keep a slow server from receiving entries directly.
+  ///
+  /// An entry then takes two round trips to reach it: one to commit, and one inside a snapshot.
+  /// That can exceed an election timeout, in which case step 10.4 doesn't admit the server.
+  private func isOutpacedByCompaction(_ server: ServerID, leader: ServerID) -> Bool {
+    guard world.has(.snapshots), world.has(.latency) || world.has(.slowDisks),
+      let state = cluster.state(of: leader), let match = state.report.matchIndex[server]
+    else { return false }
+    return match < state.log.baseIndex
   }
 
   // MARK: - Waiting
@@ -163,6 +177,7 @@ extension SwarmRun {
     if isLoaded, mayStarve || world.has(.slowDisks) {
       isIdle = true
       guard let remaining = try await stall(before: goal) else {
+        if shortfall.isExpectedUnderLoad { return }
         return notes.append("under constant load, your cluster stalled: \(shortfall.summary).")
       }
       shortfall = remaining
