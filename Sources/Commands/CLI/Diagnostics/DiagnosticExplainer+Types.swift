@@ -4,6 +4,10 @@ internal import Platform
 /// Explanations for type mismatches.
 extension DiagnosticExplainer {
   var optionalAdvice: String? {
+    if mistakesKeyForRange {
+      return "The key is fine, but a dictionary lookup returns an optional. Unwrap it with "
+        + "`if let` or `guard let`, and then assign the new value."
+    }
     let isOptional =
       mentions("value of optional type", "unwrapped") || mentions("?' conform to 'Ordinal'")
     guard isOptional, !mentions("as a boolean") else { return nil }
@@ -18,6 +22,16 @@ extension DiagnosticExplainer {
     let isCount = quotedNames.last == "Int" && nextToken == "["
     return "This value is optional, so it may be nil. Unwrap it with `if let` or `guard let`"
       + (isCount ? ", or give the subscript a default: `[…, default: 0]`." : ".")
+  }
+
+  /// Whether the compiler read a dictionary lookup as a slice.
+  ///
+  /// It does that for `nextIndex[peer] -= 1`, because a method has the same name as the dictionary.
+  private var mistakesKeyForRange: Bool {
+    guard let key = message.firstMatch(of: /'([^']+)' conform to 'RangeExpression'/)?.1 else {
+      return false
+    }
+    return otherMessages.contains { $0.contains("'Slice<Dictionary<\(key),") }
   }
 
   private static let numericTypes: Set = [

@@ -60,7 +60,7 @@ import Testing
       + "\nextension \(type) {\n\(signature)\n\(snippet.code)\n  }\n}\n"
   }
 
-  @Test(arguments: Sweep.cases(Curriculum.chapters.map(\.number)))
+  @Test(arguments: Sweep.isExhaustive ? Curriculum.chapters.map(\.number) : [1, 4, 10])
   func `code that doesn't compile is explained`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
     let workbook = try TestWorkbook()
@@ -98,5 +98,26 @@ import Testing
       }
     }
     #expect(pending.values.map(\.code) == [], "These entries unexpectedly compile.")
+  }
+
+  @Test func `unwrapping a dictionary lookup as advised fixes the error`() async throws {
+    let chapter = try #require(Curriculum.chapter(4))
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let path = "Chapters/\(chapter.folder)/Fixed.swift"
+    let code = """
+      import Raft
+
+      extension State {
+        func backOff(_ peer: ServerID) {
+          if let next = nextIndex[peer] { nextIndex[peer] = next - 1 }
+        }
+      }
+      """
+    try workbook.write(code, to: path)
+    let files = (chapter.paths + [path]).map { workbook.url.appendingPathComponent($0) }
+    let output = try await TestCompiler().output(
+      of: ["-typecheck"], files: files, module: "Chapter")
+    #expect(output == [])
   }
 }
