@@ -1,6 +1,5 @@
 internal import Foundation
 package import Grading
-internal import Synchronization
 
 /// Grades a program that's already built, and looks for the causes of its failures.
 package struct GradingSession: Sendable {
@@ -26,8 +25,6 @@ package struct GradingSession: Sendable {
   }
 
   /// Grades one step, or the whole chapter if `step` is nil.
-  ///
-  /// - Parameter onResult: Called with each step's result as it arrives, for a whole chapter.
   package func grade(
     _ step: Step?, onResult: @escaping @Sendable (StepResult) -> Void = { _ in }
   ) async throws -> [StepResult] {
@@ -35,19 +32,24 @@ package struct GradingSession: Sendable {
   }
 
   /// Grades one step or the whole chapter, without looking for the causes of failures.
+  ///
+  /// - Parameter onResult: Called with each step's result as it arrives, for a whole chapter.
   package func verdicts(
     for step: Step?, onResult: @escaping @Sendable (StepResult) -> Void
   ) async throws -> [StepResult] {
     let chapter: Chapter = submission.chapter
     let launcher: StepLauncher = try makeLauncher()
-    let progress = ProgressIndicator(activity, console: context.console)
+    let progress = GradingProgress(
+      chapter, announcesHangs: target == .learner && explainsFailures, console: context.console)
     defer { progress.end() }
-    if let step { return [try await launcher.grade(step, of: chapter, target: target)] }
-    let finished = Atomic(0)
-    return try await launcher.grade(chapter, target: target) { stepResult in
-      onResult(stepResult)
-      let count = finished.add(1, ordering: .relaxed).newValue
-      progress.update("\(activity) \(count) of \(chapter.steps.count) steps")
+    if let step {
+      let result: StepResult = try await launcher.grade(step, of: chapter, target: target)
+      progress.add(result)
+      return [result]
+    }
+    return try await launcher.grade(chapter, target: target) { result in
+      onResult(result)
+      progress.add(result)
     }
   }
 
@@ -59,15 +61,15 @@ package struct GradingSession: Sendable {
     let progress = ProgressIndicator("looking for the bug …", console: context.console)
     defer { progress.end() }
     let launcher: StepLauncher = try makeLauncher()
-    let explainer = FailureExplainer(submission, launcher: launcher, context: context)
+    let explainer = FailureExplainer(
+      submission, launcher: launcher, context: context, known: verdicts)
     var results: [StepResult] = []
     for verdict in verdicts { results.append(await explainer.explain(verdict)) }
     guard isSingleStep else { return results }
-    let finder = NextStepFinder(submission, launcher: launcher, context: context)
+    let finder = NextStepFinder(
+      submission, launcher: launcher, context: context, otherSteps: explainer.otherSteps)
     return [await finder.directing(results[0])]
   }
-
-  private var activity: String { "grading chapter \(submission.chapter.number) …" }
 
   /// Returns a launcher for a caller that schedules the steps itself.
   package func makeLauncher() throws -> StepLauncher {

@@ -50,7 +50,7 @@ struct MutantLocator: Sendable {
     if job.isDifferentAnswer { accuracy.listing = .init(location, changes: changes) }
     let owners: [StepOwnership] = comparison.ownership(ofKeys: changes)
     if owners.contains(where: { !$0.writers.isEmpty }) {
-      let next: String = location?.owner ?? failure.step.number
+      let next: String = location?.owner?.number ?? failure.step.number
       accuracy.namesOwner = owners.contains { $0.includes(next) }
     }
     try cache.store(accuracy, for: cacheKey)

@@ -35,3 +35,13 @@ extension LinearizabilityChecker.Violation {
 
   public var facts: [Fact] { timeline.facts }
 }
+
+extension Rule {
+  /// Returns the violation of this rule by a history that isn't linearizable.
+  package func violation(_ found: LinearizabilityChecker.Violation) -> RuleViolation {
+    var violation: RuleViolation = violation(
+      found.summary, found.facts, expected: found.expected, actual: found.actual, at: found.time)
+    violation.impossibleOperation = found.operations.last
+    return violation
+  }
+}

@@ -23,6 +23,15 @@ extension Trace.Event {
     }
   }
 
+  /// A phrase for a response to a client or for a leader's new entry, or nil for any other event.
+  var clientLabel: String? {
+    if kind == .answered { return text }
+    guard let after, after.role == .leader, log?.appended.count == 1,
+      let entry = log?.appended.first
+    else { return nil }
+    return "appends “\(entry.command.text)” at index \(after.lastIndex)"
+  }
+
   private var proposalLabel: String {
     let command = command.map { " “\($0)”" } ?? ""
     guard log?.appended.isEmpty == false else { return "rejects\(command)" }

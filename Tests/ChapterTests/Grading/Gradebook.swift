@@ -105,8 +105,9 @@ actor Gradebook {
     if isWholeChapter { results = try await finish(chapter: id.chapter) }
     guard !isWholeChapter || failsRun(result, among: results) else { return .skipped(reason: note) }
     let hint: String = context.console.style.line("hint \(result.nextStepID)")
+    let measurement: String = result.measurement.map { " \($0)" } ?? ""
     return .unfinished(
-      reason: "\(result.step.heading): \(note).\nIf you're stuck, run `\(hint)`.",
+      reason: "\(result.step.heading): \(note).\(measurement)\nIf you're stuck, run `\(hint)`.",
       at: result.position)
   }
 

@@ -1,5 +1,6 @@
 import Curriculum
 import Foundation
+import Simulator
 import Testing
 
 @testable import Grading
@@ -34,6 +35,36 @@ import Testing
     #expect(ResultFormatter.lines(for: passed) == ["  ✓ 9.1  A step, with 3 faults"])
     let resultWithOutput = makeResult([.passed(peakMemory: 7)], output: "hello\n")
     #expect(ResultFormatter.lines(for: resultWithOutput).last == "           hello")
+  }
+
+  @Test func `an incomplete optional step says what was measured, without other steps' output`() {
+    let result = makeResult(
+      [checkingLine, .incomplete(measurement: "It took 50 fsyncs.")], output: "hello\n")
+    #expect(result.status == .todo)
+    #expect(ResultFormatter.lines(for: result).dropFirst() == ["         It took 50 fsyncs."])
+  }
+
+  @Test func `an untouched step doesn't show other steps' output`() {
+    let untouched = SourceFile("actor State {\n  func first() {\n    todo(\"9.1 A step\")\n  }\n}")
+    let reached = ReportLine.unimplemented(heading: "9.1 A step", path: file, line: 3)
+    for last in [reached, .failed(makeViolation())] {
+      let result = makeResult([checkingLine, last], output: "hello\n", source: untouched)
+      #expect(result.status == .todo && result.printedLines.isEmpty)
+    }
+  }
+
+  @Test func `a timeline ends at the violation`() {
+    let context = CheckContext(rule: rule, call: "first()")
+    let violation = #expect(throws: RuleViolation.self) {
+      try context.runOnce { simulation in
+        for second in 1...5 {
+          try await simulation.clock.sleep(for: .seconds(1))
+          simulation.record("you", "tick \(second)")
+        }
+        throw context.violation("It failed.", expected: "1", actual: "2", at: .seconds(2))
+      }
+    }
+    #expect(violation?.trace.map(\.text) == ["tick 1", "tick 2"])
   }
 
   @Test func `a missing later step doesn't fail the current step, but a crash in it does`() {

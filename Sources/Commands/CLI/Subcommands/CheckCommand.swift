@@ -1,3 +1,4 @@
+internal import Curriculum
 internal import Feedback
 internal import Foundation
 public import Grading
@@ -68,12 +69,15 @@ extension Subcommand {
     let result = try await GradingPipeline(context).grade(
       selection.chapter, step: selection.step, target: arguments.gradingTarget, extraRuns: runs)
     let console = context.console
-    let scoreboard = ChapterScoreboard(
+    var scoreboard = ChapterScoreboard(
       chapter: selection.chapter, result: result, style: console.style,
       isSingleStep: selection.step != nil,
       carriedFiles: await carried,
       legacyNames: arguments.gradingTarget == .learner
         ? LegacyNames(selection.chapter, context: context) : nil)
+    if let work = context.learnerWork, let next = Curriculum.chapter(selection.chapter.number + 1) {
+      scoreboard.hasNextChapter = work.includes(next)
+    }
     if arguments.has("--json") {
       console.write(try GradeReport(chapter: selection.chapter, result: result).json)
     } else {
@@ -99,7 +103,7 @@ struct GradeReport: Encodable {
 extension StepResult: Encodable {
   private enum Key: CodingKey {
     case step, title, extra, status, rule, ruleID, section, message, file, line, picture, notes
-    case function, isGuess, suspects
+    case function, isGuess, suspects, measurement
   }
 
   private struct Place: Encodable {
@@ -129,6 +133,7 @@ extension StepResult: Encodable {
     try container.encode(places ?? [], forKey: .suspects)
     try container.encode(violation?.pagePath, forKey: .picture)
     try container.encode(notes, forKey: .notes)
+    try container.encode(measurement, forKey: .measurement)
   }
 
   private var message: String? {

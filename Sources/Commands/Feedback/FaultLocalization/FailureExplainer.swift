@@ -12,6 +12,7 @@ package actor FailureExplainer {
   private let submission: Submission
   private let launcher: StepLauncher
   private let context: CommandContext
+  let otherSteps: StepFailures
   /// The failure that's shown in full, which is the only one that's searched for.
   private var firstFailure: StepResult?
   private var hybrid: HybridProgram?
@@ -20,10 +21,23 @@ package actor FailureExplainer {
   private lazy var localizer: FaultLocalizer? =
     (try? SolutionComparison(submission, context: context)).map(FaultLocalizer.init)
 
-  package init(_ submission: Submission, launcher: StepLauncher, context: CommandContext) {
+  /// - Parameter known: The results that the caller already has, which needn't be graded again.
+  package init(
+    _ submission: Submission, launcher: StepLauncher, context: CommandContext,
+    known: [StepResult] = []
+  ) {
+    let otherSteps = StepFailures(of: submission.chapter, launcher: launcher, known: known)
+    self.init(submission, launcher: launcher, context: context, otherSteps: otherSteps)
+  }
+
+  init(
+    _ submission: Submission, launcher: StepLauncher, context: CommandContext,
+    otherSteps: StepFailures
+  ) {
     self.submission = submission
     self.launcher = launcher
     self.context = context
+    self.otherSteps = otherSteps
   }
 
   /// Returns the result with its explanation. Pass the results one at a time, in step order.
@@ -68,7 +82,25 @@ package actor FailureExplainer {
     } else {
       result.diagnosis = localizer.diagnosis(of: result)
     }
+    if location.isConfirmed || location.owner != nil {
+      await blameFirstFailing(of: localizer.writers(of: location), for: &result)
+    }
     return result
+  }
+
+  /// Chooses among the steps that share the faulty function, since only their checks can tell whose
+  /// part of it is wrong.
+  private func blameFirstFailing(of writers: [Step], for result: inout StepResult) async {
+    guard writers.count > 1 else { return }
+    let step: Step = result.step
+    let other: Step? = await otherSteps.firstFailing(of: writers.prefix { $0 != step })
+    guard other != nil || writers.contains(step) else { return }
+    result.location?.owner = other
+    if case .sameCause = result.diagnosis { return }
+    // A crash in any step's part can stop the checks of the first.
+    if result.status == .failed || other ?? step != writers[0] {
+      result.diagnosis = other.map(StepResult.Diagnosis.bugInStep)
+    }
   }
 
   private func compiler() async -> SubmissionCompiler? {

@@ -67,7 +67,7 @@ package struct FaultLocalizer: Sendable {
       location.isConfirmed || lead == .clear || lead == .shared && !isStepSuspected
     else { return location }
     var location: FaultLocation = location
-    location.owner = comparison.ownership(of: first).owner(otherThan: step)?.number
+    location.owner = comparison.ownership(of: first).owner(otherThan: step)
     return location
   }
 
@@ -76,7 +76,7 @@ package struct FaultLocalizer: Sendable {
     guard let location = failure.location,
       let first = comparison.members(for: location.suspects).first
     else { return nil }
-    let owner: Step? = comparison.submission.chapter.steps.first { $0.number == location.owner }
+    let owner: Step? = location.owner
     let contributors: [Step] = comparison.ownership(of: first).contributors
     // A broken rule is about the failing step's own part of a function, but a crash isn't.
     let isLocatedCrash: Bool = failure.status != .failed && location.evidence != .guess
@@ -84,6 +84,12 @@ package struct FaultLocalizer: Sendable {
       return .bugInSharedFunction(name: first.suspect.name, steps: contributors)
     }
     return owner.map(StepResult.Diagnosis.bugInStep)
+  }
+
+  /// Returns the started steps whose code is in a location's first suspect, in order.
+  func writers(of location: FaultLocation) -> [Step] {
+    guard let first = comparison.members(for: location.suspects).first else { return [] }
+    return comparison.ownership(of: first).startedWriters
   }
 
   /// Improves a location by rerunning its check. `launcher` supplies the options of the failed run.
@@ -114,6 +120,8 @@ package struct FaultLocalizer: Sendable {
     guard let program, let check = location.check else { return narrow(location, in: step) }
     let (baseline, trace) = try await program.baseline(of: step, check: check)
     guard baseline != .passed else { return narrow(location, in: step) }
+    var location: FaultLocation = location
+    if let loop = trace.loopingCall(in: location.stack) { location.suspects = [loop] }
     let list = SuspectList(comparison: comparison, trace: trace)
     var candidates = candidates(for: location, trace: trace)
     guard !candidates.isEmpty else { return narrow(location, in: step, using: list) }
@@ -152,6 +160,10 @@ package struct FaultLocalizer: Sendable {
       let cure = comparison.members.first(where: { $0.key == cause.cure }),
       try await program.run(step, check: check, replacing: [cure]) == .passed
     else { return narrow(location, in: step) }
+    var location: FaultLocation = location
+    if let loop = location.stack.first(where: { $0.key == cause.suspects.first?.key }) {
+      location.suspects = [loop]
+    }
     let list = SuspectList(comparison: comparison, trace: nil)
     let blamed = blaming([cure], isConfirmed: true, insteadOf: location, using: list)
     return assigning(blamed, from: step, lead: .shared)
@@ -209,6 +221,9 @@ package struct FaultLocalizer: Sendable {
       return location
     }
     location.suspects = suspects
+    if let call = old.stack.first(where: { $0.key == first.key }) {
+      location.suspects[0].position = call.position
+    }
     location.evidence = isCertain ? .comparison : .guess
     return location
   }

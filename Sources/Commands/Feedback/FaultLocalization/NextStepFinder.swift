@@ -5,14 +5,18 @@ internal import SwiftSource
 /// Decides where "Next" leads from a step that was graded by itself, by grading other steps too.
 struct NextStepFinder {
   private let submission: Submission
-  private var launcher: StepLauncher
+  private let launcher: StepLauncher
   private let context: CommandContext
+  private let otherSteps: StepFailures
 
-  init(_ submission: Submission, launcher: StepLauncher, context: CommandContext) {
+  init(
+    _ submission: Submission, launcher: StepLauncher, context: CommandContext,
+    otherSteps: StepFailures
+  ) {
     self.submission = submission
-    self.context = context
     self.launcher = launcher
-    self.launcher.writesPages = false
+    self.context = context
+    self.otherSteps = otherSteps
   }
 
   /// Adds to an explained failure what the other steps show about it.
@@ -25,7 +29,9 @@ struct NextStepFinder {
     var visited: [Step] = []
     while last.stepToFix.id > first.step.id {
       let next: Step = last.stepToFix
-      guard !visited.contains(next), let result = await self.failure(of: next) else { return first }
+      guard !visited.contains(next), let result = await otherSteps.failure(of: next) else {
+        return first
+      }
       visited.append(next)
       last = await addingEarlierFailure(to: explained(result))
     }
@@ -39,7 +45,7 @@ struct NextStepFinder {
   private func addingEarlierFailure(to result: StepResult) async -> StepResult {
     var result: StepResult = result
     for step in suspectedSteps(behind: result) where step.id < result.step.id {
-      guard let earlier = await failure(of: step) else { continue }
+      guard let earlier = await otherSteps.failure(of: step) else { continue }
       // The earlier step's checks may have found a bug in a later step, such as this one.
       if result.location?.owner == nil, await explained(earlier).location?.owner != nil { break }
       result.diagnosis = .earlierFailure(step)
@@ -54,7 +60,7 @@ struct NextStepFinder {
     let chapter: Chapter = submission.chapter
     // Every step that shares a function crashes in it, so that says nothing about the earliest.
     if case .bugInSharedFunction = result.diagnosis, result.status != .failed { return [] }
-    if let owner = location.owner { return chapter.steps.filter { $0.number == owner } }
+    if let owner = location.owner { return chapter.steps.filter { $0.id == owner.id } }
     let (written, current) = (submission.sourceFiles, submission.renamed.sourceFiles)
     func steps(implementedBy keys: Set<String>) -> [Step] {
       let found: [Step] = written.flatMap { path, file in
@@ -72,13 +78,8 @@ struct NextStepFinder {
       ? chapter.steps : steps(implementedBy: location.reached.union(blamed))
   }
 
-  /// Grades a step, and returns nil unless it fails. An error leaves the directions as they are.
-  private func failure(of step: Step) async -> StepResult? {
-    let result = try? await launcher.grade(step, of: submission.chapter, target: .learner)
-    return result?.isFailure == true ? result : nil
-  }
-
   private func explained(_ failure: StepResult) async -> StepResult {
-    await FailureExplainer(submission, launcher: launcher, context: context).explain(failure)
+    await FailureExplainer(submission, launcher: launcher, context: context, otherSteps: otherSteps)
+      .explain(failure)
   }
 }

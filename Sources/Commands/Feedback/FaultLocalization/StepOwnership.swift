@@ -1,3 +1,4 @@
+internal import Curriculum
 package import Grading
 internal import Platform
 internal import SwiftSource
@@ -12,6 +13,8 @@ package struct StepOwnership: Sendable {
   let contributors: [Step]
   /// The other steps that list it, because their own work may go there in another design.
   fileprivate let others: [Step]
+  /// The earlier chapter's step that wrote the function, if none of this chapter's does.
+  fileprivate let origin: Step?
 
   package func includes(_ number: String) -> Bool {
     (writers + others).contains { $0.number == number }
@@ -20,7 +23,7 @@ package struct StepOwnership: Sendable {
   /// Returns the step to blame when `step` fails because of the function, if it's another one.
   func owner(otherThan step: Step) -> Step? {
     guard !includes(step.number) else { return nil }
-    return startedWriters.last { $0.id < step.id && !$0.isOptional } ?? writers.first
+    return startedWriters.last { $0.id < step.id && !$0.isOptional } ?? writers.first ?? origin
   }
 }
 
@@ -32,12 +35,29 @@ extension SolutionComparison {
     let functions: [SourceFile.Function] = users.compactMap(\.declaration.function)
     let steps: [Step] = submission.chapter.steps
     let writers: [Step] = steps.filter { numbers.contains($0.number) }
+    let origin: Step? = writers.isEmpty ? users.lazy.compactMap(self.origin).first : nil
+    // If a step's own functions are written, its work isn't in carried code.
+    let others: [Step] = steps.filter { step in
+      functions.contains { step.functions.contains(where: $0.matches) }
+        && (origin == nil || state(of: step) != .written)
+    }
     return StepOwnership(
       writers: writers, startedWriters: writers.filter { state(of: $0) != .unwritten },
       contributors: writers.filter { state(of: $0)?.isStarted == true },
-      others: steps.filter { step in
-        functions.contains { step.functions.contains(where: $0.matches) }
-      })
+      others: others, origin: origin)
+  }
+
+  /// Returns the step in which a function of an inherited file was written.
+  private func origin(of member: Member) -> Step? {
+    let chapter: Chapter = submission.chapter
+    let path: String = member.suspect.position.file
+    guard let function = member.declaration.function,
+      let file = chapter.inheritedFiles.first(where: { chapter.path(of: $0) == path })
+    else { return nil }
+    if let listed = file.origin(of: member.declaration) {
+      return Curriculum.step(listed.step.description)?.step
+    }
+    return file.chapter.flatMap(Curriculum.chapter)?.step(implementing: function.signature)
   }
 
   private func state(of step: Step) -> ImplementationState? {

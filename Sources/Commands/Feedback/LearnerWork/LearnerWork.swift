@@ -1,6 +1,6 @@
 internal import Curriculum
 package import Foundation
-internal import Grading
+package import Grading
 internal import Platform
 
 /// Where someone else's Swift files are, in whatever form they were sent.
@@ -133,11 +133,12 @@ package struct LearnerWork: Sendable {
     return rest.isEmpty ? item.path : item.child(rest).path
   }
 
+  package func includes(_ chapter: Chapter) -> Bool { url("Chapters/\(chapter.folder)").exists }
+
   /// Returns a message if the work doesn't include a chapter at all.
   func absence(of chapter: Chapter, among chapters: [Chapter]) -> String? {
-    func isSent(_ chapter: Chapter) -> Bool { url("Chapters/\(chapter.folder)").exists }
-    guard !isSent(chapter) else { return nil }
-    let sent: [Int] = chapters.filter(isSent).map(\.number)
+    guard !includes(chapter) else { return nil }
+    let sent: [Int] = chapters.filter(includes).map(\.number)
     let others: String = "chapter\(sent.count == 1 ? "" : "s") \(sent.joined(conjunction: "and"))"
     return "\(path) has no code for chapter \(chapter.number)"
       + (sent.isEmpty ? "." : ", only for \(others).")

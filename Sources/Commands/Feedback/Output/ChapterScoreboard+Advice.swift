@@ -39,8 +39,12 @@ extension ChapterScoreboard {
           + "\(later.number) point to this step's code.",
         commands: [Suggestion("check \(later.number)", "see that failure"), hint(for: step.id)])
     case .bugInStep(let culprit):
+      var place: String = "its code"
+      if culprit.id.chapter != chapter.number, let file = stepResult.position?.file {
+        place = "this chapter's copy of its code, in \(style.path(file))"
+      }
       return style.advice(
-        "Next: fix \(culprit.heading). \(found) in its code.",
+        "Next: fix \(culprit.heading). \(found) in \(place).",
         commands: [check, hint(for: culprit.id)])
     case .bugInSharedFunction(let name, let steps):
       let numbers: String = steps.map(\.id).joined(conjunction: "and")
@@ -109,6 +113,7 @@ extension ChapterScoreboard {
     guard let next = Curriculum.chapter(chapter.number + 1) else {
       return style.advice(done, commands: commands + [Suggestion("", "see your overall progress")])
     }
+    guard hasNextChapter else { return style.advice(done, commands: commands) }
     if next.predecessor != nil {
       commands.append(
         Suggestion("carry \(next.number)", "copy your own code into the next chapter"))

@@ -34,6 +34,8 @@ package struct ChapterScoreboard {
   package var isSingleStep: Bool
   /// Whether consecutive passed or unimplemented steps share a row.
   package var isCompact: Bool
+  /// Whether the work includes the next chapter, which a file sent to a mentor doesn't.
+  package var hasNextChapter: Bool = true
   let carriedFiles: [CarriedFile]
   private let legacyNames: LegacyNames?
 
@@ -107,7 +109,9 @@ package struct ChapterScoreboard {
     var rows: [String] = []
     var rest = stepResults[...]
     while let first = rest.first {
-      let group = rest.prefix { $0.status == first.status && !$0.isFailure && $0.notes.isEmpty }
+      let group = rest.prefix {
+        $0.status == first.status && !$0.isFailure && $0.notes.isEmpty && $0.measurement == nil
+      }
       rest = rest.dropFirst(max(1, group.count))
       guard group.count > 1, let last = group.last else {
         rows += self.rows(for: first)

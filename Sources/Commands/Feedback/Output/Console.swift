@@ -208,6 +208,11 @@ package struct ProgressIndicator: Sendable {
   /// Shows a detail on the status line. Does nothing without a status line.
   package func update(_ text: String) { console.showProgress(text, isMilestone: false) }
 
+  /// Prints news that shouldn't wait for the activity to end. Captured output leaves it out.
+  package func announce(_ text: String) {
+    if console.printsSlowActivities { console.writeError(text) }
+  }
+
   package func end() {
     delayedMessage.cancel()
     console.endProgress()

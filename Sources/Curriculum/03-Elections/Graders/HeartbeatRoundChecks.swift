@@ -90,7 +90,8 @@ extension ElectionsChecks {
           "S1 stopped sending heartbeats before it saw a higher term.",
           [history, Fact("S1 after", report.shortDescription)],
           expected: "last heartbeat at 120 s or later",
-          actual: "last heartbeat at \(ResultFormatter.describe(lastSendTime))")
+          actual: "last heartbeat at \(ResultFormatter.describe(lastSendTime))",
+          at: lastSendTime + .milliseconds(100))
         try check.expect(
           report, role: .follower, term: 7,
           "S1's peers replied with term 7 after 120 s, but S1 didn't step down and adopt that term."

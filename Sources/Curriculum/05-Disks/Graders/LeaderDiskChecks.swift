@@ -265,19 +265,19 @@ extension DisksChecks {
           saves.append(save)
         }
         for save in saves { try await save.value }
-        if harness.folder.syncCount > 10 { reportGroupCommitAsUnimplemented() }
+        let fsyncs: Int = harness.folder.syncCount
+        guard fsyncs > 10 else { return }
+        throw IncompleteStep(
+          "50 overlapping calls to persist() took \(fsyncs) fsyncs. This step allows 10.")
       }
     }
 
     State.keepsUpWithSlowDisk(rule: "5.11.group-commit").onViolation {
-      reportGroupCommitAsUnimplemented()
+      throw IncompleteStep(
+        "Calls to persist() share fsyncs, but their queue doesn't drain. With a new entry every "
+          + "5 ms and an fsync that takes 20 ms, a call was still waiting after 150 ms.")
     }
     State.drainsSavesAfterTermChange(rule: "5.11.backlog")
-  }
-
-  /// Ends the optional step without failing it, because a slow `persist` is still correct.
-  private static func reportGroupCommitAsUnimplemented() {
-    todo("5.11 Group commit", path: "Chapters/05-Disks/State.swift", line: 0)
   }
 }
 

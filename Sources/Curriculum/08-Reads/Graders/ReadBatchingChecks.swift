@@ -33,9 +33,15 @@ extension ReadsChecks {
           [Fact("history", "two calls per millisecond for 100 ms; peers reply in 20 ms")],
           expected: "200 confirmed", actual: "\(confirmedCount) confirmed")
         // A server that doesn't batch is still correct, so report the step as not implemented.
-        let isBatched = harness.network.sentRPCs[earlierCount...].count { $0.peer == 2 } <= 30
-        if !isBatched || !startsRoundImmediately {
-          todo("8.8 Batching reads", path: "Chapters/08-Reads/State.swift", line: 0)
+        let heartbeats: Int = harness.network.sentRPCs[earlierCount...].count { $0.peer == 2 }
+        if heartbeats > 30 {
+          throw IncompleteStep(
+            "For 200 reads in 100 ms, S1 sent S2 \(heartbeats) heartbeats. This step allows 30.")
+        }
+        if !startsRoundImmediately {
+          throw IncompleteStep(
+            "Reads share rounds, but a lone read didn't start one. It was still waiting after "
+              + "23 ms, although peers reply in 20 ms.")
         }
       }
     }

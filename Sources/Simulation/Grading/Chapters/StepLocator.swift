@@ -71,6 +71,11 @@ struct StepLocator {
       .first { !$0.isType && $0.lines.contains(position.line - 1) }
   }
 
+  /// Returns whether a position is inside a loop that may never end.
+  func isInUnboundedLoop(_ position: SourcePosition) -> Bool {
+    declaration(at: position)?.unboundedLoops.contains { $0.contains(position.line) } == true
+  }
+
   /// Returns the only line on which a call to `suspect` can wait, if there's just one.
   func onlyAwait(in suspect: Suspect) -> SourcePosition? {
     let position = suspect.position

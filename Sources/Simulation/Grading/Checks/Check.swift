@@ -156,6 +156,14 @@ package struct Advice: Error, Hashable, Codable {
   func text(style: TextStyle) -> String { style.text(note, suggesting: suggestion) }
 }
 
+/// Ends an optional step without failing it: the code is correct, but some of the work is missing.
+package struct IncompleteStep: Error {
+  /// What the check measured, and what the step calls for.
+  let measurement: String
+
+  package init(_ measurement: String) { self.measurement = measurement }
+}
+
 /// Runs `body` under `count` schedules: first in FIFO order, then in seeded random orders.
 ///
 /// If a violation has no trace, the simulation's trace is attached to it.
@@ -168,7 +176,7 @@ package func runWithSeeds<Value: Sendable>(
     do {
       _ = try simulation.run(body)
     } catch var violation as RuleViolation {
-      if violation.trace.isEmpty { violation.trace = simulation.trace }
+      violation.attachTrace(of: simulation)
       throw violation
     }
     if let leak = simulation.leaks.first { throw leak }

@@ -20,18 +20,22 @@ package struct CheckContext: Sendable {
   package let call: String
 
   package func violation(
-    _ summary: String, _ facts: [Fact] = [], expected: String, actual: String
+    _ summary: String, _ facts: [Fact] = [], expected: String, actual: String,
+    at time: Duration? = nil
   ) -> RuleViolation {
-    rule.violation(summary, facts, expected: expected, actual: actual)
+    rule.violation(summary, facts, expected: expected, actual: actual, at: time)
   }
 
   /// Throws a violation unless the condition is true.
+  ///
+  /// - Parameter time: When the rule was broken, if the run has gone on since.
   package func expect(
     _ condition: Bool, _ summary: @autoclosure () -> String,
     _ facts: @autoclosure () -> [Fact] = [], expected: @autoclosure () -> String,
-    actual: @autoclosure () -> String
+    actual: @autoclosure () -> String, at time: Duration? = nil
   ) throws {
-    if !condition { throw violation(summary(), facts(), expected: expected(), actual: actual()) }
+    if condition { return }
+    throw violation(summary(), facts(), expected: expected(), actual: actual(), at: time)
   }
 
   /// Throws a violation if any expected and actual values differ, and lists the differences.
@@ -94,7 +98,7 @@ package struct CheckContext: Sendable {
     do {
       try result.get()
     } catch var violation as RuleViolation {
-      if violation.trace.isEmpty { violation.trace = simulation.trace }
+      violation.attachTrace(of: simulation)
       violation.recording = recording(of: simulation, violation: violation)
       throw violation
     } catch SimulationError.deadlock(let time) {

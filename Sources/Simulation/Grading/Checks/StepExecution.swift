@@ -53,6 +53,8 @@ extension [Check] {
     } catch let advice as Advice {
       report(.note(advice))
       return nil
+    } catch let incomplete as IncompleteStep {
+      return .incomplete(measurement: incomplete.measurement)
     } catch let shrinkable as ShrinkableViolation {
       report(.failed(shrinkable.violation))
       var violation = (try? shrinkable.shrink()) ?? shrinkable.violation
@@ -103,6 +105,8 @@ enum ReportLine: Codable, Hashable, Sendable {
   /// The remaining checks need the code of later steps, up to this one.
   case needs(step: String)
   case unimplemented(heading: String, path: String, line: Int)
+  /// The code is correct, but doesn't do all of an optional step's work.
+  case incomplete(measurement: String)
   /// A rule was violated. A later `failed` line, from a shorter run, supersedes this line.
   case failed(RuleViolation)
   /// The call can never return.

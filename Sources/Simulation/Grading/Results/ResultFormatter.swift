@@ -39,6 +39,7 @@ public enum ResultFormatter {
     switch result.status {
     case .passed, .todo:
       return [headline(for: result, style: style)]
+        + (result.measurement.map { style.wrapped($0, indent: 9) } ?? [])
         + notes(of: result, style: style)
         + printedOutput(of: result, style: style)
     case .failed, .crashed, .timeout:

@@ -1,3 +1,4 @@
+package import Contracts
 public import Simulator
 public import Tracing
 
@@ -112,6 +113,8 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var time: Duration?
   /// Whether the diagram should show client operations instead of messages between servers.
   public var showsClientOperations = false
+  /// The client operation whose response no order of the operations explains.
+  package var impossibleOperation: ClientOperation?
 
   private enum CodingKeys: String, CodingKey {
     case rule, summary, facts, mismatch, functions
@@ -132,5 +135,12 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
     self.run = run
     self.summary = summary
     mismatch = nil
+  }
+
+  /// Attaches a run's events up to the time of the violation, unless it already has some.
+  mutating func attachTrace(of simulation: Simulation) {
+    guard trace.isEmpty else { return }
+    let end: Duration = time ?? simulation.now
+    trace = simulation.trace.filter { $0.time <= end }
   }
 }

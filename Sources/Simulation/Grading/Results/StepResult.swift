@@ -45,6 +45,8 @@ public struct StepResult: Hashable, Sendable {
   package var warnings: [String] = []
   /// Whether the code crashed or hung, and the backtrace should have given its line but didn't.
   package var isMissingLine: Bool = false
+  /// What shows that an optional step is unfinished, if it has no `todo` to show that.
+  package var measurement: String?
   /// The number of additional clusters that the learner asked for.
   package var extraRuns: Int = 0
 
@@ -67,7 +69,7 @@ public struct StepResult: Hashable, Sendable {
   /// Points the failure at a better location. An exact line is kept if it's in the same function.
   package mutating func relocate(to new: FaultLocation) {
     if new.suspects.first?.key != location?.suspects.first?.key {
-      if location?.evidence == .crashSite { crashSite = position }
+      if location?.evidence == .crashSite, new.stack.isEmpty { crashSite = position }
       position = new.suspects.first?.position
     }
     location = new
@@ -77,7 +79,7 @@ public struct StepResult: Hashable, Sendable {
   public var notes: [String] { advice.map { $0.text(style: .plain) } }
 
   /// The number of the step whose code has the bug, as far as that's known.
-  package var blamedStepNumber: String { location?.owner ?? step.number }
+  package var blamedStepNumber: String { location?.owner?.number ?? step.number }
 
   /// Whether `position` is only a guess at where a failure's bug is.
   package var isPositionGuessed: Bool { position != nil && location?.isConfirmed == false }

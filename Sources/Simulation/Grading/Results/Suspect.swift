@@ -12,7 +12,7 @@ package struct Suspect: Hashable, Codable, Sendable {
   package let key: String
   /// The name to show, which has parameter types only if they tell overloads apart.
   package let name: String
-  package let position: SourcePosition
+  package var position: SourcePosition
   package var relation: Relation?
   /// The learner's own functions that this one ran, which the evidence can't tell apart from it.
   package var helpers: [Suspect] = []
@@ -55,8 +55,12 @@ package struct FaultLocation: Hashable, Codable, Sendable {
   package var reached: Set<String> = []
   /// The key of the function that's confirmed as the cause: the first suspect, or its caller.
   package var cure: String?
-  /// The number of the step that owns the first suspect, if that seems to be another step.
-  package var owner: String?
+  /// The step that owns the first suspect, if that seems to be another step, of any chapter.
+  package var owner: Step?
+  /// The calls in progress, outermost first, if a limit stopped the code at an arbitrary point.
+  ///
+  /// Each has the line that it was running.
+  package var stack: [Suspect] = []
 
   package var isConfirmed: Bool { evidence == .line || evidence == .comparison }
 }

@@ -23,10 +23,11 @@ struct Backtrace {
         Self.maxFrames))
   }
 
-  var chapterPosition: SourcePosition? {
+  /// The positions of the frames that are in a chapter or a solution, innermost first.
+  var chapterPositions: [SourcePosition] {
     // The files of a loaded submission have relative paths.
     let pattern = /.*[ \/]((?:Chapters|Solutions)\/\d\d-\w+\/.*\.swift):(\d+)/
-    return positions(in: frames, matching: pattern).first
+    return positions(in: frames, matching: pattern)
   }
 
   func position(inTests paths: [String]) -> SourcePosition? {

@@ -12,6 +12,9 @@ public struct CrashLog: Sendable {
   ///
   /// If there is no such frame, as in macOS release builds, the error message's position is used.
   public let position: SourcePosition?
+  /// The frames in a chapter or solution, innermost first, if the code was stopped at an arbitrary
+  /// point: by a limit on time or memory, or by a stack overflow.
+  let sampledFrames: [SourcePosition]
   /// The innermost frame, if the crash was in the grader and no graded code was on the stack.
   let graderPosition: SourcePosition?
   /// The limit at which the code was stopped, if it didn't crash by itself.
@@ -24,12 +27,16 @@ public struct CrashLog: Sendable {
   /// - Parameter testPaths: The test files to blame if the crash wasn't in a chapter's code.
   public init(_ text: String, signal: Int32?, paths: [String] = [], testPaths: [String] = []) {
     let backtrace = Backtrace(text)
+    let frames: [SourcePosition] = backtrace.chapterPositions
     position =
-      backtrace.chapterPosition ?? Self.positionInErrorMessage(in: text, among: paths)
+      frames.first ?? Self.positionInErrorMessage(in: text, among: paths)
       ?? backtrace.position(inTests: testPaths)
       ?? Self.positionInErrorMessage(in: text, among: testPaths)
     exceededLimit =
       ExceededLimit(markedIn: text) ?? (text.contains("failed to allocate") ? .memory : nil)
+    let isOverflow: Bool = signal == SIGSEGV || signal == SIGBUS
+    let isSample: Bool = [.loop, .cpuTime, .memory].contains(exceededLimit) || isOverflow
+    sampledFrames = isSample ? frames : []
     // The other limits can be reached anywhere, even while the graded code isn't on the stack.
     let stoppedInCode: Bool = [nil, .loop, .blocked].contains(exceededLimit)
     isMissingLine = position == nil && stoppedInCode && !backtrace.hasLibraryDebugInfo

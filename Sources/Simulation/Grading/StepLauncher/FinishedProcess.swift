@@ -63,9 +63,14 @@ struct FinishedProcess {
     return state == .unwritten && !locator.onlyExtendsEarlierSteps(step)
   }
 
-  /// Whether a check reached a `todo`.
+  /// Whether a check reached a `todo`, or found an optional step incomplete.
   var hasReachedTodo: Bool {
-    report.contains { if case .unimplemented = $0 { true } else { false } }
+    report.contains { line in
+      switch line {
+      case .unimplemented, .incomplete: true
+      default: false
+      }
+    }
   }
 
   private func result(_ reported: StepResult, blockedBy unwritten: Step, locator: StepLocator)
@@ -75,7 +80,8 @@ struct FinishedProcess {
       step: reported.step, status: .todo,
       position: locator.placeholderPositions(in: unwritten).first
         ?? locator.position(of: unwritten),
-      diagnosis: .unfinished(UnfinishedStep(unwritten)), printedLines: reported.printedLines)
+      diagnosis: .unfinished(UnfinishedStep(unwritten)),
+      printedLines: unwritten == reported.step ? [] : reported.printedLines)
   }
 
   private func reportedResult(for step: Step, locator: StepLocator) -> StepResult {
@@ -104,9 +110,18 @@ struct FinishedProcess {
             diagnosis: .passingSoFar(needs: unfinished, through: lastRequiredStep),
             printedLines: latestLines, advice: advice)
         }
+        // Whatever was printed before an untouched step's `todo` is from other steps.
+        let isUntouched: Bool = unfinished.id == step.id && unfinished.ownTodo == nil
         return StepResult(
           step: step, status: .todo, position: position ?? stepPosition,
-          diagnosis: .unfinished(unfinished), printedLines: printedLines(), advice: advice)
+          diagnosis: .unfinished(unfinished), printedLines: isUntouched ? [] : printedLines(),
+          advice: advice)
+      case .incomplete(let measurement):
+        var result = StepResult(
+          step: step, status: .todo, position: stepPosition,
+          diagnosis: .unfinished(UnfinishedStep(step)), advice: advice)
+        result.measurement = measurement
+        return result
       case .failed where line != lastFailure: break
       case .failed(let violation):
         return failure(of: step, .failed, violation, locator: locator, advice: advice)
@@ -160,14 +175,21 @@ struct FinishedProcess {
   private func crashResult(
     for step: Step, log: CrashLog, locator: StepLocator, rule: Rule, call: String
   ) -> StepResult {
+    let sample = StackSample(log.sampledFrames, locator: locator)
+    let line: SourcePosition? = sample?.likeliestLoop.position ?? log.position
     // A check can reach functions other than the one that it calls.
-    let site = locator.suspect(at: log.position)
+    let site = locator.suspect(at: line)
     let subject =
       site == locator.suspects(in: step, calls: [call]).first ? call : site?.name ?? call
     func result(_ status: StepResult.Status, _ outcome: String) -> StepResult {
-      let violation = RuleViolation(
+      var violation = RuleViolation(
         interruptedRule: rule, "\(subject) \(outcome).", run: runs.lastRun)
-      return failure(of: step, status, violation, at: log.position, locator: locator)
+      if let innermost = sample?.calls.last, innermost.key != site?.key {
+        violation.facts = [Fact("was running in", innermost.name)]
+      }
+      var result = failure(of: step, status, violation, at: line, locator: locator)
+      result.location?.stack = sample?.calls ?? []
+      return result
     }
     func hang(_ reason: String) -> StepResult { result(.timeout, "never returned: \(reason)") }
     if isOutputTruncated {

@@ -81,9 +81,7 @@ extension ClusterHarness {
     case .undecided(let key):
       return [summary, "Linearizability is undecided: \(key) has too many orderings to check."]
     case .violated(let violation):
-      throw (rule ?? properties.linearizability).violation(
-        violation.summary, violation.facts, expected: violation.expected, actual: violation.actual,
-        at: violation.time)
+      throw (rule ?? properties.linearizability).violation(violation)
     }
   }
 }

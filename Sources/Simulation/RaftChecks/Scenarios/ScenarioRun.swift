@@ -28,8 +28,6 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     }
   }
 
-  private static var diagramRowCount: Int { 10 }
-
   let scenario: Scenario
   let members: [any ServerContract.Type]
   var seed: UInt64
@@ -143,10 +141,7 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     // The run is deterministic, so repeating it with tracing on produces the same events.
     let trace = trace(of: try execute(tracing: true), learnerID: learnerID)
     annotated.run = RunLog.currentRun
-    annotated.diagram = SequenceDiagram(
-      violation.showsClientOperations ? trace.clientEventsOnly : trace
-    )
-    .tail(Self.diagramRowCount)
+    annotated.addEvidence(from: trace)
     annotated.recording = trace
     if let learnerID {
       annotated.facts.append(Fact("your server", "\(learnerID) (the others are reference servers)"))
@@ -210,18 +205,6 @@ extension ScenarioRun {
       if let time = violation.time { trace.events.removeAll { $0.time > time.nanoseconds } }
       trace.recordFailure(
         violation.rule.id, violation.summary, at: violation.time ?? result.outcome.time)
-    }
-    return trace
-  }
-}
-
-extension Trace {
-  /// The trace without the messages between servers, or the state changes that they caused.
-  fileprivate var clientEventsOnly: Trace {
-    var trace = self
-    trace.events.removeAll {
-      [.sent, .delivered, .lost, .changed].contains($0.kind)
-        || $0.kind == .called && $0.detail != "propose"
     }
     return trace
   }

@@ -141,7 +141,8 @@ extension HeartbeatChecks {
       }
       let times = [.zero] + sendTimes + [end]
       let gaps = zip(times, times.dropFirst())
-      guard let gap = gaps.first(where: { $1 - $0 > .milliseconds(110) }) else { continue }
+      let maxGap: Duration = .milliseconds(110)
+      guard let gap = gaps.first(where: { $1 - $0 > maxGap }) else { continue }
       if await harness.steppedDownWithoutQuorum { return }
       let (from, to) = (ResultFormatter.describe(gap.0), ResultFormatter.describe(gap.1))
       let isLeader = await harness.server.report.role == .leader
@@ -149,7 +150,8 @@ extension HeartbeatChecks {
         isLeader
           ? "S1 went too long without sending \(peer) a heartbeat \(circumstance)."
           : "S1 stepped down \(circumstance), without seeing a higher term.",
-        expected: "a heartbeat every 50 ms", actual: "none from \(from) to \(to)")
+        expected: "a heartbeat every 50 ms", actual: "none from \(from) to \(to)",
+        at: gap.0 + maxGap)
     }
   }
 
@@ -173,7 +175,8 @@ extension HeartbeatChecks {
           throw check.violation(
             "S1 canceled every RPC to \(peer) before the reply arrived.",
             [Fact("reply time", "120 ms"), Fact("interval", "50 ms")],
-            expected: "a reply after 120 ms", actual: "canceled after \(waited)")
+            expected: "a reply after 120 ms", actual: "canceled after \(waited)",
+            at: first.cancellationTime)
         }
       }
     }

@@ -53,7 +53,8 @@ package struct HeartbeatChecks<State: ServerContract> {
                 Fact("S1", await harness.server.report.shortDescription),
                 Fact("sent after", ResultFormatter.describe(sent.time - start)),
               ], expected: "no message",
-              actual: "\(sent.message.description(hasLog: hasLog)) to \(sent.peer)")
+              actual: "\(sent.message.description(hasLog: hasLog)) to \(sent.peer)",
+              at: sent.time)
           }
         }
       }

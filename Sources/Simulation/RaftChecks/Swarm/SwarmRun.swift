@@ -101,9 +101,7 @@ final class SwarmRun: @unchecked Sendable {
     if world.workload.includesReads { await clients.readAllKeys() }
     let result = LinearizabilityChecker.result(for: clients.history, budget: 50_000)
     guard case .violated(let violation) = result else { return }
-    throw harness.properties.linearizability.violation(
-      violation.summary, violation.facts, expected: violation.expected, actual: violation.actual,
-      at: violation.time)
+    throw harness.properties.linearizability.violation(violation)
   }
 
   // MARK: - Lasting conditions

@@ -39,8 +39,19 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
     case repeated(count: Int, messages: ClosedRange<Int>?)
   }
 
-  public init(_ trace: Trace) {
-    var builder = RowBuilder(trace)
+  /// The events that a diagram has rows for, besides faults and elections.
+  package enum Subject: Sendable {
+    /// The messages between servers, and their effects.
+    case servers
+    /// The commands that leaders append, and the responses to clients.
+    case clients
+    case both
+  }
+
+  public init(_ trace: Trace) { self.init(trace, showing: .servers) }
+
+  package init(_ trace: Trace, showing subject: Subject) {
+    var builder = RowBuilder(trace, subject: subject)
     for event in trace.events { builder.add(event) }
     rows = builder.rows
     total = rows.count
@@ -61,6 +72,7 @@ public struct SequenceDiagram: Hashable, Codable, Sendable {
 
 private struct RowBuilder {
   var rows: [SequenceDiagram.Row] = []
+  private let subject: SequenceDiagram.Subject
   private var lanes: [SequenceDiagram.LaneState]
   private var messages: [Int: Trace.Message] = [:]
   private var requestForReply: [Int: Int] = [:]
@@ -74,7 +86,8 @@ private struct RowBuilder {
   private var pendingCuts: [String] = []
   private var partitionTime: Int64 = 0
 
-  init(_ trace: Trace) {
+  init(_ trace: Trace, subject: SequenceDiagram.Subject) {
+    self.subject = subject
     lanes = Array(repeating: .follower, count: trace.header.servers)
     let effects = trace.events.lazy.filter { event in
       let didChange = event.kind == .called && (event.after != nil || event.log != nil)
@@ -90,7 +103,7 @@ private struct RowBuilder {
       guard let number = event.number else { return }
       messages[number] = event.message
       requestForReply[number] = event.inReplyTo
-    case .delivered, .lost: addArrival(event)
+    case .delivered, .lost: if subject != .clients { addArrival(event) }
     case .cut:
       if let from = event.server, let to = event.peer { pendingCuts.append("\(from) → \(to)") }
       partitionTime = event.time
@@ -106,8 +119,16 @@ private struct RowBuilder {
       if let lane = event.laneState { lanes[id.number - 1] = lane }
       if event.kind == .crashed { startedServers.insert(id) }
       if event.kind == .started, startedServers.insert(id).inserted { return }
-      guard let label = event.eventLabel else { return }
+      guard let label = label(for: event) else { return }
       addRow(event.time, .event(id, label), isTurningPoint: event.isTurningPoint)
+    }
+  }
+
+  private func label(for event: Trace.Event) -> String? {
+    switch subject {
+    case .servers: event.eventLabel
+    case .clients where event.kind == .called || event.kind == .changed: event.clientLabel
+    case .clients, .both: event.clientLabel ?? event.eventLabel
     }
   }
 

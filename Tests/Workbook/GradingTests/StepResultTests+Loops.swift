@@ -1,0 +1,70 @@
+import Foundation
+import Testing
+
+@testable import Grading
+@testable import SwiftSource
+
+/// Tests for code that's stopped at an arbitrary point, where the innermost frame may be innocent.
+extension StepResultTests {
+  /// Returns the result of a process that stopped with frames on these lines, innermost first.
+  private func stop(
+    at lines: [Int], loop header: String, marker: String = ExceededLimit.loop.marker,
+    signal: Int32 = SIGTRAP
+  ) -> StepResult {
+    let code = """
+      actor State {
+        func first() {
+          middle()
+        }
+        func middle() {
+          \(header) {
+            inner()
+          }
+        }
+        func inner() {
+          for peer in peers { print(peer) }
+        }
+      }
+      """
+    let frames: [String] = lines.map { "  0   0x0000 f() + 1 in runner at /x/\(file):\($0):3" }
+    return makeResult(
+      [checkingLine], output: ([marker] + frames).joined(separator: "\n"),
+      exitStatus: .signaled(signal), source: SourceFile(code))
+  }
+
+  @Test(
+    arguments: [
+      "while isBusy", "while peers.contains(where: { $0 > 1 })", "repeat", "for _ in 1...",
+    ],
+    [[11, 7, 3], [7, 3]])
+  func `wherever a loop is stopped, its own function is named`(header: String, lines: [Int]) {
+    let result: StepResult = stop(at: lines, loop: header)
+    #expect(result.violation?.summary.hasPrefix("middle() never returned") == true)
+    #expect(result.position?.line == 7)
+    #expect(result.isPositionGuessed)
+    #expect(result.violation?.facts == (lines[0] == 11 ? [Fact("was running in", "inner()")] : []))
+  }
+
+  @Test func `without an unbounded loop, only the outermost call is known not to return`() {
+    let result: StepResult = stop(at: [11, 7, 3], loop: "for _ in 1...count")
+    #expect(result.violation?.summary.hasPrefix("first() never returned") == true)
+    #expect(result.location?.stack.map(\.position.line) == [3, 7, 11])
+  }
+
+  @Test func `a loop that runs out of memory is named too`() {
+    let result: StepResult = stop(
+      at: [11, 7, 3], loop: "while true", marker: ExceededLimit.memory.marker)
+    #expect(result.violation?.summary == "middle() crashed: it exceeded the memory limit.")
+  }
+
+  @Test func `a stack overflow names the recursive function`() {
+    let result: StepResult = stop(at: [11, 7, 7, 7, 7], loop: "do", marker: "", signal: SIGSEGV)
+    #expect(result.violation?.summary.hasPrefix("middle() crashed: the stack overflowed") == true)
+  }
+
+  @Test func `a trap inside a loop keeps its own line`() {
+    let result: StepResult = stop(
+      at: [11, 7, 3], loop: "while true", marker: "x.swift:1: Fatal error: no", signal: SIGILL)
+    #expect(result.violation?.summary == "inner() crashed: no.")
+  }
+}
