@@ -74,8 +74,9 @@ struct ClientDriver<State: ClientsContract> {
       for _ in 1...(model.stage == .concurrentSearches ? cluster.count : 1) { start(using: &rng) }
       return try await settle(isHealthy: model.stage == .redirects, using: &rng)
     }
+    if model.stage == .outages, rng.oneIn(4) { return try await runOutage(using: &rng) }
     let event = rng.pick(from: mix)
-    let canOverlap = model.stage != .oneCallAtATime
+    let canOverlap = model.stage.allowsOverlap
     switch event {
     case .start where model.inFlight.count < (canOverlap ? 12 : 1):
       let call = start(using: &rng)
@@ -131,10 +132,14 @@ struct ClientDriver<State: ClientsContract> {
     if isTaken(.placeholder(for: operation)) {
       operation = .random(keys: ["k\(number)"], using: &rng)
     }
+    return execute(operation, isNarrated: isNarrated)
+  }
+
+  @discardableResult
+  private func execute(_ operation: KeyValue.Operation, isNarrated: Bool) -> ClientModel.Call {
+    let number = model.calls.count + 1
     if isNarrated { history.record("call \(number) starts: \(operation.command.text)") }
-    return model.start(.placeholder(for: operation)) { [operation] in
-      await client.execute(operation)
-    }
+    return model.start(.placeholder(for: operation)) { [client] in await client.execute(operation) }
   }
 
   private func cancel(_ call: ClientModel.Call, _ moment: String = "") async throws {
@@ -165,6 +170,32 @@ struct ClientDriver<State: ClientsContract> {
       model.finish(attempt, with: outcome)
       try await wait()
     }
+  }
+
+  /// Repeats one operation while every attempt times out, and once more when the outage is over.
+  private mutating func runOutage(using rng: inout SeededGenerator) async throws {
+    try await settle(isHealthy: true, using: &rng)
+    // No other call uses this key, and these aren't canceled, so a request belongs to the latest.
+    let operation = KeyValue.Operation.random(keys: ["y"], using: &rng)
+    let count = rng.pick(1, 2, 3, 40)
+    history.record(
+      count <= 3
+        ? "for now, every attempt times out"
+        : "every attempt times out, while up to \(count) calls in a row execute "
+          + operation.command.text)
+    for _ in 1...count {
+      let call = execute(operation, isNarrated: count <= 3)
+      var tickCount = 0
+      while !call.hasReturned, tickCount < 1_000 {
+        for attempt in model.pending { model.finish(attempt, with: nil) }
+        try await wait()
+        tickCount += 1
+      }
+      // The next `settle` reports a call that never returns.
+      guard call.hasReturned else { return }
+    }
+    execute(operation, isNarrated: true)
+    try await settle(isHealthy: true, using: &rng)
   }
 
   /// Gives each server a fixed behavior, which lasts until every call has returned.

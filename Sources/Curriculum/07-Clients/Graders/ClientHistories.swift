@@ -20,7 +20,10 @@ extension ClientsChecks {
 
   /// Random histories of `execute`, for step 7.5.
   static var callHistories: [Check] {
-    [check(.oneCallAtATime, count: 40, length: 24), check(.anyCalls, count: 660, length: 40)]
+    [
+      check(.oneCallAtATime, count: 40, length: 24), check(.anyCalls, count: 660, length: 40),
+      check(.outages, count: 40, length: 12),
+    ]
   }
 
   private static func check(_ stage: ClientStage, count: Int, length: Int) -> Check {
@@ -48,9 +51,13 @@ enum ClientStage: Equatable {
   case anyRequests, oneCallAtATime, anyCalls
   /// Like `anyRequests`, but the client has to remember a leader even if it isn't in its list.
   case newLeaders
+  /// Like `oneCallAtATime`, with outages during which the caller keeps repeating one operation.
+  case outages
 
   /// Whether the history tests `execute`, as opposed to `sendWithRetries`.
-  var numbersCommands: Bool { self == .oneCallAtATime || self == .anyCalls }
+  var numbersCommands: Bool { self == .oneCallAtATime || self == .anyCalls || self == .outages }
+
+  var allowsOverlap: Bool { self != .oneCallAtATime && self != .outages }
 
   /// The rule that a client violates by missing the leader, or nil if there may be no leader.
   var searchProperty: RandomHistory.Property? {
@@ -61,7 +68,7 @@ enum ClientStage: Equatable {
     case .redirects: .followsHint
     case .staleHints: .staleHint
     case .concurrentSearches: .concurrentRequests
-    case .anyRequests, .oneCallAtATime, .anyCalls, .newLeaders: nil
+    case .anyRequests, .oneCallAtATime, .anyCalls, .newLeaders, .outages: nil
     }
   }
 }

@@ -146,7 +146,7 @@ extension ClientModel {
     call.command = command
     let previous = owners.updateValue(call, forKey: [command.clientID, command.sequenceNumber])
     try history.expect(
-      previous == nil, stage == .oneCallAtATime ? .numbering : .ownResponse,
+      previous == nil, stage.allowsOverlap ? .ownResponse : .numbering,
       "The client used one sequence number for two calls.",
       (previous.map(facts) ?? []) + facts(about: call), expected: "an unused sequence number",
       actual: "sequence number \(command.sequenceNumber) again")
@@ -179,7 +179,8 @@ extension ClientModel {
     try history.expect(
       cutoff <= command.sequenceNumber,
       .stillAwaited,
-      "The client stopped awaiting \(call.name) while it was still in flight.",
+      "The client sent a lowestInFlight above the sequence number of \(call.name), which was still "
+        + "in flight.",
       facts(about: call)
         + (calls.first {
           $0 !== call && $0.command?.clientID == command.clientID

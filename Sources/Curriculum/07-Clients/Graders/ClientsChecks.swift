@@ -18,7 +18,7 @@ enum ClientsChecks<State: ClientsContract>: ClusterGrader, ExplorationProvider {
     case "7.1": sessionHistories(step: step) + [nonnegativeIDCheck]
     case "7.2", "7.3": sessionHistories(step: step)
     case "7.4": retryHistories
-    case "7.5": callHistories + [identicalCallsCheck]
+    case "7.5": callHistories + [identicalCallsCheck, failedCallsCostCheck]
     case "7.6":
       clusterChecks
         + extraRuns(runs, matrix: [(.random, servers: 1...5), (.clientSwarm, servers: 1...5)])
