@@ -22,7 +22,8 @@ private enum ReadEvent: CaseIterable {
 extension ReadHistory {
   func run() async throws {
     var events = drawEvents()
-    if stage == .follower || (step == 6 || stage == .nonLeader) && !peers.isEmpty && rng.oneIn(2) {
+    let mayFollow = (step == 6 || stage == .nonLeader) && !peers.isEmpty
+    if stage.startsAsFollower || mayFollow && rng.oneIn(2) {
       events.removeAll { $0 == .election && stage != .turnover && !rng.oneIn(3) }
       await electRival(server, includesS1: true)
       await hearFromRival(server, maxCount: 100)
@@ -30,7 +31,12 @@ extension ReadHistory {
       try await elect(server)
     }
     try await settle()
-    if stage == .longTerm { try await leadForLong() }
+    switch stage {
+    case .longTerm: try await leadForLong()
+    case .longOutage: try await loseManyRounds()
+    case .backlog: try await readBehindBacklog()
+    default: break
+    }
     let callOdds = step >= 3 ? rng.pick(0, 3, 1) : 0
     let final = rng
     for event in history.events {
@@ -51,7 +57,7 @@ extension ReadHistory {
     switch stage {
     case .stableLeader:
       [.read, .read, .write, .heartbeat, .replies, .loss, .recovery, .quorumRound, .quorumRound]
-    case .follower:
+    case .follower, .backlog:
       [.read, .rivalWrite, .delay, .replies, .rivalEntries].flatMap { [$0, $0, $0] }
         + rng.pick([], [.reelection], [.recovery], [.rivalElection, .loss])
     case .turnover:

@@ -5,7 +5,7 @@ internal import RaftTesting
 internal import Simulator
 internal import Tracing
 
-/// Conditions that last for many rounds, under which the pending calls must finish.
+/// Conditions that last for many rounds, which the pending calls must outlast or finish under.
 extension ReadHistory {
   func recover() async throws {
     guard let newest = calls.last else { return }
@@ -22,6 +22,49 @@ extension ReadHistory {
     for _ in 1...300 where isLeader {
       try await sendRound()
       try await deliverRequests(to: reachable)
+    }
+  }
+
+  /// Leaves the leader one server short of a quorum for many rounds, while a call is pending.
+  func loseManyRounds() async throws {
+    guard isLeader, !peers.isEmpty else { return }
+    if !rng.oneIn(4) {
+      try await sendRound()
+      record("Every request so far reaches its peer, and gets a reply.")
+      try await deliverRequests(to: peers[...])
+    }
+    try await startCall()
+    let reachable = peers.prefix(quorum.size - 2)
+    record(
+      "For 70 rounds, "
+        + (reachable.isEmpty ? "no peer replies" : "only \(reachable.listed) can reply")
+        + (lease == nil ? "." : ", and new reads keep arriving."))
+    isQuiet = true
+    defer { isQuiet = false }
+    for _ in 1...70 where isLeader {
+      try await sendRound()
+      // Any of these rounds could renew the lease by mistake.
+      if lease != nil { try await startCall() }
+      try await deliverRequests(to: reachable)
+    }
+  }
+
+  /// Starts a call while S1 is far behind its leader, and then lets S1 catch up slowly.
+  func readBehindBacklog() async throws {
+    guard let leader = rival else { return }
+    defer { isQuiet = false }
+    record("\(leader) accepts 120 writes, and replicates them without reaching S1.")
+    isQuiet = true
+    for _ in 1...120 { writeThroughRival() }
+    isQuiet = false
+    try await startCall()
+    guard !calls.isEmpty else { return }
+    record("S1's requests get replies, and then it receives \(leader)'s entries one at a time.")
+    isQuiet = true
+    try await deliverRequests(to: peers[...])
+    for _ in 1...130 where !calls.isEmpty {
+      await hearFromRival(server, maxCount: 1)
+      try await runTasks()
     }
   }
 

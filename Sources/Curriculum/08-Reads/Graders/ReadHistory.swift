@@ -73,7 +73,7 @@ final class ReadHistory<State: ReadsContract>: @unchecked Sendable {
     lease = step == 9 ? electionTimeout : nil
     rng = history.setup
     let size =
-      stage == .longTerm || stage == .follower ? 3 : rng.pick(1, 2, 3, 3, 3, 3, 4, 4, 5, 5, 5)
+      stage == .longTerm || stage.startsAsFollower ? 3 : rng.pick(1, 2, 3, 3, 3, 3, 4, 4, 5, 5, 5)
     peers = RaftTesting.peers(of: 1, clusterSize: size)
     quorum = Quorum(of: size)
     network = HeldNetwork(history.simulation)

@@ -18,6 +18,10 @@ enum ReadStage: Comparable {
   case leadershipChecks
   /// S1 follows a leader that keeps committing writes.
   case follower
+  /// Like `follower`, but S1 first serves a read while it's far behind the leader.
+  case backlog
+  /// S1 first loses its quorum for many rounds, while a call is pending.
+  case longOutage
   /// Leaders change before they can get much done.
   case turnover
   case anything
@@ -25,7 +29,7 @@ enum ReadStage: Comparable {
   /// The number of events in the longest history.
   var length: Int {
     switch self {
-    case .longTerm: 6
+    case .longTerm, .backlog, .longOutage: 6
     case .turnover: 12
     case .follower, .anything: 48
     default: 32
@@ -33,6 +37,7 @@ enum ReadStage: Comparable {
   }
 
   var allowsOverlap: Bool { self == .nonLeader || self > .oneCallAtATime }
+  var startsAsFollower: Bool { self == .follower || self == .backlog }
 }
 
 extension ReadsChecks {

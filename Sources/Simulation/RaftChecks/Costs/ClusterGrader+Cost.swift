@@ -8,14 +8,17 @@ extension ClusterGrader {
   /// Returns a check that gives a note if the answer costs several times as much as the solution.
   ///
   /// - Parameters:
+  ///   - chapterLoads: The loads to run. `Load.followerDown` always follows them, because it
+  ///     leaves a server down.
   ///   - hints: What to add to a note about a resource, such as an optional step that saves it.
   ///   - answer: What to measure, if the chapter's `State` isn't the server.
   ///   - reference: The solution's counterpart of `answer`.
   package static func costComparison(
-    _ loads: [Load], usesLeases: Bool = false, hints: [Resource: String] = [:],
+    _ chapterLoads: [Load], usesLeases: Bool = false, hints: [Resource: String] = [:],
     answer: CostSubject = CostSubject(server: Server.self),
     reference: CostSubject? = ReferenceServer.type.map { CostSubject(server: $0) }
   ) -> Check {
+    let loads: [Load] = chapterLoads + [Load.followerDown]
     let rule = Rule(
       "\(Scenario.properties.step).cost",
       "Code that does several times as much work as the solution passes with a note.",
@@ -61,8 +64,9 @@ extension Resource {
   fileprivate func describeExcess(of actual: [Cost], over expected: [Cost], under loads: [Load])
     -> String?
   {
-    for (load, (answer, reference)) in zip(loads, zip(actual, expected))
-    where answer[self] > limit(reference: reference[self], commands: reference[.clientRequests]) {
+    for (load, (answer, reference)) in zip(loads, zip(actual, expected)) {
+      let maximum = limit(reference: reference[self], commands: reference[.clientRequests])
+      guard load.resources.contains(self), answer[self] > maximum else { continue }
       let property = self == .retainedValues ? answer.growingProperty : nil
       return "The grader counted \(answer[self]) \(rawValue) \(load.description), compared with "
         + "\(max(reference[self], 0)) for the solution."

@@ -53,26 +53,30 @@ package struct CostRun: Sendable {
     return cluster.liveness.agreement?.leader
   }
 
-  func sendCommands(_ count: Int, fromEachOf clientCount: Int, areReads: Bool = false) async {
+  /// Sends writes to the leader or, if `readers` isn't empty, reads to each of those in turn.
+  func sendCommands(
+    _ count: Int, fromEachOf clientCount: Int, readingFrom readers: [ServerID] = []
+  ) async {
     await withDiscardingTaskGroup { group in
       for client in 0..<clientCount {
         group.addTask {
           for number in 0..<count {
             await cluster.run(for: .milliseconds((client + number) % 4))
-            await sendCommand(number, from: client, isRead: areReads)
+            await sendCommand(number, from: client, readers: readers)
           }
         }
       }
     }
   }
 
-  private func sendCommand(_ number: Int, from client: Int, isRead: Bool) async {
+  private func sendCommand(_ number: Int, from client: Int, readers: [ServerID]) async {
+    let isRead = !readers.isEmpty
     let operation: KeyValue.Operation =
       isRead ? .get(key: "x") : .put(key: "x", value: "\(client).\(number)")
     if !clients.isEmpty {
       _ = await clients[client % clients.count].execute(operation)
     } else if let leader = await leader() {
-      let server = isRead ? cluster.servers[number % cluster.servers.count] : leader
+      let server = isRead ? readers[number % readers.count] : leader
       _ = await cluster.submit(operation.command, to: server, timeout: .seconds(1))
     }
   }

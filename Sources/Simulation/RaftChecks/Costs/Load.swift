@@ -1,6 +1,6 @@
 internal import Contracts
 internal import Raft
-internal import RaftTesting
+package import RaftTesting
 
 /// One phase of a cost comparison. The phases share a cluster, so later ones have a long log.
 ///
@@ -9,10 +9,16 @@ internal import RaftTesting
 package struct Load: Sendable {
   /// Completes a sentence such as "Your cluster sent 90 messages…".
   let description: String
+  /// The resources to compare with the solution's.
+  let resources: [Resource]
   let run: @Sendable (CostRun) async -> Void
 
-  package init(_ description: String, run: @escaping @Sendable (CostRun) async -> Void) {
+  package init(
+    _ description: String, comparing resources: [Resource] = Resource.allCases,
+    run: @escaping @Sendable (CostRun) async -> Void
+  ) {
     self.description = description
+    self.resources = resources
     self.run = run
   }
 
@@ -31,8 +37,25 @@ package struct Load: Sendable {
     await $0.cluster.run(for: .seconds(90))
   }
 
+  /// Has no elections, which would hide a leak in a table that's cleared in every term.
+  package static let longIdle: Load = Load("while idle for 30 seconds") {
+    await $0.cluster.run(for: .seconds(30))
+  }
+
   package static let reads: Load = Load("while 2 clients read from every server") {
-    await $0.sendCommands(60, fromEachOf: 2, areReads: true)
+    await $0.sendCommands(60, fromEachOf: 2, readingFrom: $0.cluster.servers)
+  }
+
+  /// Sends every read down the same path, so that a leak of one value per read stands out.
+  package static let leaderReads: Load = Load("while 2 clients read from the leader") { run in
+    guard let leader = await run.leader() else { return }
+    await run.sendCommands(60, fromEachOf: 2, readingFrom: [leader])
+  }
+
+  package static let followerReads: Load = Load("while 2 clients read from followers") { run in
+    let leader = await run.leader()
+    let followers = run.cluster.servers.filter { $0 != leader }
+    await run.sendCommands(60, fromEachOf: 2, readingFrom: followers)
   }
 
   package static let slowDisk: Load = Load("while 12 clients wrote to a leader with a slow disk") {
@@ -64,6 +87,22 @@ package struct Load: Sendable {
     await run.cluster.run(for: .milliseconds(500))
     run.cluster.apply(.restart(follower))
     await run.cluster.run(for: .seconds(1))
+  }
+
+  /// Reveals a table that's pruned only when every peer has replied.
+  ///
+  /// The follower stays down, or the table would be empty again by the time it's measured. Only
+  /// memory is compared, because designs differ in how often they retry a silent peer.
+  static let followerDown: Load = Load(
+    "while a follower was down for 15 seconds", comparing: [.retainedValues]
+  ) { run in
+    let leader = await run.leader()
+    let followers = run.cluster.servers.filter { $0 != leader }
+    // If the load is repeated, a second crash would leave no quorum.
+    if followers.allSatisfy({ run.cluster.server($0) != nil }), let follower = followers.first {
+      run.cluster.apply(.crash(follower))
+    }
+    await run.cluster.run(for: .seconds(15))
   }
 
   private static let busy: Load = Load("while 8 clients wrote") {
