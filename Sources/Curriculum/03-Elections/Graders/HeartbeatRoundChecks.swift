@@ -123,5 +123,28 @@ extension ElectionsChecks {
     }
 
     shared.leadsWithoutReplies
+    longOutageCheck
+  }
+
+  /// Catches a leader that gives up on a peer only after hundreds of rounds.
+  private static var longOutageCheck: Check {
+    Check(
+      "3.7.silent-peer", "A leader never gives up on a peer, however long it's been silent.",
+      section: "chapter 3, Sending heartbeats"
+    ) { check in
+      try check.runOnce { simulation in
+        let harness = ServerHarness<State>(simulation, servers: 3) { _, peer in
+          peer == 2 ? .unreachable(after: .milliseconds(20)) : .heartbeat(success: true)
+        }
+        await harness.makeLeader()
+        await harness.run(until: .seconds(60), pollInterval: .milliseconds(10))
+        let lastSendTime = harness.appendEntries(to: 2).last?.time ?? .zero
+        try check.expect(
+          simulation.now - lastSendTime <= .milliseconds(150),
+          "S1 stopped sending heartbeats to S2, which was unreachable for 60 s.",
+          expected: "a heartbeat about every 50 ms",
+          actual: "last heartbeat at \(ResultFormatter.describe(lastSendTime))")
+      }
+    }
   }
 }

@@ -22,7 +22,7 @@ extension ElectionsChecks {
           reply: .unreachable(after: .milliseconds(250))
         ) { harness in
           var term = saved.currentTerm
-          for round in 1...30 {
+          for round in 1...(id == 1 ? 300 : 30) {
             // Timeouts count even if the server just got a heartbeat, voted, or stepped down.
             if round == 3 {
               await harness.deliver(AppendEntries(term: term, leaderID: harness.peers[0]))
