@@ -1,3 +1,4 @@
+internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
@@ -60,6 +61,37 @@ extension ReplicationChecks {
       check in
       try checkRepair(peerTerms: [1, 2], leaderTerms: [1, 3], entriesPerTerm: 100_000, check)
     }
+
+    Check(
+      "4.11.long-conflict", "A follower finds its hint quickly, no matter how far back it points.",
+      call: "receive(request)"
+    ) { check in
+      // Slow code finishes with the shorter log, so it's reported with a count instead of as hung.
+      for count in [1_000, 100_000] { try checkHint(entriesPerTerm: count, check) }
+    }
+  }
+
+  /// Checks S1's hint when the second of the two terms in its log conflicts with the leader's.
+  private static func checkHint(entriesPerTerm count: Int, _ check: CheckContext) throws {
+    let log = Log(terms: [1, 2], entriesPerTerm: count)
+    try check.withServer(State.self, saved: PersistentState(currentTerm: 2, log: log)) { harness in
+      let request = AppendEntries(term: 4, leaderID: 2, prevLogIndex: log.lastIndex, prevLogTerm: 3)
+      var hint: AppendEntries.ConflictHint?
+      let reads = await LogReads.count { hint = await harness.server.receive(request).conflict }
+      let expected = AppendEntries.ConflictHint(term: 2, firstIndex: LogIndex(count + 1))
+      let facts = [
+        Fact("S1's log", "\(count) entries from term 1, then \(count) from term 2"),
+        Fact("received", request.fullDescription),
+      ]
+      try check.expect(
+        hint == expected, "S1's hint doesn't point to the start of a long conflicting term.", facts,
+        expected: expected.shortDescription, actual: hint?.shortDescription ?? "no hint")
+      // A few passes over the log are fast enough, but a pass for each skipped entry isn't.
+      let limit = 100 * count
+      try check.expect(
+        reads <= limit, "S1 scanned or copied its log over and over to find one hint.", facts,
+        expected: "at most \(limit) entries read", actual: "\(reads) entries read")
+    }
   }
 
   /// Returns every log of up to `maxLength` entries, as a nondecreasing list of terms.
@@ -94,10 +126,7 @@ extension ReplicationChecks {
   ) throws {
     try check.runOnce { simulation in
       func saved(_ terms: [Int]) -> PersistentState {
-        let entries = terms.flatMap {
-          Array(repeating: LogEntry(term: Term($0), command: "a"), count: count)
-        }
-        return PersistentState(currentTerm: 6, log: Log(entries))
+        PersistentState(currentTerm: 6, log: Log(terms: terms, entriesPerTerm: count))
       }
       let followers = ModelFollowers([2], saved: [2: saved(peerTerms)])
       let own = saved(leaderTerms)
@@ -135,5 +164,13 @@ extension ReplicationChecks {
         expected: "a matching prevLogIndex within \(maxRejections + 1) rounds",
         actual: "no match after trying \(probes)")
     }
+  }
+}
+
+extension Log {
+  /// Creates a log with `count` entries from each of the terms.
+  fileprivate init(terms: [Int], entriesPerTerm count: Int) {
+    self.init(
+      terms.flatMap { Array(repeating: LogEntry(term: Term($0), command: "a"), count: count) })
   }
 }
