@@ -99,6 +99,34 @@ extension MembershipChecks {
       ifLegacy: State.self,
       "an idle leader adds a server that caught up and then crashed. The provided code now "
         + "prevents that with `hasGoneSilent`: see State.swift and Changed.swift in the solution.")
+
+    Check(
+      "10.4.fast-round", "After any number of slow rounds, it takes one fast round to join."
+    ) { check in try verifyManySlowRounds(check) }
+  }
+
+  /// Keeps S4 far away for about 30 rounds, and then brings it as close as the other peers.
+  private static func verifyManySlowRounds(_ check: CheckContext) throws {
+    let followers = ModelFollowers([2, 3, 4])
+    let isDistant = Locked(true)
+    try check.withServer(State.self, disk: DiskContents()) { message, peer in
+      await followers.replying(after: peer == 4 && isDistant.value ? 400 : 3)(message, peer)
+    } _: { harness in
+      await harness.makeLeader()
+      for _ in 1...120 {
+        await harness.propose(1)
+        await harness.run(for: .milliseconds(100), pollInterval: .milliseconds(5))
+        try check.expect(
+          await !harness.requestChange(to: [1, 2, 3, 4]),
+          "After \(ResultFormatter.describe(harness.simulation.now)), S1 added S4, which still "
+            + "took 400 ms to reply.",
+          [Fact("new entries", "one every 100 ms"), Fact("election timeout", "at least 150 ms")],
+          expected: "change rejected", actual: "change accepted")
+      }
+      isDistant.withLock { $0 = false }
+      try await expectJoin(
+        check, harness, [1, 2, 3, 4], followers, "S4 took 400 ms to reply for 12 s, and then 3 ms")
+    }
   }
 
   /// Adds S4, removes it, and adds it again after it has lost its disk.

@@ -22,6 +22,7 @@ extension MembershipChecks {
       "a server that wins alone sends entries before its term is on disk, which can lose a write. "
         + "Compare your `PersistingNetwork` with the one in Solutions/10-Membership/Changed.swift.")
     swarm(seeds: 1...40, usesReadIndex: false)
+    longIsolation
     costComparison(Load.replication + [.reconfiguration])
   }
 }
