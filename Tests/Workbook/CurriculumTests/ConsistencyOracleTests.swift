@@ -23,6 +23,33 @@ import Testing
     #expect(counts.values.allSatisfy { $0 > 500 }, "\(counts)")
   }
 
+  @Test func `the oracle and brute force agree on every kind of operation`() {
+    let histories =
+      HistorySpace.oneOperation + sample(HistorySpace.twoOperations, every: 3)
+      + sample(HistorySpace.threeOperations, every: 31)
+      + ShortHistories.sample.filter { $0.count <= 5 }
+    for history in histories {
+      let isLinearizable = BruteForceSearch.hasValidOrder(of: history) {
+        $0.response != nil && $0.returnTime < $1.callTime
+      }
+      let isSequential = BruteForceSearch.hasValidOrder(of: history) {
+        $0.client == $1.client && $0.callTime < $1.callTime
+      }
+      #expect(ConsistencyOracle.isLinearizable(history) == isLinearizable, "\(history)")
+      #expect(ConsistencyOracle.isSequential(history) == isSequential, "\(history)")
+    }
+  }
+
+  @Test func `the oracle's two searches agree on random histories`() {
+    var counts = [true: 0, false: 0]
+    for history in ShortHistories.sample {
+      let expected = ConsistencyOracle.order(of: history, where: ConsistencyOracle.isBefore) != nil
+      counts[expected, default: 0] += 1
+      #expect(ConsistencyOracle.isLinearizable(history) == expected, "\(history)")
+    }
+    #expect(counts.values.allSatisfy { $0 > 200 }, "\(counts)")
+  }
+
   @Test func `the oracle and brute force agree on sequential consistency`() {
     var counts = [true: 0, false: 0]
     for history in sample(HistoryEnumerator.serial(upTo: 4, isSingleWriter: false), every: 3) {
@@ -132,12 +159,18 @@ private enum BruteForceSearch {
   private static func isLegal(_ order: [ClientOperation]) -> Bool {
     var values: [String: String] = [:]
     for clientOperation in order {
+      let response: KeyValue.Response
       switch clientOperation.operation {
-      case .put(let key, let value): values[key] = value
-      case .get(let key):
-        if let answer = clientOperation.response, answer != .value(values[key]) { return false }
-      default: return false
+      case .put(let key, let value):
+        values[key] = value
+        response = .done
+      case .get(let key): response = .value(values[key])
+      case .delete(let key): response = .deleted(values.removeValue(forKey: key) != nil)
+      case .compareAndSet(let key, let expected, let value):
+        response = .swapped(values[key] == expected)
+        if values[key] == expected { values[key] = value }
       }
+      if let received = clientOperation.response, received != response { return false }
     }
     return true
   }

@@ -4,9 +4,9 @@ internal import Simulator
 
 /// The checks for chapter 6.
 ///
-/// Nearly all of the checks run the learner's function on every history up to some size and compare
-/// the result with an oracle. The shortest histories come first, so a failure is small enough to
-/// verify by hand.
+/// Most checks run the learner's function on every history up to some size and then on longer,
+/// random ones, and compare the result with an oracle. The shortest histories come first, so a
+/// failure is small enough to verify by hand. The chapter's text states the sizes.
 enum ConsistencyChecks<State: ConsistencyContract> {
   typealias History = [ClientOperation]
 
@@ -31,11 +31,12 @@ enum ConsistencyChecks<State: ConsistencyContract> {
   /// Creates a check that runs `body` on each case.
   ///
   /// - Parameters:
+  ///   - budgets: The search budgets to try each case with.
   ///   - history: Returns the history to show if the checker gives up on a case.
   ///   - shrinking: Removes a case's operation at an index, or returns nil if the index is out
   ///     of range. The check uses this to reduce a failing case to a minimal example.
   static func makeCheck<Case: Sendable>(
-    _ id: String, _ statement: String, calling call: String, steps: Int = maxSteps,
+    _ id: String, _ statement: String, calling call: String, budgets: [Int],
     mayGiveUp: Bool = false, cases: @escaping @Sendable () -> [Case],
     history: @escaping @Sendable (Case) -> History,
     shrinking: @escaping @Sendable (Case) -> (Int) -> Case? = { _ in { _ in nil } },
@@ -44,8 +45,9 @@ enum ConsistencyChecks<State: ConsistencyContract> {
     let section = "chapter 6, step " + id.prefix(3)
     return Check(id, statement, section: section, call: call) { check in
       let testCases: [Case] = cases()
+      let runs = budgets.flatMap { steps in testCases.map { (steps, $0) } }
       try Simulation(schedule: .inOrder, limits: .grading).run { _ in
-        for testCase in testCases {
+        for (steps, testCase) in runs {
           RunLog.beginRun()
           do {
             try body(check, State(searchBudget: steps), testCase)
@@ -84,7 +86,7 @@ enum ConsistencyChecks<State: ConsistencyContract> {
     histories: @escaping @Sendable () -> [History]
   ) -> Check {
     makeCheck(
-      id, statement, calling: call, steps: steps, mayGiveUp: mayGiveUp, cases: histories,
+      id, statement, calling: call, budgets: [steps], mayGiveUp: mayGiveUp, cases: histories,
       history: \.self, shrinking: shrinking
     ) { check, checker, history in
       let (actual, expected) = (try result(checker, history), oracle(history))

@@ -1,9 +1,6 @@
 package import Contracts
-internal import Linearizability
-internal import RaftTesting
-internal import Simulator
 
-/// Generates histories for the checks, mostly by enumerating every history up to a size.
+/// Enumerates histories of puts and gets in which every put to a key writes a new value.
 ///
 /// Shorter histories come first. Clients, keys, and values are named in order of appearance, so no
 /// two histories differ only in names. Timestamps are event numbers: 1, 2, 3, and so on.
@@ -47,55 +44,22 @@ package enum HistoryEnumerator {
     }
   }
 
-  /// Returns random histories with every kind of operation on one key, shortest first.
-  ///
-  /// - Parameter stalePercent: The percentage of responses that reflect an earlier state.
-  static func sampled(
-    upTo maxCount: Int, clients: Int, pendingPercent: Int = 0, stalePercent: Int = 0
-  ) -> [[ClientOperation]] {
-    (1...maxCount).flatMap { count in
-      let generator = HistoryGenerator(
-        clientCount: clients, keyCount: 1, operationCount: count, valueCount: 2,
-        unansweredPercent: pendingPercent, stalePercent: stalePercent)
-      return (1...100).map { generator.history(seed: $0).normalized }
-    }
-  }
+  /// All serial histories of up to four operations in which any client can write any key.
+  static let multiWriterHistories: [[ClientOperation]] = serial(upTo: 4, isSingleWriter: false)
 
   /// All serial histories of up to four operations in which each key has a single writer.
-  ///
-  /// To test indirect causality, the list also includes five-operation histories that start with a
-  /// put and end with a third client reading no value.
-  package static let singleWriterHistories = serial(upTo: 5, isSingleWriter: true).filter {
-    $0.count < 5 || $0[0].isPut && !$0[4].isPut && $0[4].version == 0 && $0[4].client == 3
-  }
+  package static let shortSingleWriterHistories: [[ClientOperation]] =
+    [[]] + serial(upTo: 4, isSingleWriter: true)
 
-  /// Long, causally consistent histories, each followed by one extra get. The extra gets cover
-  /// every combination of client, key, and version.
-  package static let longCausalHistories: [[ClientOperation]] = (UInt64(1)...6).flatMap { seed in
-    // Each client writes two of these keys.
-    let keys = ["x", "y", "z", "u", "v", "w"]
-    var rng = SeededGenerator(seed: seed)
-    var history: [ClientOperation] = []
-    func latestVersion(_ key: String) -> Int { history.count { $0.isPut && $0.key == key } }
-    while history.count < 20 {
-      let client = rng.nextIndex(below: 3) + 1
-      if rng.nextIndex(below: 2) == 0 {
-        let key = keys[client * 2 - 1 - rng.nextIndex(below: 2)]
-        history.append(.put(client, key, latestVersion(key) + 1))
-      } else {
-        let key = keys[rng.nextIndex(below: 6)]
-        let stale = ClientOperation.get(client, key, rng.nextIndex(below: latestVersion(key) + 1))
-        let isAllowed =
-          rng.nextIndex(below: 2) == 0 && ConsistencyOracle.satisfies(nil, history + [stale])
-        history.append(isAllowed ? stale : .get(client, key, latestVersion(key)))
-      }
+  /// The short single-writer histories, plus five-operation histories that test indirect causality.
+  /// Those start with a put, and end with a third client reading no value.
+  package static let singleWriterHistories: [[ClientOperation]] = {
+    let longest = shortSingleWriterHistories.filter { history in
+      history.count == 4 && history[0].isPut && history.contains { $0.client == 2 }
     }
-    return (1...3).flatMap { client in
-      keys.flatMap { key in
-        (0...latestVersion(key)).map { [].then(history + [.get(client, key, $0)]) }
-      }
-    }
-  }
+    return shortSingleWriterHistories
+      + longest.flatMap { history in ["x", "y"].map { history.then([.get(3, $0, 0)]) } }
+  }()
 
   /// Histories in which the last get depends on a distant operation, or only appears to.
   static let distantDependencies: [[ClientOperation]] = [
@@ -160,8 +124,6 @@ package enum HistoryEnumerator {
 }
 
 extension ClientOperation {
-  var isGet: Bool { if case .get = operation { true } else { false } }
-
   func completed(with answer: KeyValue.Response, at time: Int64) -> ClientOperation {
     ClientOperation(
       client: client, operation, callTime: callTime, returnTime: time, completion: .ok(answer))
@@ -180,10 +142,17 @@ extension ClientOperation {
   package static func get(_ client: Int, _ key: String, _ version: Int) -> ClientOperation {
     ClientOperation(client, .get(key: key), .value(version > 0 ? "\(version)" : nil))
   }
+
+  /// Returns a copy of a put or get that writes or reads another version, with placeholder times.
+  func withVersion(_ version: Int) -> ClientOperation {
+    isPut ? .put(client, key, version) : .get(client, key, version)
+  }
 }
 
 extension [ClientOperation] {
   var isComplete: Bool { allSatisfy { $0.response != nil } }
+
+  var hasOneKey: Bool { allSatisfy { $0.key == self[0].key } }
 
   /// Whether no two operations overlap.
   var isSerial: Bool { zip(self, dropFirst()).allSatisfy { $0.returnTime < $1.callTime } }

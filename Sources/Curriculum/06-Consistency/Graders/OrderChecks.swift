@@ -12,12 +12,11 @@ extension ConsistencyChecks {
         }, actual: { $0.precedes($1[0], $1[1]) },
         expected: { ConsistencyOracle.isBefore($0[0], $0[1]) },
         histories: {
-          (HistoryEnumerator.overlapping(upTo: 2)
-            + HistoryEnumerator.serial(upTo: 2, isSingleWriter: false)
-            + HistoryEnumerator.sampled(upTo: 2, clients: 2, pendingPercent: 50))
-            .filter { $0.count == 2 && $0.isComplete == isComplete }.flatMap {
-              [$0, $0.reversed()]
-            }
+          // A search can also ask whether an operation precedes itself.
+          let pairs =
+            HistorySpace.twoOperations.flatMap { [$0, $0.reversed()] }
+            + HistorySpace.oneOperation.joined().map { [$0, $0] }
+          return pairs.filter { $0.isComplete == isComplete }
         })
     }
     return [
@@ -44,11 +43,7 @@ extension ConsistencyChecks {
           return flaw(order).map { "Your checker accepted \(name), but \($0)." }
             ?? "Your checker rejected \(name), although it explains every response."
         }, actual: { $0.explains($1) }, expected: { flaw($0) == nil },
-        histories: {
-          ([[]] + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false) + mixedHistories)
-            .flatMap { [$0, $0.map { $0.isGet ? $0 : $0.asPending }] }
-            .filter { $0.isComplete == isComplete }
-        })
+        histories: { orders.filter { $0.isComplete == isComplete } })
     }
     return [
       check(
@@ -62,11 +57,10 @@ extension ConsistencyChecks {
     ]
   }
 
-  /// Valid histories with deletes and swaps, plus two reversed copies of each: one with new
-  /// timestamps and one with the original timestamps.
-  private static var mixedHistories: [History] {
-    HistoryEnumerator.sampled(upTo: 3, clients: 1).flatMap { history in
-      [history, [].then(history.reversed()), history.reversed()]
-    }
+  /// Orders to validate. Some contradict their timestamps, which must make no difference.
+  private static var orders: [History] {
+    let histories = HistorySpace.twoOperations + ShortHistories.sample
+    return HistorySpace.oneOperation + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false)
+      + histories.flatMap { [$0, $0.reversed()] }
   }
 }

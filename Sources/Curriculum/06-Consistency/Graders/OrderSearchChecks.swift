@@ -23,7 +23,7 @@ extension ConsistencyChecks {
 
     func mustPrecede(_ first: ClientOperation, _ second: ClientOperation) -> Bool {
       self == .sequentialOrder
-        ? first.client == second.client && first.callTime < second.callTime
+        ? ConsistencyOracle.isInProgramOrder(first, second)
         : ConsistencyOracle.isBefore(first, second)
     }
   }
@@ -35,7 +35,7 @@ extension ConsistencyChecks {
     histories: @escaping @Sendable () -> [History]
   ) -> Check {
     makeCheck(
-      id, statement, calling: "\(search)(of: history)", steps: steps, mayGiveUp: mayGiveUp,
+      id, statement, calling: "\(search)(of: history)", budgets: [steps], mayGiveUp: mayGiveUp,
       cases: histories, history: \.self, shrinking: History.removingOperation
     ) { check, checker, history in
       let input = isReversed ? history.reversed() : history
@@ -88,19 +88,29 @@ extension ConsistencyChecks {
     if case .value = answer { Trace.describe(answer) } else { "“\(Trace.describe(answer))”" }
   }
 
+  /// Histories with every kind of operation: all of the shortest ones, and a sample of longer ones.
+  private static var mixedHistories: [History] {
+    HistorySpace.oneOperation + HistorySpace.twoOperations + ShortHistories.sample
+  }
+
+  /// Histories for the checks that list the operations in reverse.
+  private static var historiesToReverse: [History] {
+    HistoryEnumerator.overlapping(upTo: 2) + [[].then([.put(1, "x", 1), .get(1, "x", 1)])]
+      + ShortHistories.random(count: 60)
+  }
+
   @Checks static var linearizabilityChecks: [Check] {
     searchCheck(
       "6.3.real-time-order", "If no operations overlap, real-time order is the only valid order."
     ) {
-      HistoryEnumerator.overlapping(upTo: 3).filter { $0.isComplete && $0.isSerial }
+      (HistoryEnumerator.overlapping(upTo: 3) + HistorySpace.fourPutsAndGets).filter {
+        $0.isSerial && $0.isComplete
+      }
     }
 
     searchCheck("6.3.overlap", "Concurrent operations can take effect in any order.") {
-      // Keep a four-operation history only if it has two puts and every get finds a value.
-      HistoryEnumerator.overlapping(upTo: 4).filter { history in
-        history.isComplete && !history.isSerial
-          && (history.count < 4
-            || history.count(where: \.isPut) == 2 && history.allSatisfy { $0.version > 0 })
+      (HistoryEnumerator.overlapping(upTo: 3) + HistorySpace.fourPutsAndGets).filter {
+        !$0.isSerial && $0.isComplete
       }
     }
 
@@ -111,16 +121,12 @@ extension ConsistencyChecks {
     ) {
       HistoryEnumerator.overlapping(upTo: 3).filter { !$0.isComplete }
         + [StressHistories.pendingPuts(2, thenReading: [1, 2])]
-        + HistoryEnumerator.sampled(upTo: 5, clients: 3, pendingPercent: 40, stalePercent: 10)
+        + mixedHistories.filter { !$0.isComplete && $0.hasOneKey }
     }
 
     searchCheck("6.3.memoizes", "The search never explores the same state twice.", steps: 100_000) {
       [true, false].map { StressHistories.rounds(25, isConsistent: $0) }
         + [[1], [1, 2, 1]].map { StressHistories.pendingPuts(8, thenReading: $0) }
-    }
-    searchCheck("6.3.any-operation", "The search handles many keys and every kind of operation.") {
-      HistoryEnumerator.sampled(upTo: 5, clients: 3, stalePercent: 20)
-        + StressHistories.randomHistories
     }
 
     searchCheck(
@@ -135,10 +141,20 @@ extension ConsistencyChecks {
       steps: 2_000, mayGiveUp: true
     ) { [StressHistories.rounds(1, isConsistent: true)] + StressHistories.highlyConcurrent }
 
+    // This check takes most of the step's time, so it comes late, and no other step repeats it.
+    searchCheck("6.3.any-operation", "The search handles many keys and every kind of operation.") {
+      mixedHistories.filter { $0.isComplete || !$0.hasOneKey } + HistorySpace.threeOperations
+        + StressHistories.randomHistories
+    }
+
     searchCheck(
       "6.3.unsorted", "A history can list its operations in any order.", isReversed: true
-    ) { HistoryEnumerator.overlapping(upTo: 2) + [[].then([.put(1, "x", 1), .get(1, "x", 1)])] }
-    .asNote(ifLegacy: State.self, "Your search assumes that the history is sorted by call time.")
+    ) { historiesToReverse }
+    .asNote(ifLegacy: State.self, unsortedNote(about: "search"))
+  }
+
+  private static func unsortedNote(about subject: String) -> String {
+    "Your \(subject) assumes that the history is sorted by call time."
   }
 
   @Checks static var firstViolationChecks: [Check] {
@@ -146,26 +162,31 @@ extension ConsistencyChecks {
       HistoryEnumerator.overlapping(upTo: 3).filter(ConsistencyOracle.isLinearizable)
     }
 
-    firstViolationCheck(
-      "6.4.first",
+    let earliestResponse =
       "The first violation is the earliest response, by return time, after which no valid order "
-        + "exists."
-    ) { HistoryEnumerator.overlapping(upTo: 3) + StressHistories.randomHistories }
+      + "exists."
+    firstViolationCheck("6.4.first", earliestResponse) {
+      HistoryEnumerator.overlapping(upTo: 3) + mixedHistories + StressHistories.randomHistories
+    }
 
     firstViolationCheck(
       "6.4.budget", "If a search gives up, the first violation is undecided.",
       steps: 500, mayGiveUp: true
     ) { StressHistories.highlyConcurrent + [StressHistories.swapChain(12)] }
+
+    // The text requires only steps 6.3 and 6.9 to accept an unsorted history.
+    firstViolationCheck("6.4.first", earliestResponse, isReversed: true) { historiesToReverse }
+      .onViolation { throw Advice(note: unsortedNote(about: "firstViolation(in:)")) }
   }
 
   private static func firstViolationCheck(
     _ id: String, _ statement: String, steps: Int = maxSteps, mayGiveUp: Bool = false,
-    histories: @escaping @Sendable () -> [History]
+    isReversed: Bool = false, histories: @escaping @Sendable () -> [History]
   ) -> Check {
     oracleCheck(
       id, statement, calling: "firstViolation(in: history)", steps: steps, mayGiveUp: mayGiveUp,
       summary: { "Your checker \($1 == nil ? "missed a violation" : "blamed the wrong call")." },
-      actual: { try $0.firstViolation(in: $1) },
+      actual: { try $0.firstViolation(in: isReversed ? $1.reversed() : $1) },
       expected: ConsistencyOracle.firstImpossibleOperation,
       // Include the time, because a client can repeat the same operation.
       describe: {
@@ -174,25 +195,24 @@ extension ConsistencyChecks {
   }
 
   static var sequentialConsistencyChecks: [Check] {
-    @Sendable func histories(_ keyCount: Int) -> [History] {
-      HistoryEnumerator.serial(upTo: 4, isSingleWriter: false).filter {
-        Set($0.map(\.key)).count == keyCount
+    @Sendable func completeHistories(hasOneKey: Bool) -> [History] {
+      (HistoryEnumerator.multiWriterHistories + mixedHistories.filter(\.isComplete)).filter {
+        $0.hasOneKey == hasOneKey
       }
     }
+    let programOrder =
+      "A sequentially consistent order must explain every response and keep each client's own "
+      + "order, but it can ignore real time."
     return [
-      searchCheck(
-        "6.5.program-order",
-        "A sequentially consistent order must explain every response and keep each client's own "
-          + "order, but it can ignore real time.", search: .sequentialOrder
-      ) {
-        histories(1) + HistoryEnumerator.sampled(upTo: 4, clients: 2, stalePercent: 30)
+      searchCheck("6.5.program-order", programOrder, search: .sequentialOrder) {
+        completeHistories(hasOneKey: true)
           + [[].then([.put(1, "x", 1)] + (1...20).map { _ in .get(2, "x", 0) })]
           + StressHistories.slowPuts
       },
       searchCheck(
         "6.5.all-keys", "A single order must explain the responses for all keys together.",
         search: .sequentialOrder
-      ) { histories(2) },
+      ) { completeHistories(hasOneKey: false) },
       searchCheck(
         "6.5.pending",
         "An order must explain every response, but pending calls can take effect late or never.",
@@ -200,7 +220,7 @@ extension ConsistencyChecks {
       ) {
         HistoryEnumerator.serial(upTo: 3, isSingleWriter: false).map { history in
           ClientHistory(history.map { $0.isPut && $0.version == 1 ? $0.asPending : $0 }).normalized
-        } + HistoryEnumerator.sampled(upTo: 4, clients: 2, pendingPercent: 40, stalePercent: 30)
+        } + mixedHistories.filter { !$0.isComplete }
       },
       searchCheck(
         "6.5.memoizes", "The search never explores the same state twice.", search: .sequentialOrder,
@@ -211,6 +231,10 @@ extension ConsistencyChecks {
         "A search that exceeds its budget must throw BudgetExceeded instead of guessing.",
         search: .sequentialOrder, steps: 200, mayGiveUp: true
       ) { [Array(1...8), (1...8).reversed()].map(StressHistories.concurrentPuts) },
+      // The text requires only steps 6.3 and 6.9 to accept an unsorted history.
+      searchCheck("6.5.program-order", programOrder, search: .sequentialOrder, isReversed: true) {
+        historiesToReverse
+      }.onViolation { throw Advice(note: unsortedNote(about: "sequentialOrder(of:)")) },
     ]
   }
 
@@ -218,7 +242,7 @@ extension ConsistencyChecks {
     searchCheck(
       "6.9.merged-order", "The per-key orders merge into one order that respects real time.",
       search: .linearizationByKey
-    ) { HistoryEnumerator.overlapping(upTo: 3) + StressHistories.randomHistories }
+    ) { HistoryEnumerator.overlapping(upTo: 3) + mixedHistories + StressHistories.randomHistories }
     searchCheck(
       "6.9.many-keys", "Keys are independent, so each can be searched separately.",
       search: .linearizationByKey, steps: 100_000
@@ -228,5 +252,16 @@ extension ConsistencyChecks {
       "6.9.budget", "If the search for any key throws BudgetExceeded, the error must propagate.",
       search: .linearizationByKey, steps: 2_000, mayGiveUp: true
     ) { StressHistories.highlyConcurrent }
+
+    searchCheck(
+      "6.9.full-budget", "The search for each key gets the full budget.",
+      search: .linearizationByKey, steps: 40
+    ) { [StressHistories.easyKeys(30)] }
+
+    searchCheck(
+      "6.9.unsorted", "A history can list its operations in any order.",
+      search: .linearizationByKey, isReversed: true
+    ) { historiesToReverse }
+    .asNote(ifLegacy: State.self, unsortedNote(about: "search by key"))
   }
 }

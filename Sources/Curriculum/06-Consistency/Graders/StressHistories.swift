@@ -79,6 +79,11 @@ enum StressHistories {
       gets + (isLinearizable ? [] : [.get(1, "k1", count * 2)]))
   }
 
+  /// Returns a serial history in which one client writes each key, and another then reads it.
+  static func easyKeys(_ count: Int) -> [ClientOperation] {
+    [].then((1...count).flatMap { [.put(1, "k\($0)", 1), .get(2, "k\($0)", 1)] })
+  }
+
   /// Returns one concurrent put per client, with consecutive values starting at `earlier + 1`.
   private static func overlappingPuts(
     _ clients: Int, earlierPuts earlier: Int = 0, key: (Int) -> String = { _ in "x" }
@@ -107,9 +112,7 @@ extension [ClientOperation] {
       guard removed.isPut, operation.key == removed.key, operation.version >= removed.version else {
         return operation
       }
-      return operation.isPut
-        ? .put(operation.client, operation.key, operation.version - 1)
-        : .get(operation.client, operation.key, operation.version - 1)
+      return operation.withVersion(operation.version - 1)
     }
     return [].then(remaining)
   }

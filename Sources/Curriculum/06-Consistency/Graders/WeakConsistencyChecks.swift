@@ -12,11 +12,10 @@ extension ConsistencyChecks {
         expected: { ConsistencyOracle.satisfies(guarantee, $0) },
         shrinking: History.removingAndRenumbering,
         histories: {
-          HistoryEnumerator.singleWriterHistories.filter {
-            $0.count < 5 || guarantee == .writesFollowReads
-          }
+          HistoryEnumerator.shortSingleWriterHistories
+            + WeakHistories.nearShortestViolations(of: guarantee)
             + HistoryEnumerator.distantDependencies + HistoryEnumerator.tenVersionHistories
-            + HistoryEnumerator.longCausalHistories
+            + WeakHistories.random(testing: guarantee)
         })
     }
     return [
@@ -39,7 +38,7 @@ extension ConsistencyChecks {
       "Once a client has seen a write, it must also see every write that causally precedes it."
     ) {
       HistoryEnumerator.singleWriterHistories + HistoryEnumerator.distantDependencies
-        + HistoryEnumerator.tenVersionHistories + HistoryEnumerator.longCausalHistories
+        + HistoryEnumerator.tenVersionHistories + WeakHistories.causal
     }
     causalCheck("6.7.transitive", "Causality is transitive: the cause of a cause is also a cause.")
     {
@@ -97,13 +96,14 @@ extension ConsistencyChecks {
     }
     classificationCheck(
       "6.8.budget", "If a search throws BudgetExceeded, strongestModel must propagate the error.",
-      steps: 3, mayGiveUp: true
-    ) { [storeCase(distinguishingHistories[0])] }
+      // Some of these budgets are enough for one search but not for the next.
+      budgets: Array(1...16), mayGiveUp: true
+    ) { distinguishingHistories.prefix(3).map { storeCase($0) } }
     classificationCheck("6.8.weakest", "A store's model is only as strong as its weakest history.")
     {
-      distinguishingHistories.flatMap {
-        [storeCase($0, distinguishingHistories[0]), storeCase(distinguishingHistories[0], $0)]
-      }
+      let broken = History().then([.put(1, "x", 1), .get(2, "x", 0)]).withFinalReads[2]
+      let histories = distinguishingHistories + [broken]
+      return histories.flatMap { first in histories.map { storeCase(first, $0) } }
     }
 
     classificationCheck(
@@ -116,12 +116,13 @@ extension ConsistencyChecks {
   }
 
   private static func classificationCheck(
-    _ id: String, _ statement: String, steps: Int = maxSteps, mayGiveUp: Bool = false,
+    _ id: String, _ statement: String, budgets: [Int] = [maxSteps], mayGiveUp: Bool = false,
     _ stores: @escaping @Sendable () -> [StoreCase],
     matches: @escaping @Sendable (ConsistencyModel, ConsistencyModel) -> Bool = { $0 == $1 }
   ) -> Check {
     makeCheck(
-      id, statement, calling: "strongestModel(of: histories)", steps: steps, mayGiveUp: mayGiveUp,
+      id, statement, calling: "strongestModel(of: histories)", budgets: budgets,
+      mayGiveUp: mayGiveUp,
       cases: stores, history: \.histories[0]
     ) { check, checker, store in
       let actual = try checker.strongestModel(of: store.histories)
