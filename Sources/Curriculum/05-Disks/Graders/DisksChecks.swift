@@ -31,10 +31,10 @@ enum DisksChecks<State: DisksContract>: ClusterGrader {
     case "5.2": decodingHistories
     case "5.3": [changeHistories]
     case "5.4": [replayHistories]
-    case "5.5": persistHistories
+    case "5.5": persistHistories + [persistCostCheck]
     case "5.6": recoveryHistories
     case "5.7": messageHistories
-    case "5.8": leaderDiskChecks + [quorumCheck]
+    case "5.8": leaderDiskChecks + [quorumCheck, submitHistories]
     case "5.9": rewriteHistories
     case "5.10":
       clusterChecks

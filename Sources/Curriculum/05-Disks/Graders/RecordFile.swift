@@ -49,6 +49,14 @@ struct Corruption {
   /// Whether a correct format could be unable to tell this corruption from a torn write.
   private(set) var mayLookTorn: Bool = false
 
+  /// Overwrites every byte of a nonempty file's last record.
+  init(erasingLastRecordOf file: RecordFile, fill: UInt8) {
+    index = file.changes.count - 1
+    record = Array(repeating: fill, count: file.bytes.count - file.offsets[index])
+    description = fill == 0 ? "is all zeros" : "is all ones"
+    allowsAnyError = true
+  }
+
   init?(of file: RecordFile, tornAt length: Int, fill: UInt8, using rng: inout SeededGenerator) {
     let count = file.recordCount(upTo: length)
     guard count > 0 else { return nil }

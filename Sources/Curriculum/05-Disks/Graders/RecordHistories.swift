@@ -91,6 +91,10 @@ extension DisksChecks {
         try await expectError(for: corruption, in: file, tornAt: length, server, history)
       }
     }
+    // Another format may be unable to tell an erased last record from a torn write.
+    guard let last = file.changes.last, await server.usesChapterFormat(for: last) else { return }
+    let erasure = Corruption(erasingLastRecordOf: file, fill: fill)
+    try await expectError(for: erasure, in: file, tornAt: file.bytes.count, server, history)
   }
 
   /// Reads a file whose records are too long for a length field of one or two bytes.
