@@ -8,7 +8,7 @@ internal import Simulator
 /// Histories in which a follower persists and compacts while its disk fails or corrupts its files.
 struct DiskHistory<State: SnapshotsContract> {
 
-  private enum Event: CaseIterable { case vote, put, get, overwrite, apply, applyOne, compact }
+  enum Event: CaseIterable { case vote, put, get, overwrite, apply, applyOne, compact }
 
   let history: RandomHistory
   var harness: ServerHarness<State>
@@ -43,7 +43,7 @@ struct DiskHistory<State: SnapshotsContract> {
     }
   }
 
-  private init(_ history: RandomHistory) {
+  init(_ history: RandomHistory) {
     self.history = history
     folder = SimulatedFolder(simulation: history.simulation)
     harness = ServerHarness(history.simulation, servers: 3, folder: folder) { _, _ in
@@ -58,7 +58,7 @@ struct DiskHistory<State: SnapshotsContract> {
     for event in rng.oneIn(4) ? [.get, .apply, .compact] : events { await perform(event) }
   }
 
-  private mutating func perform(_ event: Event) async {
+  mutating func perform(_ event: Event) async {
     let report = await harness.server.report
     let (term, last) = (report.currentTerm, report.log.lastIndex)
     func send(_ commands: [Command], in term: Term, after index: LogIndex) async {
@@ -113,8 +113,10 @@ struct DiskHistory<State: SnapshotsContract> {
     let rewrite = moments.map(\.operation).first { operation in
       if case .write(let file) = operation { file.hasPrefix("snapshot") } else { false }
     }
+    // The call itself takes a snapshot if one is due.
+    let snapshot = await harness.persistentState.snapshot
     try history.expect(
-      rewrite == nil || state.snapshot != saved.snapshot, .writesOnce,
+      rewrite == nil || snapshot != saved.snapshot, .writesOnce,
       "S1 rewrote its unchanged snapshot.", expected: "writing only the log",
       actual: rewrite?.description ?? "")
     saved = state

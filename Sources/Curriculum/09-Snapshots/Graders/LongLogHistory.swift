@@ -43,6 +43,29 @@ struct LongLogHistory<State: SnapshotsContract> {
     }
   }
 
+  /// Tests the policy on a store with one key. `LogFixture`'s sessions make its store much larger.
+  static var oneKeyCheck: Check {
+    let check = Check.randomHistories(
+      step: "9.3", "The rules so far hold for a store with one key.", call: Check.wholeServer,
+      count: 1, length: 1
+    ) { history in
+      let run = Self(history)
+      let count = 400
+      history.record("S1 applies \(count) puts to one key, taking each snapshot that's due")
+      var snapshotCount = 0
+      for number in 1...count {
+        await run.harness.applyPut()
+        if await run.takeSnapshotIfDue() { snapshotCount += 1 }
+        if number.isMultiple(of: 100) { await Task.yield() }
+      }
+      try run.expectFewSnapshots(snapshotCount, entryCount: count)
+    }
+    return check.asNote(
+      ifLegacy: State.self,
+      "when the store has only one key, your server takes more than one snapshot per 20 entries. "
+        + "Add a constant to the threshold.")
+  }
+
   private init(_ history: RandomHistory) {
     self.history = history
     let folder = SimulatedFolder(simulation: history.simulation)
@@ -224,7 +247,11 @@ struct LongLogHistory<State: SnapshotsContract> {
       if await takeSnapshotIfDue() { snapshotCount += 1 }
       if applied.isMultiple(of: 100) { await Task.yield() }
     }
-    let limit = count / 20 + 1
+    try expectFewSnapshots(snapshotCount, entryCount: count)
+  }
+
+  private func expectFewSnapshots(_ snapshotCount: Int, entryCount: Int) throws {
+    let limit = entryCount / 20 + 1
     try history.expect(
       snapshotCount <= limit, .worthIt, "S1 took too many snapshots.",
       expected: "at most \(limit) snapshots", actual: "\(snapshotCount) snapshots")

@@ -16,6 +16,17 @@ extension SnapshotsChecks {
       try await stores.run()
     }
   }
+
+  /// Histories that start with a full session table. Registering is slow then, so there are few.
+  static var fullTableSerialization: Check {
+    .randomHistories(
+      step: "9.1", "A store can be serialized and restored before and after it evicts sessions.",
+      call: "Store(serialized: store.serialize())", count: 2, length: 12
+    ) { history in
+      var stores = StorePair<State.Store>(history, startsFull: true)
+      try await stores.run()
+    }
+  }
 }
 
 /// Two stores that apply the same commands. Only one of them is ever serialized and restored.
@@ -47,22 +58,25 @@ private struct StorePair<Store: SnapshottableStateMachine> {
   private var sentCommands: [SessionCommand] = []
   private let keys: [String], values: [String], events: [Event]
   private let testsEviction: Bool, isCrowded: Bool
+  private let startsFull: Bool
   /// The property to blame from now on, whatever the command.
   private var suspect: RandomHistory.Property?
 
-  init(_ history: RandomHistory) {
+  init(_ history: RandomHistory, startsFull: Bool = false) {
     var setup = history.setup
     self.history = history
+    self.startsFull = startsFull
     keys = ["x"] + (0..<setup.int(in: 0...3)).map { _ in setup.pick(from: Self.awkwardStrings) }
     values = ["1"] + (0..<3).map { _ in setup.pick(from: Self.awkwardStrings) }
     events =
       setup.weighted(Event.allCases, by: 0, 1, 3) + [.register, .command, .command, .restore]
-    testsEviction = setup.oneIn(8)
-    isCrowded = setup.oneIn(30)
+    testsEviction = setup.oneIn(8) && !startsFull
+    isCrowded = setup.oneIn(30) && !startsFull
   }
 
   mutating func run() async throws {
     if isCrowded { try addCrowd() }
+    if startsFull { try await fillSessionTable() }
     for var rng in history.events {
       // A large store is slow to restore, and a long job would be mistaken for an infinite loop.
       await Task.yield()
@@ -104,6 +118,20 @@ private struct StorePair<Store: SnapshottableStateMachine> {
     }
     try register()
     if isCrowded { try await addKeys(2 * Self.maxSessions) }
+  }
+
+  /// Restores the store when its session table is exactly full, and again after evictions.
+  private mutating func fillSessionTable() async throws {
+    for count in [Self.maxSessions, 2] {
+      history.record("\(count) clients register")
+      for number in 1...count {
+        guard case .registered(let id) = try register() else { continue }
+        // Follow the oldest clients, which are the next to be evicted, and the newest.
+        if number <= 5 || number == count { clients.append(Client(id: id)) }
+      }
+      await Task.yield()
+      try restore()
+    }
   }
 
   /// Breaks a format that limits the number of keys. Only the sessions have a limit.
