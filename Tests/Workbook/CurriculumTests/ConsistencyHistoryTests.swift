@@ -25,8 +25,8 @@ import Testing
     expectSame(HistorySpace.twoOperations, naive.map(renamed))
   }
 
-  @Test func `every history of three operations on one key and two values is graded`() {
-    let calls = Call.all(keys: ["p"], values: ["a", "b"])
+  @Test func `every history of three operations on one key and one value is graded`() {
+    let calls = Call.all(keys: ["p"], values: ["a"])
     let naive = product([calls, calls, calls]).map { script in
       renamed([].then(script.map { $0.performed(by: 1, during: 0...0) })).map(Call.init)
     }
@@ -61,7 +61,9 @@ import Testing
   }
 
   @Test func `random histories keep the promises of step 6.1`() {
-    for history in ShortHistories.sample { #expect(isWellFormed(history), "\(history)") }
+    for history in ShortHistories.sample + ShortHistories.smallSample {
+      #expect(isWellFormed(history), "\(history)")
+    }
   }
 
   @Test(arguments: SessionGuarantee.allCases)

@@ -26,7 +26,7 @@ import Testing
   @Test func `the oracle and brute force agree on every kind of operation`() {
     let histories =
       HistorySpace.oneOperation + sample(HistorySpace.twoOperations, every: 3)
-      + sample(HistorySpace.threeOperations, every: 31)
+      + sample(HistorySpace.threeOperations, every: 11)
       + ShortHistories.sample.filter { $0.count <= 5 }
     for history in histories {
       let isLinearizable = BruteForceSearch.hasValidOrder(of: history) {

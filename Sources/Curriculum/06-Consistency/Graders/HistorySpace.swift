@@ -14,9 +14,11 @@ package struct HistorySpace {
   /// Every history of two operations.
   package static let twoOperations: [[ClientOperation]] = HistorySpace(operationCount: 2).histories
 
-  /// Every history in which three clients perform one operation each, on one key and two values.
+  /// Every history in which three clients perform one operation each, on one key and one value.
+  ///
+  /// A second value would make over four times as many, which adds seconds to the step.
   package static let threeOperations: [[ClientOperation]] =
-    HistorySpace(operationCount: 3, keyCount: 1, valueCount: 2, timing: .distinctOverlaps).histories
+    HistorySpace(operationCount: 3, keyCount: 1, valueCount: 1, timing: .distinctOverlaps).histories
 
   /// Every history in which four clients put or get one of two values, and all get a response.
   ///

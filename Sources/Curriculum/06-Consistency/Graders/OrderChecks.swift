@@ -59,8 +59,8 @@ extension ConsistencyChecks {
 
   /// Orders to validate. Some contradict their timestamps, which must make no difference.
   private static var orders: [History] {
-    let histories = HistorySpace.twoOperations + ShortHistories.sample
-    return HistorySpace.oneOperation + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false)
-      + histories.flatMap { [$0, $0.reversed()] }
+    HistorySpace.oneOperation + HistorySpace.twoOperations
+      + HistoryEnumerator.serial(upTo: 3, isSingleWriter: false)
+      + ShortHistories.smallSample.flatMap { [$0, $0.reversed()] }
   }
 }

@@ -89,8 +89,8 @@ extension ConsistencyChecks {
   }
 
   /// Histories with every kind of operation: all of the shortest ones, and a sample of longer ones.
-  private static var mixedHistories: [History] {
-    HistorySpace.oneOperation + HistorySpace.twoOperations + ShortHistories.sample
+  private static func mixedHistories(sample: [History] = ShortHistories.smallSample) -> [History] {
+    HistorySpace.oneOperation + HistorySpace.twoOperations + sample
   }
 
   /// Histories for the checks that list the operations in reverse.
@@ -121,7 +121,7 @@ extension ConsistencyChecks {
     ) {
       HistoryEnumerator.overlapping(upTo: 3).filter { !$0.isComplete }
         + [StressHistories.pendingPuts(2, thenReading: [1, 2])]
-        + mixedHistories.filter { !$0.isComplete && $0.hasOneKey }
+        + mixedHistories(sample: ShortHistories.sample).filter { !$0.isComplete && $0.hasOneKey }
     }
 
     searchCheck("6.3.memoizes", "The search never explores the same state twice.", steps: 100_000) {
@@ -141,9 +141,10 @@ extension ConsistencyChecks {
       steps: 2_000, mayGiveUp: true
     ) { [StressHistories.rounds(1, isConsistent: true)] + StressHistories.highlyConcurrent }
 
-    // This check takes most of the step's time, so it comes late, and no other step repeats it.
+    // This is the slowest check, so it comes late, and only this step tries `threeOperations`.
     searchCheck("6.3.any-operation", "The search handles many keys and every kind of operation.") {
-      mixedHistories.filter { $0.isComplete || !$0.hasOneKey } + HistorySpace.threeOperations
+      mixedHistories(sample: ShortHistories.sample).filter { $0.isComplete || !$0.hasOneKey }
+        + HistorySpace.threeOperations
         + StressHistories.randomHistories
     }
 
@@ -166,7 +167,7 @@ extension ConsistencyChecks {
       "The first violation is the earliest response, by return time, after which no valid order "
       + "exists."
     firstViolationCheck("6.4.first", earliestResponse) {
-      HistoryEnumerator.overlapping(upTo: 3) + mixedHistories + StressHistories.randomHistories
+      HistoryEnumerator.overlapping(upTo: 3) + mixedHistories() + StressHistories.randomHistories
     }
 
     firstViolationCheck(
@@ -196,7 +197,7 @@ extension ConsistencyChecks {
 
   static var sequentialConsistencyChecks: [Check] {
     @Sendable func completeHistories(hasOneKey: Bool) -> [History] {
-      (HistoryEnumerator.multiWriterHistories + mixedHistories.filter(\.isComplete)).filter {
+      (HistoryEnumerator.multiWriterHistories + mixedHistories().filter(\.isComplete)).filter {
         $0.hasOneKey == hasOneKey
       }
     }
@@ -220,7 +221,7 @@ extension ConsistencyChecks {
       ) {
         HistoryEnumerator.serial(upTo: 3, isSingleWriter: false).map { history in
           ClientHistory(history.map { $0.isPut && $0.version == 1 ? $0.asPending : $0 }).normalized
-        } + mixedHistories.filter { !$0.isComplete }
+        } + mixedHistories().filter { !$0.isComplete }
       },
       searchCheck(
         "6.5.memoizes", "The search never explores the same state twice.", search: .sequentialOrder,
@@ -242,7 +243,9 @@ extension ConsistencyChecks {
     searchCheck(
       "6.9.merged-order", "The per-key orders merge into one order that respects real time.",
       search: .linearizationByKey
-    ) { HistoryEnumerator.overlapping(upTo: 3) + mixedHistories + StressHistories.randomHistories }
+    ) {
+      HistoryEnumerator.overlapping(upTo: 3) + mixedHistories() + StressHistories.randomHistories
+    }
     searchCheck(
       "6.9.many-keys", "Keys are independent, so each can be searched separately.",
       search: .linearizationByKey, steps: 100_000

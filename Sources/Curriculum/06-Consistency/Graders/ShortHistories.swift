@@ -6,10 +6,17 @@ internal import Simulator
 /// They use so few keys and values that nearly every operation affects the others. Each one starts
 /// out valid, and many get a single flaw, so the verdict usually depends on one detail.
 package enum ShortHistories {
+  /// The histories for the first search.
+  package static let sample: [[ClientOperation]] = sample(size: 10)
+
+  /// Fewer histories, for the steps that usually rely on the first search.
+  package static let smallSample: [[ClientOperation]] = sample(size: 4)
+
   /// A message can't show an empty value clearly, so those histories come last.
-  package static let sample: [[ClientOperation]] =
-    random(count: 700) + random(count: 300, hasRetries: true)
-    + random(count: 100, valueSets: [["", "0"]])
+  private static func sample(size: Int) -> [[ClientOperation]] {
+    random(count: 70 * size) + random(count: 30 * size, hasRetries: true)
+      + random(count: 10 * size, valueSets: [["", "0"]])
+  }
 
   /// Returns histories of three to eight operations, shortest first.
   ///

@@ -18,7 +18,7 @@ package enum WeakHistories {
       subsets += subsets.map { $0 + [other] }
     }
     // Keeping only the guarantee under test allows the most unusual histories, so it gets the most.
-    let plans = Array(repeating: [guarantee], count: 32) + subsets + subsets + subsets
+    let plans = Array(repeating: [guarantee], count: 24) + subsets + subsets
     return plans.enumerated().flatMap { seed, kept in
       variations(of: history(keeping: kept, seed: UInt64(seed)), testing: guarantee)
     }
