@@ -110,5 +110,7 @@ extension TasksChecks {
       ifLegacy: State.self,
       "a load can return an earlier load's result, although the file has changed since."
     ).asEngine()
+
+    ReadHistory<State>.check(.load, step: "1.4", section: "chapter 1, Wrapping blocking calls")
   }
 }

@@ -79,6 +79,7 @@ extension TasksChecks {
     }
 
     canceledReadsCheck("1.2.cancelled") { try await $0.readConcurrently("a", "b", "c") }
+    ReadHistory<State>.check(.readConcurrently, step: "1.2", section: "chapter 1, Concurrent reads")
   }
 
   /// Checks that every read started at 0 s, and that the call ended when the slowest read did.

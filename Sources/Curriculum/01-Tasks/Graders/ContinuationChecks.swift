@@ -127,6 +127,62 @@ extension TasksChecks {
           })
       }
     }.asEngine()
+
+    futureHistories
+  }
+
+  private static var futureHistories: Check {
+    histories(
+      "1.6", "After any series of calls, every task gets the first value, whatever that value is.",
+      section: "chapter 1, Continuations", call: "value() or fulfill(with:)", count: 60, length: 10
+    ) { history, property, env in
+      let state = env.makeState(State.self)
+      let received = SharedVariable<[Int]>([])
+      var waiters: [Task<Void, Never>] = []
+      var firstValue: Int?
+      for var rng in history.events {
+        switch rng.int(in: 1...8) {
+        case 1...3:
+          let count: Int = rng.oneIn(20) ? 130 : rng.pick(1, 1, 2)
+          history.record(count == 1 ? "a task calls value()" : "\(count) tasks call value()")
+          for _ in 1...count {
+            waiters.append(
+              Task {
+                let value: Int = await state.value()
+                received.value.append(value)
+              })
+          }
+        case 4...6:
+          let number: Int = rng.pick(0, 0, -1, 7, 8, .min, .max)
+          history.record("fulfill(with: \(number))")
+          let isFirst: Bool = await state.fulfill(with: number)
+          try history.expect(
+            property.suspecting(["fulfill"]), "Only the first call to fulfill should return true.",
+            equal: ComparedValue("returns", expected: firstValue == nil, actual: isFirst))
+          firstValue = firstValue ?? number
+        case 7 where !waiters.isEmpty:
+          history.record("a task that called value() is canceled")
+          rng.pick(from: waiters).cancel()
+        default:
+          history.record("a day passes")
+          try await env.clock.sleep(for: .seconds(86_400))
+        }
+        await env.waitUntilIdle()
+        try history.expect(
+          property, "value() should return as soon as the value is set, and no sooner.",
+          equal: ComparedValue(
+            "calls that returned:", expected: firstValue == nil ? 0 : waiters.count,
+            actual: received.value.count))
+        guard let firstValue, let other = received.value.first(where: { $0 != firstValue }) else {
+          continue
+        }
+        try history.expect(
+          property, "A task didn't get the value that was set first.",
+          equal: ComparedValue("returns", expected: firstValue, actual: other))
+      }
+      // The runtime prints a warning about every continuation that's never resumed.
+      _ = await state.fulfill(with: 7)
+    }
   }
 
   private static func describeFirst(of received: TimedValues<Int>) -> String {

@@ -180,6 +180,84 @@ extension TasksChecks {
         }
       }
     }.asNote(ifLegacy: State.self, "Your countdown waits after 0. Finish the stream right away.")
+
+    countdownHistories
+    zeroIntervalCheck
+
+    Check(
+      "1.7.cost", "Code that holds on to finished countdowns passes with a note.",
+      call: "countdown(from: 1, every: .seconds(1))"
+    ) { check in
+      try runScenario(seeds: 1) { state, _ in
+        try await check.noteGrowth(of: state, "while 60 countdowns ran to their end") {
+          for _ in 1...60 { for await _ in await state.countdown(from: 1, every: .seconds(1)) {} }
+        }
+      }
+    }
+  }
+
+  private static var countdownHistories: Check {
+    histories(
+      "1.7", "Every countdown keeps to its own schedule, whatever countdowns came before it.",
+      section: "chapter 1, Async streams", call: "countdown(from:every:)", count: 25, length: 6
+    ) { history, property, env in
+      let state = env.makeState(State.self)
+      var verifications: [() async throws -> Void] = []
+      for var rng in history.events {
+        try await env.clock.sleep(for: .seconds(rng.pick(0, 0, 1, 20)))
+        let start: Int = rng.pick(-7, -1, 0, 1, 1, 3, 3, 12)
+        let interval: Duration = rng.pick(
+          .seconds(1), .seconds(1), .microseconds(500), .milliseconds(1_500), .seconds(3_600))
+        let limit: Int = rng.pick(1, 2, .max, .max, .max)
+        let call = "countdown(from: \(start), every: \(format(interval)))"
+        let startTime: Duration = env.now
+        history.record(
+          "at \(format(startTime)), \(call)" + (limit < .max ? ", abandoned after \(limit)" : ""))
+        let numbers = TimedValues<Int>(env)
+        let consumer = Task {
+          for await number in await state.countdown(from: start, every: interval) {
+            numbers.add(number)
+            // A countdown that goes past 0 may never end.
+            if numbers.values.count == limit || number < 0 { break }
+          }
+        }
+        verifications.append {
+          await consumer.value
+          let expected: [Int] = start < 0 ? [] : Array((0...start).reversed().prefix(limit))
+          try history.expect(
+            property, "\(call) yielded the wrong numbers.",
+            equal: ComparedValue("yields", expected: expected, actual: numbers.values))
+          try history.expect(
+            property, "The numbers from \(call) didn't arrive on schedule.",
+            equal: ComparedValue(
+              "at", expected: expected.indices.map { startTime + interval * $0 },
+              actual: numbers.times
+            ) { list($0.map(format)) })
+        }
+      }
+      for verify in verifications { try await verify() }
+    }
+  }
+
+  /// A wrong order gets only a note, since the chapter doesn't cover numbers that are due at once.
+  private static var zeroIntervalCheck: Check {
+    Check(
+      "1.7.zero-interval", "Even with an interval of zero, the stream yields start and finishes.",
+      call: "countdown(from: 3, every: .zero)"
+    ) { check in
+      try check.runOnce { simulation in
+        let env = TasksEnvironment(simulation)
+        let numbers = TimedValues<Int>(env)
+        let stream = await env.makeState(State.self).countdown(from: 3, every: .zero)
+        await consume(stream, env: env, into: numbers).value
+        try check.expect(
+          numbers.values.first == 3, "The countdown from 3 didn't begin with 3.",
+          expected: "yields [3, 2, 1, 0]", actual: "yields \(numbers.values)")
+        guard numbers.values != [3, 2, 1, 0] else { return }
+        throw Advice(
+          note: "with an interval of zero, your countdown from 3 yields \(numbers.values).")
+      }
+    }
   }
 
   /// Starts a task that reads each number from the stream as soon as it arrives.

@@ -91,6 +91,9 @@ extension TasksChecks {
           ComparedValue("reads", expected: [], actual: env.reads.map(\.name)))
       }
     }
+
+    ReadHistory<State>.check(
+      .readSequentially, step: "1.1", section: "chapter 1, Sequential awaits")
   }
 
   /// Checks that two concurrent calls and a later call each read and return their own files.

@@ -162,6 +162,51 @@ extension TasksChecks {
     slowPieceCheck.asNote(
       ifLegacy: State.self,
       "One slow piece leaves your other workers idle. Start a piece whenever a worker is free.")
+
+    jobHistories
+  }
+
+  private static var jobHistories: Check {
+    histories(
+      "1.10", "The same rules hold for any number of pieces and workers, whichever part fails.",
+      section: "chapter 1, Amdahl's law", call: "measuredSpeedup(of: job, workers: n)", count: 15,
+      length: 5
+    ) { history, property, env in
+      let state = env.makeState(State.self)
+      for var rng in history.events {
+        let pieces: Int = rng.oneIn(8) ? 40 : rng.pick(0, 1, 1, 2, 3, 4, 6, 9)
+        let workers: Int = max(1, rng.pick(1, 2, 3, pieces - 1, pieces, pieces + 1))
+        var job = SimulatedJob(env: env, pieces: pieces)
+        history.record("measuredSpeedup with pieces: \(pieces), workers: \(workers)")
+        if pieces > 0, rng.oneIn(3) {
+          let piece: Int = rng.pick(0, pieces / 2, pieces - 1)
+          let run: Int = rng.int(in: 1...2)
+          job.failing = (piece, run)
+          history.record("piece \(piece) fails in run \(run)")
+        }
+        let outcome = await env.outcome { [job] in
+          try await state.measuredSpeedup(of: job, workers: workers)
+        }
+        if let failing = job.failing {
+          let error: WorkbookError = SimulatedJob.error(forPiece: failing.piece)
+          try history.expect(
+            outcome.error as? WorkbookError == error, property.suspecting(jobFunctions),
+            "A piece failed, but the caller didn't get its error.", expected: "throws \(error)",
+            actual: outcome.summary)
+          continue
+        }
+        // The serial part takes as long as two pieces.
+        let expected = Double(2 + pieces) / Double(2 + (pieces + workers - 1) / workers)
+        let isClose: Bool? = try? abs(outcome.result.get() - expected) <= 1e-9
+        try history.expect(
+          isClose == true, property.suspecting(jobFunctions), "The speedup is wrong.",
+          [Fact("job", "a 500 ms serial part, and pieces of 250 ms each")],
+          expected: "returns \(expected)", actual: outcome.summary)
+        try history.expect(
+          property.suspecting(jobFunctions), "The job didn't run twice in full.",
+          equal: ComparedValue("parts run:", expected: 2 * (1 + pieces), actual: job.parts.count))
+      }
+    }
   }
 
   /// Rejects batches and fixed assignments, which keep the workers busy only if pieces are equal.

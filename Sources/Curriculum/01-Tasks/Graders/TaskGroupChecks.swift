@@ -102,5 +102,6 @@ extension TasksChecks {
     }
 
     canceledReadsCheck("1.3.cancelled") { try await $0.readAll(["a", "b", "c"]) }
+    ReadHistory<State>.check(.readAll, step: "1.3", section: "chapter 1, Task groups")
   }
 }

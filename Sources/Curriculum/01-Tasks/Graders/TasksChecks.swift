@@ -50,6 +50,19 @@ enum TasksChecks<State: TasksContract>: SimulationProvider {
     }
   }
 
+  /// Returns a check of random histories that all test one statement.
+  static func histories(
+    _ step: StepID, _ statement: String, section: String, call: String, count: Int, length: Int,
+    _ body:
+      @escaping @Sendable (RandomHistory, RandomHistory.Property, TasksEnvironment) async throws ->
+      Void
+  ) -> Check {
+    let property = RandomHistory.Property(statement, section: section)
+    return .randomHistories(step: step, statement, call: call, count: count, length: length) {
+      try await body($0, property, TasksEnvironment($0.simulation))
+    }
+  }
+
   static func format(_ time: Duration) -> String { ResultFormatter.describe(time) }
 
   /// Joins names into a list such as "a", "a and b", or "a, b, and c".

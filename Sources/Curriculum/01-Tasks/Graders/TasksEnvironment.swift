@@ -75,7 +75,14 @@ extension TasksEnvironment: AsyncFileSystem {
     return Self.fileContents(name)
   }
 
-  static func fileContents(_ name: String) -> String { "contents of \(name)" }
+  /// Returns a file's contents. The file "empty" has none, and "copy" has the same as "a".
+  static func fileContents(_ name: String) -> String {
+    switch name {
+    case "empty": ""
+    case "copy": "contents of a"
+    default: "contents of \(name)"
+    }
+  }
 }
 
 extension TasksEnvironment: BlockingDisk {
@@ -90,7 +97,9 @@ extension TasksEnvironment: BlockingDisk {
   func createFile(_ name: String) { missingFiles.value.remove(name) }
 
   /// Differs from `fileContents`, to catch code that reads from `files` instead of `disk`.
-  static func diskContents(_ name: String) -> String { "\(name) from the disk" }
+  static func diskContents(_ name: String) -> String {
+    name == "empty" ? "" : "\(name) from the disk"
+  }
 }
 
 extension TasksEnvironment: BlockingExecutor {

@@ -181,6 +181,61 @@ extension TasksChecks {
         try await checkCancellation(TasksEnvironment($0), $1, check)
       }
     }.asEngine()
+
+    timeoutHistories
+  }
+
+  private static var timeoutHistories: Check {
+    histories(
+      "1.8",
+      "In any series of calls, each runs its operation once and ends with it or at the timeout.",
+      section: "chapter 1, Timeouts", call: "withTimeout(_:_:)", count: 30, length: 10
+    ) { history, property, env in
+      let state = env.makeState(State.self)
+      var verifications: [() async throws -> Void] = []
+      for var rng in history.events {
+        try await env.clock.sleep(for: .seconds(rng.pick(0, 0, 1, 20)))
+        let limit = Duration.microseconds(
+          rng.pick(0, 500, 250_000, 2_000_000, 2_000_000, 90_000_000))
+        let duration: Duration = rng.pick(.zero, limit / 2, limit + .milliseconds(1), .seconds(600))
+        // At the deadline itself, either outcome is correct.
+        guard duration != limit else { continue }
+        let result: Result<Int?, WorkbookError> = rng.pick(
+          .success(7), .success(0), .success(nil), .failure(.noSuchFile("a")))
+        let ownOutcome = CallOutcome(result: result.mapError { $0 }, time: env.now + duration)
+        let timedOut = CallOutcome<Int?>(result: .failure(TimeoutError()), time: env.now + limit)
+        let expected: CallOutcome<Int?> = duration < limit ? ownOutcome : timedOut
+        let call = "withTimeout(\(format(limit))) at \(format(env.now))"
+        history.record("\(call), whose operation \(ownOutcome.summary) after \(format(duration))")
+        let runCount = SharedVariable(0)
+        let runningCount = SharedVariable(0)
+        let caller = Task {
+          let outcome = await env.outcome {
+            try await state.withTimeout(limit) { () -> Int? in
+              runCount.value += 1
+              runningCount.value += 1
+              defer { runningCount.value -= 1 }
+              if duration > .zero { try await env.clock.sleep(for: duration) }
+              return try result.get()
+            }
+          }
+          return (outcome, runningCount.value)
+        }
+        verifications.append {
+          let (outcome, leftRunning) = await caller.value
+          try history.expect(
+            property, "The call to \(call) didn't end as it should.",
+            equal: ComparedValue("it", expected: expected.summary, actual: outcome.summary),
+            ComparedValue(
+              "ends at", expected: expected.time, actual: outcome.time, describe: format),
+            ComparedValue("operations still running:", expected: 0, actual: leftRunning))
+          try history.expect(
+            runCount.value <= 1, property, "The call to \(call) repeated its operation.",
+            expected: "runs once", actual: "runs \(runCount.value) times")
+        }
+      }
+      for verify in verifications { try await verify() }
+    }
   }
 
   private static func checkCancellation(

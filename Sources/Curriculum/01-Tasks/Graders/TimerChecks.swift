@@ -5,108 +5,38 @@ internal import Simulator
 /// Step 1.9: a timer that can be stopped and restarted.
 extension TasksChecks {
   @Checks static var timerChecks: [Check] {
-    Checks.defaults(
-      call: "startTimer(.seconds(3)) { … }", section: "chapter 1, A restartable timer")
+    Checks.defaults(call: "startTimer(.seconds(3)) { … }", section: TimerStage.section)
 
-    Check("1.9.fires-once", "The action runs once, one timeout after the timer starts.") { check in
-      try runScenario(seeds: 3) { state, env in
-        let recorder = ActionRecorder(env)
-        await state.startTimer(.seconds(3), recorder.action, recordingIn: env)
-        try await env.clock.sleep(for: .seconds(10))
-        try recorder.expectFirings(
-          at: [.seconds(3)], check, "A 3 s timer was started at 0 s and left running.")
-      }
-      // Use an irregular timeout, so that code that polls the clock can't pass by luck.
-      try runScenario(seeds: 3) { state, env in
-        let recorder = ActionRecorder(env)
-        let timeout = Duration.microseconds(1_234_567)
-        await state.startTimer(timeout, recorder.action, recordingIn: env)
-        try await env.clock.sleep(for: .seconds(10))
-        try recorder.expectFirings(
-          at: [timeout], check, "A \(format(timeout)) timer was started at 0 s and left running.")
+    timerHistories(.start, count: 12, length: 4)
+    timerHistories(.restart, count: 15, length: 10)
+
+    // A history couldn't say which call crashed.
+    Check("1.9.stop", TimerStage.stop.statement, call: "stopTimer(), with no timer running,") { _ in
+      try runScenario(seeds: 1) { state, _ in
+        await state.stopTimer()
+        await state.startTimer(.seconds(3)) {}
+        for _ in 1...2 { await state.stopTimer() }
       }
     }
 
-    Check(
-      "1.9.restart",
-      "The action runs one timeout after the last restart.",
-      call: "restartTimer()"
-    ) { check in
-      try runScenario(seeds: 3) { state, env in
-        let recorder = ActionRecorder(env)
-        await state.startTimer(.seconds(3), recorder.action, recordingIn: env)
-        for _ in 1...3 {
-          try await env.clock.sleep(for: .seconds(2))
-          await state.restartTimer(recordingIn: env)
-        }
-        try await env.clock.sleep(for: .seconds(20))
-        try recorder.expectFirings(
-          at: [.seconds(9)], check, "A 3 s timer was started at 0 s and restarted at 2, 4, and 6 s."
-        )
-      }
-    }
+    timerHistories(.stop, count: 15, length: 10)
+    timerHistories(.replace, count: 30, length: 16)
+    timerRaceChecks
+    timerHistories(.callFromAction, count: 30, length: 16)
+    timerHistories(.restartWhenIdle, count: 30, length: 16)
+    timerHistories(.anything, count: 300, length: 30)
+    timerCostCheck
+  }
 
-    Check("1.9.stop", "The action never runs after stopTimer() returns.", call: "stopTimer()") {
-      check in
-      try runScenario(seeds: 3) { state, env in
-        let recorder = ActionRecorder(env)
-        await state.startTimer(.seconds(3), recorder.action, recordingIn: env)
-        try await env.clock.sleep(for: .seconds(2))
-        await state.stopTimer(recordingIn: env)
-        try await env.clock.sleep(for: .seconds(20))
-        try recorder.expectFirings(at: [], check, "A 3 s timer was stopped after 2 s.")
-        // Stopping a timer that isn't running must be harmless.
-        await state.stopTimer(recordingIn: env)
-        await env.makeState(State.self).stopTimer()
-      }
-    }
+  private static func timerHistories(_ stage: TimerStage, count: Int, length: Int) -> Check {
+    .randomHistories(
+      step: "1.9", TimerStage.anything.statement, call: "The timer in a random history",
+      count: count, length: length, properties: [stage.property, TimerStage.onTheActor]
+    ) { try await TimerHistory<State>($0, stage: stage).run() }
+  }
 
-    Check(
-      "1.9.replaces",
-      "A new timer replaces the previous timer, even if that timer has stopped or fired.",
-      call: "startTimer(.seconds(3)) { … }, called again,"
-    ) { check in
-      try runScenario(seeds: 3) { state, env in
-        let old = ActionRecorder(env, lane: "old action")
-        let new = ActionRecorder(env)
-        await state.startTimer(.seconds(5), old.action, recordingIn: env)
-        try await env.clock.sleep(for: .seconds(1))
-        await state.startTimer(.seconds(3), new.action, recordingIn: env)
-        try await env.clock.sleep(for: .seconds(1))
-        await state.restartTimer(recordingIn: env)
-        try await env.clock.sleep(for: .seconds(8))
-        try old.expectFirings(at: [], check, "A 5 s timer was replaced after 1 s.")
-        try new.expectFirings(
-          at: [.seconds(5)], check,
-          "A running timer was replaced at 1 s by a 3 s timer, which was restarted at 2 s.")
-        await state.startTimer(.seconds(3), new.action, recordingIn: env)
-        try await env.clock.sleep(for: .seconds(10))
-        try new.expectFirings(
-          at: [.seconds(5), .seconds(13)], check,
-          "A timer fired at 5 s, and a new 3 s timer was started at 10 s.")
-        await state.startTimer(.seconds(3), old.action, recordingIn: env)
-        await state.stopTimer(recordingIn: env)
-        await state.startTimer(.seconds(3), new.action, recordingIn: env)
-        try await env.clock.sleep(for: .seconds(10))
-        try new.expectFirings(
-          at: [.seconds(5), .seconds(13), .seconds(23)], check,
-          "A timer was stopped at 20 s, and a new 3 s timer was started right after.")
-      }
-    }
-
-    Check("1.9.on-the-actor", "The action runs on the actor, so it can't race with stopTimer().") {
-      check in
-      try runScenario(seeds: 3) { state, env in
-        let ranOffActor = TimedValues<Bool>(env)
-        await state.startTimer(.seconds(3)) { ranOffActor.add(state.isCurrentExecutor == false) }
-        try await env.clock.sleep(for: .seconds(10))
-        try check.expect(
-          !ranOffActor.values.contains(true),
-          "The action ran off the actor, so on real threads it could run after stopTimer().",
-          expected: "runs on the actor", actual: "runs off the actor")
-      }
-    }
-
+  /// These try every schedule of a call that races with the timer, which a history only samples.
+  @Checks private static var timerRaceChecks: [Check] {
     Check(
       "1.9.stop-wins",
       "The action never runs after stopTimer() returns, even if the timeout has just ended.",
@@ -172,55 +102,9 @@ extension TasksChecks {
         try new.expectFirings(at: [.seconds(5)], check, context)
       }
     }
+  }
 
-    Check(
-      "1.9.from-the-action",
-      "The action can start the timer again, and the new timer behaves like any other.",
-      call: "startTimer(.seconds(3)) { startTimer(.seconds(2)) { … } }"
-    ) { check in
-      for isStopped in [false, true] {
-        try runScenario(seeds: 3) { state, env in
-          let recorder = ActionRecorder(env)
-          await state.startTimer(.seconds(3)) {
-            guard state.isCurrentExecutor != false else { return }
-            env.record("first action", "startTimer(2 s)")
-            state.assumeIsolated { $0.startTimer(.seconds(2), recorder.action) }
-          }
-          try await env.clock.sleep(for: .seconds(4))
-          if isStopped {
-            await state.stopTimer(recordingIn: env)
-          }
-          try await env.clock.sleep(for: .seconds(10))
-          let context = "A timer fired at 3 s, and its action started a 2 s timer"
-          try recorder.expectFirings(
-            at: isStopped ? [] : [.seconds(5)], check,
-            context + (isStopped ? ", which was stopped at 4 s." : "."))
-        }
-      }
-    }
-
-    Check(
-      "1.9.restart-when-idle", "restartTimer() also starts a timer that has stopped or fired.",
-      call: "restartTimer()"
-    ) { check in
-      // The legacy contract said that this isn't graded, so a legacy answer may even crash here.
-      guard !(State.self is any LegacyContract.Type) else { return }
-      for isStopped in [true, false] {
-        try runScenario(seeds: 3) { state, env in
-          let recorder = ActionRecorder(env)
-          await state.startTimer(.seconds(3), recorder.action, recordingIn: env)
-          try await env.clock.sleep(for: .seconds(1))
-          if isStopped { await state.stopTimer(recordingIn: env) }
-          try await env.clock.sleep(for: .seconds(4))
-          await state.restartTimer(recordingIn: env)
-          try await env.clock.sleep(for: .seconds(10))
-          try recorder.expectFirings(
-            at: isStopped ? [.seconds(8)] : [.seconds(3), .seconds(8)], check,
-            "A 3 s timer \(isStopped ? "was stopped" : "fired"), and was then restarted at 5 s.")
-        }
-      }
-    }
-
+  private static var timerCostCheck: Check {
     Check(
       "1.9.cost", "A timer that holds on to its old countdowns passes with a note.",
       call: "restartTimer()"
@@ -262,26 +146,6 @@ extension TasksChecks {
     }
     try await env.clock.sleep(for: .seconds(10))
     return count
-  }
-}
-
-/// The timer's methods, with each call added to the timeline that a failure shows.
-extension TasksContract {
-  fileprivate func startTimer(
-    _ timeout: Duration, _ action: @escaping @Sendable () -> Void, recordingIn env: TasksEnvironment
-  ) {
-    env.record("you", "startTimer(\(ResultFormatter.describe(timeout)))")
-    startTimer(timeout, action)
-  }
-
-  fileprivate func restartTimer(recordingIn env: TasksEnvironment) {
-    env.record("you", "restartTimer()")
-    restartTimer()
-  }
-
-  fileprivate func stopTimer(recordingIn env: TasksEnvironment) {
-    env.record("you", "stopTimer()")
-    stopTimer()
   }
 }
 

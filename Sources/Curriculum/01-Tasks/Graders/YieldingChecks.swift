@@ -89,6 +89,50 @@ extension TasksChecks {
         try await checkCancellation(by: $1, TasksEnvironment($0), check)
       }
     }.asEngine()
+
+    sumHistories
+  }
+
+  private static var sumHistories: Check {
+    histories(
+      "1.5", "The same rules hold for any number of chunks, and whatever their results are.",
+      section: "chapter 1, Yielding", call: "sum(chunks)", count: 15, length: 4
+    ) { history, property, env in
+      let state = env.makeState(State.self)
+      for var rng in history.events {
+        let count: Int = rng.oneIn(8) ? rng.pick(70, 250) : rng.int(in: 1...13)
+        let choices: [Int] = rng.pick([0], [5], [0, 1, 1, 7, -1, -20], [3, 1 << 53])
+        let values: [Int] = (1...count).map { _ in rng.pick(from: choices) }
+        let recorder = ChunkRecorder(env: env)
+        let caller = Task { try await state.sum(recorder.chunks(values)) }
+        history.record(
+          "sum of " + (count > 13 ? "\(count) chunks" : "chunks with results \(values)"))
+        if count > maxChunksPerTurn + 1, rng.oneIn(3) {
+          let number: Int = rng.int(in: 1...count - maxChunksPerTurn - 1)
+          history.record("the sum is canceled during chunk \(number)")
+          recorder.onChunk.value[number] = { caller.cancel() }
+          let outcome = CallOutcome(result: await caller.result, time: env.now)
+          let extraCount: Int = recorder.computedCount - number
+          try history.expect(
+            outcome.error is CancellationError && extraCount <= maxChunksPerTurn, property,
+            "The canceled sum didn't throw CancellationError in time.",
+            expected: "throws CancellationError() within \(maxChunksPerTurn) more chunks",
+            actual: "\(outcome.summary) after \(extraCount) more chunks")
+          continue
+        }
+        let outcome = CallOutcome(result: await caller.result, time: env.now)
+        let total: Int = values.reduce(0, +)
+        try history.expect(
+          (try? outcome.result.get()) == total, property, "sum didn't return the right total.",
+          expected: "returns \(total)", actual: outcome.summary)
+        let stretch = recorder.longestUninterruptedRange
+        try history.expect(
+          stretch.count <= maxChunksPerTurn, property,
+          "sum didn't suspend during chunks \(stretch.lowerBound) through \(stretch.upperBound).",
+          expected: "at most \(maxChunksPerTurn) chunks in a row",
+          actual: "\(stretch.count) chunks in a row")
+      }
+    }
   }
 
   /// The maximum number of chunks that `sum` is allowed to compute without suspending.
@@ -147,8 +191,10 @@ private struct ChunkRecorder: Sendable {
   let onChunk = SharedVariable<[Int: @Sendable () -> Void]>([:])
 
   /// Returns chunks with the values 1, 2, 3, …, each of which blocks its thread for 10 ms.
-  func chunks(_ count: Int) -> [any Chunk] {
-    (1...count).map { RecordedChunk(recorder: self, value: $0) }
+  func chunks(_ count: Int) -> [any Chunk] { chunks(Array(1...count)) }
+
+  func chunks(_ values: [Int]) -> [any Chunk] {
+    values.map { RecordedChunk(recorder: self, value: $0) }
   }
 
   var computedCount: Int { jobNumbers.value.count }
