@@ -61,6 +61,7 @@ extension CounterChecks {
     }
 
     lockCancellationChecks
+    LockHistory<State>.check
   }
 
   static var lockCall: String { "acquire()" }

@@ -148,6 +148,8 @@ extension CounterChecks {
           equal: ComparedValue("tasks finished by 2 s:", expected: 2, actual: finishedCount))
       }
     }
+
+    pausingHistories
   }
 
   static func list(_ numbers: [Int]) -> String { numbers.map { "\($0)" }.joined(separator: ", ") }

@@ -158,6 +158,69 @@ extension CounterChecks {
     ) { check in
       try check.runCancelingAtEveryPoint(seeds: 16) { try await checkCanceledAdd($0, $1, check) }
     }.asEngine()
+
+    Check(
+      "2.8.any-samples",
+      "The same rules hold for any samples and totals, including results that are zero, negative, "
+        + "or repeated."
+    ) { check in
+      // Single samples come first, because their failures are easier to read.
+      for (counts, seeds) in [([1], 20), ([2, 3, 4], 20), ([70], 1)] as [([Int], UInt64)] {
+        try check.runSeeds(seeds) { simulation in
+          let ledger = Ledger(simulation, balances: [1: simulation.rng.pick(0, 10), 2: 0])
+          let state = makeState()
+          for _ in 1...3 {
+            try await checkRandomAdds(simulation.rng.pick(from: counts), state, ledger, check)
+          }
+        }
+      }
+    }.asEngine()
+  }
+
+  /// Adds random samples concurrently, each to one of two totals.
+  private static func checkRandomAdds(
+    _ count: Int, _ state: State, _ ledger: Ledger, _ check: CheckContext
+  ) async throws {
+    let simulation: Simulation = ledger.simulation
+    let samples = (1...count).map {
+      SimulatedSample(
+        task: $0, ledger: ledger, value: simulation.rng.pick(0, 0, 1, 7, 7, -7, -20, 1 << 40),
+        duration: .seconds(simulation.rng.int(in: 0...2)), fails: simulation.rng.oneIn(4))
+    }
+    let totals: [Int] = samples.map { _ in simulation.rng.pick(1, 1, 2) }
+    var expected: [Int: Int] = ledger.balances
+    let start: Duration = simulation.now
+    let outcomes = TaskResults<String>()
+    @Sendable func outcome(_ error: (any Error)?, after time: Duration) -> String {
+      "\(error.map { "throws \($0)" } ?? "returns") after \(ResultFormatter.describe(time))"
+    }
+    await runConcurrently(count) { number in
+      {
+        var failure: (any Error)?
+        do {
+          let total = ledger.account(totals[number - 1], task: number)
+          try await state.add(samples[number - 1], to: total)
+        } catch {
+          failure = error
+        }
+        outcomes[number] = outcome(failure, after: simulation.now - start)
+      }
+    }
+    try ledger.expectNoMisuse(check)
+    try ledger.expectNoLocksHeld(check, "Every call has ended, but a lock is still held.")
+    for (sample, total) in zip(samples, totals) {
+      if !sample.fails { expected[total, default: 0] += sample.value }
+      let error: WorkbookError? = sample.fails ? SimulatedSample.evaluationError : nil
+      try check.expect(
+        "Task \(sample.task)'s call should depend only on one evaluation of its own sample.",
+        equal: ComparedValue(
+          "it", expected: outcome(error, after: sample.duration),
+          actual: outcomes[sample.task] ?? "never ends"),
+        ComparedValue("evaluation count", expected: 1, actual: sample.evaluationCount.value))
+    }
+    try check.expect(
+      "The totals don't match the samples that were added to them.",
+      equal: balances(of: ledger, expected: expected))
   }
 
   private static func checkCanceledAdd(

@@ -192,6 +192,8 @@ extension CounterChecks {
           }, ComparedValue("value", expected: 3, actual: value))
       }
     }
+
+    askingHistories
   }
 
   private static func forEachBoundedRun(

@@ -74,6 +74,17 @@ extension CounterChecks {
           "Two servers that share a counter took turns, but issued the wrong tickets.",
           expected: "tickets 1, 2, 3, 4", actual: "tickets \(list(tickets))")
       }
+      for last in [9, 99, 255, 999, 9_999, 65_535, Int(Int32.max)] {
+        try check.runOnce { _ in
+          let mutex = SimulatedMutex()
+          mutex.withLock { $0 = last }
+          let tickets = takeTickets(2, [makeState(tickets: mutex)], mutex)
+          try mutex.expect(
+            tickets == [last + 1, last + 2], check,
+            "Another server had issued \(last) tickets, and this one didn't continue from there.",
+            expected: "tickets \(last + 1), \(last + 2)", actual: "tickets \(list(tickets))")
+        }
+      }
     }
   }
 

@@ -125,6 +125,7 @@ extension CounterChecks {
 
     transferCancellationCheck
     transferAtAnyMomentCheck
+    randomTransfersCheck
   }
 
   static var transferCall: String { "transfer(amount, from: source, to: target)" }
