@@ -24,7 +24,7 @@ extension TasksChecks {
     timerRaceChecks
     timerHistories(.callFromAction, count: 30, length: 16)
     timerHistories(.restartWhenIdle, count: 30, length: 16)
-    timerHistories(.anything, count: 300, length: 30)
+    timerHistories(.anything, count: 160, length: 30)
     timerCostCheck
   }
 

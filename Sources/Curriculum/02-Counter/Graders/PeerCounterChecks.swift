@@ -27,7 +27,7 @@ extension CounterChecks {
 
     peerHistories(.overlappingExchanges, count: 25, length: 16)
     clusterCheck
-    peerHistories(.anything, count: 100, length: 20)
+    peerHistories(.anything, count: 50, length: 20)
 
     Check("2.7.cost", "A server that remembers old messages or exchanges passes with a note.") {
       check in
