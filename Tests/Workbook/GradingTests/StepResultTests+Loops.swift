@@ -2,6 +2,7 @@ import Foundation
 import Testing
 
 @testable import Grading
+@testable import Platform
 @testable import SwiftSource
 
 /// Tests for code that's stopped at an arbitrary point, where the innermost frame may be innocent.

@@ -38,10 +38,13 @@ final class TimerHistory<State: TasksContract>: Sendable {
 
   private var now: Duration { history.simulation.now }
   private var timeLeft: Duration { (model.value.deadline ?? now) - now }
+  /// Whether to end the history early. A correct timer may wake up often while it counts down, and
+  /// would then reach the simulator's limit on steps during a long wait.
+  private var isOverBudget: Bool { history.simulation.steps > 10_000 }
 
   /// Runs on the actor, so that several calls can follow each other before the timer's task runs.
   private func play(on state: isolated State) async throws {
-    for var rng in history.events {
+    for var rng in history.events where !isOverBudget {
       // A basic bug is easier to see if no two calls happen at the same time.
       if stage <= .stop, model.value.wasStarted {
         await wait(for: .seconds(1))
@@ -114,7 +117,7 @@ extension TimerHistory {
     var durations: [Duration] = [.seconds(1), .seconds(1), timeLeft + .seconds(1)]
     if stage == .anything {
       // The next call races with the timer.
-      if rng.oneIn(3) {
+      if rng.oneIn(3), timeLeft <= .seconds(5) {
         try? await history.simulation.clock.sleep(for: timeLeft)
         return
       }
@@ -138,7 +141,7 @@ extension TimerHistory {
       return
     }
     history.record("from \(format(now)), \(calls), every \(format(timeout / 2))")
-    for _ in 1...count {
+    for _ in 1...count where !isOverBudget {
       perform(call, on: state)
       await wait(for: timeout / 2)
       try verify()
@@ -146,12 +149,20 @@ extension TimerHistory {
   }
 
   /// Lets time pass, and then lets a timer that's due at that very moment fire.
+  ///
+  /// A long wait is split into ever longer sleeps, so that it can end early.
   private func wait(for duration: Duration) async {
-    guard violation.value == nil else { return }
     let clock: VirtualClock = history.simulation.clock
-    let task = history.simulation.spawn { try? await clock.sleep(for: duration) }
-    sleeper.value = task
-    await task.value
+    let end: Duration = now + duration
+    var maxSleep: Duration = .seconds(6)
+    repeat {
+      guard violation.value == nil else { return }
+      let length: Duration = min(end - now, maxSleep)
+      let task = history.simulation.spawn { try? await clock.sleep(for: length) }
+      sleeper.value = task
+      await task.value
+      maxSleep *= 8
+    } while now < end && !isOverBudget
     await Simulation.settle()
   }
 

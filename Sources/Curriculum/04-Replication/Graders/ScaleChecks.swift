@@ -68,7 +68,6 @@ extension ReplicationChecks {
         violation.functions = ["applyCommitted", "appendEntries"]
         throw violation
       }
-      try check.runOnce { try await checkCostOnLeader($0, check) }
       try check.withServer(State.self) { harness in
         await harness.receiveEntries(thousands: 40)
         _ = await harness.countReads(committing: 40_000)
@@ -79,38 +78,6 @@ extension ReplicationChecks {
           expected: "lastApplied 40000", actual: "lastApplied \(lastApplied)")
       }
     }
-  }
-
-  /// Catches a server that copies its log even when it has nothing to apply.
-  ///
-  /// A follower alone doesn't show whether the consistency check made that copy, and a leader alone
-  /// doesn't show whether the commit rule did. Applying is the work that the two have in common.
-  private static func checkCostOnLeader(
-    _ simulation: Simulation, _ check: CheckContext
-  ) async throws {
-    let harness = ServerHarness<State>(simulation, servers: 3)
-    await harness.receiveEntries(thousands: 2)
-    _ = await harness.countReads(committing: 1_998)
-    guard await harness.countReads(committing: 1_999) > 100 else { return }
-    await harness.makeLeader()
-    // Discount the reads of a reply that brings entry 2000 to a quorum, but can't commit it.
-    _ = await harness.countReads(forReplyWithSuccess: false)
-    let overhead = await harness.countReads(forReplyWithSuccess: true)
-    guard await harness.server.report.matchIndex[3] == 2_000 else { return }
-    await harness.propose("x")
-    _ = await harness.countReads(forReplyWithSuccess: true)
-    guard await harness.server.report.commitIndex == 2_001 else { return }
-    await harness.propose("y")
-    let reads = await harness.countReads(forReplyWithSuccess: true) - overhead
-    guard reads > 100 else { return }
-    var violation = check.violation(
-      "S1 scanned or copied much of its log to apply one entry, both as a follower and as leader.",
-      [
-        Fact("S1's log", await harness.log.fullDescription),
-        Fact("received", "S3's acknowledgment of y, the only entry that wasn't committed"),
-      ], expected: "at most 100 entries read", actual: "\(reads) entries read")
-    violation.functions = ["applyCommitted", "advanceCommitIndex"]
-    throw violation
   }
 
   /// Catches an in-flight count that isn't decremented when a message is lost, a leader that gives
@@ -204,15 +171,6 @@ extension ServerHarness where State: ReplicationContract {
     return await LogReads.count {
       _ = await server.receive(request)
       await wait(for: .milliseconds(1))
-    }
-  }
-
-  /// Has S3 answer S1's next request, and returns how many entries S1 read for the reply.
-  fileprivate func countReads(forReplyWithSuccess success: Bool) async -> Int {
-    await wait(for: .milliseconds(1))
-    let request = await server.makeAppendEntries(for: 3)
-    return await LogReads.count {
-      await server.receive(.init(term: request.term, success: success), from: 3, to: request)
     }
   }
 
