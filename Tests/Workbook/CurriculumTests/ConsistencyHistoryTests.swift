@@ -69,7 +69,8 @@ import Testing
   @Test(arguments: SessionGuarantee.allCases)
   func `session histories keep the promises of step 6.6`(_ guarantee: SessionGuarantee) {
     let histories =
-      WeakHistories.random(testing: guarantee) + WeakHistories.nearShortestViolations(of: guarantee)
+      WeakHistories.sampled(testing: guarantee)
+      + WeakHistories.nearShortestViolations(of: guarantee)
     for history in histories {
       #expect(isWellFormed(history), "\(history)")
       #expect(
@@ -81,7 +82,7 @@ import Testing
   @Test(arguments: SessionGuarantee.allCases)
   func `a guarantee holds and fails independently of each other one`(_ guarantee: SessionGuarantee)
   {
-    let histories = WeakHistories.random(testing: guarantee)
+    let histories = WeakHistories.sampled(testing: guarantee)
     for other in SessionGuarantee.allCases where other != guarantee {
       let verdicts = histories.map {
         [ConsistencyOracle.satisfies(guarantee, $0), ConsistencyOracle.satisfies(other, $0)]

@@ -24,9 +24,10 @@ import Testing
       let check: String = command.hasPrefix("check ") ? command : "check \(number)"
       let isTested: Bool = entries.contains { entry in
         entry.experiments.contains { $0.command == command }
-          && entry.experiments.contains {
-            $0.command == check && $0.phrases.contains("Next: fix \(step)")
-              && $0.phrases.contains("workbook hint \(step)")
+          && entry.experiments.contains { experiment in
+            let phrases = experiment.phrases.map { $0.components(separatedBy: " || ")[0] }
+            return experiment.command == check && phrases.contains("Next: fix \(step)")
+              && phrases.contains("workbook hint \(step)")
           }
       }
       #expect(isTested, "No entry runs `\(command)`, and expects `\(check)` to lead to \(step).")

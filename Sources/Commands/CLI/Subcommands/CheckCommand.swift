@@ -103,7 +103,7 @@ struct GradeReport: Encodable {
 extension StepResult: Encodable {
   private enum Key: CodingKey {
     case step, title, extra, status, rule, ruleID, section, message, file, line, picture, notes
-    case function, isGuess, suspects, measurement
+    case function, isGuess, suspects
   }
 
   private struct Place: Encodable {
@@ -132,8 +132,7 @@ extension StepResult: Encodable {
     }
     try container.encode(places ?? [], forKey: .suspects)
     try container.encode(violation?.pagePath, forKey: .picture)
-    try container.encode(notes, forKey: .notes)
-    try container.encode(measurement, forKey: .measurement)
+    try container.encode(notes + [measurement].compactMap(\.self), forKey: .notes)
   }
 
   private var message: String? {

@@ -72,7 +72,14 @@ package actor FailureExplainer {
       }
       location = try? await localizer.locate(guess, in: result.step, using: hybrid)
     }
-    guard let location else { return result }
+    guard var location else { return result }
+    // A rule lists carried code first only if it's about an earlier chapter's behavior.
+    let isNamedByRule: Bool =
+      result.violation?.functions.isEmpty == false
+      && location.suspects.first?.key == guess.suspects.first?.key
+    if isNamedByRule, location.owner == nil {
+      location.owner = localizer.earlierChaptersStep(at: location, failing: result.step)
+    }
     result.relocate(to: location)
     if let first = firstFailure, let cause = first.location, cause.isConfirmed,
       location.isConfirmed,

@@ -92,6 +92,15 @@ package struct FaultLocalizer: Sendable {
     return comparison.ownership(of: first).startedWriters
   }
 
+  /// Returns the step that wrote a location's first suspect, if that code was carried here.
+  func earlierChaptersStep(at location: FaultLocation, failing step: Step) -> Step? {
+    guard let first = comparison.members(for: location.suspects).first,
+      let owner = comparison.ownership(of: first).owner(otherThan: step),
+      owner.id.chapter < step.id.chapter
+    else { return nil }
+    return owner
+  }
+
   /// Improves a location by rerunning its check. `launcher` supplies the options of the failed run.
   package func locate(
     _ location: FaultLocation, in step: Step, compiler: SubmissionCompiler?, launcher: StepLauncher

@@ -51,7 +51,7 @@ struct SuspectList {
   /// Returns the learner's own functions and computed properties that a function ran.
   func helpers(of root: Member) -> [Member] {
     comparison.dependencies(of: [root]) { $0.isAdded && mayHaveRun($0) }
-      .filter { !$0.declaration.isStoredProperty }
+      .filter { !$0.declaration.isStoredProperty && $0.declaration.keyword != "case" }
   }
 
   private func mayHaveRun(_ member: Member) -> Bool { trace?.mayHaveRun(member.key) ?? true }

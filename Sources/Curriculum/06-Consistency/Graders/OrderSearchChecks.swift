@@ -96,7 +96,7 @@ extension ConsistencyChecks {
   /// Histories for the checks that list the operations in reverse.
   private static var historiesToReverse: [History] {
     HistoryEnumerator.overlapping(upTo: 2) + [[].then([.put(1, "x", 1), .get(1, "x", 1)])]
-      + ShortHistories.random(count: 60)
+      + ShortHistories.sampled(count: 60)
   }
 
   @Checks static var linearizabilityChecks: [Check] {

@@ -14,8 +14,8 @@ package enum ShortHistories {
 
   /// A message can't show an empty value clearly, so those histories come last.
   private static func sample(size: Int) -> [[ClientOperation]] {
-    random(count: 70 * size) + random(count: 30 * size, hasRetries: true)
-      + random(count: 10 * size, valueSets: [["", "0"]])
+    sampled(count: 70 * size) + sampled(count: 30 * size, hasRetries: true)
+      + sampled(count: 10 * size, valueSets: [["", "0"]])
   }
 
   /// Returns histories of three to eight operations, shortest first.
@@ -23,7 +23,7 @@ package enum ShortHistories {
   /// - Parameters:
   ///   - valueSets: The values that a history may use. They don't have to be numbers.
   ///   - hasRetries: Whether the same write times out again and again, on a single key.
-  static func random(
+  static func sampled(
     count: Int, valueSets: [[String]] = [["1", "2"], ["1", "2", "3"], ["a", "b"]],
     hasRetries: Bool = false
   ) -> [[ClientOperation]] {

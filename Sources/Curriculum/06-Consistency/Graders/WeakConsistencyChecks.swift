@@ -15,7 +15,7 @@ extension ConsistencyChecks {
           HistoryEnumerator.shortSingleWriterHistories
             + WeakHistories.nearShortestViolations(of: guarantee)
             + HistoryEnumerator.distantDependencies + HistoryEnumerator.tenVersionHistories
-            + WeakHistories.random(testing: guarantee)
+            + WeakHistories.sampled(testing: guarantee)
         })
     }
     return [

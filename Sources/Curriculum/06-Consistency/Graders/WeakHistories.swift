@@ -12,7 +12,7 @@ package enum WeakHistories {
 
   /// Returns histories that barely satisfy or barely violate the guarantee, while keeping each
   /// subset of the other three and ignoring the rest.
-  package static func random(testing guarantee: SessionGuarantee) -> [History] {
+  package static func sampled(testing guarantee: SessionGuarantee) -> [History] {
     var subsets: [[SessionGuarantee]] = [[guarantee]]
     for other in SessionGuarantee.allCases where other != guarantee {
       subsets += subsets.map { $0 + [other] }

@@ -18,7 +18,7 @@ extension DiskHistory {
       .randomHistories(
         step: "9.5",
         "However `persist` calls overlap or fail, one that returns has made its state durable.",
-        call: "persist()", count: hasFault ? 30 : 15, length: 10
+        call: Check.wholeServer, count: hasFault ? 30 : 15, length: 10
       ) { history in
         var run = Self(history)
         try await run.overlapCalls(hasFault: hasFault)

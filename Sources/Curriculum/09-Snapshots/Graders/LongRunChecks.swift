@@ -65,7 +65,7 @@ extension SnapshotsChecks {
 }
 
 extension ServerHarness where State: SnapshotsContract {
-  /// Has S2 send and commit one more entry. Every call writes the same key, so the store stays tiny.
+  /// Has S2 send and commit one more entry. It always writes one key, so the store stays tiny.
   func applyPut() async {
     let log = await log
     let entry = LogEntry(term: 1, command: Command("put k1 \(log.lastIndex.next)"))

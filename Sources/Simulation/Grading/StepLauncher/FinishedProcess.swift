@@ -111,7 +111,7 @@ struct FinishedProcess {
             printedLines: latestLines, advice: advice)
         }
         // Whatever was printed before an untouched step's `todo` is from other steps.
-        let isUntouched: Bool = unfinished.id == step.id && unfinished.ownTodo == nil
+        let isUntouched: Bool = unfinished.id == step.id && locator.state(of: step) == .unwritten
         return StepResult(
           step: step, status: .todo, position: position ?? stepPosition,
           diagnosis: .unfinished(unfinished), printedLines: isUntouched ? [] : printedLines(),
