@@ -10,47 +10,7 @@ extension ElectionsChecks {
   @Checks static var voteRequestChecks: [Check] {
     Checks.defaults(call: "electionTimeoutElapsed()", section: "§5.2")
 
-    Check(
-      "3.6.starts-election",
-      "A follower or candidate starts one election each time its timer fires."
-    ) {
-      check in
-      try forEachServer(clusterSizes: 3...3) { servers, id in
-        let saved = id == 1 ? PersistentState(currentTerm: 3, votedFor: 2) : PersistentState()
-        try check.withServer(
-          State.self, servers: servers, id: id, saved: saved,
-          reply: .unreachable(after: .milliseconds(250))
-        ) { harness in
-          var term = saved.currentTerm
-          for round in 1...(id == 1 ? 300 : 30) {
-            // Timeouts count even if the server just got a heartbeat, voted, or stepped down.
-            if round == 3 {
-              await harness.deliver(AppendEntries(term: term, leaderID: harness.peers[0]))
-            } else if round == 5 {
-              await harness.makeLeader()
-              await harness.deliver(
-                RequestVote(term: term.next.next, candidateID: harness.peers[1]))
-              term = await harness.server.report.currentTerm
-            }
-            let before = await harness.server.report
-            await harness.runElection(until: .seconds(round))
-            let report = await harness.server.report
-            term = term.next
-            // Every request has failed by now, so the candidate may have given up and stepped down.
-            try check.expect(
-              report.currentTerm == term && report.role != .leader,
-              report.currentTerm == term
-                ? "\(id) started an election and became the leader, although no peer voted for it."
-                : "\(id)'s election timer fired, but it didn't start exactly one new election.",
-              [
-                Fact("\(id) before", before.shortDescription),
-                Fact("earlier timeouts", "\(round - 1)"),
-              ],
-              expected: "candidate in term \(term)", actual: report.roleAndTerm)
-          }
-        }
-      }
-    }
+    electionsCheck(timeouts: 30)
 
     Check(
       "3.6.peers-only", "A server sends requests only to its peers, and never to itself.",
@@ -247,6 +207,52 @@ extension ElectionsChecks {
               ? "S1 stepped down, then changed its election timer when an old vote request failed."
               : "S1 changed its election timer after S2 denied its vote and S3 timed out.",
             expected: "election timer unchanged", actual: "election timer \(effect)")
+        }
+      }
+    }
+
+    // This comes last, because a server that never stops retrying piles up requests in a long run.
+    electionsCheck(timeouts: 300)
+  }
+
+  private static func electionsCheck(timeouts: Int) -> Check {
+    Check(
+      "3.6.starts-election",
+      "A follower or candidate starts one election each time its timer fires."
+    ) { check in
+      try forEachServer(clusterSizes: 3...3) { servers, id in
+        let saved = id == 1 ? PersistentState(currentTerm: 3, votedFor: 2) : PersistentState()
+        try check.withServer(
+          State.self, servers: servers, id: id, saved: saved,
+          reply: .unreachable(after: .milliseconds(250))
+        ) { harness in
+          var term = saved.currentTerm
+          for round in 1...timeouts {
+            // Timeouts count even if the server just got a heartbeat, voted, or stepped down.
+            if round == 3 {
+              await harness.deliver(AppendEntries(term: term, leaderID: harness.peers[0]))
+            } else if round == 5 {
+              await harness.makeLeader()
+              await harness.deliver(
+                RequestVote(term: term.next.next, candidateID: harness.peers[1]))
+              term = await harness.server.report.currentTerm
+            }
+            let before = await harness.server.report
+            await harness.runElection(until: .seconds(round))
+            let report = await harness.server.report
+            term = term.next
+            // Every request has failed by now, so the candidate may have given up and stepped down.
+            try check.expect(
+              report.currentTerm == term && report.role != .leader,
+              report.currentTerm == term
+                ? "\(id) started an election and became the leader, although no peer voted for it."
+                : "\(id)'s election timer fired, but it didn't start exactly one new election.",
+              [
+                Fact("\(id) before", before.shortDescription),
+                Fact("earlier timeouts", "\(round - 1)"),
+              ],
+              expected: "candidate in term \(term)", actual: report.roleAndTerm)
+          }
         }
       }
     }
