@@ -61,13 +61,14 @@ package struct GradingSession: Sendable {
     let progress = ProgressIndicator("looking for the bug …", console: context.console)
     defer { progress.end() }
     let launcher: StepLauncher = try makeLauncher()
+    let otherSteps = StepFailures(of: submission.chapter, launcher: launcher, known: verdicts)
     let explainer = FailureExplainer(
-      submission, launcher: launcher, context: context, known: verdicts)
+      submission, launcher: launcher, context: context, otherSteps: otherSteps)
     var results: [StepResult] = []
     for verdict in verdicts { results.append(await explainer.explain(verdict)) }
     guard isSingleStep else { return results }
     let finder = NextStepFinder(
-      submission, launcher: launcher, context: context, otherSteps: explainer.otherSteps)
+      submission, launcher: launcher, context: context, otherSteps: otherSteps)
     return [await finder.directing(results[0])]
   }
 

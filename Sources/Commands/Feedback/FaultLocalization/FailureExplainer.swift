@@ -12,7 +12,7 @@ package actor FailureExplainer {
   private let submission: Submission
   private let launcher: StepLauncher
   private let context: CommandContext
-  let otherSteps: StepFailures
+  private let otherSteps: StepFailures
   /// The failure that's shown in full, which is the only one that's searched for.
   private var firstFailure: StepResult?
   private var hybrid: HybridProgram?
@@ -21,23 +21,16 @@ package actor FailureExplainer {
   private lazy var localizer: FaultLocalizer? =
     (try? SolutionComparison(submission, context: context)).map(FaultLocalizer.init)
 
-  /// - Parameter known: The results that the caller already has, which needn't be graded again.
+  /// - Parameter otherSteps: Results to share with the caller, so that no step is graded twice.
   package init(
     _ submission: Submission, launcher: StepLauncher, context: CommandContext,
-    known: [StepResult] = []
-  ) {
-    let otherSteps = StepFailures(of: submission.chapter, launcher: launcher, known: known)
-    self.init(submission, launcher: launcher, context: context, otherSteps: otherSteps)
-  }
-
-  init(
-    _ submission: Submission, launcher: StepLauncher, context: CommandContext,
-    otherSteps: StepFailures
+    otherSteps: StepFailures? = nil
   ) {
     self.submission = submission
     self.launcher = launcher
     self.context = context
-    self.otherSteps = otherSteps
+    self.otherSteps =
+      otherSteps ?? StepFailures(of: submission.chapter, launcher: launcher, known: [])
   }
 
   /// Returns the result with its explanation. Pass the results one at a time, in step order.
@@ -73,12 +66,15 @@ package actor FailureExplainer {
       location = try? await localizer.locate(guess, in: result.step, using: hybrid)
     }
     guard var location else { return result }
+    let ownership: StepOwnership? = localizer.ownership(at: location)
     // A rule lists carried code first only if it's about an earlier chapter's behavior.
     let isNamedByRule: Bool =
       result.violation?.functions.isEmpty == false
       && location.suspects.first?.key == guess.suspects.first?.key
-    if isNamedByRule, location.owner == nil {
-      location.owner = localizer.earlierChaptersStep(at: location, failing: result.step)
+    if isNamedByRule, location.owner == nil, let owner = ownership?.owner(otherThan: result.step),
+      owner.id.chapter < result.step.id.chapter
+    {
+      location.owner = owner
     }
     result.relocate(to: location)
     if let first = firstFailure, let cause = first.location, cause.isConfirmed,
@@ -89,8 +85,8 @@ package actor FailureExplainer {
     } else {
       result.diagnosis = localizer.diagnosis(of: result)
     }
-    if location.isConfirmed || location.owner != nil {
-      await blameFirstFailing(of: localizer.writers(of: location), for: &result)
+    if let ownership, location.isConfirmed || location.owner != nil {
+      await blameFirstFailing(of: ownership.startedWriters, for: &result)
     }
     return result
   }

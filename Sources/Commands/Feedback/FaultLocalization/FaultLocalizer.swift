@@ -76,29 +76,18 @@ package struct FaultLocalizer: Sendable {
     guard let location = failure.location,
       let first = comparison.members(for: location.suspects).first
     else { return nil }
-    let owner: Step? = location.owner
     let contributors: [Step] = comparison.ownership(of: first).contributors
     // A broken rule is about the failing step's own part of a function, but a crash isn't.
     let isLocatedCrash: Bool = failure.status != .failed && location.evidence != .guess
-    if contributors.count > 1, owner != nil || isLocatedCrash {
+    if contributors.count > 1, location.owner != nil || isLocatedCrash {
       return .bugInSharedFunction(name: first.suspect.name, steps: contributors)
     }
-    return owner.map(StepResult.Diagnosis.bugInStep)
+    return location.owner.map(StepResult.Diagnosis.bugInStep)
   }
 
-  /// Returns the started steps whose code is in a location's first suspect, in order.
-  func writers(of location: FaultLocation) -> [Step] {
-    guard let first = comparison.members(for: location.suspects).first else { return [] }
-    return comparison.ownership(of: first).startedWriters
-  }
-
-  /// Returns the step that wrote a location's first suspect, if that code was carried here.
-  func earlierChaptersStep(at location: FaultLocation, failing step: Step) -> Step? {
-    guard let first = comparison.members(for: location.suspects).first,
-      let owner = comparison.ownership(of: first).owner(otherThan: step),
-      owner.id.chapter < step.id.chapter
-    else { return nil }
-    return owner
+  /// Returns the steps that a location's first suspect belongs to.
+  func ownership(at location: FaultLocation) -> StepOwnership? {
+    comparison.members(for: location.suspects).first.map(comparison.ownership)
   }
 
   /// Improves a location by rerunning its check. `launcher` supplies the options of the failed run.

@@ -1,7 +1,7 @@
 internal import Grading
 
 /// Tells whether a chapter's other steps fail too, grading each of them at most once.
-actor StepFailures {
+package actor StepFailures {
   private let chapter: Chapter
   private var launcher: StepLauncher
   private var results: [StepID: StepResult] = [:]

@@ -22,7 +22,7 @@ extension TasksChecks {
         }
         try await env.clock.sleep(for: .milliseconds(50))
         _ = await env.outcome { try await env.makeState(State.self).load("a") }
-        await env.waitUntilIdle()
+        await env.simulation.waitUntilIdle()
         heartbeat.cancel()
         for (previous, next) in zip(heartbeats.times, heartbeats.times.dropFirst())
         where next - previous > period {

@@ -67,7 +67,7 @@ extension TasksChecks {
       try runScenario(seeds: 5, durations: ["c": .seconds(5)], missing: ["b"]) { state, env in
         let outcome = await env.outcome { try await state.readConcurrently("a", "b", "c") }
         env.record("caller", "catches the error")
-        await env.waitUntilIdle()
+        await env.simulation.waitUntilIdle()
         try check.expect(
           env.readsInFlight.isEmpty,
           "The call failed at \(format(outcome.time)), but left one of its reads running.",

@@ -167,7 +167,7 @@ extension TasksChecks {
           history.record("a day passes")
           try await env.clock.sleep(for: .seconds(86_400))
         }
-        await env.waitUntilIdle()
+        await env.simulation.waitUntilIdle()
         try history.expect(
           property, "value() should return as soon as the value is set, and no sooner.",
           equal: ComparedValue(

@@ -75,7 +75,7 @@ extension TasksChecks {
       try runScenario(seeds: 5, durations: ["a": .seconds(5), "c": .seconds(9)], missing: ["b"]) {
         state, env in
         let outcome = await env.outcome { try await state.readAll(["a", "b", "c"]) }
-        await env.waitUntilIdle()
+        await env.simulation.waitUntilIdle()
         for read in env.reads where read.name != "b" {
           try check.expect(
             read.wasCanceled && read.end.map({ $0 <= .seconds(1) + .nanoseconds(1) }) ?? false,

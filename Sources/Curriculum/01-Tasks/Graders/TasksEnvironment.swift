@@ -144,9 +144,6 @@ extension TasksEnvironment {
 
   func record(_ lane: String, _ text: String) { simulation.record(lane, text) }
 
-  /// Waits until all ready tasks have run, including any tasks that they wake.
-  func waitUntilIdle() async { try? await clock.sleep(for: .nanoseconds(1)) }
-
   /// Sleeps even if the task is canceled, like an operation that can't be interrupted.
   func sleepIgnoringCancellation(_ duration: Duration) async {
     await Task { try? await clock.sleep(for: duration) }.value

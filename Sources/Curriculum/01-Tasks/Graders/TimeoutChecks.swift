@@ -91,7 +91,7 @@ extension TasksChecks {
         let operation = SimulatedOperation(env: env, duration: .seconds(9))
         let outcome = await operation.runWithTimeout(.seconds(1), state: state)
         env.record("caller", "resumes")
-        await env.waitUntilIdle()
+        await env.simulation.waitUntilIdle()
         try check.expect(
           operation.cancellationTime.value == .seconds(1),
           "The timeout expired at 1 s, but the operation wasn't canceled then.",
@@ -252,7 +252,7 @@ extension TasksChecks {
       env.record("caller", "resumes")
       return (outcome, operation.hasFinished.value)
     }
-    await env.waitUntilIdle()
+    await env.simulation.waitUntilIdle()
     let context = "The caller \(canceler.summary)"
     // A call that's already canceled doesn't have to start the operation.
     if operation.hasStarted.value {
@@ -278,7 +278,7 @@ extension TasksChecks {
   private static func checkNoTaskSleeps(
     after event: String, _ env: TasksEnvironment, _ check: CheckContext
   ) async throws {
-    await env.waitUntilIdle()
+    await env.simulation.waitUntilIdle()
     try check.expect(
       "\(event), but a task was still waiting for the timeout.",
       equal: ComparedValue("tasks asleep:", expected: 0, actual: env.simulation.sleepingTaskCount))

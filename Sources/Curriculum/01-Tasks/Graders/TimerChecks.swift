@@ -112,7 +112,7 @@ extension TasksChecks {
       try runScenario(seeds: 1) { state, env in
         await state.startTimer(.seconds(3)) {}
         for _ in 1...20 { await state.restartTimer() }
-        await env.waitUntilIdle()
+        await env.simulation.waitUntilIdle()
         let count = env.simulation.sleepingTaskCount
         await state.stopTimer()
         guard count > 3 else { return }

@@ -1,5 +1,4 @@
 internal import Contracts
-internal import Simulator
 
 /// A result that one task waits for until a history provides it.
 struct Gate<Value: Sendable>: Sendable {
@@ -26,9 +25,4 @@ extension Gate: Pause where Value == Void {
 
 extension Gate: Permission where Value == Bool {
   func ask() async -> Bool { await wait() ?? false }
-}
-
-extension Simulation {
-  /// Waits until all ready tasks have run, including any tasks that they wake.
-  func waitUntilIdle() async { try? await clock.sleep(for: .nanoseconds(1)) }
 }

@@ -101,9 +101,9 @@ struct CounterWorkload: Sendable {
         at: violation?.time, showsClientOperations: true)
     }
     if let violation {
-      throw Rule.linearizability.violation(
-        violation.summary, violation.facts, expected: violation.expected, actual: violation.actual,
-        at: violation.time, showsClientOperations: true)
+      var failure: RuleViolation = Rule.linearizability.violation(violation)
+      failure.showsClientOperations = true
+      throw failure
     }
     return [
       "3 clients made \(confirmed) confirmed increments and \(unknown) with an unknown outcome."

@@ -34,8 +34,8 @@ public struct CrashLog: Sendable {
       ?? Self.positionInErrorMessage(in: text, among: testPaths)
     exceededLimit =
       ExceededLimit(markedIn: text) ?? (text.contains("failed to allocate") ? .memory : nil)
-    let isOverflow: Bool = signal == SIGSEGV || signal == SIGBUS
-    let isSample: Bool = [.loop, .cpuTime, .memory].contains(exceededLimit) || isOverflow
+    let isSample: Bool =
+      [.loop, .cpuTime, .memory].contains(exceededLimit) || Self.isStackOverflow(signal)
     sampledFrames = isSample ? frames : []
     // The other limits can be reached anywhere, even while the graded code isn't on the stack.
     let stoppedInCode: Bool = [nil, .loop, .blocked].contains(exceededLimit)
@@ -48,6 +48,10 @@ public struct CrashLog: Sendable {
       ? "it exceeded the memory limit" : Self.reason(in: text, signal: signal)
   }
 
+  private static func isStackOverflow(_ signal: Int32?) -> Bool {
+    signal == SIGSEGV || signal == SIGBUS
+  }
+
   private static func reason(in text: String, signal: Int32?) -> String {
     let misuse = /CONTINUATION MISUSE: (.{0,200}?) tried to resume its continuation more than once/
     if let match = text.firstMatch(of: misuse) {
@@ -58,7 +62,7 @@ public struct CrashLog: Sendable {
     if let match = text.firstMatch(of: trap) ?? text.firstMatch(of: runtimeFailure) {
       return phrase(String(match.1))
     }
-    if signal == SIGSEGV || signal == SIGBUS { return "the stack overflowed (infinite recursion?)" }
+    if isStackOverflow(signal) { return "the stack overflowed (infinite recursion?)" }
     if let signal { return "it was terminated by signal \(signal)" }
     return "it exited without an error message"
   }

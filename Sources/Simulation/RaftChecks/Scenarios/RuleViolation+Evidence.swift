@@ -69,7 +69,8 @@ extension Trace {
     var log: [LogEntry] = []
     for event in events where event.after?.role == .leader {
       guard let change = event.log else { continue }
-      log = log.prefix(change.lastCommonIndex.number) + change.appended
+      log.removeLast(max(0, log.count - change.lastCommonIndex.number))
+      log += change.appended
     }
     var indexes: [Command: [Int]] = [:]
     // Every client's request to register is the same, so those aren't retries.
