@@ -143,7 +143,8 @@ extension ElectionsChecks {
           simulation.now - lastSendTime <= .milliseconds(150),
           "S1 stopped sending heartbeats to S2, which was unreachable for 60 s.",
           expected: "a heartbeat about every 50 ms",
-          actual: "last heartbeat at \(ResultFormatter.describe(lastSendTime))")
+          actual: "last heartbeat at \(ResultFormatter.describe(lastSendTime))",
+          at: lastSendTime + .milliseconds(150))
       }
     }
   }
