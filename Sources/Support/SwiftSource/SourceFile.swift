@@ -54,6 +54,23 @@ public struct SourceFile: Sendable {
     outline.filter { $0.keyword == "import" && $0.firstToken.isActive }
   }
 
+  /// The types and type aliases that are declared inside functions.
+  package var localTypes: [Declaration] {
+    let reader = DeclarationReader(tokens: tokens, lines: lines)
+    let starts: [Int] = declarations.compactMap(\.function).flatMap(\.tokens.indices).filter {
+      ["actor", "class", "enum", "struct", "typealias"].contains(tokens[$0].text)
+        && tokens[$0 - 1].text != "." && tokens[$0 + 1].text.first?.isUppercase == true
+    }
+    return starts.compactMap { start in
+      var last: Int? = tokens[start...].lastIndex { $0.line == tokens[start].line }
+      if tokens[start].text != "typealias" {
+        let open: Int? = tokens[start...].firstIndex { $0.text == "{" }
+        last = open.flatMap { Self.closingBracket(for: $0, in: tokens) }
+      }
+      return last.flatMap { reader.declarations(in: start..<$0 + 1).first }
+    }
+  }
+
   /// One level of indentation, judging by how most of the top-level types' members are indented.
   package var indentationUnit: String {
     let indents = outline.flatMap(\.members).map(indentation).filter { !$0.isEmpty }

@@ -119,9 +119,10 @@ package struct GradingPipeline: Sendable {
     switch try await builder.build(submission) {
     case .success(let program): return .success(program)
     case .failure(let log):
-      if let copy = StrayFile.findCopy(in: submission, log: log) { return .failure(.stray(copy)) }
-      let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: context).errors
-      guard errors.isEmpty else { return .failure(.doesNotCompile(errors)) }
+      let diagnoser = CompileDiagnoser(submission, verifier: RewriteVerifier(context))
+      if let problem = try await diagnoser.problem(explaining: log.errors) {
+        return .failure(problem)
+      }
       throw unsupportedFileError ?? Self.buildError(log)
     }
   }

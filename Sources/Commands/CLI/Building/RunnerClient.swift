@@ -29,14 +29,14 @@ package struct RunnerClient: Sendable {
     var request = request
     request.options[.trace] = file.path
     let output = try await run(request, using: runner, target: target)
-    guard output.status == .exited(0), let trace = try? Data(contentsOf: file) else {
+    guard output.status == .exited(0) else {
       var style: TextStyle = .plain
       style.program = context.console.style.program
       style.actualPaths = context.console.style.actualPaths
       let lines = format(output, of: request, target: target, style: style)
       throw WorkbookError(lines.joined(separator: "\n"))
     }
-    return (output.lines, trace)
+    return (output.lines, try Data(contentsOf: file))
   }
 
   /// Shows each part of a simulation in its own process, so that a crash or a `todo` in one part

@@ -10,6 +10,8 @@ struct CarrySummary {
   let style: TextStyle
   /// The steps that don't pass in their own chapters.
   var failingSteps: [StepID] = []
+  /// The earlier chapters that don't compile.
+  var ungradedChapters: [Chapter] = []
   var changesLeftBehind: [(name: String, position: SourcePosition)] = []
   var extendedFunctions: [FunctionCarrier.ExtendedFunction] = []
   /// Whether the later chapter's own compile errors kept it from being graded.
@@ -95,6 +97,10 @@ struct CarrySummary {
       let steps = failingSteps.filter { $0.chapter == number }
       return "Your chapter \(number) fails \(steps.joined(conjunction: "and")). Run "
         + "`\(style.line("check \(steps[0])"))`, fix the problem there, and carry again."
+    }
+    warnings += ungradedChapters.map {
+      "Your chapter \($0.number) doesn't compile, so its steps weren't graded there. Fix the error "
+        + "above, and carry again."
     }
     // The advice for an uninitialized property already covers the code that uses it.
     let covered: [String] = carrier.functions.flatMap { function -> [String] in

@@ -23,11 +23,12 @@ struct ChapterCarry {
   private var baseline: Submission
   private var carriesDeclarations: Bool = true
 
-  init(into chapter: Chapter, adapting step: StepID?, context: CommandContext) throws {
+  init(into chapter: Chapter, adapting step: StepID?, verifier: RewriteVerifier) throws {
+    let context: CommandContext = verifier.context
     self.chapter = chapter
     self.context = context
+    self.verifier = verifier
     adaptedStep = step
-    verifier = RewriteVerifier(context)
     rewrite = ChapterRewrite(chapter, context: context)
     baseline = rewrite.original
     solution = try context.solution(of: chapter)
@@ -109,6 +110,10 @@ struct ChapterCarry {
     var record = CarryRecord.read(for: chapter, context: context)
     var summary = CarrySummary(carrier: carrier, style: context.console.style)
     summary.failingSteps = failing
+    summary.ungradedChapters = Curriculum.chapters.filter {
+      sources[$0.number] != nil
+        && verifier.foundErrors(in: Submission(chapter: $0, context: context))
+    }
     summary.changesLeftBehind = carrier.changesLeftBehind(in: rewrite.proposed, solution: solution)
     summary.extendedFunctions = carrier.extendedFunctions(in: rewrite.proposed, solution: solution)
     summary.isUnverified = verifier.foundErrors(in: rewrite.proposed)
@@ -177,7 +182,7 @@ struct ChapterCarry {
     return result
   }
 
-  /// Returns the carried steps that don't pass in their own chapters.
+  /// Returns the carried steps that are known not to pass in their own chapters.
   private func failingSteps(carriedBy carrier: FunctionCarrier) async throws -> [StepID] {
     guard !baseline.hasSameCode(as: submission(from: carrier)) else { return [] }
     var failing: [Step] = []
@@ -185,6 +190,7 @@ struct ChapterCarry {
       let steps = earlier.steps.filter { carrier.customSteps.contains($0.id) }
       guard !steps.isEmpty else { continue }
       let code = Submission(chapter: earlier, context: context)
+      guard try await verifier.compileErrors(in: code).isEmpty else { continue }
       failing += try await verifier.failingSteps(among: steps, in: code)
     }
     return failing.map(\.id)

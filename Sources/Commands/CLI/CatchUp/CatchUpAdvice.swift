@@ -43,9 +43,8 @@ struct CatchUpAdvice {
       if detour == nil { cause += changedDeclarationsNote }
     }
     var lines: [String] = ["Nothing was changed. \(cause)"]
-    if catchUp.verifier.foundErrors(in: original) {
-      lines.append("Your code doesn't compile, and fixing that may be enough. To see the error:")
-      lines.append("  " + context.console.style.line("check \(chapter.number)"))
+    if let diagnosis = try await diagnosis() {
+      lines = diagnosis
     }
     if let detour {
       lines += instructions(for: detour)
@@ -55,8 +54,22 @@ struct CatchUpAdvice {
     return WorkbookError(lines.map(\.escapingControlCharacters).joined(separator: "\n"))
   }
 
+  /// Returns the lines that explain why the learner's code doesn't compile, or nil if it does.
+  private func diagnosis() async throws -> [String]? {
+    let code = Submission(chapter: chapter, context: context)
+    guard ChapterProblem.findIncludingUnreadable(in: chapter, context: context) == nil,
+      let problem = try await CompileDiagnoser(code, verifier: catchUp.verifier).problem()
+    else { return nil }
+    let style: TextStyle = context.console.style.withoutColor
+    return ["Nothing was changed, because of an error in chapter \(chapter.number):"]
+      + problem.lines(for: chapter, style: style)
+      + ["Fixing that may be enough. Then try again:", "  " + style.line(retryCommand)]
+  }
+
+  private var retryCommand: WorkbookCommand { "reset \(catchUp.last.number) --catch-up" }
+
   private func instructions(for detour: Detour) -> [String] {
-    let commands: [WorkbookCommand] = detour.commands + ["reset \(catchUp.last.number) --catch-up"]
+    let commands: [WorkbookCommand] = detour.commands + [retryCommand]
     return ["To catch up anyway, \(detour.purpose). Your code will be backed up:"]
       + (detour.preparation + commands.map(context.console.style.line)).map { "  \($0)" }
   }
@@ -66,8 +79,9 @@ struct CatchUpAdvice {
     var quiet: CommandContext = context
     quiet.console = context.console.withoutProgress
     guard !chapter.inheritedFiles.isEmpty,
-      let undone = try? await ChapterCarry(into: chapter, adapting: nil, context: quiet).undone()
-        .code,
+      let undone = try? await ChapterCarry(
+        into: chapter, adapting: nil, verifier: RewriteVerifier(quiet)
+      ).undone().code,
       !undone.hasSameCode(as: original), try await catchUp.isPossible(from: undone)
     else { return nil }
     return Detour(

@@ -32,7 +32,7 @@ extension CompileErrorAnalyzer {
     let type = CompileError(
       position: SourcePosition(file: chapter.statePath, line: 1), message: missingStateMessage)
     return sortedByPosition(
-      functions + (log.errors.contains(where: isStateTypeError) ? [type] : []))
+      functions + (compilerErrors.contains(where: isStateTypeError) ? [type] : []))
   }
 
   private func sortedByPosition(_ errors: [CompileError]) -> [CompileError] {
@@ -43,7 +43,7 @@ extension CompileErrorAnalyzer {
 
   /// The conformance errors. Among duplicates, those that name a requirement take precedence.
   private var conformanceErrors: [Diagnostic] {
-    let all = log.errors.filter(isConformanceError)
+    let all = compilerErrors.filter(isConformanceError)
     return all.filter { error in
       !requirements(of: error).isEmpty
         || !all.contains { $0.message == error.message && !requirements(of: $0).isEmpty }
@@ -92,8 +92,10 @@ extension CompileErrorAnalyzer {
     if note.contains("throws, but protocol does not allow it") {
       return "\(requirement) can't throw, because it must always return a result. Remove `throws`."
     }
-    if let type = note.firstMatch(of: /non-matching type '(.*)'/) {
-      return "\(requirement) doesn't have the required signature. Its type is \(type.1)."
+    if let match = note.firstMatch(of: /non-matching type '([^']*)'(?: \(aka '([^']*)'\))?/) {
+      // Spell out any type alias, because the alias could look just like the required type.
+      let type: Substring = match.2 ?? match.1
+      return "\(requirement) doesn't have the required signature. Its type is \(type)."
     }
     return "\(requirement) doesn't have the required signature: \(note)."
   }

@@ -5,7 +5,7 @@ internal import SwiftSource
 
 /// Extracts one chapter's errors from a failed build, explains them, and ranks them.
 struct CompileErrorAnalyzer {
-  let log: BuildLog
+  let compilerErrors: [Diagnostic]
   let chapter: Chapter
   let context: CommandContext
 
@@ -18,7 +18,8 @@ struct CompileErrorAnalyzer {
   /// Missing requirements follow, because an earlier error may be hiding their declarations. An
   /// error in a file that the learner hasn't changed is only a symptom, so it comes last.
   var errors: [CompileError] {
-    let diagnostics = log.errors
+    let diagnostics =
+      compilerErrors
       .filter { $0.file.hasPrefix("Chapters/\(chapter.folder)/") && !isConformanceError($0) }
       .sorted { ($0.file, $0.line) < ($1.file, $1.line) }.prefix(Self.maxErrors).map(\.self)
     let redeclarations = diagnostics.compactMap(redeclarationError)
@@ -85,7 +86,7 @@ struct CompileErrorAnalyzer {
 
   private func braceErrors(_ errors: [Diagnostic]) -> [CompileError] {
     for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
-      guard log.errors.contains(where: { $0.file == path }), let text = try? context.read(path),
+      guard compilerErrors.contains(where: { $0.file == path }), let text = try? context.read(path),
         let reference = try? context.read(solution),
         let mismatch = BraceMismatch(source: text, reference: reference)
       else { continue }

@@ -8,7 +8,11 @@ internal import SwiftSource
 struct ChapterDiff {
   /// The differences in one step's function bodies.
   struct StepDiff {
-    enum State: Hashable { case same, differs, unimplemented }
+    enum State: Hashable {
+      case same, differs, unimplemented
+      /// Because of a missing or extra brace, it's unclear where one of the functions is.
+      case unknown
+    }
 
     let step: Step
     let state: State
@@ -19,6 +23,7 @@ struct ChapterDiff {
   let steps: [StepDiff]
   /// The differences outside the steps' function bodies.
   let elsewhere: LineDiff
+  private let hasUnbalancedBraces: Bool
   let inherited: [CarriedFile]
   /// The files that the learner added, named by their paths within the chapter's folder.
   let added: [(name: String, source: SourceFile)]
@@ -39,8 +44,16 @@ struct ChapterDiff {
     let ownTokens: [Token] =
       learnerSource.tokens + added.flatMap(\.source.tokens)
       + inherited.flatMap(\.edited).flatMap(\.tokens)
+    hasUnbalancedBraces = files.values.contains { $0.problem == .unbalancedBraces }
     steps = chapter.steps.map { step in
-      let functions = solution.regions.filter { $0.steps.contains(step.number) }.map { region in
+      let regions = solution.regions.filter { $0.steps.contains(step.number) }
+      guard regions.allSatisfy({ Self.canLocate($0, in: files, solution: solution) }) else {
+        let reference: [FunctionDiff] = regions.map {
+          FunctionDiff($0, asOf: step.number, function: nil, in: SourceFile(""))
+        }
+        return StepDiff(step: step, state: .unknown, functions: reference)
+      }
+      let functions = regions.map { region in
         let match = solution.implementations(of: region, in: files).first
         return FunctionDiff(
           region, asOf: step.number, function: match?.declaration.function,
@@ -74,6 +87,17 @@ struct ChapterDiff {
       ignoringCommentsFrom: learnerOutline.lines, to: solutionOutline.components(separatedBy: "\n"))
   }
 
+  /// Returns false if a file's unbalanced braces may have hidden a function, or moved its end.
+  private static func canLocate(
+    _ region: ReferenceSolution.Region, in files: [String: SourceFile], solution: ReferenceSolution
+  ) -> Bool {
+    guard let (path, declaration) = solution.implementations(of: region, in: files).first else {
+      return !files.values.contains { $0.problem == .unbalancedBraces }
+    }
+    guard let file = files[path], file.problem == .unbalancedBraces else { return true }
+    return declaration.isFunction && file.lineWithMisplacedBrace(in: declaration) == nil
+  }
+
   /// Returns the line that replaces a step's body when the rest of the file is compared.
   private static func placeholder(_ region: ReferenceSolution.Region) -> String {
     "<\(region.heading)>"
@@ -94,9 +118,12 @@ struct ChapterDiff {
       lines += style.wrapped("\(name.escapingControlCharacters): added", indent: 0).map(style.bold)
       lines += Self.render(LineDiff(from: source.lines, to: []), style: style)
     }
+    if hasUnbalancedBraces { return lines + ["Elsewhere: \(Self.unknownDescription)"] }
     if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
     return lines + [style.bold("Elsewhere: differs")] + Self.render(elsewhere, style: style)
   }
+
+  private static let unknownDescription: String = "can't be compared until the braces match"
 
   private var hasOtherEdits: Bool {
     !elsewhere.isEmpty || !added.isEmpty
@@ -124,6 +151,13 @@ struct ChapterDiff {
     switch diff.state {
     case .same: return ["\(heading): same"]
     case .unimplemented where !isSingleStep: return ["\(heading): not implemented yet"]
+    case .unknown where !isSingleStep: return ["\(heading): \(Self.unknownDescription)"]
+    case .unknown:
+      return [style.bold("\(heading): \(Self.unknownDescription)")]
+        + diff.functions.flatMap { function in
+          style.wrapped("\(function.name), in the solution", indent: 2)
+            + Self.render(function.diff, context: 100, style: style)
+        } + [""]
     case .unimplemented, .differs:
       var state: String = diff.state == .differs ? "differs" : "not implemented yet"
       if diff.state == .differs, diff.functions.contains(where: { $0.state == .callsTodo }) {
@@ -132,7 +166,7 @@ struct ChapterDiff {
       return [style.bold("\(heading): \(state)")]
         + diff.functions.flatMap { function -> [String] in
           let note =
-            function.isMissing ? " (missing from your file, or its braces are unbalanced)" : ""
+            function.isMissing ? " (missing from your file)" : ""
           return style.wrapped(function.name + note, indent: 2)
             + Self.render(function.diff, context: 100, style: style)
         }

@@ -18,7 +18,7 @@ struct FunctionDiff {
   ) {
     name = region.function
     isRevisited = region.step != step
-    // With misplaced braces or a changed signature, only the name is left to go by.
+    // With a changed signature, only the name is left to go by.
     let found = function.map(file.body) ?? file.body(of: name)
     isMissing = found == nil
     let comments = region.comments.map(\.trimmed)

@@ -75,8 +75,10 @@ struct ChapterRewrite {
     let starters: [String: String] =
       try provided
       ?? Dictionary(uniqueKeysWithValues: context.starterFiles(of: chapter, solution: solution))
+    // A function that only loses its fences hasn't been replaced.
     let replacedCode: ReplacedCode = ReplacedCode(
-      from: original, to: result, provided: Submission(starters, chapter: chapter),
+      from: MarkdownFences(in: original).removed, to: MarkdownFences(in: result).removed,
+      provided: Submission(starters, chapter: chapter),
       solution: solution)
     var backups: [String: String] = [:]
     for path in changedPaths where makesBackups {

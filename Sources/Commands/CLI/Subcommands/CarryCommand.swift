@@ -59,10 +59,30 @@ extension Subcommand {
     if arguments.gradingTarget == .solution {
       try SolutionCopies(context: context).regenerateInheritedFiles(of: chapter)
     } else {
-      let carry: ChapterCarry = try ChapterCarry(into: chapter, adapting: step, context: context)
+      let verifier = RewriteVerifier(context)
+      if !arguments.has("--undo") { try await reportCompileErrors(affecting: chapter, verifier) }
+      let carry = try ChapterCarry(into: chapter, adapting: step, verifier: verifier)
       context.console.write(try await arguments.has("--undo") ? carry.undo() : carry.run())
     }
     return 0
+  }
+
+  /// Explains why a chapter doesn't compile, and likewise the ones that it inherits from.
+  private static func reportCompileErrors(affecting chapter: Chapter, _ verifier: RewriteVerifier)
+    async throws
+  {
+    let context: CommandContext = verifier.context
+    let numbers: [Int] = chapter.inheritedFiles.flatMap(\.sourceChapters) + [chapter.number]
+    for involved in Curriculum.chapters where numbers.contains(involved.number) {
+      let code = Submission(chapter: involved, context: context)
+      let starters = Dictionary(uniqueKeysWithValues: try context.starterFiles(of: involved))
+      // `carry` has its own remedies for missing and unreadable files.
+      guard code != Submission(starters, chapter: involved),
+        ChapterProblem.findIncludingUnreadable(in: involved, context: context) == nil,
+        let problem = try await CompileDiagnoser(code, verifier: verifier).problem()
+      else { continue }
+      context.console.write(problem.report(for: involved, style: context.console.style))
+    }
   }
 }
 

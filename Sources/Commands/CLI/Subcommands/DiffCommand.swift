@@ -15,7 +15,7 @@ extension Subcommand {
     ],
     exitCodes: .standardExitCodes,
     notes: [
-      "Nothing is built, so this works even if your code doesn't compile. A difference isn't "
+      "If your code doesn't compile, the error comes first. A difference isn't "
         + "necessarily a bug: many correct solutions differ from the reference.",
       "Each function is shown as of the step, unless you've already extended it for a later one. "
         + "For a single step, the helpers that it uses are shown too.",
@@ -46,17 +46,11 @@ extension Subcommand {
       console.write(try diff.report(for: selection.step).json)
       return 0
     }
+    let code = Submission(chapter: chapter, context: context)
+    let problem = try await CompileDiagnoser(code, verifier: RewriteVerifier(context)).problem()
+    if let problem { console.write(problem.report(for: chapter, style: style)) }
     if let step = selection.step {
-      let comparison: SolutionComparison = try SolutionComparison(
-        Submission(chapter: chapter, context: context), context: context)
-      let sources: [String: SourceFile] = comparison.submission.sourceFiles
-      diff.helpers = comparison.helpers(of: step).map { path, helper in
-        let position = SourcePosition(file: path, line: helper.line)
-        return (
-          "\(helper.title), your helper (\(style.shortLocation(position)))",
-          Array(sources[path]?.lines[helper.lines] ?? [])
-        )
-      }
+      diff.helpers = try helpers(of: step, in: code, context: context)
     }
     let lines = diff.lines(for: selection.step, style: style)
     console.write(
@@ -72,7 +66,9 @@ extension Subcommand {
       console.write(style.wrapped(text, indent: 0) + [""])
     }
     let pending = diff.steps.first { $0.state == .unimplemented }?.step
-    if selection.step == nil, let pending {
+    if let problem {
+      console.write(problem.nextSteps(for: chapter, style: style))
+    } else if selection.step == nil, let pending {
       let advice = "To see the solution to a step that you haven't implemented, ask for that step."
       console.write(
         style.advice(advice, commands: [Suggestion("diff \(pending.number)", "show one step")]))
@@ -84,7 +80,21 @@ extension Subcommand {
     return 0
   }
 
-  /// Only a build would otherwise reveal that an added file is another version of `State.swift`.
+  private static func helpers(of step: Step, in code: Submission, context: CommandContext) throws
+    -> [(title: String, lines: [String])]
+  {
+    let comparison = try SolutionComparison(code, context: context)
+    let sources: [String: SourceFile] = comparison.submission.sourceFiles
+    return comparison.helpers(of: step).map { path, helper in
+      let position = SourcePosition(file: path, line: helper.line)
+      return (
+        "\(helper.title), your helper (\(context.console.style.shortLocation(position)))",
+        Array(sources[path]?.lines[helper.lines] ?? [])
+      )
+    }
+  }
+
+  /// Warns about an added file that's another version of `State.swift`, even in JSON mode.
   private static func warnAboutCopies(
     among files: ArraySlice<(String, String)>, on console: Console
   ) {

@@ -140,7 +140,9 @@ struct ChapterResetter {
   /// Writes the solution for the unfinished steps through `step`.
   func catchUp(through step: Step) async throws -> [String] {
     var rewrite = ChapterRewrite(chapter, context: context)
-    let catchUp = try CatchUp(rewrite.original, through: step, context: context)
+    // Without its fences, a pasted function may be correct.
+    let fences = MarkdownFences(in: rewrite.original)
+    let catchUp = try CatchUp(fences.removed, through: step, context: context)
     let summary: CatchUpSummary
     do {
       if let reason = reasonNotToCatchUp { throw CatchUp.Obstacle.unusableFiles(reason) }
@@ -152,8 +154,11 @@ struct ChapterResetter {
     let outcome: String = "The code for every step through \(step.number) passes."
     guard !rewrite.changedPaths.isEmpty else { return report("Nothing was changed. \(outcome)") }
     let solved: String = summary.solvedSteps.map(\.id).joined(conjunction: "and")
+    var sentences: [String] = []
+    if let deleted = fences.description(style: style) { sentences.append("Deleted \(deleted).") }
+    if !summary.solvedSteps.isEmpty { sentences.append("Wrote the solution for \(solved).") }
     return report(
-      "Wrote the solution for \(solved). \(outcome)",
+      (sentences + [outcome]).joined(separator: " ").escapingControlCharacters,
       backupLines: try summary.reasonLines(style: style) + commit(rewrite))
   }
 

@@ -18,6 +18,7 @@ package enum ChapterProblem: Error, Hashable, Sendable {
   case unreadable(message: String)
   case malformed(String, SourceProblem)
   case stray(StrayFile)
+  /// The errors, in the order in which to fix them. See `CompileDiagnoser`.
   case doesNotCompile([CompileError])
 
   /// Returns any problem with the learner's files that can be found without building them.

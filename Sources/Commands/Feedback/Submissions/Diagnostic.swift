@@ -113,13 +113,21 @@ private struct DiagnosticParser {
     else { return nil }
     let file = match.1.hasPrefix(rootPrefix) ? match.1.dropFirst(rootPrefix.count) : match.1
     return Diagnostic(
-      file: String(file), line: line, column: column, kind: kind, message: String(match.5))
+      file: String(file), line: line, column: column, kind: kind,
+      message: withoutModuleName(match.5, in: file))
+  }
+
+  /// Removes the chapter's module from qualified names. A learner has never seen that name.
+  private func withoutModuleName(_ message: Substring, in file: Substring) -> String {
+    guard !file.hasPrefix("Sources/"), message.contains("Chapter") else { return String(message) }
+    return String(message).replacing(ChapterProgram.pluginModule + ".", with: "")
+      .replacing(/\bChapter\d\d\./.wordBoundaryKind(.simple), with: "")
   }
 
   func parseInlineNote(_ line: String, at position: SourcePosition) -> Diagnostic? {
     guard let match = try? inlineNote.wholeMatch(in: line) else { return nil }
     return Diagnostic(
       file: position.file, line: position.line, column: match.1.utf8.count + 1, kind: .note,
-      message: String(match.2))
+      message: withoutModuleName(match.2, in: position.file[...]))
   }
 }

@@ -44,8 +44,8 @@ package struct StrayFile: Hashable, Sendable {
   ///
   /// Every file manager, merge tool, and sync service names its copies differently, so this
   /// compares the functions that the files declare.
-  package static func findCopy(in submission: Submission, log: BuildLog) -> StrayFile? {
-    let blamed = log.errors.filter { $0.message.hasPrefix("invalid redeclaration") }.map(\.file)
+  package static func findCopy(in submission: Submission, errors: [Diagnostic]) -> StrayFile? {
+    let blamed = errors.filter { $0.message.hasPrefix("invalid redeclaration") }.map(\.file)
     guard !blamed.isEmpty else { return nil }
     let functions = submission.sources.mapValues { Set(SourceFile($0).functions.map(\.name)) }
     let givenPaths = submission.chapter.paths

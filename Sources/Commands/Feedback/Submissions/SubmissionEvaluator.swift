@@ -7,13 +7,16 @@ package struct SubmissionError: Hashable, Sendable, CustomStringConvertible {
   package let message: String
   /// The key of the declaration that has the error, if any does.
   package private(set) var declarationKey: String?
-  /// That declaration's title and file.
+  /// What the compiler said, or nil if it failed without a diagnostic.
+  package private(set) var diagnostic: Diagnostic?
+  /// The title and file of the declaration that has the error.
   private var place: String?
 
   package init(_ message: String) { self.message = message }
 
   package init(_ error: Diagnostic, in files: [String: SourceFile]) {
     message = error.message
+    diagnostic = error
     let declarations: [Declaration] = files[error.file]?.declarations ?? []
     guard let found = declarations.last(where: { $0.lines.contains(error.line - 1) }) else {
       return

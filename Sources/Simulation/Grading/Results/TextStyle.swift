@@ -2,8 +2,8 @@ internal import Platform
 
 /// How to present output: its width and colors, and whose code it's about.
 public struct TextStyle: Hashable, Sendable {
-  public let width: Int
-  public let usesColor: Bool
+  public private(set) var width: Int
+  public private(set) var usesColor: Bool
   /// The code that suggested commands should run.
   package var code: CodeSelection = .own
   /// Where someone else's files and folders are, by their usual paths, escaped for printing.
@@ -13,14 +13,29 @@ public struct TextStyle: Hashable, Sendable {
   /// Whether to suggest `swift test` in place of `check`.
   package var suggestsTests: Bool = false
 
-  /// Creates a style that's at least 40 columns wide, since anything narrower is unreadable.
+  /// Anything narrower is unreadable.
+  private static let minWidth: Int = 40
+
+  /// Creates a style that's at least 40 columns wide.
   public init(width: Int, usesColor: Bool) {
-    self.width = max(width, 40)
+    self.width = max(width, Self.minWidth)
     self.usesColor = usesColor
   }
 
   /// The style for files, pipes and tests.
   public static let plain = TextStyle(width: 100, usesColor: false)
+
+  package var withoutColor: TextStyle {
+    var style: TextStyle = self
+    style.usesColor = false
+    return style
+  }
+
+  package func resized(to width: Int) -> TextStyle {
+    var style: TextStyle = self
+    style.width = max(width, Self.minWidth)
+    return style
+  }
 
   public func success(_ text: String) -> String { styled(text, "32") }
   public func failure(_ text: String) -> String { styled(text, "31") }

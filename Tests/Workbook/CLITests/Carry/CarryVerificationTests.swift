@@ -70,10 +70,12 @@ import Testing
   {
     let workbook = try CarryFixture.makeWorkbook([(code, code + addition)])
     defer { workbook.remove() }
-    // The carried code is the same as the solution's, so there's nothing to verify.
-    #expect(
-      await workbook.run("carry 4", with: FakeEvaluator(errors: { _ in throw CancellationError() }))
-        == 0)
+    // The carried code is the same as the solution's, so there's nothing to grade.
+    let evaluator = FakeEvaluator(passes: { step, _ in
+      Issue.record("Step \(step.number) was graded.")
+      return true
+    })
+    #expect(await workbook.run("carry 4", with: evaluator) == 0)
     #expect(workbook.output.text.contains("Your version of `\(name)`"))
   }
 
@@ -105,9 +107,9 @@ import Testing
   @Test func `a file that's saved during verification isn't overwritten`() async throws {
     let workbook = try CarryFixture.makeWorkbook(edits)
     defer { workbook.remove() }
-    let evaluator = FakeEvaluator(errors: { _ in
-      try workbook.write("// Newer work", to: path)
-      return []
+    let evaluator = FakeEvaluator(passes: { _, _ in
+      #expect(throws: Never.self) { try workbook.write("// Newer work", to: path) }
+      return true
     })
     #expect(await workbook.run("carry 4", with: evaluator) == 1)
     #expect(try workbook.read(path) == "// Newer work")

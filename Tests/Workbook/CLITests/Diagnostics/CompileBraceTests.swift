@@ -57,8 +57,10 @@ import Testing
       lines: try await TestCompiler().diagnostics(
         for: [workbook.url.appendingPathComponent(chapter.statePath)], module: "Chapter"),
       root: workbook.url)
-    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: workbook.context)
-      .errors
+    let errors = CompileErrorAnalyzer(
+      compilerErrors: log.errors, chapter: chapter, context: workbook.context
+    )
+    .errors
     try #require(!errors.isEmpty)
     let problem = ChapterProblem.doesNotCompile(errors)
     return problem.lines(for: chapter, style: TextStyle(width: 200, usesColor: false))

@@ -35,8 +35,10 @@ import Testing
       for: files.map { workbook.url.appendingPathComponent($0) }, module: "Chapter", style: style)
     // A build reports most diagnostics twice.
     let log = BuildLog(lines: lines + lines, root: workbook.url)
-    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: workbook.context)
-      .errors
+    let errors = CompileErrorAnalyzer(
+      compilerErrors: log.errors, chapter: chapter, context: workbook.context
+    )
+    .errors
     try #require(!errors.isEmpty)
     let problem = ChapterProblem.doesNotCompile(errors)
     return problem.lines(for: chapter, style: TextStyle(width: 300, usesColor: false)).dropFirst()
@@ -46,7 +48,8 @@ import Testing
   private func errors(_ log: String, in workbook: TestWorkbook) -> [String] {
     let lines = log.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     return CompileErrorAnalyzer(
-      log: BuildLog(lines: lines, root: URL(fileURLWithPath: "/home/me/workbook")),
+      compilerErrors: BuildLog(lines: lines, root: URL(fileURLWithPath: "/home/me/workbook"))
+        .errors,
       chapter: tasks, context: workbook.context
     ).errors.map { "\($0.position.line): \($0.message)" }
   }
@@ -58,7 +61,9 @@ import Testing
     let file = workbook.url.appending(path: "Chapters/10-Membership/Changed.swift").path
     let log = BuildLog(
       lines: ["\(file):30:5: error: cannot find 'canCampaign' in scope"], root: workbook.url)
-    let errors = CompileErrorAnalyzer(log: log, chapter: chapter, context: workbook.context).errors
+    let errors = CompileErrorAnalyzer(
+      compilerErrors: log.errors, chapter: chapter, context: workbook.context
+    ).errors
     #expect(errors.map(\.fileToFix) == [chapter.statePath])
   }
 

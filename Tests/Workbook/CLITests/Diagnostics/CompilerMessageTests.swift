@@ -85,7 +85,7 @@ import Testing
         },
         module: "Chapter")
       let errors = CompileErrorAnalyzer(
-        log: BuildLog(lines: lines, root: workbook.url), chapter: chapter,
+        compilerErrors: BuildLog(lines: lines, root: workbook.url).errors, chapter: chapter,
         context: workbook.context
       ).errors
       for (path, snippet) in pending {

@@ -71,7 +71,8 @@ import Testing
     let lines: [String] = try await TestCompiler().diagnostics(
       for: write(mistake.wrong).files.keys.map(context.url), module: "Chapter")
     let errors: [CompileError] = CompileErrorAnalyzer(
-      log: BuildLog(lines: lines, root: workbook.url), chapter: chapter, context: context
+      compilerErrors: BuildLog(lines: lines, root: workbook.url).errors, chapter: chapter,
+      context: context
     ).errors
     let advice: Substring = try #require(
       errors.first?.explanation?.matches(of: /`([^`]+)`/).last?.1)

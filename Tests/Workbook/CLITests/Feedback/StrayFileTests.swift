@@ -149,7 +149,7 @@ import Testing
         let log = BuildLog(
           lines: ["\(original):1:1: error: invalid redeclaration of 'x'"], root: workbook.url)
         #expect(
-          StrayFile.findCopy(in: submission, log: log)
+          StrayFile.findCopy(in: submission, errors: log.errors)
             == StrayFile(path: copy, reason: .copy(of: original, others: [])))
       }
     }

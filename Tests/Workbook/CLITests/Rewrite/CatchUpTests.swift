@@ -82,7 +82,7 @@ import Testing
     #expect(try workbook.read(path).ranges(of: "// Mine").count == keptCount)
   }
 
-  @Test func `the advice for an error in a helper starts with seeing it`() async throws {
+  @Test func `the advice for an error in a helper starts with that error`() async throws {
     let workbook: TestWorkbook = try makeWorkbook(voting: "&& canVote")
     defer { workbook.remove() }
     try workbook.write(workbook.read(path) + "func helper() { nonsense() }\n", to: path)
@@ -91,10 +91,10 @@ import Testing
     let commands: [String] = workbook.errors.text.matches(of: /swift run workbook (.*)/).map {
       String($0.1)
     }
-    try #require(commands == ["check 3", "reset 3", "reset 3.4 --catch-up"])
-    _ = try await ChapterBuilder(context).runner(for: CarryFixture.elections)
-    #expect(await workbook.run(commands[0], in: context) == 1)
-    #expect(workbook.output.text.contains("func helper() { nonsense() }"))
+    try #require(commands == ["reset 3.4 --catch-up", "reset 3", "reset 3.4 --catch-up"])
+    #expect(workbook.errors.text.contains("func helper() { nonsense() }"))
+    try workbook.write(workbook.read(path).replacing("nonsense()", with: ""), to: path)
+    #expect(await workbook.run(commands[0]) == 0)
   }
 
   @Test func `an error outside the steps changes nothing`() async throws {

@@ -1,0 +1,67 @@
+internal import Feedback
+internal import Grading
+internal import Platform
+internal import SwiftSource
+
+/// Finds out why a learner's chapter doesn't compile. Every command gets its account from here.
+struct CompileDiagnoser {
+  private let code: Submission
+  private let verifier: RewriteVerifier
+
+  private var context: CommandContext { verifier.context }
+
+  /// - Parameter code: The chapter's files, as they are in the verifier's context.
+  init(_ code: Submission, verifier: RewriteVerifier) {
+    self.code = code
+    self.verifier = verifier
+  }
+
+  /// Compiles the chapter, and returns nil if that works or if the learner's code isn't at fault.
+  func problem() async throws -> ChapterProblem? {
+    let errors: [SubmissionError] = try await verifier.compileErrors(in: code)
+    guard !errors.isEmpty else { return nil }
+    let solution = Submission(try code.chapter.solvedSources(in: context), chapter: code.chapter)
+    guard try await verifier.compileErrors(in: solution).isEmpty else { return nil }
+    return try await problem(explaining: errors.compactMap(\.diagnostic))
+  }
+
+  /// Explains the errors of a failed build, or returns nil if none of them is the chapter's.
+  func problem(explaining errors: [Diagnostic]) async throws -> ChapterProblem? {
+    if let copy = StrayFile.findCopy(in: code, errors: errors) { return .stray(copy) }
+    let explained: [CompileError] = CompileErrorAnalyzer(
+      compilerErrors: errors, chapter: code.chapter, context: context
+    ).errors
+    guard !explained.isEmpty else { return nil }
+    let style: TextStyle = context.console.style
+    // Pasted code causes errors that look like something else, so it comes first.
+    var cause: CompileError? = MarkdownFences(in: code).error(style: style)
+    if cause == nil { cause = try await shadowingTypes(causing: errors).error(style: style) }
+    guard let cause else { return .doesNotCompile(explained) }
+    return .doesNotCompile([cause] + explained.filter { $0.position != cause.position })
+  }
+
+  /// The most types to try deleting, since each one takes another compilation.
+  private static let maxTrials: Int = 5
+
+  /// Returns the learner's types that break the build by hiding the workbook's. Some do no harm.
+  private func shadowingTypes(causing errors: [Diagnostic]) async throws -> [ShadowingType] {
+    let types: [ShadowingType] = try ShadowingType.all(in: code, context: context)
+    let confused: [ShadowingType] = types.filter { errors.contains(where: $0.isConfused(in:)) }
+    guard confused.isEmpty else { return confused }
+    var causes: [ShadowingType] = []
+    for type in types.prefix(Self.maxTrials) {
+      let before: Set<String> = Set(errors.filter { !type.contains($0.position) }.map(\.message))
+      let remaining: [SubmissionError] = try await verifier.compileErrors(
+        in: type.deleted(from: code))
+      if Set(remaining.map(\.message)).isStrictSubset(of: before) { causes.append(type) }
+    }
+    return causes
+  }
+}
+
+extension ChapterProblem {
+  /// Returns the chapter's heading and this problem, for the start of another command's output.
+  func report(for chapter: Chapter, style: TextStyle) -> [String] {
+    ChapterScoreboard(chapter: chapter, result: .problem(self), style: style).lines + [""]
+  }
+}
