@@ -11,6 +11,11 @@ struct SiteFolder {
   /// - Throws: `WorkbookError` unless the folder is new, empty, or holds an earlier site.
   init(_ url: URL) throws {
     self.url = url
+    if FileManager.default.fileExists(atPath: url.path),
+      !FileManager.default.isReadableFile(atPath: url.path)
+    {
+      throw WorkbookError("Can't read \(url.path). Check its permissions.")
+    }
     let manifest = try? String(contentsOf: url.appending(path: Self.manifestName), encoding: .utf8)
     let isEmpty = (try? FileManager.default.contentsOfDirectory(atPath: url.path))?.isEmpty
     guard manifest != nil || isEmpty ?? !FileManager.default.fileExists(atPath: url.path) else {

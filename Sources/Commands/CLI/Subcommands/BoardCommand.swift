@@ -50,11 +50,17 @@ extension Subcommand {
     let requested: [String] = entries.isEmpty ? paths : entries
     // Report invalid folders first, because grading the others can take a while.
     var folders: [String] = []
+    var hasErrors: Bool = false
     for folder in requested {
       do {
         try context.forBoardEntry(in: SentFiles(at: folder)).warnAboutUnusedWork()
         folders.append(folder)
-      } catch { console.writeError("\(error)") }
+      } catch {
+        console.writeError("\(error)")
+        hasErrors = true
+        // A learner who has sent two answers still gets a row.
+        if case LearnerWorkError.ambiguous = error, !wantsJSON { folders.append(folder) }
+      }
     }
     guard !folders.isEmpty else { return 1 }
     if isWatching {
@@ -72,7 +78,7 @@ extension Subcommand {
     } else {
       console.write(workshop.scoreboard.table)
     }
-    return folders.count == requested.count ? 0 : 1
+    return hasErrors ? 1 : 0
   }
 
   /// Parses the value of `--chapters`, such as "2" or "1-4".

@@ -26,7 +26,7 @@ extension Subcommand {
       throw UsageError("'records' needs a server's data folder, such as .workbook/cluster/S1.")
     }
     let folder = URL(fileURLWithPath: path)
-    guard let chapter = chapter(ofServerIn: folder) else {
+    guard let chapter = try chapter(ofServerIn: folder) else {
       let number: Int = Curriculum.chapters(with: .persistence)[0].number
       throw WorkbookError(
         context.console.style.text(
@@ -38,9 +38,17 @@ extension Subcommand {
   }
 
   /// Reads the chapter from the folder's `.owner` file, which holds a line like "S1 of chapter 5".
-  private static func chapter(ofServerIn folder: URL) -> Chapter? {
+  private static func chapter(ofServerIn folder: URL) throws -> Chapter? {
     let ownerFile = folder.appendingPathComponent(".owner")
-    guard let owner = try? String(contentsOf: ownerFile, encoding: .utf8) else { return nil }
+    let owner: String
+    do {
+      owner = try String(contentsOf: ownerFile, encoding: .utf8)
+    } catch CocoaError.fileReadNoPermission {
+      throw WorkbookError(
+        "Can't read \(folder.path). Check its permissions.".escapingControlCharacters)
+    } catch {
+      return nil
+    }
     return Curriculum.chapters(with: .persistence).first {
       owner.hasSuffix(" of chapter \($0.number)")
     }

@@ -25,8 +25,7 @@ final class Workshop: Sendable {
   /// What one of the paths held at the last refresh.
   private struct Entry {
     let files: SentFiles
-    /// Nil if there was no learner's work.
-    let context: CommandContext?
+    let work: Result<CommandContext, any Error>
   }
 
   private let folders: [String]
@@ -48,25 +47,46 @@ final class Workshop: Sendable {
   /// The results so far, in the order of the folders.
   var learners: [LearnerProgress] {
     folders.compactMap { folder in
-      guard let context = learnerContext(for: folder) else { return nil }
+      let context: CommandContext? = learnerContext(for: folder)
+      // A learner who has sent a second answer keeps their row, with the last results.
+      guard context != nil || ambiguousAnswers(in: folder) != nil else { return nil }
       let known: [Int: GradedChapter] = graded.withLock { $0[folder] ?? [:] }
       let results: [(Chapter, ChapterResult)] = chapters.compactMap { chapter in
         known[chapter.number].map { (chapter, $0.result) }
       }
       return LearnerProgress(
-        name: folder, results: results, actualPaths: context.console.style.actualPaths)
+        name: folder, results: results, actualPaths: context?.console.style.actualPaths ?? [:],
+        ambiguousAnswers: ambiguousAnswers(in: folder) ?? [])
     }
   }
 
   var scoreboard: WorkshopScoreboard {
-    WorkshopScoreboard(
-      learners: learners, style: context.console.style,
-      skipped: folders.filter { learnerContext(for: $0) == nil },
-      ignored: folders.flatMap { learnerContext(for: $0)?.learnerWork?.ignoredPaths ?? [] })
+    var scoreboard = WorkshopScoreboard(learners: learners, style: context.console.style)
+    for folder in folders {
+      switch work(in: folder) {
+      case .success(let found): scoreboard.ignored += found.learnerWork?.ignoredPaths ?? []
+      case .failure(LearnerWorkError.nothingFound): scoreboard.skipped.append(folder)
+      case .failure(LearnerWorkError.ambiguous), nil: break
+      case .failure(let error): scoreboard.errors.append("\(error)")
+      }
+    }
+    return scoreboard
+  }
+
+  private func work(in folder: String) -> Result<CommandContext, any Error>? {
+    entries.withLock { $0[folder]?.work }
+  }
+
+  private func ambiguousAnswers(in folder: String) -> [String]? {
+    guard case .failure(LearnerWorkError.ambiguous(_, let answers)) = work(in: folder) else {
+      return nil
+    }
+    return answers
   }
 
   private func learnerContext(for folder: String) -> CommandContext? {
-    entries.withLock { $0[folder]?.context }
+    guard case .success(let found) = work(in: folder) else { return nil }
+    return isForJSON ? found.forJSON : found
   }
 
   /// Searches each path again if its files have changed.
@@ -74,8 +94,7 @@ final class Workshop: Sendable {
     for folder in folders {
       let files = SentFiles(at: folder)
       guard files != entries.withLock({ $0[folder]?.files }) else { continue }
-      let found: CommandContext? = try? context.forBoardEntry(in: files)
-      let entry = Entry(files: files, context: isForJSON ? found?.forJSON : found)
+      let entry = Entry(files: files, work: Result { try context.forBoardEntry(in: files) })
       entries.withLock { $0[folder] = entry }
     }
   }

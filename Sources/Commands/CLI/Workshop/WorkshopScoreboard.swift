@@ -9,6 +9,18 @@ struct LearnerProgress: Sendable {
   let results: [(chapter: Chapter, result: ChapterResult)]
   /// Where the learner's files are. See `TextStyle.actualPaths`.
   var actualPaths: [String: String] = [:]
+  /// The paths of the learner's answers, if there are several and it's unclear which to grade.
+  var ambiguousAnswers: [String] = []
+
+  fileprivate var ambiguityNotice: String? {
+    guard !ambiguousAnswers.isEmpty else { return nil }
+    let names: [String] = ambiguousAnswers.map {
+      "`\($0.trimmingPrefix(name).trimmingPrefix("/"))`"
+    }
+    return
+      ("has more than one answer: \(names.joined(conjunction: "and")). Grading resumes when "
+      + "only one is left.").escapingControlCharacters
+  }
 }
 
 extension ChapterResult {
@@ -24,6 +36,9 @@ struct WorkshopScoreboard {
   /// The paths of work that was sent but isn't used.
   var ignored: [String] = []
 
+  /// Why each of the remaining paths can't be used.
+  var errors: [String] = []
+
   private static let columnWidth = 13
 
   private var names: [String] { LearnerWork.names(for: learners.map(\.name)) }
@@ -34,7 +49,8 @@ struct WorkshopScoreboard {
     // Leave out the chapters that nobody has reached.
     let lastStarted = learners.compactMap { $0.results.lastIndex { progress($0.result) != "–" } }
     let columnCount = (lastStarted.max() ?? 0) + 1
-    let titles = learners.first?.results.prefix(columnCount).map(\.chapter.title) ?? []
+    let titles =
+      learners.first { !$0.results.isEmpty }?.results.prefix(columnCount).map(\.chapter.title) ?? []
     return [style.dim(row("", titles, width))]
       + zip(names, learners).flatMap { fullName, learner -> [String] in
         // Long names usually differ at the end, so truncate the beginning.
@@ -71,6 +87,9 @@ struct WorkshopScoreboard {
   /// Returns each chapter's first problem and how to inspect it, or else the learner's next step.
   private func problems(of learner: LearnerProgress) -> [String] {
     let style: TextStyle = style(for: learner)
+    if let notice = learner.ambiguityNotice {
+      return style.wrapped("\(style.failure("✗")) This folder \(notice)", indent: 2, hanging: 4)
+    }
     func lines(_ summary: String, diffing selection: String) -> [String] {
       let lines: [String] = style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
       guard let command = style.commandLine(for: "diff \(selection)") else { return lines }
@@ -119,7 +138,10 @@ struct WorkshopScoreboard {
       lines.append(row(style.bold(name.prefix(columns: nameWidth)), cells))
     }
     lines.append(style.dim("✓ passed  ✗ failed  ○ not implemented  ? build error"))
-    var notices: [String] = []
+    var notices: [String] = errors
+    for (name, learner) in zip(names, learners) {
+      if let notice = learner.ambiguityNotice { notices.append("\(name) \(notice)") }
+    }
     if !ignored.isEmpty {
       notices.append("Ignoring \(ignored.joined(conjunction: "and")).".escapingControlCharacters)
     }

@@ -61,7 +61,8 @@ package final class StoreClient {
       return switch try? JSONDecoder().decode(Outcome.self, from: response.body) {
       case .applied(let answer): .answered(answer)
       case .refused: .retryable("\(server) isn't the leader.")
-      case .unknown, nil: .unknown("\(server) didn't commit the command in time.")
+      case .unknown: .unknown("\(server) stepped down before the command was committed.")
+      case nil: .unknown("\(server) didn't commit the command in time.")
       }
     }
   }

@@ -32,7 +32,8 @@ extension LearnerWork {
   func unusedPaths(among sent: SentFiles) -> [String] {
     let used: [URL] = Curriculum.chapters.flatMap { files(of: $0).swiftFiles.map(url) }
     let realPaths: Set<String> = Set(used.map(\.realPath.path))
-    var remaining: [SentItem] = sent.files.filter { !realPaths.contains($0.url.realPath.path) }
+    let candidates: [SentItem] = sent.files + sent.textFiles.filter(\.declaresState)
+    var remaining: [SentItem] = candidates.filter { !realPaths.contains($0.url.realPath.path) }
     var paths: [String] = []
     for folder in sent.folders.dropFirst() where !used.contains(where: folder.contains) {
       guard remaining.count(where: { folder.contains($0.url) }) > 1 else { continue }

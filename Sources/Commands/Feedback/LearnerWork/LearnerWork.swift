@@ -33,7 +33,7 @@ package struct LearnerWork: Sendable {
   ///
   /// - Parameter workbook: The folder whose solutions supply the inherited files for a chapter that
   ///   was sent without them.
-  /// - Throws: `WorkbookError` if there's no work, or if it's unclear which is meant.
+  /// - Throws: An error if there's no work, or if it's unclear which is meant.
   package init(in sent: SentFiles, workbook: URL) throws {
     let match: LearnerWorkSearch.Match = try LearnerWorkSearch(sent: sent).run()
     path = sent.start.path

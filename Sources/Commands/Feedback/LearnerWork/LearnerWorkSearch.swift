@@ -26,23 +26,24 @@ struct LearnerWorkSearch {
     guard sent.start.url.isFolder else { return try match(file: sent.start) }
     if let match = try nearest(among: sent.folders, matching: match(folder:)) { return match }
     if let match = try nearest(among: sent.files, matching: match(renamedFile:)) { return match }
+    if let match = try nearest(among: sent.textFiles, matching: match(textFile:)) { return match }
+    if let item = (sent.folders + sent.files).first(where: \.isUnreadable) {
+      throw unreadableError(item)
+    }
     if let archive = sent.files.first(where: \.isArchive) {
       throw error("has no Chapters folder or State.swift. Try unpacking \(archive.path).")
     }
-    throw error("has no Chapters folder, chapter's folder or State.swift.")
+    throw LearnerWorkError.nothingFound(path: sent.start.path)
   }
 
-  /// - Throws: `WorkbookError` if several matches are equally near.
+  /// - Throws: `LearnerWorkError` if several matches are equally near.
   private func nearest(among items: [SentItem], matching match: (SentItem) -> Match?) throws
     -> Match?
   {
     guard let first = items.first(where: { match($0) != nil }) else { return nil }
     let rivals: [SentItem] = items.filter { $0.depth == first.depth && match($0) != nil }
     guard rivals.count > 1 else { return match(first) }
-    let lines: [String] =
-      ["\(sent.start.path) has more than one answer. Choose one of these:"]
-      + rivals.map { "  " + $0.path.shellQuoted }
-    throw WorkbookError(lines.map(\.escapingControlCharacters).joined(separator: "\n"))
+    throw LearnerWorkError.ambiguous(path: sent.start.path, answers: rivals.map(\.path))
   }
 
   private func match(folder: SentItem) -> Match? {
@@ -59,17 +60,26 @@ struct LearnerWorkSearch {
     return Match(item: file.parent, layout: .chapter(file.chapterByContract))
   }
 
+  private func match(textFile file: SentItem) -> Match? {
+    file.declaresState ? Match(item: file, layout: .chapter(file.chapterByContract)) : nil
+  }
+
   private func match(file: SentItem) throws -> Match {
     // A State.swift that's still in its chapter's folder may need the files beside it.
     if file.name == "State.swift", let chapter = file.parent.chapterByName {
       return Match(item: file.parent, layout: .chapter(chapter))
     }
     if file.isArchive { throw error("is an archive. Unpack it, and give the folder instead.") }
+    if file.isUnreadable { throw unreadableError(file) }
     let chapter: Chapter? = file.chapterByContract
     guard chapter != nil || file.hasSourceName else {
       throw error("isn't a folder or a Swift file.")
     }
     return Match(item: file, layout: .chapter(chapter))
+  }
+
+  private func unreadableError(_ item: SentItem) -> WorkbookError {
+    WorkbookError("Can't read \(item.path). Check its permissions.".escapingControlCharacters)
   }
 
   private func error(_ predicate: String) -> WorkbookError {

@@ -15,13 +15,15 @@ package struct SentFiles: Equatable, Sendable {
   private(set) var folders: [SentItem] = []
   /// The Swift files and archives.
   private(set) var files: [SentItem] = []
+  /// The other text files. A chat app can turn a long paste into one, such as `message.txt`.
+  private(set) var textFiles: [SentItem] = []
   private(set) var isTruncated: Bool = false
   private var stamps: [String?] = []
 
   package init(at path: String) {
     start = SentItem(path: path, url: URL(fileURLWithPath: path).realPath)
     if start.url.isFolder { listFolders() }
-    stamps = ([start] + files).map { FileStamp.stamp(forFile: $0.url.path) }
+    stamps = ([start] + files + textFiles).map { FileStamp.stamp(forFile: $0.url.path) }
   }
 
   private mutating func listFolders() {
@@ -30,7 +32,7 @@ package struct SentFiles: Equatable, Sendable {
     var next: Int = 0
     while next < folders.count {
       for item in Self.contents(of: folders[next]) {
-        guard folders.count + files.count < Self.maxCount else {
+        guard folders.count + files.count + textFiles.count < Self.maxCount else {
           isTruncated = true
           return
         }
@@ -42,6 +44,8 @@ package struct SentFiles: Equatable, Sendable {
           }
         } else if item.hasSourceName || item.isArchive {
           files.append(item)
+        } else if item.name.hasSuffix(".txt") {
+          textFiles.append(item)
         }
       }
       next += 1

@@ -38,6 +38,8 @@ struct SentItem: Hashable, Sendable {
     [".zip", ".tar", ".gz", ".tgz"].contains(where: name.lowercased().hasSuffix)
   }
 
+  var isUnreadable: Bool { url.exists && !FileManager.default.isReadableFile(atPath: url.path) }
+
   /// Whether the name is a Swift file's, or what a download may have made of one.
   var hasSourceName: Bool {
     name.hasSuffix(".swift") || name.contains(".swift") && name.hasSuffix(".txt")
@@ -66,9 +68,10 @@ struct SentItem: Hashable, Sendable {
   }
 
   /// Whether this is some chapter's `State.swift`, under any name.
-  var isAnswer: Bool {
-    guard hasSourceName else { return false }
-    if isNamedState { return true }
+  var isAnswer: Bool { hasSourceName && (isNamedState || declaresState) }
+
+  /// Whether the file's contents are those of some chapter's `State.swift`.
+  var declaresState: Bool {
     let text: String = text
     return text.contains("State") && text.line(declaring: "State") != nil
       && chapterByContract != nil

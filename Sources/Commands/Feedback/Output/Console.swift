@@ -6,8 +6,11 @@ internal import Synchronization
 package final class Console: Sendable {
   package typealias Sink = @Sendable (String) -> Void
 
-  package let style: TextStyle
-  let errorStyle: TextStyle
+  /// The style for results. Its width follows the terminal's window.
+  package var style: TextStyle { width().map(initialStyle.resized(to:)) ?? initialStyle }
+  var errorStyle: TextStyle { width().map(initialErrorStyle.resized(to:)) ?? initialErrorStyle }
+  private let initialStyle: TextStyle
+  private let initialErrorStyle: TextStyle
   /// Whether results go to a terminal that can be redrawn.
   package let isInteractive: Bool
   /// Whether progress can be shown on a single line that updates in place.
@@ -18,6 +21,8 @@ package final class Console: Sendable {
   private let output: Sink
   private let errors: Sink
   private let progress = Mutex("")
+  /// Returns the terminal's width in columns, or nil if there is no terminal.
+  package let width: @Sendable () -> Int?
   /// Returns the terminal's height in rows, or nil if there is no terminal.
   package let height: @Sendable () -> Int?
   /// The lines pinned to the top of the terminal, and the terminal's height when they were drawn.
@@ -26,14 +31,16 @@ package final class Console: Sendable {
   package init(
     style: TextStyle, errorStyle: TextStyle = .plain, isInteractive: Bool = false,
     hasStatusLine: Bool = false, printsSlowActivities: Bool = false,
+    width: @escaping @Sendable () -> Int? = { nil },
     height: @escaping @Sendable () -> Int? = { nil },
     output: @escaping Sink, errors: @escaping Sink
   ) {
-    self.style = style
-    self.errorStyle = errorStyle
+    initialStyle = style
+    initialErrorStyle = errorStyle
     self.isInteractive = isInteractive
     self.hasStatusLine = hasStatusLine
     self.printsSlowActivities = printsSlowActivities
+    self.width = width
     self.height = height
     self.output = output
     self.errors = errors
@@ -58,7 +65,8 @@ package final class Console: Sendable {
     }
     return Console(
       style: adjusted(style), errorStyle: adjusted(errorStyle), isInteractive: isInteractive,
-      hasStatusLine: hasStatusLine, printsSlowActivities: printsSlowActivities, height: height,
+      hasStatusLine: hasStatusLine, printsSlowActivities: printsSlowActivities, width: width,
+      height: height,
       output: output, errors: errors)
   }
 
@@ -87,7 +95,7 @@ package final class Console: Sendable {
       style: style(.standardOutput), errorStyle: style(.standardError),
       isInteractive: Terminal.standardOutput.isInteractive && !isDumb,
       hasStatusLine: Terminal.standardError.isInteractive && !isDumb, printsSlowActivities: true,
-      height: { Terminal.standardOutput.height },
+      width: { Terminal.standardOutput.width }, height: { Terminal.standardOutput.height },
       output: { Terminal.standardOutput.write($0) }, errors: { Terminal.standardError.write($0) })
   }
 

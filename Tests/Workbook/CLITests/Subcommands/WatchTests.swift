@@ -1,17 +1,22 @@
 import Curriculum
 import Foundation
 import Grading
+import Platform
 import Testing
 
 @testable import CLI
+@testable import CommandSupport
 @testable import Feedback
 
 @Suite(.concurrent) struct WatchTests {
   private let tasks = Curriculum.chapters[0]
 
-  private func lines(_ stepResults: [StepResult], rows: Int) throws -> [String] {
-    let console = Console(style: .plain, height: { rows }, output: { _ in }, errors: { _ in })
-    return try console.lines(watching: ChapterSelection("1"), .graded(stepResults))
+  private func lines(_ result: ChapterResult, rows: Int, columns: Int = 100) throws -> [String] {
+    let output = OutputRecorder()
+    let console = Console(
+      style: .plain, width: { columns }, height: { rows }, output: output.add, errors: output.add)
+    WatchScreen(try ChapterSelection("1"), console: console).show(.result(result))
+    return output.text.components(separatedBy: "\n").dropLast()
   }
 
   /// Returns a failure in 1.1 with the given number of facts, followed by unimplemented steps.
@@ -26,16 +31,43 @@ import Testing
     }
   }
 
-  @Test func `the first failure stays visible in a 24-row terminal`() throws {
-    let short = try lines(stepResults(facts: 3), rows: 24)
-    #expect(short.count < 24)
-    #expect(short.contains("  ○ 1.2 to 1.10: not implemented yet"))
-    let long = try lines(stepResults(facts: 30), rows: 24)
-    #expect(long.count == 23)
-    #expect(long[1] == "  ✗ 1.1  Sequential awaits")
-    #expect(long.contains("  … `swift run workbook check 1` shows the rest."))
-    #expect(long.last?.hasPrefix("Watching ") == true)
-    // If the terminal is too small for a useful scoreboard, nothing is truncated.
-    #expect(try lines(stepResults(facts: 30), rows: 8).count > 40)
+  @Test func `everything is shown if there's room`() throws {
+    let lines: [String] = try lines(.graded(stepResults(facts: 3)), rows: 24)
+    #expect(lines.contains("  ○ 1.2 to 1.10: not implemented yet"))
+    #expect(lines.contains { $0.hasPrefix("Next: ") })
+    #expect(lines.last?.hasPrefix("Watching ") == true)
+  }
+
+  @Test(arguments: [24, 8, 3], [100, 45])
+  func `the first failure stays visible in a small window`(_ rows: Int, _ columns: Int) throws {
+    let lines: [String] = try lines(.graded(stepResults(facts: 30)), rows: rows, columns: columns)
+    #expect(lines.map { ($0.count + columns - 1) / columns }.reduce(0, +) < rows)
+    #expect(lines.prefix(2) == ["  ✗ 1.1  Sequential awaits", "         It happened."])
+    #expect(lines.contains("  … `swift run workbook check 1` shows the rest.") == (rows > 3))
+  }
+
+  @Test func `advice is dropped before a compile error's explanation`() throws {
+    let error = CompileError(
+      position: SourcePosition(file: tasks.statePath, line: 1), message: "error: wrong",
+      excerpt: SourceExcerpt("code", column: 1), explanation: "This is why.")
+    for rows in 7...12 {
+      let lines: [String] = try lines(.problem(.doesNotCompile([error])), rows: rows)
+      #expect(lines.count < rows && lines.contains("    This is why."))
+    }
+  }
+
+  @Test func `resizing the window redraws the result`() async throws {
+    let output = OutputRecorder()
+    let columns: Locked<Int> = Locked(200)
+    let console = Console(
+      style: .plain, isInteractive: true, width: { columns.value }, output: output.add,
+      errors: output.add)
+    let screen = WatchScreen(try ChapterSelection("1"), console: console)
+    screen.show(.result(.graded(stepResults(facts: 0))))
+    try #require(output.text.contains("or press Ctrl-C to stop."))
+    let following: Task<Void, any Error> = Task { try await screen.followWindow() }
+    defer { following.cancel() }
+    columns.withLock { $0 = 55 }
+    try await waitUntil { output.text.contains("or press\nCtrl-C") }
   }
 }

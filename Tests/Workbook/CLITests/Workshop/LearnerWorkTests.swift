@@ -162,6 +162,41 @@ import Testing
         "State (1).swift"))
   }
 
+  @Test func `the board keeps a learner who resends, and says how to resume grading`() async throws
+  {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let elections: Chapter = CarryFixture.elections
+    let workshop = Workshop(
+      folders: [workbook.url.path + "/ada"], chapters: [elections], context: workbook.context)
+    func view(after change: () throws -> Void) async throws -> [String] {
+      try change()
+      try await workshop.refresh()
+      return workshop.scoreboard.projectorView(of: [elections])
+    }
+    let before: [String] = try await view { try workbook.write(answer, to: "ada/ada.swift") }
+    let during: [String] = try await view { try workbook.write(answer, to: "ada/ada (1).swift") }
+    #expect(during.starts(with: before))
+    #expect(
+      during.dropFirst(before.count).joined(separator: " ")
+        == "ada has more than one answer: `ada (1).swift` and `ada.swift`. Grading resumes when "
+        + "only one is left.")
+    let old: URL = workbook.url.appending(path: "ada/ada.swift")
+    #expect(try await view { try FileManager.default.removeItem(at: old) } == before)
+  }
+
+  @Test func `an answer in a text file is used if it's alone, and named otherwise`() throws {
+    let workbook: TestWorkbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let folder: String = workbook.url.path + "/ada"
+    try workbook.write("Here's my State.", to: "ada/notes.txt")
+    try workbook.write(answer, to: "ada/message.txt")
+    #expect(try workbook.context.forLearner(in: folder).read(chapter.statePath) == answer)
+    try workbook.write(answer, to: "ada/State.swift")
+    let work: LearnerWork? = try workbook.context.forLearner(in: folder).learnerWork
+    #expect(work?.ignoredPaths == [folder + "/message.txt"])
+  }
+
   @Test func `a name depends on the other paths only if it's ambiguous`() {
     let paths: [String] = ["/a/ada/raft-workbook", "/a/ben/wb", "/a/cem/wb", "/b/dan\u{1B}"]
     #expect(LearnerWork.names(for: paths) == ["ada", "ben", "cem", "dan\\u{1B}"])
