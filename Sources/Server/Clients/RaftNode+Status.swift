@@ -19,16 +19,21 @@ extension RaftNode {
     let count = try parameter("entries", maximum: Self.maxStatusEntries)
     let from = try parameter("from", maximum: 1 << 60)
     let since = try parameter("since", maximum: 1 << 60)
-    guard request.query.keys.allSatisfy({ ["entries", "from", "since"].contains($0) }) else {
-      throw .error(.badRequest, "/status accepts only the parameters entries, from, and since.")
+    let maxLength = try parameter("truncate", maximum: 1 << 60)
+    let names: [String] = ["entries", "from", "since", "truncate"]
+    guard request.query.keys.allSatisfy(names.contains) else {
+      throw .error(
+        .badRequest, "/status accepts only the parameters entries, from, since, and truncate.")
     }
     host.fetchReport { [self] report in
-      let fields = statusFields(report, count: count, from: from) + trafficFields(since: since)
+      let log: JSON = Self.entriesJSON(
+        log: report.log, count: count, startIndex: from, maxLength: maxLength)
+      let fields = statusFields(report, log: log) + trafficFields(since: since)
       respond(HTTPResponse(.ok, .object(fields)))
     }
   }
 
-  private func statusFields(_ report: ServerReport, count: Int?, from: Int?) -> [(String, JSON)] {
+  private func statusFields(_ report: ServerReport, log: JSON) -> [(String, JSON)] {
     var fields: [(String, JSON)] = [
       ("server", .number(settings.id.number)), ("chapter", .number(chapter)),
       ("role", .string(report.role.rawValue)), ("term", .number(report.currentTerm.number)),
@@ -40,7 +45,7 @@ extension RaftNode {
         ("commitIndex", .number(report.commitIndex.number)),
         ("lastApplied", .number(report.lastApplied.number)),
         ("lastIndex", .number(report.log.lastIndex.number)),
-        ("log", Self.entriesJSON(log: report.log, count: count, startIndex: from)),
+        ("log", log),
       ]
     }
     if host.supportsMembershipChanges {
@@ -82,7 +87,10 @@ extension RaftNode {
   }
 
   /// Returns up to `count` entries from `startIndex` on, or the newest ones if that index is nil.
-  private static func entriesJSON(log: Log, count: Int?, startIndex: Int?) -> JSON {
+  ///
+  /// - Parameter maxLength: The number of Unicode scalars to keep of each command, or nil for all.
+  private static func entriesJSON(log: Log, count: Int?, startIndex: Int?, maxLength: Int?) -> JSON
+  {
     let count = count ?? (startIndex == nil ? 10 : maxStatusEntries)
     let lastIndex = log.lastIndex.number
     let firstIndex = max(log.baseIndex.number + 1, startIndex ?? lastIndex - count + 1)
@@ -92,12 +100,18 @@ extension RaftNode {
     for index in firstIndex..<max(firstIndex, min(lastIndex, firstIndex + count - 1) + 1)
     where remainingBytes > 0 {
       guard let entry = log[LogIndex(index)] else { break }
-      remainingBytes -= entry.command.text.utf8.count
-      entries.append(
-        .object([
-          ("index", .number(index)), ("term", .number(entry.term.number)),
-          ("command", .string(entry.command.text)),
-        ]))
+      var text: String = entry.command.text
+      if let maxLength, text.utf8.count > maxLength {
+        text = String(Substring(text.unicodeScalars.prefix(maxLength)))
+      }
+      remainingBytes -= text.utf8.count
+      var fields: [(String, JSON)] = [
+        ("index", .number(index)), ("term", .number(entry.term.number)), ("command", .string(text)),
+      ]
+      if text.utf8.count < entry.command.text.utf8.count {
+        fields.append(("isTruncated", .bool(true)))
+      }
+      entries.append(.object(fields))
     }
     return .array(entries)
   }

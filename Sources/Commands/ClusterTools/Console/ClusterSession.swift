@@ -229,7 +229,8 @@ package struct ClusterSession: Sendable {
       + entries.map { entry in
         let numbers = "\(entry.index)".rightAligned(to: 12) + "\(entry.term)".rightAligned(to: 7)
         let mark = entry.index <= commitIndex ? "" : "   (not known to be committed)"
-        return "\(numbers)   \(entry.command.escapingControlCharacters)\(mark)"
+        let ellipsis: String = entry.isTruncated == true ? "…" : ""
+        return "\(numbers)   \(entry.command.escapingControlCharacters)\(ellipsis)\(mark)"
       }
   }
 }

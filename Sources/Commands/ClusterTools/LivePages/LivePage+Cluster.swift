@@ -61,10 +61,14 @@ extension LivePage {
     var items: [JSON] = []
     var seenKeys: Set<String> = []
     for entry in (status.log ?? []).reversed() where entry.index <= status.commitIndex ?? 0 {
-      switch KeyValue.Operation(Raft.Command(entry.command)) {
+      let operation: KeyValue.Operation? = entry.operation
+      // This may have changed any key, so older values can't be trusted.
+      if operation == nil, entry.isTruncated == true { break }
+      switch operation {
       case .put(let key, let value):
         guard seenKeys.insert(key).inserted, items.count < maxShownKeys else { continue }
-        let pair = [("key", abbreviated(key)), ("value", abbreviated(value))]
+        let shown: String = entry.isTruncated == true ? value + "…" : value
+        let pair = [("key", abbreviated(key)), ("value", abbreviated(shown))]
         items.append(.object([("index", .number(entry.index))] + pair))
       case .delete(let key), .compareAndSet(let key, _, _): seenKeys.insert(key)
       case .get, nil: break
@@ -79,5 +83,17 @@ extension LivePage {
 
   private static func object(_ members: [(String, JSON?)]) -> JSON {
     .object(members.compactMap { name, value in value.map { (name, $0) } })
+  }
+}
+
+extension ServerStatus.Entry {
+  /// The entry's operation, whose last argument may be truncated. Nil if more than that is missing.
+  fileprivate var operation: KeyValue.Operation? {
+    var text: Substring = command[...]
+    // The command may have been truncated in the middle of an escape such as "%20".
+    if isTruncated == true, let percent = text.suffix(2).firstIndex(of: "%") {
+      text = text[..<percent]
+    }
+    return KeyValue.Operation(Raft.Command(String(text)))
   }
 }

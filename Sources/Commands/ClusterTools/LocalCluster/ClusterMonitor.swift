@@ -56,12 +56,12 @@ package final class ClusterMonitor: Sendable {
 
   private func poll(_ server: Int) {
     let connections = ConnectionPool()
-    var cursor: Int?
+    var latest: ServerStatus?
     while !isStopped.load(ordering: .relaxed) {
       // S1's thread also starts polling any newly added servers.
       if server == 1 { start() }
-      var view = cluster.view(of: server, using: connections, since: cursor)
-      cursor = view.status?.sent ?? cursor
+      var view = cluster.view(of: server, using: connections, after: latest)
+      latest = view.status ?? latest
       let messages = view.status?.messages.take() ?? []
       // These fields change constantly and aren't displayed, so they shouldn't trigger updates.
       view.status?.sent = nil
@@ -94,9 +94,10 @@ package final class ClusterMonitor: Sendable {
 extension LocalCluster {
   var views: [ServerView] { servers.map { view(of: $0) } }
 
-  /// Polls a server once, including any messages that it sent after `cursor`.
+  /// Polls a server once, including any messages that it has sent since an earlier status.
   func view(
-    of server: Int, using pool: ConnectionPool = ConnectionPool(), since cursor: Int? = nil
+    of server: Int, using pool: ConnectionPool = ConnectionPool(),
+    after earlier: ServerStatus? = nil
   ) -> ServerView {
     let (blockedPeers, delay) = networkFaults(of: server)
     func makeView(_ state: String, _ status: ServerStatus? = nil) -> ServerView {
@@ -110,13 +111,32 @@ extension LocalCluster {
     case .exited: return makeView("ended")
     case .starting: return makeView("starting")
     case .running:
-      let query = "?entries=\(LivePage.maxFetchedEntries)" + (cursor.map { "&since=\($0)" } ?? "")
-      let status = ServerStatus.fetch(port: clientPorts[server - 1], using: pool, query: query)
-      if let status { return makeView(status.role, status) }
+      if let status = status(of: server, using: pool, after: earlier) {
+        return makeView(status.role, status)
+      }
       // The server may have been killed during the request.
       return state(of: server) == .running
-        ? makeView("silent") : view(of: server, using: pool, since: cursor)
+        ? makeView("silent") : view(of: server, using: pool, after: earlier)
     }
+  }
+
+  /// Fetches a status with the page's entries. They're sent again only if the log has changed.
+  private func status(of server: Int, using pool: ConnectionPool, after earlier: ServerStatus?)
+    -> ServerStatus?
+  {
+    func fetch(entryCount: Int) -> ServerStatus? {
+      ServerStatus.fetch(
+        port: clientPorts[server - 1], using: pool, entryCount: entryCount, since: earlier?.sent)
+    }
+    if let earlier {
+      guard var status = fetch(entryCount: 1) else { return nil }
+      // By the Log Matching property, logs with the same last entry are the same.
+      if status.log?.last == earlier.log?.last, status.snapshot == earlier.snapshot {
+        status.log = earlier.log
+        return status
+      }
+    }
+    return fetch(entryCount: LivePage.maxFetchedEntries)
   }
 
   package func status(of server: Int) -> ServerStatus? {

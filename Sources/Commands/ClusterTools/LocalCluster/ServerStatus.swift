@@ -5,6 +5,8 @@ package struct ServerStatus: Hashable, Decodable {
   struct Entry: Hashable, Decodable {
     let index, term: Int
     let command: String
+    /// True if `command` is only the beginning, and otherwise nil.
+    var isTruncated: Bool?
   }
 
   package struct Storage: Hashable, Decodable {
@@ -59,10 +61,25 @@ package struct ServerStatus: Hashable, Decodable {
 
   package var isLeader: Bool { role == "leader" }
 
+  /// A server quotes commands on its event loop, where long ones would delay its heartbeats.
+  private static let maxCommandLength: Int = 256
+
   /// Fetches the status of the server at `port`, or returns nil if the request fails.
+  ///
+  /// - Parameters:
+  ///   - entryCount: How many of the newest log entries to include. Long commands are truncated.
+  ///   - cursor: The `sent` value of an earlier status, to get the messages sent since then.
   static func fetch(
-    port: Int, using connections: ConnectionPool = ConnectionPool(), query: String = "",
-    timeout: Duration = .seconds(1)
+    port: Int, using connections: ConnectionPool = ConnectionPool(), entryCount: Int = 10,
+    since cursor: Int? = nil
+  ) -> ServerStatus? {
+    var query: String = "?entries=\(entryCount)&truncate=\(maxCommandLength)"
+    if let cursor { query += "&since=\(cursor)" }
+    return fetch(port: port, using: connections, query: query, timeout: .seconds(1))
+  }
+
+  private static func fetch(
+    port: Int, using connections: ConnectionPool, query: String, timeout: Duration
   ) -> ServerStatus? {
     let response = connections.request("GET", "/status" + query, port: port, timeout: timeout)
     guard let response, response.status == 200 else { return nil }

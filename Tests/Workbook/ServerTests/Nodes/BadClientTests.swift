@@ -22,7 +22,7 @@ import Testing
     ("GET /status?entries=1001", 400, "entries must be a number from 0 to 1000."),
     (
       "GET /status?size=1", 400,
-      "/status accepts only the parameters entries, from, and since."
+      "/status accepts only the parameters entries, from, since, and truncate."
     ),
     (
       "GET /status\r\nOrigin: https://example.org", 403,

@@ -72,6 +72,19 @@ import Tracing
     #expect(response.error == "since must be a number from 0 to \(1 << 60).")
   }
 
+  @Test func `the status truncates commands only on request`() async throws {
+    let cluster = try TestCluster.replication(1)
+    try cluster.start()
+    try await cluster.put("x", "éééé")
+    for (query, expected) in [
+      ("", #""command":"put x éééé"}"#), ("?truncate=10", #""command":"put x éééé"}"#),
+      ("?truncate=7", #""command":"put x é","isTruncated":true}"#),
+    ] {
+      let response = try await cluster.request(1, "GET /status" + query)
+      #expect(String(decoding: response.body, as: UTF8.self).contains(expected))
+    }
+  }
+
   @Test func `the status includes the election timer only while the timer is running`() async throws
   {
     let cluster = try TestCluster.replication(3)
