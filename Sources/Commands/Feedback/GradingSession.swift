@@ -78,6 +78,7 @@ package struct GradingSession: Sendable {
       program: program, root: context.outputRoot ?? context.root, writesPages: drawsDiagrams,
       extraRuns: extraRuns, files: target == .solution ? try solutionSources() : submission.sources)
     launcher.solutionRoot = context.root
+    launcher.learnerFolder = context.console.style.code.folders.first
     return launcher
   }
 

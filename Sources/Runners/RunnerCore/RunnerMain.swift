@@ -115,7 +115,8 @@ extension RunnerMain {
     } else {
       RunLog.start(options[.replay].flatMap(Int.init).map(RunLog.Mode.replaying) ?? .grading)
     }
-    checks.runAndExit(reportPath: report, steps: Curriculum.chapters.flatMap(\.steps)) { trace in
+    let steps: [Step] = Curriculum.chapters.flatMap(\.steps)
+    checks.runAndExit(reportPath: report, steps: steps, code: options.style.code) { trace in
       guard let folder = options[.pictures].map(URL.init(fileURLWithPath:)) else { return nil }
       try? FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
       let file = folder.appendingPathComponent("\(step).html")

@@ -83,6 +83,13 @@ extension Trace.Event {
     Self(.answered, id, number: number) {
       $0.command = Trace.abbreviated(command)
       $0.text = outcome.map { Trace.describeResponse(id, command, $0) }
+      $0.outcome =
+        switch outcome {
+        case .applied: .applied
+        case .refused: .rejected
+        case .unknown: .unknown
+        case nil: .noResponse
+        }
       if case .refused = outcome { $0.detail = "refused" }
     }
   }

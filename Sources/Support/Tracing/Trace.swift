@@ -24,9 +24,11 @@ public struct Trace: Hashable, Sendable {
     public var command: String?
     /// The server that runs the learner's code, if all the others run the reference solution.
     public var learnerServer: ServerID?
+    /// The only real server, if a check scripts all the others.
+    public var testedServer: ServerID?
 
     private enum CodingKeys: String, CodingKey {
-      case version, chapter, servers, seed, scenario, command
+      case version, chapter, servers, seed, scenario, command, testedServer
       case learnerServer = "seat"
     }
 
@@ -98,12 +100,14 @@ public struct Trace: Hashable, Sendable {
     public var index: LogIndex?
     /// A machine-readable detail: a loss reason, "refused", a handler's name or a violated rule.
     public var detail: String?
+    /// How a client's command ended, in an `answered` event. Release 0.8 didn't record it.
+    public var outcome: CommandOutcome?
     /// A human-readable description.
     public var text: String?
 
     private enum CodingKeys: String, CodingKey {
       case time, kind, server, peer, number, message, timer, due, delay, before, after, log
-      case votes, command, index
+      case votes, command, index, outcome
       case initialConfiguration = "founders"
       case text = "sentence"
       case inReplyTo = "answers"
@@ -124,6 +128,20 @@ public struct Trace: Hashable, Sendable {
       self.number = number
       fill(&self)
     }
+  }
+
+  /// How a command ended, from its client's point of view.
+  public enum CommandOutcome: String, Hashable, Codable, Sendable {
+    /// The server responded with the state machine's result.
+    case applied
+    /// The server responded that it didn't accept the command.
+    case rejected
+    /// The server responded that the command may or may not take effect.
+    case unknown
+    /// The client gave up waiting.
+    case timedOut
+    /// The server crashed, or couldn't be reached.
+    case noResponse
   }
 
   public enum Kind: String, Hashable, Codable, Sendable, CaseIterable {

@@ -56,6 +56,7 @@ import Testing
     #expect(trace.header.chapter == 4 && trace.header.servers == 3)
     #expect(
       trace.header.scenario == "receive(request): S1 runs your code, and its peers are scripted")
+    #expect(trace.header.testedServer == 1)
     #expect(
       trace.events.map(\.kind)
         == [.started, .started, .started, .changed, .sent, .delivered, .called, .failed])

@@ -210,7 +210,7 @@ extension Array where Element == RecordedEvent {
   var elections: [RecordedEvent] { transitions(to: .leader) }
   var candidacies: [RecordedEvent] { transitions(to: .candidate) }
   var truncations: [RecordedEvent] { filter { $0.truncatedCount > 0 } }
-  var rejections: [RecordedEvent] { all(.answered).filter { $0.traceEvent.detail == "refused" } }
+  var rejections: [RecordedEvent] { all(.answered).filter { $0.traceEvent.outcome == .rejected } }
   var proposals: [RecordedEvent] { all(.called).filter { $0.traceEvent.detail == "propose" } }
 
   /// The events in which a leader appends to its own log.

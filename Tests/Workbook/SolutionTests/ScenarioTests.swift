@@ -10,7 +10,7 @@ struct ScenarioExpectation: Sendable {
   /// The options for one run. The defaults match the `simulate` command's defaults.
   struct Options: Sendable {
     var servers: Int? = nil
-    var seed: Int = 1
+    var seed: UInt64 = 1
   }
 
   let scenario: String
@@ -69,13 +69,13 @@ private final class BundleAnchor {}
   @Test(arguments: Curriculum.chapters.map(\.number))
   func `a fault-free run meets no other scenario's expectation`(_ number: Int) async throws {
     let chapter = try #require(Curriculum.chapter(number))
-    var controls: [[Int]: RecordedRun] = [:]
+    var controls: [[UInt64]: RecordedRun] = [:]
     for expectation in expectations(for: chapter) where expectation.scenario != "none" {
       for options in expectation.runs {
         let preferredCount =
           try options.servers ?? defaultServerCount(for: expectation.scenario, in: chapter)
         let servers = try min(preferredCount, clusterSizes(for: "none", in: chapter).upperBound)
-        let key = [servers, options.seed]
+        let key = [UInt64(servers), options.seed]
         if controls[key] == nil {
           let controlOptions = ScenarioExpectation.Options(servers: servers, seed: options.seed)
           let run = try await simulate(chapter, "none", controlOptions)
@@ -95,11 +95,43 @@ private final class BundleAnchor {}
     let chapter = try #require(Curriculum.chapter(number))
     let listed: Set<ObservedFault>? = ScenarioExpectation.randomFaults[number]
     var missing: Set<ObservedFault> = try #require(listed)
-    for seed in 1...8 where !missing.isEmpty {
+    for seed: UInt64 in 1...8 where !missing.isEmpty {
       let run = try await simulate(chapter, "random", ScenarioExpectation.Options(seed: seed))
       missing.subtract(run.faults)
     }
     #expect(missing.isEmpty)
+  }
+
+  @Test(arguments: Curriculum.chapters.map(\.number))
+  func `a seed from anywhere in the range gives a short run that passes`(_ number: Int) async throws
+  {
+    let chapter = try #require(Curriculum.chapter(number))
+    for scenario in chapter.scenarios.map(\.name) {
+      for seed: UInt64 in [1_234, UInt64(Int.max), .max] {
+        let run = try await simulate(chapter, scenario, ScenarioExpectation.Options(seed: seed))
+        #expect(run.events.all(.failed).isEmpty, "\(run.command)")
+        #expect((run.events.last?.milliseconds ?? 0) < 20_000, "\(run.command)")
+        guard ["power", "disk"].contains(where: scenario.contains) else { continue }
+        #expect(!run.crashes.isEmpty, "\(run.command)")
+        #expect((run.events.last?.milliseconds ?? 0) < 5_000, "\(run.command)")
+      }
+    }
+  }
+
+  @Test(arguments: [
+    ("split-votes", 3, 1, "No vote was split in this run. Try another seed."),
+    ("split-votes", 3, 4, nil), ("minority-down", 3, 1, nil), ("none", 3, 1, nil),
+    (
+      "minority-down", 2, 1, "No fault was injected in this run. Try more servers, or another seed."
+    ),
+  ])
+  func `a run says so if it lacks its scenario's fault`(
+    _ scenario: String, _ servers: Int, _ seed: Int, _ remark: String?
+  ) async throws {
+    let options = ScenarioExpectation.Options(servers: servers, seed: UInt64(seed))
+    let run = try await simulate(try #require(Curriculum.chapter(3)), scenario, options)
+    let lines: [String] = run.narration.components(separatedBy: "\n")
+    #expect(lines.first { $0.hasPrefix("No ") } == remark)
   }
 
   /// This world has a distant leader, slow disks and frequent snapshots, so no round is fast.

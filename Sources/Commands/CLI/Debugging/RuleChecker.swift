@@ -55,6 +55,7 @@ struct RuleChecker {
       program: program, root: context.outputRoot ?? context.root, extraRuns: extraRuns,
       files: target == .solution ? [:] : submission.sources)
     launcher.solutionRoot = context.root
+    launcher.learnerFolder = context.console.style.code.folders.first
     // Start with the whole step, because a check can report a rule other than its own.
     let stepResult = try await grade(using: &launcher)
     if let failed = stepResult.violation?.rule.id, failed == rule?.id ?? failed {

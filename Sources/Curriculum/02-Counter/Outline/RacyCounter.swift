@@ -24,24 +24,30 @@ public enum RacyCounter {
     return lines + ["", "Another run: \(style.line(command))"]
   }
 
+  private typealias Write = ReadWaitWriteCounter.Write
+
   private struct Run {
-    let value: Int
+    let writes: [Write]
     let trace: [TaskEvent]
     let caption: String
+
+    var value: Int { writes.last?.value ?? 0 }
   }
 
-  @Sendable private static func runIncrements(_ simulation: Simulation, tasks: Int) async -> Int {
+  @Sendable private static func runIncrements(_ simulation: Simulation, tasks: Int) async -> [Write]
+  {
     let counter = ReadWaitWriteCounter(simulation)
     await runConcurrently(tasks) { number in
       { await counter.increment(task: number) { _ = simulation.now } }
     }
-    return await counter.value
+    return await counter.writes
   }
 
   private static func run(seed: UInt64, tasks: Int) throws -> Run {
     let simulation = Simulation(schedule: .seeded(seed), seed: seed)
-    let value = try simulation.run { await runIncrements($0, tasks: tasks) }
-    return Run(value: value, trace: simulation.trace, caption: "Seed \(seed) chose this schedule:")
+    let writes: [Write] = try simulation.run { await runIncrements($0, tasks: tasks) }
+    return Run(
+      writes: writes, trace: simulation.trace, caption: "Seed \(seed) chose this schedule:")
   }
 
   /// Searches the schedules in order, and returns the first run that loses an update.
@@ -51,37 +57,31 @@ public enum RacyCounter {
     _ = try Simulation.explore(maxSchedules: 10_000) {
       await runIncrements($0, tasks: tasks)
     } shouldContinue: { simulation, result in
-      let value = try result.get()
+      let writes: [Write] = try result.get()
+      let value: Int = writes.last?.value ?? 0
       scheduleCount += 1
       let caption =
         value < tasks
         ? "This is schedule \(scheduleCount) in an exhaustive search:"
         : "No update was lost in \(pluralize(scheduleCount, "schedule")). Here is the last one:"
-      lastRun = Run(value: value, trace: simulation.trace, caption: caption)
+      lastRun = Run(writes: writes, trace: simulation.trace, caption: caption)
       return value == tasks
     }
-    return lastRun ?? Run(value: 0, trace: [], caption: "")
+    return lastRun ?? Run(writes: [], trace: [], caption: "")
   }
 
   private static func summary(of run: Run, tasks: Int) -> String {
     let total = "After \(pluralize(tasks, "increment")), the counter ends at \(run.value)"
     let lost = tasks - run.value
     guard lost > 0 else { return "\(total). No updates were lost in this run." }
-    return "\(total): \(pluralize(lost, "update")) lost.\(describeLostUpdate(in: run.trace))"
+    return "\(total): \(pluralize(lost, "update")) lost.\(describeLostUpdate(in: run.writes))"
   }
 
   /// Describes the first write that fails to raise the counter, and the write that it clobbers.
-  private static func describeLostUpdate(in trace: [TaskEvent]) -> String {
-    var value = 0
-    var writer: String?
-    for event in trace where event.text.hasPrefix("writes ") {
-      guard let written = Int(event.text.dropFirst(7)) else { continue }
-      if let writer, written <= value {
-        let task = event.lane.prefix(1).uppercased() + event.lane.dropFirst()
-        return " \(task) overwrote \(writer)'s \(value) with \(written), without ever reading it."
-      }
-      value = written
-      writer = event.lane
+  private static func describeLostUpdate(in writes: [Write]) -> String {
+    for (earlier, later) in zip(writes, writes.dropFirst()) where later.value <= earlier.value {
+      return " Task \(later.task) overwrote task \(earlier.task)'s \(earlier.value) with "
+        + "\(later.value), without ever reading it."
     }
     return ""
   }

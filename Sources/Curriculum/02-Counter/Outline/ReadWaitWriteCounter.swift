@@ -5,7 +5,14 @@ package import Simulator
 /// The racy counter from the workshop slides. It loses updates even though it's an actor.
 package actor ReadWaitWriteCounter {
   private(set) var value = 0
+  /// Every write so far, in order.
+  private(set) var writes: [Write] = []
   private let simulation: Simulation
+
+  struct Write: Sendable {
+    let task: Int
+    let value: Int
+  }
 
   init(_ simulation: Simulation) { self.simulation = simulation }
 
@@ -15,6 +22,7 @@ package actor ReadWaitWriteCounter {
     simulation.record("task \(number)", "reads \(oldValue)")
     await wait()
     value = oldValue + 1
+    writes.append(Write(task: number, value: value))
     simulation.record("task \(number)", "writes \(oldValue + 1)")
   }
 

@@ -10,15 +10,15 @@ extension ClusterHarness {
   func runWithoutFaults() async throws -> [String] {
     let leader = try await waitForLeader("after the cluster started")
     try await expectFollowersToReject(leader: leader)
-    for command in makeCommands(3, prefix: "one by one") { try await replicate(command) }
-    try await replicate(makeCommands(10, prefix: "at once"))
+    for command in makeCommands(3, prefix: "put x") { try await replicate(command) }
+    try await replicate(makeCommands(10, prefix: "put y"))
     return try await withClients { await cluster.run(for: .seconds(1)) }
   }
 
   /// Checks that every server except the leader rejects a command and doesn't append it.
   private func expectFollowersToReject(leader: ServerID) async throws {
     for follower in otherServers(excluding: leader) {
-      let command = Command("for \(follower)")
+      let command = Command("put z \(follower.number)")
       func violation(expected: String, actual: String) -> RuleViolation {
         Rule.linearizable.violation(
           "\(follower) didn't reject \(command.quoted), although \(leader) is the leader.",
@@ -80,7 +80,7 @@ extension ClusterHarness {
     var accepted: [AcceptedCommand] = []
     for command in makeCommands(15, prefix: "overlap") {
       accepted.append(try await propose(command, to: leader))
-      await cluster.run(for: .milliseconds(1 + Int(seed) % 3))
+      await cluster.run(for: .milliseconds(1 + choice(below: 3)))
     }
     try await waitUntilApplied(accepted, on: runningServers)
     let entries = cluster.state(of: leader)?.log.entries ?? []

@@ -51,7 +51,7 @@ extension ClusterHarness {
 
   func runFollowerRejoin() async throws {
     let leader = try await electLeaderAndCommit()
-    let follower = otherServers(excluding: leader)[Int(seed) % (servers.count - 1)]
+    let follower = chosenFollower(of: leader)
     cluster.apply(.isolate(follower))
     try await replicate("without one", "and again", on: otherServers(excluding: follower))
     await cluster.run(for: cluster.options.maxElectionTimeout)
@@ -142,7 +142,7 @@ extension ClusterHarness {
 
   func runShortLog() async throws {
     let leader = try await electLeaderAndCommit()
-    let follower = otherServers(excluding: leader)[Int(seed) % (servers.count - 1)]
+    let follower = chosenFollower(of: leader)
     cluster.apply(.isolate(follower))
     try await replicate(makeCommands(10, prefix: "missed"), on: otherServers(excluding: follower))
     await cluster.run(for: .milliseconds(1_500))
@@ -177,7 +177,7 @@ extension ClusterHarness {
 
   func runOneWayLinks() async throws {
     let leader = try await electLeaderAndCommit()
-    let follower = otherServers(excluding: leader)[Int(seed) % (servers.count - 1)]
+    let follower = chosenFollower(of: leader)
     // The leader can send but not receive, so nothing can be committed.
     blockLinks(from: otherServers(excluding: leader), to: [leader])
     _ = try await propose(makeCommands(2, prefix: "unheard"), to: leader)
@@ -198,7 +198,7 @@ extension ClusterHarness {
   func runPausedLeader() async throws {
     let oldLeader = try await electLeaderAndCommit()
     let pending = try await propose(makeCommands(2, prefix: "before the pause"), to: oldLeader)
-    await cluster.run(for: .milliseconds(Int(seed) % 3 * 4))
+    await cluster.run(for: .milliseconds(choice(below: 3) * 4))
     cluster.apply(.pause(oldLeader))
     try await waitForLeader("after \(oldLeader) was paused", excluding: oldLeader)
     let newLeader = try await waitForLeader("later")

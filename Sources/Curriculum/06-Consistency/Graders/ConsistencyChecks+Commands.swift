@@ -79,13 +79,13 @@ extension ConsistencyChecks: SimulationProvider, ExplorationProvider, BenchmarkP
 
   /// Shows a history that a model allows but the next stronger model doesn't.
   static func explore(_ options: RunOptions) throws -> RunOutput? {
-    let seed = options.number(.seed, default: 1)
+    let seed = options.number(.seed, default: UInt64(1))
     guard let name = options[.model],
       let model = ConsistencyModel.allCases.first(where: { "\($0)" == name })
     else { return nil }
     let examples = model.examples
     guard !examples.isEmpty else { return nil }
-    let history = examples[(max(seed, 1) - 1) % examples.count]
+    let history = examples[Int((max(seed, 1) - 1) % UInt64(examples.count))]
     var style = TextStyle(width: options.width, usesColor: false)
     style.program = options.style.program
     let next: WorkbookCommand = "explore 6 --model \(name) --seed \(seed &+ 1)"

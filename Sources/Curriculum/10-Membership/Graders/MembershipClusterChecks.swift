@@ -63,6 +63,14 @@ extension MembershipScenario: ClusterScenario {
     }
   }
 
+  var fault: ScenarioFault? {
+    switch self {
+    case .none, .replaced, .jointConsensus, .removedServer, .swarm: nil
+    case .soleLeader: .powerFailure
+    default: .any
+    }
+  }
+
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {
     options.initialMemberCount = initialServerCount(total: count)
     options.snapshotInterval = [1, 3, 10, nil][Int(seed % 4)]
@@ -144,8 +152,7 @@ extension MembershipScenario: ClusterScenario {
   /// Removes a follower. It never learns of its removal, so its election timer keeps firing.
   private func removeFollower(_ harness: ClusterHarness) async throws {
     let leader = try await harness.waitForLeader("after the cluster started")
-    let removed = harness.otherServers(excluding: leader)[
-      Int(harness.seed) % (harness.servers.count - 1)]
+    let removed = harness.chosenFollower(of: leader)
     try await harness.changeConfiguration(to: harness.otherServers(excluding: removed))
     let (start, term) = (harness.cluster.now, harness.cluster.liveness.highestTerm)
     await harness.cluster.run(for: .seconds(3))

@@ -127,6 +127,7 @@ package struct CheckContext: Sendable {
         chapter: step.chapter, servers: lastServer.number, seed: nil,
         scenario: "\(call): \(server) runs your code, and its peers are scripted"),
       events: simulation.events)
+    trace.header.testedServer = server
     trace.recordFailure(violation.rule.id, violation.summary, at: simulation.now, server: server)
     return trace
   }

@@ -13,6 +13,18 @@ extension [Check] {
   ///   - writePage: Writes the HTML page of a failed run, and returns its path.
   public func runAndExit(reportPath: String, steps: [Step], writePage: (Trace) -> String?) -> Never
   {
+    runAndExit(reportPath: reportPath, steps: steps, code: .own, writePage: writePage)
+  }
+
+  /// - Parameter code: The code that's being graded, which a page's command should run too.
+  package func runAndExit(
+    reportPath: String, steps: [Step], code: CodeSelection, writePage: (Trace) -> String?
+  ) -> Never {
+    func page(for violation: RuleViolation) -> String? {
+      guard var trace = violation.recording else { return nil }
+      trace.header.command = violation.replayCommand?.line(running: code)
+      return writePage(trace)
+    }
     if !FileManager.default.fileExists(atPath: reportPath) {
       _ = FileManager.default.createFile(atPath: reportPath, contents: nil)
     }
@@ -32,7 +44,7 @@ extension [Check] {
       RunLog.beginRun()
       if check.laterStep != nil, let lastNeeded { report(.needs(step: lastNeeded.description)) }
       report(.checking(check.rule, call: check.call))
-      if let line = outcome(of: check, report, writePage) {
+      if let line = outcome(of: check, report, page) {
         report(line)
         exit(0)
       }
@@ -45,7 +57,7 @@ extension [Check] {
   ///
   /// A violation is also reported before shrinking, since the learner's code may crash in a rerun.
   private func outcome(
-    of check: Check, _ report: (ReportLine) -> Void, _ writePage: (Trace) -> String?
+    of check: Check, _ report: (ReportLine) -> Void, _ writePage: (RuleViolation) -> String?
   ) -> ReportLine? {
     do {
       if let coverage = try check.run() { report(.coverage(coverage)) }
@@ -58,10 +70,10 @@ extension [Check] {
     } catch let shrinkable as ShrinkableViolation {
       report(.failed(shrinkable.violation))
       var violation = (try? shrinkable.shrink()) ?? shrinkable.violation
-      violation.pagePath = violation.recording.flatMap(writePage)
+      violation.pagePath = writePage(violation)
       return .failed(violation)
     } catch var violation as RuleViolation {
-      violation.pagePath = violation.recording.flatMap(writePage)
+      violation.pagePath = writePage(violation)
       return .failed(violation)
     } catch SimulationError.deadlock(let time) {
       return .deadlocked(.deadlock(in: check.call, violating: check.rule, at: time))

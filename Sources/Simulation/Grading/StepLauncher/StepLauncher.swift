@@ -14,6 +14,8 @@ public struct StepLauncher: Sendable {
   package var solutionRoot: URL
   /// Whether to write an HTML page when the learner's code fails.
   package var writesPages: Bool
+  /// The value of `--of`, for the commands on those pages.
+  package var learnerFolder: String?
   let extraRuns: Int
   private let files: [String: String]
   private let locators: Locked<[[String]: StepLocator]> = Locked([:])
@@ -66,6 +68,7 @@ public struct StepLauncher: Sendable {
   {
     var request = request(for: step, of: chapter, target: target)
     request.options[.pictures] = preparePageFolder(for: step, target)?.path
+    request.options[.learnerFolder] = learnerFolder
     let process = try await execute(request).process
     var result = try await result(of: process, for: step, of: chapter, target: target)
     result.extraRuns = extraRuns

@@ -99,15 +99,16 @@ extension ClusterGrader {
     guard let scenario = Scenario(rawValue: options[.faults] ?? "none"),
       scenario.clusterSizes.contains(servers)
     else { return nil }
-    let run = ScenarioRun(
+    let run = try ScenarioRun(
       scenario, members: Array(repeating: Server.self, count: servers),
       seed: options.number(.seed, default: 1),
       selection: options[.keep].flatMap(FaultSelection.init),
       dropped: options[.drop].flatMap(DroppedMessages.init),
-      manualFaults: try options[.inject].map { try ManualFaults($0, serverCount: servers) })
+      manualFaults: try options[.inject].map { try ManualFaults($0, serverCount: servers) }
+    ).reachingFault()
     let result = try run.execute(tracing: true)
     return .cluster(
       run.narration(of: result, asDiagram: options[.format] == "diagram", width: options.width),
-      run.trace(of: result), result.outcome.clientHistory)
+      run.trace(of: result, running: options.style.code), result.outcome.clientHistory)
   }
 }

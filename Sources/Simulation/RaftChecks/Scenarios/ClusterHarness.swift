@@ -12,6 +12,11 @@ internal import Tracing
 package struct ClusterHarness: Sendable {
   package let cluster: Cluster
   let properties: ClusterProperties
+  /// How many of a server's disk operations a seed can choose from.
+  var diskOperationCount: UInt64 = ClusterHarness.allDiskOperations
+
+  /// More disk operations than any run has.
+  static let allDiskOperations: UInt64 = 1_000_000
 
   package init(_ cluster: Cluster, _ properties: ClusterProperties) {
     self.cluster = cluster
@@ -32,6 +37,14 @@ package struct ClusterHarness: Sendable {
 
   package func otherServers(excluding ids: ServerID...) -> [ServerID] {
     servers.filter { !ids.contains($0) }
+  }
+
+  /// Returns the seed's choice among the numbers below `count`.
+  package func choice(below count: Int) -> Int { Int(seed % UInt64(count)) }
+
+  /// Returns the seed's choice among the leader's peers.
+  package func chosenFollower(of leader: ServerID) -> ServerID {
+    otherServers(excluding: leader)[choice(below: servers.count - 1)]
   }
 
   /// The time allowed for an election: five times what the solution needs without faults.

@@ -13,6 +13,9 @@ where RawValue == String {
   /// The scenario with no faults.
   static var none: Self { get }
 
+  /// The fault that the scenario promises, or nil if it promises none that a trace can show.
+  var fault: ScenarioFault? { get }
+
   /// Overrides the default options for hosts, network and disks.
   func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64)
 
@@ -30,6 +33,8 @@ extension ClusterScenario {
   package static var chapter: Int { properties.step.chapter }
 
   package var clusterSizes: ClosedRange<Int> { 1...5 }
+
+  package var fault: ScenarioFault? { self == .none || isSwarm ? nil : .any }
 
   package func configure(_ options: inout ClusterOptions, servers count: Int, seed: UInt64) {}
 

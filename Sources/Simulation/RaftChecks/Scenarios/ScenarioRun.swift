@@ -36,6 +36,8 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
   /// Messages to drop that would otherwise be delivered.
   var dropped: DroppedMessages
   var manualFaults: ManualFaults?
+  /// How many of a server's disk operations the seed can choose from.
+  var diskOperationCount: UInt64 = ClusterHarness.allDiskOperations
 
   init(
     _ scenario: Scenario, members: [any ServerContract.Type], seed: UInt64,
@@ -91,7 +93,8 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
       manualFaults?.schedule(on: cluster) { remark in report.withLock { $0.remarks.append(remark) }
       }
       do {
-        let harness = ClusterHarness(cluster, Scenario.properties)
+        var harness = ClusterHarness(cluster, Scenario.properties)
+        harness.diskOperationCount = diskOperationCount
         let remarks =
           if let world {
             try await SwarmRun(harness, in: world).run()
@@ -189,15 +192,21 @@ extension ScenarioRun {
       } else {
         "At the end, there is no leader."
       }
-    return lines + result.remarks.map { scenario.isSwarm ? "Note: \($0)" : $0 } + [conclusion]
+    lines += result.remarks.map { scenario.isSwarm ? "Note: \($0)" : $0 }
+    if let remark = missingFaultRemark(for: result) { lines.append(remark) }
+    return lines + [conclusion]
   }
 
   /// Returns the run's trace, ending at the failure, if any. The run must have had tracing on.
-  func trace(of result: Result, learnerID: ServerID? = nil) -> Trace {
+  ///
+  /// - Parameter code: The code that the trace's command should run.
+  func trace(of result: Result, learnerID: ServerID? = nil, running code: CodeSelection = .own)
+    -> Trace
+  {
     var trace = Trace(
       header: Trace.Header(
         chapter: Scenario.chapter, servers: members.count, seed: seed, scenario: scenario.rawValue,
-        command: learnerID == nil ? replayCommand.line(using: .swiftRun) : nil,
+        command: learnerID == nil ? replayCommand.line(running: code) : nil,
         learnerServer: learnerID),
       events: result.outcome.events)
     if let violation = result.violation {

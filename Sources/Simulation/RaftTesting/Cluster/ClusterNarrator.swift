@@ -73,7 +73,9 @@ public struct ClusterNarrator {
     case .sent, .delivered: return describeSnapshotTransfer(event, id)
     case .submitted:
       // A rejection is reported separately, so don't mention the command twice.
-      let isRejected = simultaneous.contains { $0.detail == "refused" && $0.number == event.number }
+      let isRejected = simultaneous.contains {
+        $0.outcome == .rejected && $0.number == event.number
+      }
       return isRejected ? nil : "\(id) receives “\(event.command ?? "")”"
     case .called where event.command != nil:
       let ignoredKinds: [Trace.Kind] = [

@@ -101,6 +101,7 @@ extension Trace.Event {
     }
     var event = answered(id, command, nil, number: number)
     if result == .timedOut {
+      event.outcome = .timedOut
       event.text =
         "a client times out waiting for \(id) to answer “\(Trace.abbreviated(command))”"
     }

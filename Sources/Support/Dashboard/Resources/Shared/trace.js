@@ -10,6 +10,9 @@ function readTrace(text, { spreadsEvents = false } = {}) {
   // `scenario` and `word` keep their released spellings, so prefer the current ones.
   header.scenario = header.faults ?? header.scenario;
   for (const event of events) if (event.ruleID) event.word = event.ruleID;
+  inferOutcomes(events);
+  // A seed can have more digits than a JavaScript number holds.
+  if (header.seed > Number.MAX_SAFE_INTEGER) header.seed = /"seed":\s*(\d+)/.exec(text)[1];
   const isSpread = spreadsEvents && header.seed === undefined && spreadIfSimultaneous(events);
   const servers = Array.from({ length: countServers(header, events) }, (_, offset) => ({
     number: offset + 1,
@@ -31,7 +34,7 @@ function readTrace(text, { spreadsEvents = false } = {}) {
   return {
     header, events, servers, messages, arrows, end, failureIndex, isSpread,
     // The only real server, if the others are scripted by a check.
-    testedServer: Number(/S(\d+) runs your code, and its peers are scripted/.exec(header.scenario)?.[1]),
+    testedServer: header.testedServer,
     hasMembership: header.chapter === 10,
     founders: events.find((event) => event.founders)?.founders
       ?? servers.slice(0, header.servers).map(({ number }) => number),
@@ -41,6 +44,19 @@ function readTrace(text, { spreadsEvents = false } = {}) {
     violationIndex: firstViolation < 0 ? failureIndex : firstViolation,
     longestFlight: arrows.reduce((max, arrow) => Math.max(max, arrow.end - arrow.start), 0),
   };
+}
+
+// A trace from release 0.8 or earlier has no outcomes, but it shows what each server had applied.
+function inferOutcomes(events) {
+  const responses = events.filter((event) => event.kind === "answered" && !event.outcome);
+  if (!responses.length) return;
+  const key = ({ server, command }) => `${server} ${command}`;
+  const appliedAt = new Map(events.filter(({ kind }) => kind === "applied").reverse().map((event) => [key(event), event.time]));
+  for (const event of responses) {
+    if (!event.sentence) event.outcome = "noResponse";
+    else if (event.word === "refused") event.outcome = "rejected";
+    else event.outcome = appliedAt.get(key(event)) <= event.time ? "applied" : "unknown";
+  }
 }
 
 // A scripted check can add a server that has no events of its own. Commands are arbitrary text, so

@@ -39,14 +39,14 @@ function addClient(name, offset) {
 /**
  * Returns each client's latest request as of a stop.
  * @typedef {{ index: number, responses: any[] }} StopEvents
- * @type {(events: { kind: string, server: number, command: string, sentence?: string }[], stop: StopEvents, previous: StopEvents) => ClientRequest[]}
+ * @type {(events: { kind: string, server: number, command: string, outcome?: string }[], stop: StopEvents, previous: StopEvents) => ClientRequest[]}
  */
 function requestsAt(events, stop, previous) {
   // A response comes after the change that causes it.
   const [start, end] = [previous, stop].map(({ index, responses }) => Math.max(index, ...responses.map((event) => events.indexOf(event))));
   /** @type {ClientRequest[]} */
   const requests = [];
-  events.slice(0, end + 1).forEach(({ kind, server, command, sentence = "" }, index) => {
+  events.slice(0, end + 1).forEach(({ kind, server, command, outcome }, index) => {
     if (kind === "submitted") {
       const isWaiting = requests[0] && !requests[0].isResponse;
       requests[isWaiting ? 1 : 0] = { command, servers: [server], status: "waiting…", isNew: index > start };
@@ -54,7 +54,7 @@ function requestsAt(events, stop, previous) {
     const request = kind === "answered" && requests.find((each) => each.command === command);
     if (!request) return;
     // A client whose server has crashed gives up without hearing anything.
-    Object.assign(request, { status: sentence.endsWith(": done") ? "done ✓" : "unknown", isResponse: true, isNew: index > start && !!sentence });
+    Object.assign(request, { status: outcome === "applied" ? "done ✓" : "unknown", isResponse: true, isNew: index > start && outcome !== "noResponse" });
   });
   return requests;
 }

@@ -6,6 +6,7 @@
 const isQuorum = (run, count) => count * 2 > run.servers.length;
 const stateOf = (run, number, index) => stateAt(run.servers[number - 1], index);
 const neverArrives = (message) => message.endCount > 0 && !message.isDelivered;
+const isServerResponse = (event) => ["applied", "rejected", "unknown"].includes(event.outcome);
 const entryKey = (entry, logIndex) => `${logIndex} ${entry?.term}`;
 
 // Returns the moves in order. The last one is the first failure, if there is one.
@@ -82,7 +83,7 @@ function extendMove(run, move, index) {
   if (!move.servers.includes(event.server) || event.time !== run.events[move.index].time) return false;
   if (event.kind === "role") move.votes = event.votes;
   else if (event.kind === "timerSet" && move.kind === "restart") move.index = index;
-  else if (event.kind === "answered" && /^S\d/.test(event.sentence)) move.responses.push(event);
+  else if (isServerResponse(event)) move.responses.push(event);
   else if (event.kind === "sent" && isSentBy(move, event)) move.messages.push(run.messages.get(event.number));
   else return false;
   return true;
@@ -99,7 +100,7 @@ function isSentBy(move, { message, answers, server, peer }) {
 function remember(run, index, past) {
   const event = run.events[index];
   if (event.kind === "submitted") past.requests.set(event.server, event.command);
-  if (event.kind === "answered" && /^S\d+ responds to/.test(event.sentence)) past.confirmed.add(event.command);
+  if (event.outcome === "applied") past.confirmed.add(event.command);
   if (event.kind === "saved" || !(event.after || event.log)) return;
   event.log?.appended.forEach((entry, offset) => {
     const key = entryKey(entry, event.log.kept + offset + 1);
