@@ -71,6 +71,24 @@ import Testing
     }
   }
 
+  @Test func `the monitor's view has the start of each command, and follows the log`() async throws
+  {
+    defer { try? FileManager.default.removeItem(at: folder) }
+    try await run(1) { cluster, client in
+      put(String(repeating: "v", count: 100_000), forKey: "big", client)
+      let first: ServerStatus? = try await eventually("a status") { cluster.view(of: 1).status }
+      #expect(first?.log?.last?.isTruncated == true)
+      #expect(first?.log?.last?.command.count == 256)
+      put("1", forKey: "x", client)
+      var status: ServerStatus? = first
+      // The first poll finds a new entry, and the second finds none.
+      for _ in 1...2 {
+        status = try await eventually("a status") { cluster.view(of: 1, after: status).status }
+        #expect(status?.log?.first == first?.log?.first && status?.log?.last?.command == "put x 1")
+      }
+    }
+  }
+
   @Test func `an acknowledged write survives the loss of the leader or of all servers`()
     async throws
   {

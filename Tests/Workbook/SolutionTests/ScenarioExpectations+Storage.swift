@@ -81,7 +81,7 @@ extension ScenarioExpectation {
     },
     ScenarioExpectation(
       "power-failure", "One server loses power while it opens or saves its files, and catches up.",
-      runs: [Options(), Options(seed: 60), Options(servers: 2)]
+      runs: [Options(), Options(seed: 60)]
     ) { run in
       guard run.powerFailures.count == 1, let outage = run.powerFailures.first, outage.catchesUp
       else {

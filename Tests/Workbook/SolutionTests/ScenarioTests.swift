@@ -134,6 +134,12 @@ private final class BundleAnchor {}
     #expect(lines.first { $0.hasPrefix("No ") } == remark)
   }
 
+  @Test func `a cluster of two gets its power failure too`() async throws {
+    let options = ScenarioExpectation.Options(servers: 2)
+    let run = try await simulate(try #require(Curriculum.chapter(9)), "power-failure", options)
+    #expect(run.faults == [.powerFailure] && run.events.all(.failed).isEmpty)
+  }
+
   /// This world has a distant leader, slow disks and frequent snapshots, so no round is fast.
   @Test func `a new server that compaction outpaces doesn't count as a stall`() async throws {
     let chapter = try #require(Curriculum.chapter(10))
