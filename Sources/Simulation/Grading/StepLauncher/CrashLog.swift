@@ -39,7 +39,10 @@ public struct CrashLog: Sendable {
     sampledFrames = isSample ? frames : []
     // The other limits can be reached anywhere, even while the graded code isn't on the stack.
     let stoppedInCode: Bool = [nil, .loop, .blocked].contains(exceededLimit)
-    isMissingLine = position == nil && stoppedInCode && !backtrace.hasLibraryDebugInfo
+    // So can code that keeps starting tasks. No other build would give such a stack a line.
+    let isBetweenTasks: Bool = !backtrace.includesChapter && backtrace.graderPosition != nil
+    isMissingLine =
+      position == nil && stoppedInCode && !isBetweenTasks && !backtrace.hasLibraryDebugInfo
     // Memory can run out anywhere, so that doesn't show whose code used it.
     let isInGrader: Bool = position == nil && !backtrace.includesChapter && exceededLimit != .memory
     graderPosition = isInGrader ? backtrace.graderPosition : nil

@@ -142,6 +142,11 @@ import Testing
     #expect(log.isMissingLine == isMissing)
   }
 
+  @Test func `nor does a hang that's stopped in the simulator, between two tasks`() {
+    let frame: String = "  0  0x00007f98 run() + 91 in Runner03 at /w/Sources/Simulation.swift:9:1"
+    #expect(!CrashLog("\(ExceededLimit.loop.marker)\n\(frame)\n", signal: SIGILL).isMissingLine)
+  }
+
   @Test func `the library's verdict stands if the full build fails`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
