@@ -11,8 +11,29 @@ struct SolutionCopies {
   private static let reminder: String =
     "Hints and adapted copies are kept by hand. `HandKeptCopyTests` lists any that need review."
 
+  /// Regenerates one chapter's inherited files or, if `chapter` is nil, every copy.
+  ///
+  /// - Throws: `ExecutableRequired` if the catalogs may need a repair, and `repair` is nil.
+  func regenerate(_ chapter: Chapter?, then repair: ((CommandContext) async throws -> Void)?)
+    async throws
+  {
+    let needsRepair: Bool = try await hasUncommittedSolutions()
+    if needsRepair, repair == nil { throw ExecutableRequired.tools }
+    let updated: [String] = try chapter.map(updateInheritedFiles) ?? updateAll()
+    let lines: [String] = updated.map { "Updated \($0)." }
+    context.console.write(lines.isEmpty ? ["The inherited files are up to date."] : lines)
+    if needsRepair { try await repair?(context) }
+    context.console.write(Self.reminder)
+  }
+
+  private func hasUncommittedSolutions() async throws -> Bool {
+    guard context.fileExists("Tests/Mutants") else { return false }
+    let paths: [String]? = try await GitRepository(context: context).changedPaths(since: "HEAD")
+    return paths?.contains { $0.hasPrefix("Solutions/") } == true
+  }
+
   /// Updates every solution's inherited files, and then resets each chapter that no longer matches.
-  func regenerateAll() throws {
+  private func updateAll() throws -> [String] {
     var updated: [String] = []
     for chapter in Curriculum.chapters {
       updated += try updateInheritedFiles(of: chapter)
@@ -24,11 +45,7 @@ struct SolutionCopies {
         path + (backups[path].map { " (backup: \($0))" } ?? "")
       }
     }
-    report(updated)
-  }
-
-  func regenerateInheritedFiles(of chapter: Chapter) throws {
-    report(try updateInheritedFiles(of: chapter))
+    return updated
   }
 
   /// Copies the earlier solutions' code into a solution, and returns the paths that changed.
@@ -50,11 +67,5 @@ struct SolutionCopies {
       try context.write(carrier.files[file.name] ?? "", to: chapter.solutionPath(of: file))
     }
     return stale.map(chapter.solutionPath(of:))
-  }
-
-  private func report(_ updated: [String]) {
-    let lines = updated.map { "Updated \($0)." }
-    context.console.write(
-      (lines.isEmpty ? ["The inherited files are up to date."] : lines) + [Self.reminder])
   }
 }

@@ -1,5 +1,5 @@
 internal import Curriculum
-internal import Feedback
+package import Feedback
 internal import Grading
 internal import Platform
 
@@ -16,7 +16,7 @@ extension Subcommand {
       .init(
         "--solution",
         "For maintainers: regenerate a chapter's inherited files in Solutions. Without a chapter, "
-          + "regenerate them all, and reset every chapter to match."),
+          + "regenerate them all, and reset every chapter to match. Also repair the bug catalogs."),
     ],
     examples: [
       .init("carry 4", "Use your own election code in chapter 4."),
@@ -33,11 +33,19 @@ extension Subcommand {
         + "Changed.swift.",
       "Backups go to .workbook/backups.",
     ]
-  ) { arguments, context in
+  ) { arguments, context in try await carry(arguments, context, repairingCatalogs: nil) }
+
+  /// Runs `carry` and returns its exit code.
+  ///
+  /// - Parameter repair: Updates the catalogs after a change to the solutions. Only `tools` can.
+  package static func carry(
+    _ arguments: Arguments, _ context: CommandContext,
+    repairingCatalogs repair: ((CommandContext) async throws -> Void)?
+  ) async throws -> Int32 {
     try arguments.reject("--undo", with: "--adapt", "--solution")
     try arguments.reject("--adapt", with: "--solution")
     if arguments.gradingTarget == .solution, arguments.positionals.isEmpty {
-      try SolutionCopies(context: context).regenerateAll()
+      try await SolutionCopies(context: context).regenerate(nil, then: repair)
       return 0
     }
     let chapter = try arguments.chapter()
@@ -57,7 +65,7 @@ extension Subcommand {
           + (adaptable.isEmpty ? "" : " You can adapt \(adaptable.joined(conjunction: "and"))."))
     }
     if arguments.gradingTarget == .solution {
-      try SolutionCopies(context: context).regenerateInheritedFiles(of: chapter)
+      try await SolutionCopies(context: context).regenerate(chapter, then: repair)
     } else {
       let verifier = RewriteVerifier(context)
       if !arguments.has("--undo") { try await reportCompileErrors(affecting: chapter, verifier) }

@@ -45,6 +45,16 @@ extension Catalog {
     of chapters: [Chapter], in context: CommandContext,
     choosing choose: ([Mutant]) throws -> [Mutant]
   ) throws -> [Item] {
+    let (entries, errors) = try load(chapters, in: context, choosing: choose)
+    if errors.isEmpty { return entries }
+    throw WorkbookError(errors.map(\.description).unique.joined(separator: "\n"))
+  }
+
+  /// Applies the chosen entries' diffs, and returns the entries that work and the others' errors.
+  static func load(
+    _ chapters: [Chapter], in context: CommandContext,
+    choosing choose: ([Mutant]) throws -> [Mutant]
+  ) throws -> (entries: [Item], errors: [CatalogError]) {
     let catalogs = try chapters.map { try Catalog(chapter: $0, context: context) }
     let chosen = try choose(catalogs.flatMap(\.mutants))
     var entries: [Item] = []
@@ -95,8 +105,7 @@ extension Catalog {
         }
       }
     }
-    if errors.isEmpty { return entries }
-    throw WorkbookError(errors.map(\.description).unique.joined(separator: "\n"))
+    return (entries, errors)
   }
 
   /// Returns the other answers that an entry's experiments run on, each with the entry's change.
