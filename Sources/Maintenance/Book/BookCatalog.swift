@@ -50,7 +50,7 @@ struct BookCatalog {
     }
     var setup: BookPage = try page("Chapters/Setup.md", named: "Setup")
     try setup.explainCloning(from: cloneURL)
-    let guides = try [setup] + Self.guides.map { try page("Chapters/\($0).md", named: $0) }
+    let guides = try [setup] + Self.guides.map(guide(named:))
     let home = try homePage(topics: ["Chapters": chapters, "Guides": guides, "Hints": hints])
     let pages = [home] + chapters + hints + guides
     var files: [String: String] = [:]
@@ -81,7 +81,7 @@ struct BookCatalog {
     return home
   }
 
-  /// Returns the sidebar's entries with the steps and the glossary's terms, where the filter looks.
+  /// Returns the sidebar's entries with the steps, sections and terms, where the filter looks.
   func addingChildren(to entries: [[String: Any]]) throws -> [[String: Any]] {
     try entries.map { entry in
       guard let path = entry["path"] as? String else { return entry }
@@ -94,7 +94,10 @@ struct BookCatalog {
 
   private func links(inPageAt path: String) throws -> [(title: String, fragment: String)] {
     let name: Substring = path.trimmingPrefix("/documentation/workbook/")
-    if name == "glossary" { return try page("Chapters/Glossary.md", named: "").termLinks }
+    if let title = (["Setup"] + Self.guides).first(where: { $0.lowercased() == name }) {
+      // The glossary's main headings are only letters.
+      return try guide(named: title).headingLinks(levels: title == "Glossary" ? 3...3 : 2...3)
+    }
     guard
       let chapter = Curriculum.chapters.first(where: { $0.folder.pageName.lowercased() == name })
     else { return [] }
@@ -124,6 +127,12 @@ struct BookCatalog {
 
   private func runLink(for chapter: Chapter) -> String? {
     Self.runs[chapter.number].map { "[\($0.summary)](\(basePath)/runs/\(chapter.number).html)" }
+  }
+
+  private func guide(named name: String) throws -> BookPage {
+    var guide: BookPage = try page("Chapters/\(name).md", named: name)
+    if name == "Glossary" { guide.promoteTerms() }
+    return guide
   }
 
   private func page(_ path: String, named name: String) throws -> BookPage {

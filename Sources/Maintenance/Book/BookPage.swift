@@ -75,18 +75,18 @@ struct BookPage {
     steps.map { ($0.heading.filter { $0 != "`" }, Self.fragment(forHeading: String($0.heading))) }
   }
 
-  /// The glossary's terms, each with the fragment of the heading that it's under.
-  var termLinks: [(title: String, fragment: String)] {
-    var links: [(title: String, fragment: String)] = []
-    var fragment: String = ""
-    for line in text.split(separator: "\n") {
-      if line.hasPrefix("## ") {
-        fragment = Self.fragment(forHeading: String(line.dropFirst(3)))
-      } else if let term = line.prefixMatch(of: /- \[([^\]]+)\]\([^)]+\):/)?.1 {
-        links.append((term.filter { $0 != "`" }, fragment))
-      }
+  /// Returns the title of each heading at some levels, with the fragment that DocC gives it.
+  func headingLinks(levels: ClosedRange<Int>) -> [(title: String, fragment: String)] {
+    text.matches(of: /\n(#+) ([^\n]+)/).filter { levels.contains($0.1.count) }.map { match in
+      (match.2.filter { $0 != "`" }, Self.fragment(forHeading: String(match.2)))
     }
-    return links
+  }
+
+  /// Gives each of the glossary's terms a heading, because only a heading can be linked to.
+  mutating func promoteTerms() {
+    text.replace(/\n- \[([^\]]+)\]\(([^):]+)\):((?:[^\n]|\n  )+)/) { match in
+      "\n\n### \(match.1)\n\n\(match.3.trimmed) [More](\(match.2))"
+    }
   }
 
   /// Lists the chapter's steps, and ends each one with a link to its hints.
