@@ -26,7 +26,7 @@ function tellStory(run, moves) {
   Object.assign(start, { part: "Election", caption: OPENING_CAPTION });
   write.part = "Write";
   Object.assign(crash, { part: "Crash", note: `Ann was told that her write succeeded, so the next leader must have it. ${RULES.upToDate}` });
-  denial.note = `${RULES.lastTerm} ${RULES.higherTerm}`;
+  denial.note = RULES.higherTerm;
   for (const stop of stops.slice(stops.indexOf(denial))) stop.isTermRuleKnown = true;
   partition.part = "Partition";
   const newCommit = after(partition, ({ kind, index }) => kind === "commit" && index < healing.index);
@@ -39,7 +39,11 @@ function tellStory(run, moves) {
   if (repeat && repeat.lost.command === overwrite.lost.command) repeat.isRepeat = true;
   // By now, the reader knows how an election starts.
   const isWorthShowing = (move, offset) => move.kind !== "candidacy" || optional[offset + 1].kind !== "victory";
-  return [...problemStops(start), ...stops, summaryStop(stops.at(-1)), figure8Stop(moves, stops.at(-1)), ...optional.filter(isWorthShowing)];
+  const shown = optional.filter(isWorthShowing);
+  // The reader predicts this vote, so the rule that decides it has to come first.
+  const vote = shown.findIndex((move) => move.kind === "vote" && differInLastTerm(move));
+  if (vote > 0) shown[vote - 1].note = `Next, a voter has to compare logs. ${RULES.lastTerm}`;
+  return [...problemStops(start), ...stops, summaryStop(stops.at(-1)), figure8Stop(moves, stops.at(-1)), ...shown];
 }
 
 // Returns the name of the client that the picture shows with a stop's new entry.
