@@ -114,6 +114,15 @@ jobs:
           test "$status" = 1
           grep -F '1.1  Sequential awaits: not implemented yet' "$RUNNER_TEMP/chapter.log"
 
+      - name: Test all the chapters, which aren't implemented yet
+        if: ${{ !cancelled() && steps.swift.outcome == 'success' }}
+        timeout-minutes: 20
+        run: |
+          status=0
+          swift test 2>&1 | tee "$RUNNER_TEMP/chapters.log" || status=$?
+          test "$status" = 1
+          grep -F '1.1  Sequential awaits: not implemented yet' "$RUNNER_TEMP/chapters.log"
+
       - name: Watch the first chapter
         if: ${{ !cancelled() && steps.swift.outcome == 'success' }}
         timeout-minutes: 15

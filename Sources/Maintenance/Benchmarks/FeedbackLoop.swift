@@ -45,6 +45,7 @@ struct FeedbackLoop {
     let baseline = try await median(runs: 5, timeBaseline)
     let coldStart = try await timeFirstResult()
     let firstTest: Duration = try await timeChapterTest()
+    let firstSimulation: Duration = try await timeWorkbook("simulate", "4", "--solution")
     let (tasks, replication) = (Curriculum.chapters[0], Bench.replicationChapter)
     return [
       Metric("baseline: `\(Self.baselineCommand)`", .seconds(baseline, digits: 3), table: "Task"),
@@ -55,6 +56,10 @@ struct FeedbackLoop {
         "first `CHAPTER=3 swift test`",
         .ratio(firstTest / coldStart, to: "first result", digits: 2), .seconds(firstTest),
         target: .atMost(2), table: "Task"),
+      Metric(
+        "first `simulate 4 --solution`",
+        .ratio(firstSimulation / coldStart, to: "first result", digits: 2),
+        .seconds(firstSimulation), target: .atMost(2), table: "Task"),
       try await compare("`CHAPTER=3 swift test`", rounds: 5, target: 30, timeChapterTest),
       try await compare("`swift run workbook check 1.1`", rounds: 5, target: 9) {
         try edit(step: "1.1", chapter: tasks)
