@@ -46,9 +46,9 @@ package struct Subcommand: Sendable {
 extension Subcommand {
   /// The subcommands, grouped and ordered as the help lists them.
   static let groups: [(title: String, commands: [Subcommand])] = [
-    ("LEARNER", [status, check, watch, hint, rules, diff, reset, carry, update, book]),
+    ("LEARNER", [status, check, watch, hint, rules, diff, reset, carry, update, book, doctor]),
     ("SIMULATION AND CLUSTER", [explore, simulate, search, cluster, finale, soak, records]),
-    ("MENTOR", [doctor, board, compose]),
+    ("MENTOR", [board, compose]),
     ("MAINTAINER", [certify, bench]),
   ]
 
