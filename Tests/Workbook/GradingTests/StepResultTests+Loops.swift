@@ -10,7 +10,7 @@ extension StepResultTests {
   /// Returns the result of a process that stopped with frames on these lines, innermost first.
   private func stop(
     at lines: [Int], loop header: String, marker: String = ExceededLimit.loop.marker,
-    signal: Int32 = SIGTRAP
+    signal: Int32 = SIGTRAP, inside innerFrames: [String] = []
   ) -> StepResult {
     let code = """
       actor State {
@@ -29,7 +29,7 @@ extension StepResultTests {
       """
     let frames: [String] = lines.map { "  0   0x0000 f() + 1 in runner at /x/\(file):\($0):3" }
     return makeResult(
-      [checkingLine], output: ([marker] + frames).joined(separator: "\n"),
+      [checkingLine], output: ([marker] + innerFrames + frames).joined(separator: "\n"),
       exitStatus: .signaled(signal), source: SourceFile(code))
   }
 
@@ -50,6 +50,16 @@ extension StepResultTests {
     let result: StepResult = stop(at: [11, 7, 3], loop: "for _ in 1...count")
     #expect(result.violation?.summary.hasPrefix("first() never returned") == true)
     #expect(result.location?.stack.map(\.position.line) == [3, 7, 11])
+  }
+
+  @Test(arguments: ["State.inner()", "closure #1 in State.inner()", "inner<A>()"], [false, true])
+  func `a call that's stopped at an instruction with no line is still on the stack`(
+    symbol: String, isInLibrary: Bool
+  ) {
+    let library: [String] = isInLibrary ? ["  0   0x0000 swift_retain + 9 in libswiftCore.so"] : []
+    let frame: String = "  1   0x0000 \(symbol) + 118 in runner at /x/\(file)"
+    let result: StepResult = stop(at: [7, 3], loop: "while isBusy", inside: library + [frame])
+    #expect(result.location?.stack.map(\.name) == ["first()", "middle()", "inner()"])
   }
 
   @Test func `a loop that runs out of memory is named too`() {

@@ -41,6 +41,14 @@ struct StepLocator {
     step.functions.lazy.flatMap(functions).first.map(position) ?? fallbackPosition(of: step)
   }
 
+  /// Returns the position of a file's function, unless several have that name.
+  func position(in path: String, of name: String) -> SourcePosition? {
+    let found = files.first { $0.path == path }?.source.declarations.compactMap(\.function)
+      .filter { $0.matches(name) }
+    guard let found, found.count == 1 else { return nil }
+    return position((path, found[0]))
+  }
+
   /// Returns the functions that `calls` names, in that order, followed by the step's functions.
   ///
   /// - Parameter calls: Function names as a step lists them, or calls such as `stopTimer()`.

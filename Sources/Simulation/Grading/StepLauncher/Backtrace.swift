@@ -30,6 +30,17 @@ struct Backtrace {
     return positions(in: frames, matching: pattern)
   }
 
+  /// The innermost call in a chapter or a solution, if it stopped at an instruction with no line.
+  var callWithoutLine: (file: String, name: String)? {
+    let pattern =
+      /(\w+)(?:<.*>)?(\([\w:]*\)) .*[ \/]((?:Chapters|Solutions)\/\d\d-\w+\/.*\.swift)$/
+    let innermost: Substring? = frames.first { $0.contains(/(?:Chapters|Solutions)\/\d\d-/) }
+    guard let innermost, innermost.hasSuffix(".swift"), innermost.count <= Self.maxPositionLength,
+      let match = innermost.firstMatch(of: pattern)
+    else { return nil }
+    return (String(match.3), "\(match.1)\(match.2)")
+  }
+
   func position(inTests paths: [String]) -> SourcePosition? {
     // Line 0 is compiler-generated code.
     positions(in: frames, matching: /.*[ \/](Tests\/.*\.swift):(\d+)/)

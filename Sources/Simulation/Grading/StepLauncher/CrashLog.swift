@@ -15,6 +15,8 @@ public struct CrashLog: Sendable {
   /// The frames in a chapter or solution, innermost first, if the code was stopped at an arbitrary
   /// point: by a limit on time or memory, or by a stack overflow.
   let sampledFrames: [SourcePosition]
+  /// The call inside all of those frames, if it was stopped at an instruction that has no line.
+  let sampledCall: (file: String, name: String)?
   /// The innermost frame, if the crash was in the grader and no graded code was on the stack.
   let graderPosition: SourcePosition?
   /// The limit at which the code was stopped, if it didn't crash by itself.
@@ -37,6 +39,7 @@ public struct CrashLog: Sendable {
     let isSample: Bool =
       [.loop, .cpuTime, .memory].contains(exceededLimit) || Self.isStackOverflow(signal)
     sampledFrames = isSample ? frames : []
+    sampledCall = isSample ? backtrace.callWithoutLine : nil
     // The other limits can be reached anywhere, even while the graded code isn't on the stack.
     let stoppedInCode: Bool = [nil, .loop, .blocked].contains(exceededLimit)
     // So can code that keeps starting tasks. No other build would give such a stack a line.

@@ -175,7 +175,9 @@ struct FinishedProcess {
   private func crashResult(
     for step: Step, log: CrashLog, locator: StepLocator, rule: Rule, call: String
   ) -> StepResult {
-    let sample = StackSample(log.sampledFrames, locator: locator)
+    let innermost: SourcePosition? = log.sampledCall.flatMap(locator.position(in:of:))
+    let sample = StackSample(
+      [innermost].compactMap(\.self) + log.sampledFrames, locator: locator)
     let line: SourcePosition? = sample?.likeliestLoop.position ?? log.position
     // A check can reach functions other than the one that it calls.
     let site = locator.suspect(at: line)
