@@ -4,8 +4,8 @@ internal import SwiftSource
 
 /// Finds the function that causes a failure, by comparing the learner's code with the solution.
 ///
-/// Code that's the same as the solution's is never blamed. If that leaves several candidates, the
-/// failing check runs again with the solution's version of one candidate at a time.
+/// Code that's the same as the solution's is never blamed first. If that leaves several candidates,
+/// the failing check runs again with the solution's version of one candidate at a time.
 package struct FaultLocalizer: Sendable {
   private typealias Member = SolutionComparison.Member
 
@@ -196,11 +196,12 @@ package struct FaultLocalizer: Sendable {
     let called = comparison.members.filter { list.trace?.lastCall(of: $0.key) ?? 0 > 0 }
     location.reached = Set((list.trace == nil ? used : called).map(\.key))
     guard let first = members.first else { return location }
-    let suspects = list.suspects(blaming: members, areConfirmed: isConfirmed)
+    let suspects = list.suspects(
+      blaming: members, areConfirmed: isConfirmed,
+      calledByCheck: comparison.members(for: old.suspects).first)
     // The solution's version ignores a property that the learner added, so it cures the failure
     // even if the bug is in the code that sets that property.
-    let hasOtherWriters = suspects.contains { if case .sets = $0.relation { true } else { false } }
-    let isCertain: Bool = isConfirmed && !hasOtherWriters
+    let isCertain: Bool = isConfirmed && !suspects.includesWriter
     location.cure = isCertain ? first.key : nil
     // Keep a crash's exact line if it's in the blamed function or one of its helpers.
     let blamed = ([first] + list.helpers(of: first)).map(\.key)
@@ -215,15 +216,6 @@ package struct FaultLocalizer: Sendable {
       return location
     }
     location.suspects = suspects
-    // Functions of one step often share the learner's own state, so the one that the check called
-    // isn't ruled out just because the evidence favors its callee.
-    if !isCertain, let caller = comparison.members(for: old.suspects).first, caller.isChanged,
-      caller.uses(first), list.trace?.mayHaveRun(caller.key) != false,
-      comparison.ownership(of: caller).contributors == comparison.ownership(of: first).contributors,
-      !suspects.flatMap(\.withHelpers).contains(where: { $0.key == caller.key })
-    {
-      location.suspects.append(caller.suspect)
-    }
     if let call = old.stack.first(where: { $0.key == first.key }) {
       location.suspects[0].position = call.position
     }

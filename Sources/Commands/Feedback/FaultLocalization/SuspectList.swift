@@ -20,8 +20,12 @@ struct SuspectList {
 
   /// Returns the places for some blamed functions, which are in order of likelihood.
   ///
-  /// - Parameter areConfirmed: Whether replacing each of the functions cures the failure.
-  func suspects(blaming blamed: [Member], areConfirmed: Bool) -> [Suspect] {
+  /// - Parameters:
+  ///   - areConfirmed: Whether replacing each of the functions cures the failure.
+  ///   - caller: The function that the failing check called.
+  func suspects(blaming blamed: [Member], areConfirmed: Bool, calledByCheck caller: Member? = nil)
+    -> [Suspect]
+  {
     guard let first = blamed.first else { return [] }
     var scored: [(member: Member, score: Int, relation: Suspect.Relation?)] = []
     for (rank, root) in blamed.prefix(Self.usualCount).enumerated() {
@@ -45,7 +49,24 @@ struct SuspectList {
       }
       places.append(place)
     }
+    let isCertain: Bool = areConfirmed && !places.includesWriter
+    if let caller, !isCertain, places.count < Self.maxCount, mayShareState(caller, with: first),
+      !places.flatMap(\.withHelpers).contains(where: { $0.key == caller.key })
+    {
+      places.append(caller.suspect)
+    }
     return places
+  }
+
+  /// Returns whether a function is still suspect when the evidence favors one that it calls.
+  ///
+  /// The functions of one step often share state that the learner has added. In that case, even a
+  /// caller that's the same as the solution's may be wrong, because it ignores that state.
+  private func mayShareState(_ caller: Member, with callee: Member) -> Bool {
+    let hasOwnState: Bool = !addedProperties(usedBy: [callee] + helpers(of: callee)).isEmpty
+    return (caller.isChanged || hasOwnState) && caller.uses(callee) && mayHaveRun(caller)
+      && comparison.ownership(of: caller).contributors
+        == comparison.ownership(of: callee).contributors
   }
 
   /// Returns the learner's own functions and computed properties that a function ran.
@@ -91,5 +112,12 @@ struct SuspectList {
     else { return false }
     let used: [Member] = [user] + comparison.members.filter(user.uses)
     return !used.contains { $0.declaration.code.contains(String(type)) }
+  }
+}
+
+extension [Suspect] {
+  /// Whether any of these is suspected for setting a property that the learner has added.
+  var includesWriter: Bool {
+    contains { if case .sets = $0.relation { true } else { false } }
   }
 }
