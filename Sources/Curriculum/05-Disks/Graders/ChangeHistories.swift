@@ -72,7 +72,8 @@ extension DisksChecks {
 
         var remaining = changes
         let lost = remaining.remove(at: rng.nextIndex(below: changes.count))
-        guard let gap = firstGap(in: remaining) else { return }
+        guard let gap = Situation.reached("the records have a gap", with: firstGap(in: remaining))
+        else { return }
         let outcome = await Result.awaiting { try await server.replay(remaining) }
         if case .failure(let error) = outcome, error as? LogGapError ?? gap == gap { return }
         try history.expect(

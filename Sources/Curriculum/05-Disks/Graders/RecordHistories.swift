@@ -92,7 +92,10 @@ extension DisksChecks {
       }
     }
     // Another format may be unable to tell an erased last record from a torn write.
-    guard let last = file.changes.last, await server.usesChapterFormat(for: last) else { return }
+    guard let last = file.changes.last,
+      Situation.isReached(
+        "a record has the chapter's format", if: await server.usesChapterFormat(for: last))
+    else { return }
     let erasure = Corruption(erasingLastRecordOf: file, fill: fill)
     try await expectError(for: erasure, in: file, tornAt: file.bytes.count, server, history)
   }
@@ -118,7 +121,10 @@ extension DisksChecks {
     try await append(size: 10)
     let change = try await append(size: 70_000)
     for var rng in history.events { try await corrupt(upTo: file.bytes.count, using: &rng) }
-    guard await server.usesChapterFormat(for: change) else { return }
+    let hasChapterFormat: Bool = await server.usesChapterFormat(for: change)
+    guard Situation.isReached("a long record has the chapter's format", if: hasChapterFormat) else {
+      return
+    }
     try await append(size: 1_100_000)
     for var rng in history.events.prefix(2) {
       try await corrupt(upTo: file.offsets[1], using: &rng)

@@ -64,7 +64,8 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
         await server.advance(to: model.state)
       }
       // `ServerHistory` reports bugs in the handlers from earlier chapters.
-      guard await server.report.persistent == model.state else { return }
+      let hasAdvanced: Bool = await server.report.persistent == model.state
+      guard Situation.isReached("S1 has the model's state", if: hasAdvanced) else { return }
       states.append(model.state)
       let isSaved = try await call(
         "persist()", faultOdds: hasFaults && !rewrites ? 2 : 0, using: &rng
@@ -88,7 +89,8 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
     states = [PersistentState(currentTerm: 1, log: Log(entries))]
     if !rewrites { property = .remembers }
     await server.advance(to: states[0])
-    guard await server.report.persistent == states[0] else { return }
+    let hasAdvanced: Bool = await server.report.persistent == states[0]
+    guard Situation.isReached("S1 has a long log", if: hasAdvanced) else { return }
     try await server.persist()
     if rewrites { try await restart(using: &rng) } else { try await expectDurable() }
   }
@@ -214,13 +216,15 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
   private func startFromBadFile(using rng: inout SeededGenerator) async throws {
     let intact = folder.contents.files.filter { !$0.bytes.isEmpty && !$0.name.hasSuffix(".new") }
     var files = Dictionary(uniqueKeysWithValues: intact.map { ($0.name, $0.bytes) })
-    guard let (name, bytes) = intact.randomElement(using: &rng) else { return }
+    let file = intact.randomElement(using: &rng)
+    guard let (name, bytes) = Situation.reached("S1 has written a file", with: file) else { return }
     var (problem, isReadable) = ("reading the file fails", false)
     if rng.oneIn(2) {
       let offset = rng.nextIndex(below: bytes.count)
       files[name]?[offset] ^= 1 << rng.int(in: 0...7)
       // Step 5.2 decides which corruption a format has to detect.
-      guard (try? await server.decodeRecords(files[name] ?? [])) == nil else { return }
+      let isDetected: Bool = (try? await server.decodeRecords(files[name] ?? [])) == nil
+      guard Situation.isReached("a flipped bit is detectable", if: isDetected) else { return }
       (problem, isReadable) = ("a bit flips in byte \(offset) of the file", true)
     } else if rng.oneIn(2) {
       let gap = await server.encodeRecord(

@@ -8,6 +8,10 @@ internal import Tracing
 /// Conditions that last for many rounds, which the pending calls must outlast or finish under.
 extension ReadHistory {
   func recover() async throws {
+    // Calls begin in step 8.3, and a server that isn't the leader can reject them at once.
+    if step >= 3, stage != .nonLeader {
+      Situation.isReached("a call is pending", if: !calls.isEmpty)
+    }
     guard let newest = calls.last else { return }
     defer { isQuiet = false }
     try await isLeader ? recoverAsLeader(through: newest) : recoverAsFollower()

@@ -55,7 +55,9 @@ extension DiskHistory {
   }
 
   private func expectDurable(_ call: Call) async throws {
-    guard let contents = await call.task.value else { return }
+    guard
+      let contents = Situation.reached("an overlapping call returns", with: await call.task.value)
+    else { return }
     let disk = contents.withSyncedDirectory.afterPowerFailure()
     let states = await harness.server.recoverableStates(from: disk)
     // As in step 5.11, a higher term supersedes the call's state.

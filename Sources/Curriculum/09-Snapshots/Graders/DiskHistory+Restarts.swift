@@ -115,7 +115,9 @@ extension DiskHistory {
       let operations = SharedVariable<[DiskOperation]>([])
       copy.onOperation = { operation, isDone in if !isDone { operations.value.append(operation) } }
       let didStart = (try? await harness.restarted(folder: copy)) != nil
-      guard copy.hasFailed, let failed = operations.value.prefix(operation).last else { return }
+      guard Situation.isReached("the disk fails during recovery", if: copy.hasFailed),
+        let failed = operations.value.prefix(operation).last
+      else { return }
       try expectError(if: didStart, .openFails, "the disk failed while \(failed)")
     case 4: try await replayGap(using: &rng)
     default: try await corruptFile(using: &rng)
@@ -141,7 +143,9 @@ extension DiskHistory {
     case _ where isSnapshot: files[index].bytes[rng.nextIndex(below: intact.count)] ^= 4
     default:
       // Corrupt the first of several records, because a corrupt last one looks like a torn write.
-      guard recordCount > 1 else { return }
+      guard Situation.isReached("a log file has several records", if: recordCount > 1) else {
+        return
+      }
       files[index].bytes[5] ^= 4
       isCorrupt = (try? await harness.server.decodeRecords(files[index].bytes)) == nil
     }

@@ -265,6 +265,7 @@ struct LongLogHistory<State: SnapshotsContract> {
     for count in [300, 1_000, Self.maxApplied] where await !harness.server.isSnapshotDue() {
       await receive(count, uncommitted: 0)
     }
+    Situation.isReached("a second snapshot is due", if: await harness.server.isSnapshotDue())
     try await save()
     guard await harness.server.isSnapshotDue() else { return }
     try await history.expect(

@@ -112,7 +112,11 @@ private struct QuorumTrial<State: MembershipContract>: Sendable {
   }
 
   private func commit() async throws {
-    guard case .accepted(let index, let term) = await server.propose("put x 1"),
+    var entry: (index: LogIndex, term: Term)?
+    if case .accepted(let index, let term) = await server.propose("put x 1") {
+      entry = (index, term)
+    }
+    guard let (index, term) = Situation.reached("S1 accepts a command", with: entry),
       try await startChange()
     else { return }
     let request = AppendEntries(term: term, leaderID: 1, prevLogIndex: index, prevLogTerm: term)

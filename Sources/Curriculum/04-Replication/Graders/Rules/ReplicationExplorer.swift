@@ -1,4 +1,5 @@
 internal import Contracts
+internal import Grading
 internal import Raft
 internal import RaftTesting
 
@@ -53,7 +54,8 @@ struct ReplicationExplorer<Server: ReplicationContract> {
     for path in nonLeaderPaths(from: root) {
       if let end = follow(path, from: root) { recordAllCases(after: end) }
     }
-    guard let leader = winElection(from: root) else { return }
+    guard let leader = Situation.reached("S1 wins an election", with: winElection(from: root))
+    else { return }
     for path in leaderPaths(from: leader) {
       if let end = follow(path, from: leader) { recordAllCases(after: end) }
     }
