@@ -17,6 +17,8 @@ public enum LinearizabilityChecker {
     /// returned. The last operation has the impossible response.
     public let operations: [ClientOperation]
     public let summary: String
+    /// The number of other operations on the key that were called before the impossible response.
+    let irrelevantCount: Int
 
     /// The time of the impossible response.
     public var time: Duration { .nanoseconds(operations.last?.returnTime ?? 0) }
@@ -42,6 +44,10 @@ public enum LinearizabilityChecker {
     guard let earliest else { return undecided.map { .undecided(key: $0) } ?? .linearizable }
     let operations = earliest.history.counterexample(endingWith: earliest.number)
     let summary = summary(operations, allOperations: earliest.history.allOperations)
-    return .violated(Violation(key: earliest.key, operations: operations, summary: summary))
+    let calledCount: Int = earliest.history.allOperations.count { $0.callTime <= earliest.time }
+    return .violated(
+      Violation(
+        key: earliest.key, operations: operations, summary: summary,
+        irrelevantCount: calledCount - operations.count))
   }
 }

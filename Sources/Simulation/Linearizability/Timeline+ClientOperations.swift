@@ -33,7 +33,15 @@ extension LinearizabilityChecker.Violation {
     Timeline(operations.suffix(Self.maxOperationCount), impossible: operations.last)
   }
 
-  public var facts: [Fact] { timeline.facts }
+  /// The timeline, and what it leaves out.
+  public var facts: [Fact] {
+    let cutCount: Int = max(operations.count - Self.maxOperationCount, 0)
+    let count: Int = cutCount + irrelevantCount
+    guard count > 0 else { return timeline.facts }
+    var text: String = "\(count) other operation\(count == 1 ? "" : "s") on this key"
+    if cutCount == 0 { text += ", which can't explain it either" }
+    return timeline.facts + [Fact("not shown", text)]
+  }
 }
 
 extension Rule {

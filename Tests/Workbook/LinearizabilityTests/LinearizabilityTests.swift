@@ -1,5 +1,6 @@
 import Contracts
 import Foundation
+import Grading
 import Linearizability
 import Simulator
 import Testing
@@ -100,6 +101,10 @@ func read(_ client: Int, _ value: String?, _ time: ClosedRange<Int64>) -> Client
         "client 3       ├─┤   get x → no value   ← no order explains this",
       ])
     #expect(violation.time == .nanoseconds(9))
+    // The last read starts after the impossible response, so it doesn't count.
+    #expect(
+      violation.facts.last
+        == Fact("not shown", "1 other operation on this key, which can't explain it either"))
   }
 
   @Test func `chapter 4 shows a timeline in the current format`() throws {
