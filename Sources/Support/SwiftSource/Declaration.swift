@@ -29,6 +29,8 @@ package struct Declaration: Sendable {
   /// The one-based line number of the declaration's keyword.
   package var line: Int { tokens[tokens.startIndex].line }
   package var firstToken: Token { modifiers.first ?? tokens[tokens.startIndex] }
+  /// The one-based line range, without the comments above it.
+  package var codeLines: ClosedRange<Int> { firstToken.line...lines.upperBound + 1 }
   /// The enclosing type, the name, and a function's argument labels and types.
   package var key: String { "\(owner ?? "").\(function?.signature ?? name)" }
   /// The text of each token, without comments or formatting.

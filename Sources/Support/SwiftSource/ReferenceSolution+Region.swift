@@ -43,7 +43,7 @@ extension ReferenceSolution {
         throw listing.error("needs its body on separate lines in State.swift")
       }
       declaration = match
-      function = source.isAmbiguous(found.labeledName) ? found.signature : found.labeledName
+      function = source.uniqueName(of: found)
       body = found.openBraceLine..<found.closeBraceLine - 1
       indent = source.indentation(of: match) + "  "
       listings = [listing]

@@ -7,8 +7,12 @@ extension SourceFile {
   /// The name includes argument labels, and also types if the labels alone are ambiguous.
   public func function(containingLine line: Int) -> String? {
     let enclosing = functions.last { ($0.openBraceLine...$0.closeBraceLine).contains(line + 1) }
-    guard let function = enclosing else { return nil }
-    return isAmbiguous(function.labeledName) ? function.signature : function.labeledName
+    return enclosing.map(uniqueName)
+  }
+
+  /// Returns a function's labeled name, with its parameters' types if it's overloaded.
+  package func uniqueName(of function: Function) -> String {
+    isAmbiguous(function.labeledName) ? function.signature : function.labeledName
   }
 
   /// Finds a function by its base name, its labeled name, or its signature.

@@ -36,11 +36,7 @@ struct DeletedFunction {
     }
   }
 
-  /// The function's name, with its parameters' types if it's overloaded.
-  var title: String {
-    let isOverloaded: Bool = skeleton.isAmbiguous(declaration.title)
-    return "`\(isOverloaded ? declaration.function?.signature ?? "" : declaration.title)`"
-  }
+  var title: String { "`\(declaration.function.map(skeleton.uniqueName) ?? declaration.title)`" }
 
   /// Returns whether a compile error says that a function with this name is missing.
   fileprivate func isMissed(by error: Diagnostic) -> Bool {

@@ -14,9 +14,6 @@ struct DuplicateDeclaration {
     /// Whether it's still as the skeleton has it, so deleting it loses nothing.
     let isStub: Bool
 
-    /// The lines of its code. The comments above it may belong with the other version.
-    var lines: ClosedRange<Int> { declaration.firstToken.line...declaration.lines.upperBound + 1 }
-
     /// Returns a rank that's higher for the version that's more likely to be where it belongs.
     func worth(in chapter: Chapter) -> Int {
       if isStub { return 0 }
@@ -79,7 +76,8 @@ struct DuplicateDeclaration {
     let place: String =
       other.position.file == surplus.position.file
       ? "on line \(other.position.line)" : "at \(style.shortLocation(other.position))"
-    let lines: String = surplus.lines.inWords
+    // The comments above it may belong with the other version.
+    let lines: String = surplus.declaration.codeLines.inWords
     let location: String = style.location(surplus.position)
     var advice: String = "Keep the version that you want, and delete the other."
     var remedy: String = "compare the \(title) at \(location) with the other, and delete one."
@@ -90,10 +88,9 @@ struct DuplicateDeclaration {
       advice = "They're the same. Delete this one (\(lines))."
       remedy = "delete the copy of \(title) at \(location)."
     }
-    let indent: Int = surplus.firstLine.prefix(while: \.isWhitespace).utf8.count
     var error = CompileError(
       position: surplus.position, message: "\(title) is declared both here and \(place). \(advice)",
-      excerpt: SourceExcerpt(surplus.firstLine, column: indent + 1))
+      excerpt: SourceExcerpt(startOf: surplus.firstLine))
     if !others.isEmpty {
       let list: [String] = others.map {
         "\($0.title) (\(style.shortLocation($0.surplus.position)))"

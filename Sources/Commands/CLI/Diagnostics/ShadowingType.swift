@@ -14,9 +14,6 @@ struct ShadowingType {
   private let hiddenName: String
 
   private var position: SourcePosition { SourcePosition(file: path, line: declaration.line) }
-  private var lines: ClosedRange<Int> {
-    declaration.firstToken.line...declaration.lines.upperBound + 1
-  }
 
   /// Returns every such type, whether or not it keeps the chapter from compiling.
   static func all(in code: Submission, context: CommandContext) throws -> [ShadowingType] {
@@ -59,7 +56,7 @@ struct ShadowingType {
   }
 
   func contains(_ position: SourcePosition) -> Bool {
-    position.file == path && lines.contains(position.line)
+    position.file == path && declaration.codeLines.contains(position.line)
   }
 
   /// Returns whether an error shows that this type is used where the workbook's is required.
@@ -89,12 +86,12 @@ struct ShadowingType {
       explanation += " Delete your \(list.joined(conjunction: "and")) too."
     }
     explanation += " If you need a different type, give it another name."
-    let indent: Int = firstLine.prefix(while: \.isWhitespace).utf8.count
+    let lines: String = declaration.codeLines.inWords
     var error = CompileError(
       position: position,
       message:
-        "Your \(name) hides the workbook's \(name). Delete this declaration (\(lines.inWords)).",
-      excerpt: SourceExcerpt(firstLine, column: indent + 1),
+        "Your \(name) hides the workbook's \(name). Delete this declaration (\(lines)).",
+      excerpt: SourceExcerpt(startOf: firstLine),
       explanation: explanation.escapingControlCharacters)
     error.remedy = "delete your \(name) at \(style.location(position))."
     return error

@@ -78,7 +78,7 @@ package struct LearnerWork: Sendable {
     case .workbook, .chapters, .chapterFolder:
       usedPaths.append(place == match.item ? place.path : place.parent.path)
       chooseAnswer(to: chapter, in: place, among: sent)
-      supplyInheritedFiles(of: chapter, from: workbook)
+      if !hasInheritedFile(of: chapter) { supplyInheritedFiles(of: chapter, from: workbook) }
     case .looseFiles(_, let answer):
       usedPaths.append(answer.path)
       locations[chapter.statePath] = answer.url
@@ -119,19 +119,19 @@ package struct LearnerWork: Sendable {
 
   private mutating func add(_ files: LooseFiles, to chapter: Chapter, workbook: URL) {
     excludedPaths += files.excluded.map { "Chapters/\(chapter.folder)/\($0.name)" }
-    let isComplete: Bool =
-      !files.isShared && chapter.inheritedFiles.contains { url(chapter.path(of: $0)).exists }
+    if files.isShared || !hasInheritedFile(of: chapter) {
+      supplyInheritedFiles(of: chapter, from: workbook)
+    }
     for file in chapter.inheritedFiles {
-      if let version = files.version(of: file) {
-        locations[chapter.path(of: file)] = version.url
-      } else if !isComplete {
-        locations[chapter.path(of: file)] = workbook.appending(path: chapter.solutionPath(of: file))
-      }
+      if let version = files.version(of: file) { locations[chapter.path(of: file)] = version.url }
     }
   }
 
+  private func hasInheritedFile(of chapter: Chapter) -> Bool {
+    chapter.inheritedFiles.contains { url(chapter.path(of: $0)).exists }
+  }
+
   private mutating func supplyInheritedFiles(of chapter: Chapter, from workbook: URL) {
-    if chapter.inheritedFiles.contains(where: { url(chapter.path(of: $0)).exists }) { return }
     for file in chapter.inheritedFiles {
       locations[chapter.path(of: file)] = workbook.appending(path: chapter.solutionPath(of: file))
     }

@@ -14,6 +14,11 @@ package struct SourceExcerpt: Hashable, Sendable {
     offset = max(0, Self.characterCount(before: column, in: line) - indent)
   }
 
+  /// Creates an excerpt whose caret is under the start of the line's code.
+  package init(startOf line: String) {
+    self.init(line, column: line.prefix(while: \.isWhitespace).utf8.count + 1)
+  }
+
   /// Returns the number of characters before a one-based UTF-8 column.
   package static func characterCount(before column: Int, in line: String) -> Int {
     let bytes = line.utf8
