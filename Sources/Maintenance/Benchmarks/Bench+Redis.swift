@@ -83,17 +83,6 @@ extension Bench {
     cluster.clientPorts[try await write("start", to: cluster) - 1]
   }
 
-  /// Tries three times, because on a busy machine a leader change can abort `redis-benchmark`.
-  func retrying<Value>(_ attempt: () async throws -> Value) async throws -> Value {
-    for _ in 1..<3 {
-      do { return try await attempt() } catch let error as WorkbookError {
-        retryCount.withLock { $0 += 1 }
-        context.console.writeError("\(error)\nRetrying.")
-      }
-    }
-    return try await attempt()
-  }
-
   /// The row that keeps a retry from hiding a failure.
   var retryMetric: Metric {
     let count = Metric.Value(number: Double(retryCount.value), unit: "")

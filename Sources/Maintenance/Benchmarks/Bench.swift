@@ -90,6 +90,19 @@ final class Bench: Sendable {
     return lines
   }
 
+  /// Tries a measurement three times, and reports each failure.
+  ///
+  /// On a busy machine, a leader change can abort `redis-benchmark`.
+  func retrying<Value>(_ attempt: () async throws -> Value) async throws -> Value {
+    for _ in 1..<3 {
+      do { return try await attempt() } catch let error as WorkbookError {
+        retryCount.withLock { $0 += 1 }
+        context.console.writeError("\(error)\nRetrying.")
+      }
+    }
+    return try await attempt()
+  }
+
   /// Prepares a program to run in the environment that a learner would have.
   func makeProcess(_ program: String, _ arguments: [String], in folder: URL?) -> ChildProcess {
     var child = context.program(program, arguments, in: folder)

@@ -35,9 +35,12 @@ struct FeedbackLoop {
     try Data(Self.baselineProgram.utf8).write(to: folder.appendingPathComponent("main.swift"))
     // The first compilation may have to fill the module cache.
     _ = try await timeBaseline()
+    let defaultBuild: [Metric] = try await measureDefaultBuild()
+    // SwiftPM itself sometimes crashes with Swift Build, which would waste the measurements above.
+    let swiftBuild: [Metric] = try await bench.retrying(measureSwiftBuild)
     return [
-      .init(title: "feedback loop", figures: try await measureDefaultBuild()),
-      .init(title: "feedback loop with Swift Build", figures: try await measureSwiftBuild()),
+      .init(title: "feedback loop", figures: defaultBuild),
+      .init(title: "feedback loop with Swift Build", figures: swiftBuild),
     ]
   }
 
