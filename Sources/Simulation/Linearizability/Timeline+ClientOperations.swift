@@ -35,11 +35,11 @@ extension LinearizabilityChecker.Violation {
 
   /// The timeline, and what it leaves out.
   public var facts: [Fact] {
-    let cutCount: Int = max(operations.count - Self.maxOperationCount, 0)
-    let count: Int = cutCount + irrelevantCount
+    let undrawnCount: Int = max(operations.count - Self.maxOperationCount, 0)
+    let count: Int = undrawnCount + irrelevantCount
     guard count > 0 else { return timeline.facts }
     var text: String = "\(count) other operation\(count == 1 ? "" : "s") on this key"
-    if cutCount == 0 { text += ", which can't explain it either" }
+    if undrawnCount == 0 { text += ", which can't explain it either" }
     return timeline.facts + [Fact("not shown", text)]
   }
 }

@@ -216,7 +216,7 @@ final class RecoveryHistory<State: DisksContract>: @unchecked Sendable {
   private func startFromBadFile(using rng: inout SeededGenerator) async throws {
     let intact = folder.contents.files.filter { !$0.bytes.isEmpty && !$0.name.hasSuffix(".new") }
     var files = Dictionary(uniqueKeysWithValues: intact.map { ($0.name, $0.bytes) })
-    let file = intact.randomElement(using: &rng)
+    let file: (name: String, bytes: [UInt8])? = intact.randomElement(using: &rng)
     guard let (name, bytes) = Situation.reached("S1 has written a file", with: file) else { return }
     var (problem, isReadable) = ("reading the file fails", false)
     if rng.oneIn(2) {
