@@ -14,6 +14,8 @@ public final class Simulation: @unchecked Sendable {
   private var scheduleRNG: SeededGenerator?
   private var remainingPicks: ArraySlice<Int> = []
   private let limits: SimulationLimits
+  /// The number of jobs at which the run is abandoned, unless the clock advances first.
+  private var stepLimit: Int
   private let inbox = Mutex<[ReadyJob]>([])
   private let hasExternalJobs = Atomic(false)
   /// The number of jobs run so far. It's atomic because the watchdog reads it from another thread.
@@ -59,6 +61,7 @@ public final class Simulation: @unchecked Sendable {
     if case .replay(let picks) = schedule { remainingPicks = picks[...] }
     rng = SeededGenerator(seed: seed ^ 0x5DEE_CE66D)
     self.limits = limits
+    stepLimit = limits.stepLimit(forInstantAfter: 0)
     taskExecutor = SimulatedTaskExecutor(self)
     mainExecutor = SimulatedSerialExecutor(self)
   }
@@ -174,7 +177,7 @@ extension Simulation {
       hasExternalJobs.store(true, ordering: .releasing)
       return
     }
-    if steps >= limits.maxSteps, isInsideJob, limits.trapsAtStepLimit {
+    if steps >= stepLimit, isInsideJob, limits.trapsAtStepLimit {
       fatalError(SimulationError.stepLimitExceeded(after: steps).description)
     }
     readyJobs.append(ReadyJob(job: job, serial: serial))
@@ -186,12 +189,13 @@ extension Simulation {
     if hasExternalJobs.load(ordering: .acquiring) { drainInbox() }
     if sleepers.nextDue <= nanoseconds { wakeSleepers() }
     if !readyJobs.isEmpty {
-      if steps >= limits.maxSteps, !limits.trapsAtStepLimit || steps >= limits.maxSteps + 10_000 {
+      if steps >= stepLimit, !limits.trapsAtStepLimit || steps >= stepLimit + 10_000 {
         throw SimulationError.stepLimitExceeded(after: steps)
       }
       runNextJob(recordsDecision: true)
     } else if sleepers.nextDue < .max {
       nanoseconds = max(nanoseconds, sleepers.nextDue)
+      stepLimit = limits.stepLimit(forInstantAfter: steps)
       wakeSleepers()
     } else {
       throw SimulationError.deadlock(after: now)
@@ -242,7 +246,8 @@ extension Simulation {
       RunLog.narrate("", "the run ends, and any remaining tasks are canceled")
     }
     root.cancel()
-    var budget = 100_000
+    // A loop that ignores cancellation uses the whole budget, in each of a check's many runs.
+    var budget: Int = min(1_000 + steps, 100_000)
     while budget > 0, !readyJobs.isEmpty || sleepers.count > 0 {
       budget -= 1
       if readyJobs.isEmpty {

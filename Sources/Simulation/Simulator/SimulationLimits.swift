@@ -3,6 +3,11 @@ public struct SimulationLimits: Hashable, Sendable {
   /// The maximum number of jobs in one run.
   public var maxSteps: Int
 
+  /// The maximum number of jobs while the clock stands still, or nil if only `maxSteps` applies.
+  ///
+  /// A long run needs a high `maxSteps`, which a busy loop would take many seconds to reach.
+  package var maxStepsPerInstant: Int?
+
   /// Whether to trap instead of throwing when a run reaches `maxSteps`.
   ///
   /// The trap happens inside the runaway code, so the backtrace points to it. Enable this only in a
@@ -20,6 +25,12 @@ public struct SimulationLimits: Hashable, Sendable {
     self.maxSteps = maxSteps
     self.trapsAtStepLimit = trapsAtStepLimit
     self.jobTimeout = jobTimeout
+  }
+
+  /// Returns the total number of jobs that a run may reach before its clock advances again.
+  func stepLimit(forInstantAfter steps: Int) -> Int {
+    guard let maxStepsPerInstant else { return maxSteps }
+    return min(maxSteps, steps + maxStepsPerInstant)
   }
 }
 

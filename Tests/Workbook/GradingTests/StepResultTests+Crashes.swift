@@ -77,7 +77,7 @@ extension StepResultTests {
     #expect(result.status == .timeout)
     #expect(
       result.violation?.summary
-        == "first() never returned: it keeps running without ever suspending (an infinite loop?)."
+        == "first() never returned: it keeps running past the time limit (an infinite loop?)."
     )
     #expect(result.position?.line == 33)
   }

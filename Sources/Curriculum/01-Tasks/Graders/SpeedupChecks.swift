@@ -266,6 +266,8 @@ private struct SimulatedJob: Job {
   /// The piece that takes 2 s instead, if any.
   var slowPiece: Int?
   let log = SharedVariable<[Part]>([])
+  /// How many times each piece, or the serial part, has started.
+  let startCounts = SharedVariable<[Int?: Int]>([:])
 
   /// Every part that has run, in order of start time.
   var parts: [Part] { log.value }
@@ -315,12 +317,13 @@ private struct SimulatedJob: Job {
 
   private func perform(_ piece: Int?, for duration: Duration) async throws {
     let index = parts.count
+    let run: Int = startCounts.value[piece, default: 0] + 1
+    startCounts.value[piece] = run
     log.value.append(Part(piece: piece, start: env.now, end: env.now + duration))
     env.record("job", piece.map { "piece \($0)" } ?? "serial part")
     try await env.clock.sleep(for: duration)
     log.value[index].end = env.now
     log.value[index].isFinished = true
-    let run = parts[...index].count { $0.piece == piece }
     if let failing, failing == (piece, run) {
       env.record("job", "throws \(Self.error(forPiece: piece))")
       throw Self.error(forPiece: piece)

@@ -51,6 +51,8 @@ final class DiskHarness<State: DisksContract>: Sendable {
 
   /// Records the disk's current contents for the sequence diagram.
   private func traceDurableState() {
+    // This replays the whole file, so give up on a loop that keeps writing.
+    guard folder.syncCount <= 500 else { return }
     let contents = folder.contents
     simulation.spawn { [self] in
       guard let diskState = await recoverState(from: contents).state else { return }

@@ -64,7 +64,8 @@ private final class PersistHistory<State: DisksContract>: @unchecked Sendable {
     harness.folder.onFault = { _ in history.record("the disk reports an error") }
     harness.folder.onOperation = { [weak self] operation, isDone in
       if isDone { return history.record("the disk finishes \(operation)") }
-      self?.noteMoment(
+      guard let self, uncheckedMoments.count < SimulatedFolder.maxCrashPoints else { return }
+      noteMoment(
         .keepsDurableState, "Losing power while \(operation) would destroy durable state.")
     }
   }

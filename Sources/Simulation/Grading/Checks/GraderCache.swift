@@ -43,7 +43,7 @@ package struct GraderCache: Sendable {
 
   func value<Value: Codable>(named name: String, _ compute: () throws -> Value) rethrows -> Value {
     let header: Data = Data("\(objectDigest ?? runnerStamp)\n".utf8)
-    // A runner's second name only adds an extension.
+    // The name of a runner's copy only adds an extension.
     let file: URL = URL(fileURLWithPath: "\(runner.deletingPathExtension().path).cache/\(name)")
     if let data = try? Data(contentsOf: file), data.starts(with: header),
       let value = try? JSONDecoder().decode(Value.self, from: Data(data.dropFirst(header.count)))

@@ -13,7 +13,7 @@ package struct RandomHistory: Sendable {
   package let events: [SeededGenerator]
   fileprivate let step: StepID
   /// The descriptions of the events so far, or nil unless this run is the one that's reported.
-  fileprivate let narration: SharedVariable<[Fact]>?
+  fileprivate let narration: SharedVariable<Narration>?
   fileprivate let probes: SharedVariable<Probes>
 
   /// Returns whether to make the next probe: a call, after the last event, that reveals state.
@@ -29,15 +29,15 @@ package struct RandomHistory: Sendable {
   package func recordSetup(_ label: String, _ text: @autoclosure () -> String) {
     guard let narration else { return }
     let text = text()
-    narration.value.append(Fact(label, text))
+    narration.value.facts.append(Fact(label, text))
     RunLog.narrate(label, text)
   }
 
   /// Describes an event, in case the history fails.
   package func record(_ text: @autoclosure () -> String) {
     guard let narration else { return }
-    let number = narration.value.count { $0.label.hasPrefix("event ") } + 1
-    recordSetup("event \(number)", text())
+    narration.value.eventCount += 1
+    recordSetup("event \(narration.value.eventCount)", text())
   }
 
   /// Throws a violation of `property` unless the condition is true.
@@ -160,6 +160,12 @@ extension Check {
   }
 }
 
+/// The description of one run's setup and events.
+private struct Narration: Sendable {
+  var facts: [Fact] = []
+  var eventCount: Int = 0
+}
+
 /// The probes of one run, which are numbered from 0.
 private struct Probes: Sendable {
   /// The ones to make, or nil for all of them.
@@ -184,7 +190,7 @@ private struct HistoryRun: Sendable {
     isNarrated: Bool = false, probes: SharedVariable<Probes> = SharedVariable(Probes())
   ) throws -> RuleViolation? {
     probes.value.selected = selectedProbes
-    let narration = SharedVariable<[Fact]>([])
+    let narration = SharedVariable(Narration())
     let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
     var violation: RuleViolation?
     do {
@@ -206,7 +212,7 @@ private struct HistoryRun: Sendable {
         "\(context.call) threw an unexpected error.", expected: "no error", actual: "\(error)")
     }
     if let leak = simulation.leaks.first { throw leak }
-    violation?.facts.insert(contentsOf: narration.value, at: 0)
+    violation?.facts.insert(contentsOf: narration.value.facts, at: 0)
     return violation
   }
 

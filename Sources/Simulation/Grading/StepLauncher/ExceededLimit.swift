@@ -36,7 +36,7 @@ package enum ExceededLimit: CaseIterable, Sendable {
   /// Why a call never returned, or nil if this limit doesn't show that the code hung.
   package var hangReason: String? {
     switch self {
-    case .loop: "it keeps running without ever suspending (an infinite loop?)"
+    case .loop: "it keeps running past the time limit (an infinite loop?)"
     case .blocked: "it blocks its thread, so nothing else can run"
     case .simulationSteps: "it keeps suspending without ever finishing"
     case .cpuTime, .memory: nil

@@ -99,6 +99,7 @@ public struct StepLauncher: Sendable {
     -> (process: FinishedProcess, output: CapturedOutput)
   {
     try await waitForTurn()
+    try Task.checkCancellation()
     return try await withTemporaryFolder { try await execute(request, environment: extra, in: $0) }
   }
 

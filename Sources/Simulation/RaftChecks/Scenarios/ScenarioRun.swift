@@ -86,8 +86,9 @@ struct ScenarioRun<Scenario: ClusterScenario>: Sendable {
     if world == nil { scenario.configure(&options, servers: members.count, seed: seed) }
     if tracing { options.isTraced = true }
     options.droppedMessages = dropped.numbers
-    let run = ClusterRun(
-      members, seed: seed, duration: .zero, options: options, limits: .grading(maxSteps: 5_000_000))
+    var limits: SimulationLimits = .grading(maxSteps: 5_000_000)
+    limits.maxStepsPerInstant = 1_000_000
+    let run = ClusterRun(members, seed: seed, duration: .zero, options: options, limits: limits)
     let report = Mutex((remarks: [String](), violation: RuleViolation?.none))
     let outcome = try run.outcome { [scenario, plan, manualFaults] cluster in
       manualFaults?.schedule(on: cluster) { remark in report.withLock { $0.remarks.append(remark) }

@@ -60,13 +60,16 @@ public final class SimulatedFolder: DataDirectory, @unchecked Sendable {
   /// The disk, including the page cache, just after an operation.
   public typealias CrashPoint = (operation: DiskOperation, disk: DiskContents)
 
-  /// Runs `work`, and returns the state of the disk after each of its operations.
+  /// The most copies of the disk to keep at once. An endless loop would fill memory with them.
+  package static let maxCrashPoints: Int = 2_000
+
+  /// Runs `work`, and returns the state of the disk after each operation, up to `maxCrashPoints`.
   nonisolated(nonsending) public func crashPoints(
     during work: nonisolated(nonsending) () async throws -> Void
   ) async rethrows -> [CrashPoint] {
     var points: [CrashPoint] = []
     onOperation = { [unowned self] operation, isDone in
-      if isDone { points.append((operation, contents)) }
+      if isDone, points.count < Self.maxCrashPoints { points.append((operation, contents)) }
     }
     defer { onOperation = { _, _ in } }
     try await work()
