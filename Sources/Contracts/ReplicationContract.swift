@@ -59,6 +59,12 @@ public struct CommittedEntry: Hashable, Codable, Sendable {
   }
 }
 
+extension CommittedEntry: CustomDebugStringConvertible {
+  public var debugDescription: String {
+    "CommittedEntry(index: \(index), term: \(term), command: \(command.compactDescription))"
+  }
+}
+
 /// A server's immediate response to a proposed command (Raft, §8).
 public enum ProposalResult: Hashable, Codable, Sendable {
   /// The leader appended the command. The command is committed if and only if an entry with this

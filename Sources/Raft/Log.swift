@@ -236,9 +236,8 @@ extension Log: Hashable, Codable, ExpressibleByArrayLiteral, CustomStringConvert
     try container.encode(entries, forKey: .entries)
   }
 
-  public var description: String {
-    "[" + entries.map { "\($0.term):\($0.command)" }.joined(separator: " ") + "]"
-  }
+  /// The term and command of each entry, as in `[1:a 2:b]`, or only the ends of a long log.
+  public var description: String { LogEntry.list(count: count, entryAt: storage.entry) }
 }
 
 /// The entries and base shared by copies of a log.

@@ -34,6 +34,16 @@ extension WALChange {
   }
 }
 
+extension WALChange: CustomDebugStringConvertible {
+  public var debugDescription: String {
+    switch self {
+    case .promise(let term, let votedFor):
+      "promise(term: \(term), votedFor: \(votedFor?.description ?? "nil"))"
+    case .entries(let entries, let index): "entries(\(entries.compactDescription), after: \(index))"
+    }
+  }
+}
+
 extension ByteWriter {
   package mutating func put(_ change: WALChange) {
     switch change {
