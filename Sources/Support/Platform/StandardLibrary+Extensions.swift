@@ -30,6 +30,13 @@ extension Array where Element: CustomStringConvertible {
   }
 }
 
+/// Runs `body` to its end, even if the calling task is canceled.
+package func withoutCancellation<Value: Sendable>(
+  _ body: @escaping @Sendable () async throws -> Value
+) async throws -> Value {
+  try await Task(operation: body).value
+}
+
 extension Result where Failure == any Error {
   /// Captures the outcome of an asynchronous closure, so that the caller can clean up first.
   package init(catching body: () async throws -> Success) async {

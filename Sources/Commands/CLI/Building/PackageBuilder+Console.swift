@@ -21,10 +21,13 @@ extension PackageBuilder {
     }
     let progress = ProgressIndicator("\(activity) …", console: console)
     defer { progress.end() }
-    // In Swift 6.3.1, Swift Build sometimes loses the compiler's errors.
-    let result: Result<URL, Failure> = try await build(
-      product, retryingIf: { BuildLog(lines: $0, root: root).isMissingErrors },
-      onWait: console.writeError, onProgress: { progress.update("\(activity) … \($0)") })
+    // If a save canceled this, autosave could keep a first build from ever finishing.
+    let result: Result<URL, Failure> = try await withoutCancellation {
+      // In Swift 6.3.1, Swift Build sometimes loses the compiler's errors.
+      try await build(
+        product, retryingIf: { BuildLog(lines: $0, root: root).isMissingErrors },
+        onWait: console.writeError, onProgress: { progress.update("\(activity) … \($0)") })
+    }
     return result.mapError { BuildLog(lines: $0.lines, root: root) }
   }
 }

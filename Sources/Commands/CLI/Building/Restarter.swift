@@ -39,7 +39,9 @@ struct Restarter: Sendable {
     // A forwarder exits if its build fails, so let another process try the build first.
     let progress = ProgressIndicator("rebuilding the workbook …", console: context.console)
     defer { progress.end() }
-    let (lines, status) = try await context.program(forwarder.path, ["--help"]).output()
+    let (lines, status) = try await withoutCancellation { [forwarder] in
+      try await context.program(forwarder.path, ["--help"]).output()
+    }
     guard status == .exited(0) else {
       throw WorkbookError(lines.suffix(20).joined(separator: "\n"))
     }

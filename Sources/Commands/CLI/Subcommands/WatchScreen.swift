@@ -28,6 +28,14 @@ final class WatchScreen: Sendable {
     }
   }
 
+  /// Removes a result that's out of date.
+  func clear() {
+    content.withLock { content in
+      content = nil
+      console.clear()
+    }
+  }
+
   /// Draws the screen again whenever the window is resized, until the task is canceled.
   func followWindow() async throws {
     var drawnSize: [Int?] = []

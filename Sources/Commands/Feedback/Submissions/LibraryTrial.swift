@@ -52,7 +52,15 @@ package struct LibraryTrial: Sendable {
   }
 
   /// Runs the trial and records its outcome, whatever an earlier one found.
+  ///
+  /// It can't be canceled, because a process that's killed says nothing about libraries.
   package func run() async throws -> Failure? {
+    let failure: Failure? = try await withoutCancellation { try await checkBothAnswers() }
+    save(failure)
+    return failure
+  }
+
+  private func checkBothAnswers() async throws -> Failure? {
     let progress = ProgressIndicator("trying out the fast path …", console: context.console)
     defer { progress.end() }
     var right: [String: String] = try chapter.solvedSources(in: context)
@@ -65,9 +73,7 @@ package struct LibraryTrial: Sendable {
     right[chapter.statePath]?.append("// \(UUID())\n")
     async let rightFailure: Failure? = check(right, isRight: true)
     let wrongFailure: Failure? = try await check(wrong, isRight: false)
-    let failure: Failure? = try await rightFailure ?? wrongFailure
-    save(failure)
-    return failure
+    return try await rightFailure ?? wrongFailure
   }
 
   /// Records the outcome for the current toolchain.

@@ -1,0 +1,73 @@
+internal import Feedback
+internal import Grading
+internal import Platform
+
+/// Grades the latest save of a chapter, and cancels the grading of any earlier one.
+struct WatchLoop: Sendable {
+  /// What the chapter's folder holds at one moment.
+  private struct Files: Equatable {
+    let paths: [String]
+    let code: Submission
+  }
+
+  let selection: ChapterSelection
+  let screen: WatchScreen
+  let restarter: Restarter
+  let context: CommandContext
+  /// The files that are being graded, or nil if their result is already on the screen.
+  private let inProgress: Locked<Files?> = Locked(nil)
+
+  private var saved: Files {
+    Files(
+      paths: context.files(of: selection.chapter).allPaths,
+      code: Submission(chapter: selection.chapter, context: context))
+  }
+
+  /// Runs until the task is canceled.
+  func run() async {
+    // Start watching first, so that an edit made during the first run isn't missed.
+    let changes: AsyncStream<Void> = context.watcher(for: selection.chapter).changes
+    var grading: Task<Void, Never> = Task { await gradeLatestSave() }
+    defer { grading.cancel() }
+    for await _ in changes {
+      // Saving twice out of habit shouldn't waste the work so far.
+      if let files = inProgress.value, files == saved { continue }
+      grading.cancel()
+      await grading.value
+      screen.clear()
+      grading = Task { await gradeLatestSave() }
+    }
+  }
+
+  private func gradeLatestSave() async {
+    while !Task.isCancelled {
+      let files: Files = saved
+      inProgress.withLock { $0 = files }
+      let content: WatchScreen.Content
+      do { content = try await grade(files) } catch { content = .error("\(error)") }
+      inProgress.withLock { $0 = nil }
+      if isCurrent(files) { return screen.show(content) }
+    }
+  }
+
+  /// The watcher takes a moment to notice a save, so this reads the files again.
+  private func isCurrent(_ files: Files) -> Bool { !Task.isCancelled && files == saved }
+
+  private func grade(_ files: Files) async throws -> WatchScreen.Content {
+    try await restarter.restartIfSourcesChanged()
+    var options = GradingSession.Options()
+    options.onHang = { notice in
+      if isCurrent(files) { screen.show(.hang(notice: notice)) }
+    }
+    async let carried = context.carriedFiles(of: selection.chapter, skipsUntouched: true)
+    do {
+      let result: ChapterResult = try await GradingPipeline(context, options: options)
+        .grade(selection.chapter, step: selection.step)
+      let names: LegacyNames? = LegacyNames(selection.chapter, context: context)
+      return .result(result, carriedFiles: await carried, legacyNames: names)
+    } catch let failure as CompilerFailure {
+      try await restarter.restartIfToolchainChanged()
+      throw failure
+    }
+  }
+}
