@@ -75,7 +75,7 @@ import Testing
     let cluster = try LocalCluster(helper.plan(3), answers: [solution, solution, broken])
     let error = await #expect(throws: WorkbookError.self) { try await cluster.run {} }
     try await waitUntil { cluster.unexpectedExits.withLock { !$0.isEmpty } }
-    let report = await cluster.failureReport(for: try #require(error), style: .plain)
+    let report = await cluster.failureReport(for: try #require(error))
       .joined(separator: " ").collapsingWhitespace
     #expect(report.contains("S3 (cem) ") && report.contains("check 4 --of \(folders[0])"))
   }
@@ -114,9 +114,40 @@ import Testing
       program: ChapterProgram(executable: URL(fileURLWithPath: "/usr/bin/false")), target: .learner,
       owner: try owners(addLearners("cem", to: workbook), in: workbook)[0])
     let cluster = try LocalCluster(helper.plan(3), answers: [.solution(of: chapter), broken])
-    let report: String = await cluster.failureReport(for: WorkbookError("No."), style: .plain)
+    let report: String = await cluster.failureReport(for: WorkbookError("No."))
       .joined(separator: " ").collapsingWhitespace
     #expect(report.contains("cem's answer couldn't be graded") && !report.contains("passes"))
+  }
+
+  @Test func `a failure is printed before anyone is graded`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    try workbook.writeScript("touch \(workbook.url.path.shellQuoted)/graded", to: "runner")
+    let answer = Answer(
+      program: ChapterProgram(executable: workbook.url.appending(path: "runner")), target: .learner,
+      owner: try owners(addLearners("cem", to: workbook), in: workbook)[0])
+    let cluster = try LocalCluster(helper.plan(3), answers: [.solution(of: chapter), answer])
+    let console: Console = .capturing { text in
+      if !workbook.exists("graded") { workbook.output.add(text) }
+    }
+    await cluster.reportFailure(WorkbookError("There is no leader."), on: console)
+    #expect(workbook.exists("graded") && workbook.output.text == "\nThere is no leader.\n")
+  }
+
+  @Test func `a server's copy of a library keeps its line numbers`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    for name in ["chapter.so", "chapter.so.dSYM/lines"] {
+      try workbook.write("", to: "entry/\(name)")
+    }
+    let program = ChapterProgram(
+      executable: workbook.url, plugin: workbook.url.appending(path: "entry/chapter.so"))
+    let copy: Answer = try Answer(program: program, target: .learner)
+      .copied(to: workbook.url, number: 1)
+    try workbook.delete("entry")
+    let library: URL = try #require(copy.program.plugin)
+    #expect(FileManager.default.fileExists(atPath: library.path + ".dSYM/lines"))
   }
 
   @Test func `folders with the same name are told apart by their paths`() throws {

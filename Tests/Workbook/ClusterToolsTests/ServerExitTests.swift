@@ -53,7 +53,7 @@ import Testing
       "S2 won term 7 with only 2 of 5 servers running.",
       facts: [Fact("S2", "leader, term 7")], expected: "no leader", actual: "S2 is the leader")
     #expect(
-      try await makeCluster(.learner, in: workbook).failureReport(for: failure, style: .plain) == [
+      try await makeCluster(.learner, in: workbook).failureReport(for: failure) == [
         "    ✗ S2 won term 7 with only 2 of 5 servers running.",
         "      A candidate needs votes from a quorum (§5.2).",
         "        S2         leader, term 7",
@@ -73,7 +73,7 @@ import Testing
       $0 = [ServerExit(1, status: .exited(3), lines: ["4.1 X isn't implemented: a:1"], root: root)]
     }
     #expect(
-      await cluster.failureReport(for: WorkbookError("There is no leader."), style: .plain) == [
+      await cluster.failureReport(for: WorkbookError("There is no leader.")) == [
         "",
         "Chapter 4 isn't finished yet. S1 exited: 4.1 X isn't implemented: a:1.",
         "  swift run workbook check 4   grade each step to locate the bug",

@@ -67,12 +67,14 @@ extension Subcommand {
       let chapters =
         selectedChapters ?? context.chapters.filter { $0.number <= Chapter.defaultNumber }
       // A folder that's empty now may get its work later.
-      try await Workshop(folders: requested, chapters: chapters, context: context)
-        .watch(restarter: Restarter(arguments.words, context: context))
+      try await Workshop(
+        folders: requested, chapters: chapters, context: context, presentation: .projector
+      )
+      .watch(restarter: Restarter(arguments.words, context: context))
     }
     let workshop = Workshop(
       folders: folders, chapters: selectedChapters ?? context.chapters, context: context,
-      isForJSON: wantsJSON)
+      presentation: wantsJSON ? .json : .table)
     try await workshop.refresh()
     if wantsJSON {
       console.write(try ["learners": workshop.learners.map(LearnerReport.init)].json)

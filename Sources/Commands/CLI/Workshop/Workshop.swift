@@ -5,6 +5,13 @@ internal import Synchronization
 
 /// Tracks the results of a group of learners, and regrades their code when it changes.
 final class Workshop: Sendable {
+  /// How the results are shown.
+  enum Presentation: Sendable {
+    case table, json
+    /// Only marks, so no bug is located or described.
+    case projector
+  }
+
   /// Everything that the result of a learner's chapter depends on.
   private struct Snapshot: Equatable {
     let submission: Submission
@@ -43,11 +50,14 @@ final class Workshop: Sendable {
   /// The latest run for each folder. The live view repeats one that has failed.
   private let runs = Mutex<[String: Run]>([:])
   private let queue = GradingQueue()
-  private let isForJSON: Bool
+  private let presentation: Presentation
 
   /// - Parameter folders: The path to each learner's work, as the mentor entered it.
-  init(folders: [String], chapters: [Chapter], context: CommandContext, isForJSON: Bool = false) {
-    self.isForJSON = isForJSON
+  init(
+    folders: [String], chapters: [Chapter], context: CommandContext,
+    presentation: Presentation = .table
+  ) {
+    self.presentation = presentation
     self.folders = folders
     self.chapters = chapters
     self.context = context
@@ -96,7 +106,7 @@ final class Workshop: Sendable {
 
   private func learnerContext(for folder: String) -> CommandContext? {
     guard case .success(let found) = work(in: folder) else { return nil }
-    return isForJSON ? found.forJSON : found
+    return presentation == .json ? found.forJSON : found
   }
 
   /// Searches each path again if its files have changed.
@@ -157,7 +167,8 @@ final class Workshop: Sendable {
     let progress = ProgressIndicator(
       "grading \(folder.escapingControlCharacters) …", console: context.console)
     defer { progress.end() }
-    var options = GradingSession.Options(drawsDiagrams: false)
+    var options = GradingSession.Options(
+      drawsDiagrams: false, explainsFailures: presentation != .projector)
     options.waitForTurn = { try await self.queue.waitForTurn(of: folder) }
     options.onLimit = { self.queue.postpone(folder) }
     options.onVerdict = { chapter, verdict in

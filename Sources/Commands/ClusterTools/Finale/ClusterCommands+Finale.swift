@@ -20,7 +20,7 @@ extension ClusterCommands {
         }
       }
     } catch  where !(error is CancellationError) {
-      console.write(await cluster.failureReport(for: error, style: console.style))
+      await cluster.reportFailure(error, on: console)
       console.writeWrapped(plan.outputNotice, indent: 0)
       return 1
     }

@@ -37,16 +37,18 @@ struct Answer: Sendable {
   /// Returns this answer with its own copy of its code, which a later build can't evict or replace.
   func copied(to folder: URL, number: Int) throws -> Answer {
     guard program.plugin != nil || owner != nil else { return self }
-    // Don't call it .chapter.so, because that name identifies the folders of an earlier release.
-    let copy: URL = folder.appending(
-      path: ".submission-\(number)" + (program.plugin == nil ? "" : ".so"))
+    let copy: URL = folder.appending(path: ".submission-\(number)")
     try? FileManager.default.removeItem(at: copy)
-    try FileManager.default.copyAsCurrentUser(program.plugin ?? program.executable, to: copy)
     var answer: Answer = self
-    answer.program =
-      program.plugin == nil
-      ? ChapterProgram(executable: copy)
-      : ChapterProgram(executable: program.executable, plugin: copy)
+    if let library = program.plugin {
+      // On a Mac, the line numbers are in a bundle beside the library, so copy its whole folder.
+      try FileManager.default.copyAsCurrentUser(library.deletingLastPathComponent(), to: copy)
+      answer.program = ChapterProgram(
+        executable: program.executable, plugin: copy.appending(path: library.lastPathComponent))
+    } else {
+      try FileManager.default.copyAsCurrentUser(program.executable, to: copy)
+      answer.program = ChapterProgram(executable: copy)
+    }
     return answer
   }
 }

@@ -7,19 +7,31 @@ extension LocalCluster {
   /// Describes why a run failed, and suggests what to try next.
   ///
   /// A server that exited unexpectedly is reported as the cause, even if another error came first.
-  func failureReport(for error: any Error, style: TextStyle) async -> [String] {
+  func reportFailure(_ error: any Error, on console: Console) async {
+    let style: TextStyle = console.style
     if let exit = unexpectedExits.withLock({ $0.first }) {
-      let (message, tips) = (namingOwners(in: exit.message), [checkTip(for: exit.server)])
-      if exit.isUnimplemented {
-        let summary: String = "Chapter \(plan.chapter.number) isn't finished yet. \(message)"
-        return [""] + style.advice(summary, commands: tips)
-      }
-      return ["", "    \(style.failure("✗")) " + message] + style.advice("", commands: tips)
+      return console.write(lines(for: exit, style: style))
     }
+    // Grading a whole workshop's answers can take minutes, so the failure comes first.
+    console.write(lines(describing: error, style: style))
     let (verdict, checkTips) = await checkResults()
     let tips = checkTips + [plan.clusterSuggestion(to: "explore the same servers interactively")]
+    console.write([""] + style.advice(verdict + "Next:", commands: tips))
+  }
+
+  private func lines(for exit: ServerExit, style: TextStyle) -> [String] {
+    let message: String = namingOwners(in: exit.message)
+    let tips: [Suggestion] = [checkTip(for: exit.server)]
+    if exit.isUnimplemented {
+      let summary: String = "Chapter \(plan.chapter.number) isn't finished yet. \(message)"
+      return [""] + style.advice(summary, commands: tips)
+    }
+    return ["", "    \(style.failure("✗")) " + message] + style.advice("", commands: tips)
+  }
+
+  private func lines(describing error: any Error, style: TextStyle) -> [String] {
     guard let failure = error as? RuleViolation else {
-      return [""] + style.advice((namingOwners(in: "\(error) ") + verdict).trimmed, commands: tips)
+      return [""] + style.advice(namingOwners(in: "\(error)"), commands: [])
     }
     var facts: [Fact] = failure.facts.map { Fact(namingOwners(in: $0.label), $0.value) }
     if let mismatch = failure.mismatch {
@@ -30,7 +42,6 @@ extension LocalCluster {
     return style.wrapped(summary, label: "    \(style.failure("✗"))", column: 6)
       + style.wrapped("\(failure.rule.statement.dropLast()) (\(failure.rule.section)).", indent: 6)
       + facts.map { "        \($0.label.padded(to: width))   \($0.value)" }
-      + [""] + style.advice(verdict + "Next:", commands: tips)
   }
 
   /// Suggests grading a server's code.

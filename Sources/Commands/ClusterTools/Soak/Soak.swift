@@ -204,7 +204,7 @@ extension ClusterCommands {
       return 0
     } catch  where !(error is CancellationError) {
       if !soak.timeline.lines.isEmpty { console.write(["What happened:"] + soak.timeline.lines) }
-      console.write(await cluster.failureReport(for: error, style: console.style))
+      await cluster.reportFailure(error, on: console)
       return 1
     }
   }

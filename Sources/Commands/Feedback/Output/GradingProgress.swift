@@ -40,7 +40,7 @@ final class GradingProgress: Sendable {
         }
       }
       var status: String = "\(activity) \(results.count) of \(chapter.steps.count) steps"
-      if !hung.isEmpty {
+      if announcesHangs, !hung.isEmpty {
         status += ", \(hung.map(\.step.id).sorted().joined(conjunction: "and")) hung"
       }
       indicator.update(status)
