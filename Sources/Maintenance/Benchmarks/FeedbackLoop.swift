@@ -74,6 +74,9 @@ struct FeedbackLoop {
       try await measureCheck("4", of: replication, editing: "4.4", target: 40),
       // Chapter 10 is the slowest to grade.
       try await measureCheck("10", of: Curriculum.chapters[9], editing: "10.3", target: 55),
+      try await measure(.wrongAnswer),
+      try await measure(.awaitingLoop),
+      try await measure(.printing),
       try await measureCertify(),
       try await measureOwnTests(relativeTo: coldStart),
     ]
@@ -154,6 +157,18 @@ struct FeedbackLoop {
     return try await compare("`workbook check \(selection)`", rounds: rounds, target: target) {
       try edit(step: step, chapter: chapter)
       return try await time(executable, ["check", selection], in: clone.root)
+    }
+  }
+
+  /// Measures the time from an edit until a learner's answer gets the verdict that it should.
+  private func measure(_ answer: TimedAnswer) async throws -> Metric {
+    let name: String = "`workbook check \(answer.step)`, \(answer.summary)"
+    let check = bench.makeProcess(executable, ["check", answer.step, "--json"], in: clone.root)
+    let solution: ReferenceSolution = try clone.solution(of: answer.chapter)
+    return try await compare(name, rounds: 3, target: answer.target) {
+      let code: String = answer.code(from: solution, marker: Self.uniqueNumber())
+      try clone.write(code, to: answer.chapter.statePath)
+      return try await clock.measure { try await answer.requireVerdict(in: check.output().lines) }
     }
   }
 

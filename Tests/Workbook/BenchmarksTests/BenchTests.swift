@@ -257,4 +257,12 @@ import Testing
     #expect(Bench.relevantLines(noise) == noise.suffix(20))
     #expect(Bench.relevantLines(noise.map { "\($0): error: no" }).count == 20)
   }
+
+  @Test func `a timed answer has to get its verdict`() throws {
+    let answer: TimedAnswer = .awaitingLoop
+    try answer.requireVerdict(in: ["grading …", #"{"steps":[{"status":"timeout"}]}"#])
+    for line in [#"{"steps":[]}"#, #"{"steps":[{"status":"passed"}]}"#, "error"] {
+      #expect(throws: WorkbookError.self) { try answer.requireVerdict(in: [line]) }
+    }
+  }
 }
