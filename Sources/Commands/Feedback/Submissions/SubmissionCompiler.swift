@@ -78,11 +78,7 @@ package struct SubmissionCompiler: Sendable {
   }
 
   /// A fingerprint of the compiler and the modules that a submission imports, but not the graders.
-  var fingerprint: String {
-    let swiftc: URL? = SearchPath(context.environment).find("swiftc")
-    return context.toolchainFingerprint
-      + (swiftc.flatMap { FileStamp.stamp(forFile: $0.realPath.path) } ?? "")
-  }
+  var fingerprint: String { context.toolchainFingerprint }
 }
 
 // MARK: - The command line

@@ -60,4 +60,13 @@ import Testing
       running: Submission(chapter: tasks, context: context), context: context)
     await #expect(throws: RunnerError.self) { try await session.grade(tasks.steps[0]) }
   }
+
+  @Test func `a kept runner isn't a hard link`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.write("program", to: "runner")
+    let kept: URL = try workbook.url.appending(path: "runner").kept()
+    let attributes = try FileManager.default.attributesOfItem(atPath: kept.path)
+    #expect((attributes[.referenceCount] as? NSNumber)?.intValue == 1)
+  }
 }

@@ -47,7 +47,7 @@ import Testing
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     let context = try workbook.withProducts()
-    try workbook.writeScript(swiftc, to: "bin/swiftc")
+    try workbook.replaceCompiler(with: swiftc)
     try workbook.writeScript("echo \(workbook.products.path.shellQuoted)", to: "bin/swift")
     _ = try await passingSteps(in: workbook, context)
     #expect(try workbook.read(".build/copy/\(tasks.statePath)").contains("all.indices"))

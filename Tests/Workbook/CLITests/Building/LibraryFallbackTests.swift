@@ -39,7 +39,10 @@ import Testing
     for _ in 1...2 { #expect(try await usesLibrary(context)) }
     // The right answer, the wrong answer, and the learner's.
     #expect(try workbook.read("compilations").count == 3)
+    // With swiftly, the `swiftc` on the PATH varies while the toolchain stays the same.
     try workbook.writeScript("exit 1", to: "bin/swiftc")
+    #expect(try await usesLibrary(context))
+    try workbook.write("rebuilt", to: ".build/platform/debug/Raft.swiftmodule")
     #expect(try await !usesLibrary(context))
   }
 
