@@ -30,9 +30,10 @@ struct CompileDiagnoser {
       compilerErrors: errors, chapter: code.chapter, context: context
     ).errors
     guard !explained.isEmpty else { return nil }
-    guard let cause = try await editingMistake(causing: errors) else {
+    guard var cause = try await editingMistake(causing: errors) else {
       return .doesNotCompile(explained)
     }
+    cause.diagnostic = errors.first { $0.position == cause.position } ?? explained[0].diagnostic
     return .doesNotCompile([cause] + explained.filter { $0.position != cause.position })
   }
 

@@ -14,7 +14,7 @@ extension CompileErrorAnalyzer {
       requirements(of: error).flatMap { requirement in
         candidates(for: requirement, in: error).map { note in
           let message = Self.message(for: note.message, requirement: requirement)
-          return CompileError(position: note.position, message: message)
+          return CompileError(position: note.position, message: message, diagnostic: error)
         }
       }
     }
@@ -25,15 +25,18 @@ extension CompileErrorAnalyzer {
     let functions = conformanceErrors.flatMap { error in
       let requirements = requirements(of: error)
       return requirements.isEmpty
-        ? [CompileError(position: error.position, message: "error: \(error.message)")]
+        ? [CompileError(position: error.position, message: error.labeledMessage, diagnostic: error)]
         : requirements.filter { candidates(for: $0, in: error).isEmpty }
-          .map { CompileError(position: error.position, message: missingRequirementMessage($0)) }
+          .map {
+            CompileError(
+              position: error.position, message: missingRequirementMessage($0), diagnostic: error)
+          }
     }
     let line: Int = (try? context.read(chapter.statePath))?.line(declaring: "State") ?? 1
     let type = CompileError(
-      position: SourcePosition(file: chapter.statePath, line: line), message: missingStateMessage)
-    return sortedByPosition(
-      functions + (compilerErrors.contains(where: isStateTypeError) ? [type] : []))
+      position: SourcePosition(file: chapter.statePath, line: line), message: missingStateMessage,
+      diagnostic: compilerErrors.first(where: isStateTypeError))
+    return sortedByPosition(functions + (type.diagnostic == nil ? [] : [type]))
   }
 
   private func sortedByPosition(_ errors: [CompileError]) -> [CompileError] {

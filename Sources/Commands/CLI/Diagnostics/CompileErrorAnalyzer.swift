@@ -64,9 +64,9 @@ struct CompileErrorAnalyzer {
   private func explained(_ error: Diagnostic, among all: [Diagnostic]) -> CompileError {
     let explainer = DiagnosticExplainer(error, allErrors: all, chapter: chapter.number, context)
     return CompileError(
-      position: error.position, message: "error: \(error.message)",
+      position: error.position, message: error.labeledMessage,
       excerpt: explainer.map { SourceExcerpt($0.line, column: error.column) },
-      explanation: explainer?.explanation)
+      explanation: explainer?.explanation, diagnostic: error)
   }
 
   /// Returns the source line at a position, or an empty string if it can't be read.
@@ -101,7 +101,11 @@ struct CompileErrorAnalyzer {
       let line = line(at: position)
       let indent = line.prefix(while: \.isWhitespace).utf8.count
       let excerpt = SourceExcerpt(line, column: indent + 1)
-      return [CompileError(position: position, message: mismatch.message, excerpt: excerpt)]
+      return [
+        CompileError(
+          position: position, message: mismatch.message, excerpt: excerpt,
+          diagnostic: compilerErrors.first { $0.file == path })
+      ]
     }
     return []
   }

@@ -17,7 +17,7 @@ struct DeletedFunction {
   ///
   /// There are none if the braces are unbalanced, or if the code has the legacy edition's names.
   static func all(in code: Submission, solution: ReferenceSolution) -> [DeletedFunction] {
-    let files: [String: SourceFile] = code.sourceFiles
+    let files: [String: SourceFile] = code.sourceFiles.learnerFiles
     guard !code.isLegacyEdition, files.values.allSatisfy({ $0.problem == nil }),
       let state = files[code.chapter.statePath]
     else { return [] }

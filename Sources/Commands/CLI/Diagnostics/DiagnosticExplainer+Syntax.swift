@@ -7,7 +7,7 @@ extension DiagnosticExplainer {
   /// The Swift equivalents of keywords from Python, Go, JavaScript, Java, Kotlin, and Rust.
   private static let keywordEquivalents = [
     "None": "nil", "null": "nil", "undefined": "nil", "True": "true", "False": "false",
-    "this": "self", "it": "$0", "const": "let", "val": "let", "final": "let", "raise": "throw",
+    "this": "self", "const": "let", "val": "let", "final": "let", "raise": "throw",
     "except": "catch", "elif": "else if", "match": "switch", "def": "func", "function": "func",
     "fn": "func", "fun": "func",
   ]
@@ -32,14 +32,14 @@ extension DiagnosticExplainer {
     "Promise": "To await several calls concurrently, use `async let` or a task group.",
   ].merging(keywordEquivalents.mapValues { "The Swift equivalent is `\($0)`." }) { $1 }
 
+  /// The keywords that can explain a syntax error. The others are also common names, or typos.
+  private static let unmistakableKeywords: Set<String> = [
+    "and", "not", "mut", "lambda", "const", "raise", "except", "elif", "def", "function", "fn",
+    "fun",
+  ]
+
   private var isUnexpectedToken: Bool { message.hasPrefix("expected ") }
   private var isRunOnStatement: Bool { message.hasPrefix("consecutive statements") }
-
-  /// The enum cases that a learner might write without a leading dot.
-  private static let enumCases: Set = [
-    "follower", "candidate", "leader", "unknown", "refused", "accepted", "applied", "done", "read",
-    "write", "put", "get", "delete", "compareAndSet", "expired", "registered", "deleted", "swapped",
-  ]
 
   /// The characters that a chat program or a word processor substitutes, and what was typed.
   private static let lookalikes: [String: String] = [
@@ -61,14 +61,12 @@ extension DiagnosticExplainer {
     let isSyntaxError =
       isUnexpectedToken || isRunOnStatement
       || message.hasPrefix("found an unexpected second identifier")
-    guard isUnknownName || isSyntaxError else { return nil }
-    // In a syntax error, the nearby names aren't necessarily the cause.
-    let names = isUnknownName ? quotedNames.prefix(1) : adjacentTokens.filter { $0 != "this" }[...]
-    let isLoop = isSyntaxError && line.trimmed.hasPrefix("for")
-    if !isLoop, let advice = names.lazy.compactMap({ Self.foreignKeywords[$0] }).first {
-      return advice
+    if isSyntaxError {
+      return adjacentTokens.first(where: Self.unmistakableKeywords.contains)
+        .flatMap { Self.foreignKeywords[$0] }
     }
-    guard isUnknownName, let name = names.first else { return nil }
+    guard isUnknownName, let name = quotedNames.first else { return nil }
+    if let advice = Self.foreignKeywords[name] { return advice }
     if name == "=>" { return "Swift's closure syntax is `{ x in … }`." }
     let pattern = precedingTokens.lastIndex(of: "case").map { precedingTokens[$0...] }
     if let pattern, !pattern.contains(":"), !pattern.contains("=") {
@@ -78,13 +76,10 @@ extension DiagnosticExplainer {
       return "`\(name)` is declared inside a `{ … }` block and goes out of scope when the block "
         + "ends. Declare it before the block."
     }
-    if Self.enumCases.contains(name.lowercased()), chapter > 1 {
-      return "Enum cases need a leading dot: `.\(name.lowercased())`."
+    if ["follower", "candidate"].contains(name), precedingTokens.last == "=" {
+      return "Enum cases need a leading dot: `.\(name)`."
     }
-    if name == "Reply" {
-      return "`Reply` is a nested type. Write `\(chapter == 2 ? "Count" : "RequestVote").Reply(…)`."
-    }
-    if ["Date", "Timer", "ContinuousClock"].contains(name) {
+    if ["Date", "ContinuousClock"].contains(name) {
       return chapter == 1
         ? "Use the injected `clock` instead of the system clock." : "Nothing here needs a clock."
     }
@@ -105,34 +100,21 @@ extension DiagnosticExplainer {
   var syntaxAdvice: String? {
     let open = notes.first { $0.message.contains("to match this opening") }
     if let open, open.line < lineNumber {
-      let bracket = open.message.contains("'('") ? "(" : open.message.contains("'['") ? "[" : "{"
-      return "The `\(bracket)` on line \(open.line) is never closed."
+      return "The compiler is still looking for the end of what starts on line \(open.line)."
     }
     if mentions("found 'async' in expression") {
       return "To start a call without waiting for it, write `async let one = …`."
     }
-    if isUnexpectedToken, nextToken == "let" { return Self.patternMatchingAdvice }
-    if isUnexpectedToken, nextToken == "else" { return "A `}` is missing before `else`." }
     let commentStart = notes.first { $0.message.contains("comment started here") }
     if mentions("unterminated '/*' comment"), let commentStart {
       return "The comment starts on line \(commentStart.line). Close it with `*/`."
     }
-    if isRunOnStatement, nextToken == ",", lineContains("return") {
-      return "Swift functions throw errors instead of returning them. Use `try` to propagate an "
-        + "error to the caller."
-    }
     if isRunOnStatement, line.trimmed.hasPrefix("#") {
       return "Comments start with `//` in Swift."
-    }
-    if isRunOnStatement, [")", "]"].contains(nextToken) {
-      return "There's an extra `\(nextToken)`."
     }
     if mentions("can only be used in a non-local scope") {
       return
         "This declaration is nested inside another function. Move it out, or keep only its body."
-    }
-    if isUnexpectedToken, nextToken == "in" {
-      return "Write `names.contains(name)`, or `values[key] != nil` to test for a dictionary key."
     }
     if mentions("C-style for statement") || mentions("expected 'in' after for-each pattern")
       || mentions("second identifier in constant declaration") && lineContains("for")
@@ -144,9 +126,6 @@ extension DiagnosticExplainer {
     if isComprehension, isUnexpectedToken || isRunOnStatement {
       return
         "Swift has no list comprehensions. Start with an empty array and append to it in a loop."
-    }
-    if message.hasPrefix("expected '{'") {
-      return "Swift requires `{ … }` around the body, even if it's a single line."
     }
     if mentions("the 'do' keyword is used to specify a 'catch' region") {
       return "Write `do { … } catch { … }`, with `try` before each call that can throw."
@@ -188,15 +167,9 @@ extension DiagnosticExplainer {
       if isCollection, let equivalent = Self.foreignMembers[name] {
         return "Write `\(equivalent)`."
       }
-      if name.first?.isUppercase == true { return "Enum cases start with a lowercase letter." }
     }
-    if mentions("missing argument label") {
-      if lineContains("contains") {
-        return "To test whether a dictionary has a key, write `values[key] != nil`."
-      }
-      if lineContains("remove") {
-        return "To remove a key from a dictionary, write `values[key] = nil`."
-      }
+    // Collections have other methods with these names, so adding the label may not help.
+    if mentions("missing argument label"), !lineContains("contains", "remove") {
       let labels = (quotedNames.first ?? "").split(separator: ":").map { "\($0): …" }
       return "Add the argument labels: `\(labels.joined(separator: ", "))`."
     }
@@ -259,14 +232,6 @@ extension DiagnosticExplainer {
     }
     if mentions("cannot convert", "closure result type"), line.contains("sum(") {
       return Self.foreignKeywords["sum"]
-    }
-    if mentions("generic parameter", "could not be inferred"), lineContains("continuation") {
-      return "The real error is inside this closure, where a value has the wrong type."
-    }
-    if mentions("type annotation missing in pattern") {
-      return line.contains(",")
-        ? "Swift functions throw errors instead of returning them. Write `let text = try await …`."
-        : "Give the variable an initial value: `var total = 0`."
     }
     if mentions("closure captures", "before it is declared") {
       return "`\(quotedNames.first ?? "It")` is declared later in the function. Move this code "

@@ -91,11 +91,8 @@ extension DiagnosticExplainer {
 
   var conversionAdvice: String? {
     let metatype = quotedNames.first { $0.hasSuffix(".Type") }
-    if let type = metatype?.split(separator: ".").dropLast().last, !mentions("has no member") {
+    if let type = metatype?.split(separator: ".").dropLast().last, mentions("thrown expression") {
       return "`\(type)` is a type. Write `\(type)()` to create an instance."
-    }
-    if mentions("expected member name or initializer call after type name") {
-      return "To pass a type as an argument, add `.self`, as in `String.self`."
     }
     guard let from = quotedNames.first, let to = quotedNames.dropFirst().first,
       mentions("cannot convert") || mentions("cannot assign value")

@@ -3,13 +3,14 @@ internal import SwiftSource
 
 /// Finds the lines of a Swift file that are English or Markdown, outside its comments and strings.
 ///
-/// Swift almost never has two names in a row, and prose nearly always does. Code in another
-/// language must not count, because it gets different advice.
+/// Catching up deletes these lines, so anything that could be mistyped code, in any language, counts
+/// as code. A dropped colon puts two names in a row, and a slip of the Shift key starts a line with a
+/// capital, so a sentence needs more evidence than either.
 struct ProseReader {
   private enum Kind {
     case prose
     /// A line that's prose only if the one above it is, such as `- item`.
-    case listItem
+    case continuation
     /// A line that's prose only if it's next to some, such as `Explanation:`.
     case label
     case code
@@ -29,18 +30,22 @@ struct ProseReader {
     """.split(separator: " ").map(String.init))
 
   private let file: SourceFile
-  /// A heading, bold text, a numbered item, a rule, or a row of a table.
+  /// A heading, bold text, a numbered item, a rule, a row of a table, or a code block's button.
   private let markdown: Regex<Substring> =
-    /#{2,6} .*|(?:[-*] )?\*\*\S.*\*\*.*|\d+\. [\p{L}`*].*|-{3,}|\*{3,}|_{3,}|\|[^|].*\|/
+    /#{2,6} .*|(?:[-*] )?\*\*\S.*\*\*.*|\d+\. [\p{L}`*].*|-{3,}|\*{3,}|_{3,}|\|[^|].*\||Copy code/
+  private let bullet: Regex<Substring> = /(?:[-*+•>]|\p{So}\x{FE0F}?) +(?=[\p{L}`*])/
+  /// A word and the start of another, which is never how a call or an assignment begins.
+  private let opening: Regex<Substring> = /(?:\p{L}[\p{L}'’-]*|`[^`]+`)[,:!.]? [\p{L}`]/
   /// A sentence that may have too few words in a row that aren't keywords.
-  private let shortSentence: Regex<Substring> = /\p{Lu}\p{Ll}*(?:,? \p{L}+){2,}[:!.]/
-  private let listItem: Regex<Substring> = /[-*+•>] +(?=[\p{L}`*])/
-  private let label: Regex<Substring> = /# .*|swift|Copy|Edit|\p{Lu}\p{Ll}+[:!.]/
+  private let shortSentence: Regex<Substring> = /\p{Lu}[\p{Ll}'’]*(?:,? \p{Ll}+){2,}[:!.]/
+  private let label: Regex<Substring> = /# .*|swift|\p{Lu}[\p{Ll}'’]+(?:,? \p{L}+)*[:!.?]?/
 
   init(_ file: SourceFile) { self.file = file }
 
   /// The first token of each line of prose, in order.
   var proseLines: [Token] {
+    // A typo in a multiline string's delimiter leaves its contents outside it.
+    guard file.lines.count(where: { $0.contains(#"""""#) }).isMultiple(of: 2) else { return [] }
     var lines: [(start: Token, kind: Kind)] = codeLines.map { ($0[0], kind(of: $0)) }
     for index in lines.indices.dropFirst()
     where lines[index - 1].kind == .prose && lines[index].kind != .code {
@@ -66,30 +71,48 @@ struct ProseReader {
     guard whole.prefix(tokens[0].column).allSatisfy(\.isWhitespace),
       !tokens.contains(where: { ["{", "}", "``"].contains($0.text) })
     else { return .code }
-    if line.wholeMatch(of: markdown) != nil || line.wholeMatch(of: shortSentence) != nil {
-      return .prose
+    if line.wholeMatch(of: markdown) != nil { return .prose }
+    // A string that has lost a quotation mark reads like a sentence.
+    guard line.count(where: { $0 == "\"" }).isMultiple(of: 2) else { return .code }
+    let words: [Token] = outsideBracketsAndComments(tokens)
+    let run: Int = longestRunOfNames(in: words)
+    if line.prefixMatch(of: bullet) != nil { return run >= 3 ? .prose : .continuation }
+    let startsWithKeyword: Bool = Self.keywords.contains(tokens[0].text.lowercased())
+    let ending: String = words.last == tokens.last ? tokens[tokens.count - 1].text : ""
+    if line.prefixMatch(of: opening) != nil {
+      if line.first?.isLowercase == false {
+        if run >= 3 || run == 2 && [".", ":", "!"].contains(ending) { return .prose }
+      } else if run >= 3, ending == ".", !startsWithKeyword {
+        return .prose
+      }
     }
-    if line.wholeMatch(of: label) != nil { return .label }
-    let isListItem: Bool = line.prefixMatch(of: listItem) != nil
-    let looksLikeCode: Bool = line.hasSuffix(";") || tokens.contains { $0.text == "=" }
-    let startsSentence: Bool = isListItem || line.first?.isLowercase == false
-    let minimum: Int = looksLikeCode ? 4 : startsSentence ? 1 : 2
-    if wordPairCount(in: tokens) >= minimum { return .prose }
-    return isListItem ? .listItem : .code
+    if !startsWithKeyword {
+      if line.wholeMatch(of: shortSentence) != nil { return .prose }
+      if line.wholeMatch(of: label) != nil { return .label }
+    }
+    // A paragraph may be wrapped, and a sentence may start with a function's name.
+    return run >= 4 || run >= 2 && ending == "." ? .continuation : .code
   }
 
-  /// Counts the names that are followed by a space and another name, except in a parameter.
-  private func wordPairCount(in tokens: [Token]) -> Int {
-    func isName(_ token: Token) -> Bool {
-      token.text.first.map { $0.isLetter || $0 == "`" } == true
-        && !Self.keywords.contains(token.text)
+  /// Drops arguments, which may lack their punctuation, and any comment that's wrongly marked.
+  private func outsideBracketsAndComments(_ tokens: [Token]) -> [Token] {
+    var depth: Int = 0
+    return tokens.prefix { !["/", "\\", "#"].contains($0.text) }.filter { token in
+      if ["(", "["].contains(token.text) { depth += 1 }
+      if [")", "]"].contains(token.text) { depth -= 1 }
+      return depth <= 0
     }
-    return tokens.indices.dropLast().count { index in
-      let first: Token = tokens[index]
-      let second: Token = tokens[index + 1]
-      let isParameter: Bool = index + 3 < tokens.count && tokens[index + 2].text == ":"
-      return isName(first) && isName(second) && !isParameter
-        && first.bytes.upperBound + 1 == second.bytes.lowerBound
+  }
+
+  /// Returns the most names in a row that have only spaces and keywords between them.
+  private func longestRunOfNames(in tokens: [Token]) -> Int {
+    let phrases: [ArraySlice<Token>] = tokens.split { token in
+      token.text.first?.isLetter != true && !token.text.hasPrefix("`")
     }
+    return phrases.map { phrase in
+      let runs: [ArraySlice<Token>] = phrase.split { Self.keywords.contains($0.text.lowercased()) }
+      // In code, such as `for peer in peers`, the keywords separate all of the names.
+      return runs.contains { $0.count > 1 } ? runs.joined().count : 0
+    }.max() ?? 0
   }
 }

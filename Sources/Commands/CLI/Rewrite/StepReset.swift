@@ -21,9 +21,9 @@ struct StepReset {
     self.submission = submission
     self.style = style
     self.solution = solution
-    files = submission.sourceFiles
+    files = submission.sourceFiles.learnerFiles
     legacyNames = LegacyNames(submission)
-    renamedFiles = submission.renamed.sourceFiles
+    renamedFiles = submission.renamed.sourceFiles.learnerFiles
   }
 
   /// - Throws: `WorkbookError` if it isn't certain where one of the functions starts and ends.

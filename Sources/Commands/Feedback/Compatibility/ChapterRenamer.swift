@@ -17,7 +17,7 @@ package struct ChapterRenamer {
   ///   - files: The chapter's files by path or name. Those of the current edition don't change.
   package init(_ files: [String: String], chapter: Chapter) {
     self.files = files
-    let parsed = files.filter { !$0.key.isCompatibilityFile }.mapValues(SourceFile.init)
+    let parsed = files.learnerFiles.mapValues(SourceFile.init)
     isLegacy = parsed.values.contains(where: \.isLegacyEdition)
     guard isLegacy else { return }
     let inherited = chapter.inheritedFiles.map(\.name)

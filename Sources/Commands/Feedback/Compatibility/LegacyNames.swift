@@ -18,7 +18,7 @@ package struct LegacyNames {
     chapter = submission.chapter
     // Checking the bytes first saves parsing a current chapter.
     let contract = Data(chapter.legacyContractName.utf8)
-    let files = submission.files.filter { !$0.key.isCompatibilityFile }
+    let files = submission.files.learnerFiles
     guard files.values.contains(where: { $0.range(of: contract) != nil }),
       submission.isLegacyEdition
     else { return nil }

@@ -16,7 +16,7 @@ struct MissingFunction {
     guard !submission.isLegacyEdition, let solution = try? context.solution(of: chapter) else {
       return nil
     }
-    let files = submission.sourceFiles.filter { !$0.key.isCompatibilityFile }
+    let files = submission.sourceFiles.learnerFiles
     let members = files.sorted { $0.key < $1.key }.flatMap { path, file in
       file.declarations.filter(\.isFunction).map { (path: path, declaration: $0) }
     }

@@ -54,7 +54,7 @@ package struct SolutionComparison: Sendable {
     }
     let originals = Dictionary(grouping: solved.members, by: \.declaration.title)
     let all = Dictionary(grouping: files.members.map(\.declaration), by: \.name)
-    let index: NameIndex = NameIndex(renamedFiles.filter { !$0.key.isCompatibilityFile })
+    let index: NameIndex = NameIndex(renamedFiles.learnerFiles)
     for (old, new) in zip(files.members, renamedFiles.members) {
       let declaration = new.declaration
       let namesakes = originals[declaration.title, default: []].filter {
@@ -117,7 +117,7 @@ package struct SolutionComparison: Sendable {
 extension [String: SourceFile] {
   /// The functions and properties outside the compatibility files.
   fileprivate var members: [(path: String, file: SourceFile, declaration: Declaration)] {
-    filter { !$0.key.isCompatibilityFile }.sorted { $0.key < $1.key }
+    learnerFiles.sorted { $0.key < $1.key }
       .flatMap { path, file in file.declarations.filter { !$0.isType }.map { (path, file, $0) } }
   }
 }

@@ -111,7 +111,8 @@ package enum ChapterProblem: Error, Hashable, Sendable {
     case .stray(let file): return file.message(style: style)
     case .doesNotCompile(let errors):
       let detail = errors.first.map { " \(style.location($0.position)): \($0.message)" } ?? ""
-      return "\(path) doesn't compile.\(detail)"
+      let quotation: String = errors.first?.quotation(style: style).map { " \($0)" } ?? ""
+      return "\(path) doesn't compile.\(detail)\(quotation)"
     }
   }
 
@@ -196,6 +197,9 @@ package enum ChapterProblem: Error, Hashable, Sendable {
       lines += excerpt.lines(width: style.width - 6).map { "      " + style.dim($0) }
     }
     if let explanation = error.explanation { lines += style.wrapped(explanation, indent: 4) }
+    if let quotation = error.quotation(style: style) {
+      lines += style.wrapped(quotation, indent: 4)
+    }
     if errors.count > 1 {
       let others = errors.count == 2 ? "1 more error" : "\(errors.count - 1) more errors"
       lines += style.wrapped("… and \(others), which may be caused by this one.", indent: 4)

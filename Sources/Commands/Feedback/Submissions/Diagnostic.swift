@@ -19,7 +19,17 @@ package struct Diagnostic: Hashable, Sendable {
   package var position: SourcePosition { SourcePosition(file: file, line: line) }
   /// Whether it's in the generated code that needs a public `State` with the chapter's contract.
   package var isInHolder: Bool { file == SubmissionCompiler.holderFile }
-  package var headline: String { "\(file):\(line):\(column): \(kind.rawValue): \(message)" }
+  package var headline: String { "\(file):\(line):\(column): \(labeledMessage)" }
+  package var labeledMessage: String { "\(kind.rawValue): \(message)" }
+
+  /// Returns the compiler's own words, to go beside a diagnosis of the workbook's.
+  func quotation(style: TextStyle) -> String {
+    let place: String =
+      file.hasPrefix("Chapters/") ? "at \(style.shortLocation(position))" : "in the grader"
+    // An error in the holder has been reworded, and its note is the original.
+    let original: Diagnostic = isInHolder ? notes.first ?? self : self
+    return "The compiler's error, \(place): \(original.message)".escapingControlCharacters
+  }
 }
 
 /// A build's output and the diagnostics parsed from it.
@@ -71,7 +81,8 @@ package struct BuildLog: Error, Hashable {
     log.diagnostics.append(
       Diagnostic(
         file: error.file, line: error.line, column: error.column, kind: .error,
-        message: "'State' must be public, and conform to '\(chapter.contractName)'"))
+        message: "'State' must be public, and conform to '\(chapter.contractName)'", notes: [error])
+    )
     return log
   }
 

@@ -18,10 +18,13 @@ package struct StrayFile: Hashable, Sendable {
 
   package let path: String
   package let reason: Reason
+  /// The error that it caused, if it took a build to find the file.
+  private let diagnostic: Diagnostic?
 
-  package init(path: String, reason: Reason) {
+  package init(path: String, reason: Reason, diagnostic: Diagnostic? = nil) {
     self.path = path
     self.reason = reason
+    self.diagnostic = diagnostic
   }
 
   /// Returns a stray file that can be recognized by its name or type, without building anything.
@@ -45,8 +48,8 @@ package struct StrayFile: Hashable, Sendable {
   /// Every file manager, merge tool, and sync service names its copies differently, so this
   /// compares the functions that the files declare.
   package static func findCopy(in submission: Submission, errors: [Diagnostic]) -> StrayFile? {
-    let blamed = errors.filter { $0.message.hasPrefix("invalid redeclaration") }.map(\.file)
-    guard !blamed.isEmpty else { return nil }
+    let redeclarations = errors.filter { $0.message.hasPrefix("invalid redeclaration") }
+    guard !redeclarations.isEmpty else { return nil }
     let functions = submission.sources.mapValues { Set(SourceFile($0).functions.map(\.name)) }
     let givenPaths = submission.chapter.paths
     // A copy's name is usually the original's name with something added.
@@ -58,9 +61,12 @@ package struct StrayFile: Hashable, Sendable {
         let (copied, declared) = (functions[path] ?? [], functions[original] ?? [])
         return 2 * copied.intersection(declared).count > max(copied.count, declared.count)
       }
-      guard let first = copies.first, (copies + [original]).contains(where: blamed.contains)
+      guard let first = copies.first,
+        let error = redeclarations.first(where: { (copies + [original]).contains($0.file) })
       else { continue }
-      return Self(path: first, reason: .copy(of: original, others: Array(copies.dropFirst())))
+      return Self(
+        path: first, reason: .copy(of: original, others: Array(copies.dropFirst())),
+        diagnostic: error)
     }
     return nil
   }
@@ -89,6 +95,7 @@ package struct StrayFile: Hashable, Sendable {
         + ". Swift compiles every .swift file in the folder, so the same names are declared more "
         + "than once. A copy may have your latest changes: keep the version that you want in "
         + "\(original.fileName), and move the rest out of the Chapters folder."
+        + (diagnostic.map { " " + $0.quotation(style: style) } ?? "")
     }
   }
 

@@ -15,7 +15,7 @@ struct PatchableAnswer {
   init(_ files: [String: String]) {
     original = files
     // The compatibility files repeat functions' names, which would make diffs ambiguous.
-    paths = files.keys.filter { !$0.isCompatibilityFile }.sorted()
+    paths = files.learnerFiles.keys.sorted()
     let source = SourceFile(
       paths.compactMap { files[$0] }.joined(separator: "\n\(Self.separator)\n"))
     (lines, parsed) = (source.lines, source)

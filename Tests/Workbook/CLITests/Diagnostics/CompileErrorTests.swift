@@ -90,7 +90,8 @@ import Testing
     defer { workbook.remove() }
     for style in ["swift", "llvm"] {
       let lines = try await errorLines(tasks, workbook, style: style)
-      #expect(lines == ["\(tasks.statePath):\(expected)"])
+      #expect(lines.first == "\(tasks.statePath):\(expected)")
+      #expect(lines.last?.contains("State.swift:6: type 'State' does not conform") == true)
     }
   }
 

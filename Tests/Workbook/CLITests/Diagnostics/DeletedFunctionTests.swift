@@ -33,17 +33,19 @@ import Testing
     return workbook
   }
 
-  @Test(arguments: [1, 2, 3, 4, 7], [false, true])
+  @Test(arguments: Curriculum.chapters.map(\.number), [false, true])
   func `any function can be put back, and nothing else changes`(number: Int, keepsComment: Bool)
     throws
   {
     let chapter: Chapter = Curriculum.chapters[number - 1]
-    let solution: ReferenceSolution = try TestWorkbook.reference(for: chapter)
+    let solution: ReferenceSolution = try SolutionSet.current.reference(for: chapter)
+    let context = CommandContext(root: TestWorkbook.repositoryRoot, console: .silent)
+    var code = Submission(try chapter.solvedSources(in: context), chapter: chapter)
     for region in solution.regions {
       let lines: ClosedRange<Int> = region.declaration.lines
       let first: Int = keepsComment ? region.declaration.firstToken.line - 1 : lines.lowerBound
       let damaged: String = text(of: solution, without: first...lines.upperBound)
-      let code = Submission([chapter.statePath: damaged], chapter: chapter)
+      code.setText(damaged, at: chapter.statePath)
       let deleted: [DeletedFunction] = DeletedFunction.all(in: code, solution: solution)
       #expect(deleted.map(\.declaration.key) == [region.declaration.key])
       let restored = try #require(deleted.restored(in: code).sourceFiles[chapter.statePath])

@@ -170,6 +170,35 @@ import Testing
     #expect(try workbook.read(chapter.statePath) == expected)
   }
 
+  @Test func `catching up keeps a mistyped line of a later step`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let code: String = try TestWorkbook.solution(of: chapter).replacing(
+      "func becomeLeader() {", with: "func becomeLeader() {\n    LogEntry(term a, command b)")
+    try paste("", at: .end, into: code, in: workbook)
+    #expect(await workbook.run("reset 3.1 --catch-up", in: try workbook.withProducts()) == 1)
+    #expect(try workbook.read(chapter.statePath) == code + "\n")
+  }
+
+  @Test(arguments: [
+    (role, Place.end), (observe, .actor), ("Hope this helps!", .function),
+    ("if term > 0 {", .function), ("LogEntry(term term, command: a)", .function),
+  ])
+  func `the compiler's own error is shown beside any diagnosis`(_ code: String, _ place: Place)
+    async throws
+  {
+    let workbook: TestWorkbook = try makeWorkbook(pasting: code, at: place)
+    defer { workbook.remove() }
+    let verifier = RewriteVerifier(try workbook.withProducts())
+    let submission = Submission(chapter: chapter, context: verifier.context)
+    let problem = try #require(try await CompileDiagnoser(submission, verifier: verifier).problem())
+    let errors: [SubmissionError] = try await verifier.compileErrors(in: submission)
+    let screen: String = problem.lines(for: chapter, style: .plain).joined().collapsingWhitespace
+    for text in [screen, problem.message(for: chapter)] {
+      #expect(errors.contains { text.contains($0.message) }, "\(text)")
+    }
+  }
+
   @Test func `diff doesn't judge a step that a missing brace has run into the next`() async throws {
     let workbook: TestWorkbook = try makeWorkbook(pasting: "    if term > 0 {", at: .function)
     defer { workbook.remove() }

@@ -39,6 +39,12 @@ import Testing
     "Term next = currentTerm + 1;", "var total int", "# count", "return votes if won else None",
     "  from peer: ServerID, to request: RequestVote", "  - offset", "  || role == .leader",
     #"print("\(a) \(b)", "two words here")"#, "Role.leader as Role", "go send(peer)",
+    "CommittedEntry(index lastApplied, term entry.term, command entry.command))",
+    "term currentTerm, leaderID id, prevLogIndex index,", "from peer ServerID",
+    "Return try await x!",
+    "Case follower, candidate, leader", "Task checkCancellation()", "Retrun reply",
+    #"print(got a vote from the peer")"#, "print('got a vote from the peer')",
+    "votedFor = nil # The vote expires here.", "return / Nothing else needs doing.",
   ])
   func `code is never prose, in any language`(_ line: String) {
     #expect(proseLines(in: "let a = 1\n\(line)\nlet b = 2") == [])
