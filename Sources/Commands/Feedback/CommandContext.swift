@@ -65,6 +65,14 @@ package struct CommandContext: Sendable {
     for warning in learnerWork?.warnings ?? [] { console.writeWarning(warning) }
   }
 
+  /// Warns about unused work, and about any of the chapter's files that the solution stands in for.
+  package func warnAboutSentWork(for chapter: Chapter) {
+    warnAboutUnusedWork()
+    if let warning = learnerWork?.warning(aboutSuppliedFilesOf: chapter) {
+      console.writeWarning(warning)
+    }
+  }
+
   package func url(_ path: String) -> URL {
     if let learnerWork, path.hasPrefix("Chapters/"), !path.hasSuffix(".md") {
       return learnerWork.url(path)

@@ -27,6 +27,8 @@ struct ChapterDiff {
   let inherited: [CarriedFile]
   /// The files that the learner added, named by their paths within the chapter's folder.
   let added: [(name: String, source: SourceFile)]
+  /// The names of the inherited files that the solution stands in for.
+  var notSent: [String] = []
   /// The learner's own functions that the selected step's functions use.
   var helpers: [(title: String, lines: [String])] = []
 
@@ -134,6 +136,7 @@ struct ChapterDiff {
   }
 
   private func lines(for file: CarriedFile, style: TextStyle) -> [String] {
+    guard !notSent.contains(file.name) else { return ["\(file.name): not sent"] }
     let edits = file.edits
     var labels: [String] = []
     if !file.carriedSteps.isEmpty {
@@ -211,6 +214,8 @@ struct ChapterDiff {
     let added: [String]?
     /// The inherited files whose sources have changed since `carry`; omitted if there are none.
     let outdated: [String]?
+    /// The inherited files that weren't sent, and so weren't compared; omitted if there are none.
+    let notSent: [String]?
   }
 
   func report(for selectedStep: Step?) -> Report {
@@ -222,6 +227,7 @@ struct ChapterDiff {
         .map { .init(step: $0.step.number, differs: $0.state != .same) },
       elsewhere: !hasUnbalancedBraces && !elsewhere.isEmpty,
       unbalanced: hasUnbalancedBraces ? true : nil, edited: edited.isEmpty ? nil : edited,
-      added: added.isEmpty ? nil : added.map(\.name), outdated: outdated.isEmpty ? nil : outdated)
+      added: added.isEmpty ? nil : added.map(\.name), outdated: outdated.isEmpty ? nil : outdated,
+      notSent: notSent.isEmpty ? nil : notSent)
   }
 }

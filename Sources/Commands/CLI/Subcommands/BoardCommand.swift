@@ -53,13 +53,13 @@ extension Subcommand {
     var hasErrors: Bool = false
     for folder in requested {
       do {
-        try context.forBoardEntry(in: SentFiles(at: folder)).warnAboutUnusedWork()
+        let learner: CommandContext = try context.forBoardEntry(in: SentFiles(at: folder))
+        learner.warnAboutUnusedWork()
+        if learner.learnerWork?.hasUsableChapter == false { hasErrors = true }
         folders.append(folder)
       } catch {
         console.writeError("\(error)")
         hasErrors = true
-        // A learner who has sent two answers still gets a row.
-        if case LearnerWorkError.ambiguous = error, !wantsJSON { folders.append(folder) }
       }
     }
     guard !folders.isEmpty else { return 1 }

@@ -39,13 +39,12 @@ extension Subcommand {
     let context: CommandContext = arguments.has("--json") ? context.forJSON : context
     if arguments.has("--solution") {
       arguments.warn(ignoring: ["--of"], with: "--solution", on: context.console)
-    } else {
-      context.warnAboutUnusedWork()
     }
     let rule = try RuleSelection(arguments.positionals, chapters: context.chapters)
     let selection =
       try rule.map { try ChapterSelection($0.step.number, chapters: context.chapters) }
       ?? arguments.selection(among: context.chapters)
+    if !arguments.has("--solution") { context.warnAboutSentWork(for: selection.chapter) }
     let action = try RuleChecker.Action(arguments)
     let runs = try arguments.integer("--runs", in: 1...10_000) ?? 0
     let steps = selection.step.map { [$0] } ?? selection.chapter.steps

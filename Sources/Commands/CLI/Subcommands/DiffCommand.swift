@@ -42,6 +42,7 @@ extension Subcommand {
       solution: try context.solution(of: chapter),
       inherited: context.carriedFiles(of: chapter),
       added: addedPaths.map { (String($0.trimmingPrefix(folder)), SourceFile(renamed[$0] ?? "")) })
+    diff.notSent = context.learnerWork?.suppliedFiles(of: chapter) ?? []
     guard !arguments.has("--json") else {
       console.write(try diff.report(for: selection.step).json)
       return 0

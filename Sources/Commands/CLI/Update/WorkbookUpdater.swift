@@ -21,9 +21,9 @@ struct WorkbookUpdater {
 
   /// - Parameter folder: The path of the older copy.
   init(from folder: String, to context: CommandContext) throws {
-    guard let root = try context.forLearner(in: folder).learnerWork?.root,
-      WorkbookFolder.isRoot(root)
-    else {
+    let work: LearnerWork? = try context.forLearner(in: folder).learnerWork
+    // A folder with several copies in it doesn't say which one to update from.
+    guard let root = work?.root, work?.rivals.isEmpty == true, WorkbookFolder.isRoot(root) else {
       throw WorkbookError(
         "\(folder.escapingControlCharacters) isn't a whole workbook. An update needs its "
           + "Package.swift, Chapters, and Solutions.")

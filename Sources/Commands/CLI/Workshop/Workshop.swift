@@ -66,17 +66,14 @@ final class Workshop: Sendable {
   /// The results so far, in the order of the folders.
   var learners: [LearnerProgress] {
     folders.compactMap { folder in
-      let context: CommandContext? = learnerContext(for: folder)
-      // A learner who has sent a second answer keeps their row, with the last results.
-      let rivals: [String]? = ambiguousAnswers(in: folder)
-      guard context != nil || rivals != nil else { return nil }
+      guard let context = learnerContext(for: folder) else { return nil }
       let known: [Int: GradedChapter] = graded.withLock { $0[folder] ?? [:] }
       let results: [(Chapter, ChapterResult)] = chapters.compactMap { chapter in
         known[chapter.number].map { (chapter, $0.result) }
       }
       return LearnerProgress(
-        name: folder, results: results, actualPaths: context?.console.style.actualPaths ?? [:],
-        ambiguousAnswers: rivals ?? [])
+        name: folder, results: results, actualPaths: context.console.style.actualPaths,
+        rivals: context.learnerWork?.rivals ?? [:])
     }
   }
 
@@ -84,9 +81,12 @@ final class Workshop: Sendable {
     var scoreboard = WorkshopScoreboard(learners: learners, style: context.console.style)
     for folder in folders {
       switch work(in: folder) {
-      case .success(let found): scoreboard.ignored += found.learnerWork?.ignoredPaths ?? []
-      case .failure(LearnerWorkError.nothingFound): scoreboard.skipped.append(folder)
-      case .failure(LearnerWorkError.ambiguous), nil: break
+      case .success(let found):
+        scoreboard.ignored += found.learnerWork?.ignoredPaths ?? []
+        scoreboard.errors += (found.learnerWork?.fileProblems ?? []).map(
+          \.escapingControlCharacters)
+      case .failure(is NoWorkError): scoreboard.skipped.append(folder)
+      case nil: break
       case .failure(let error): scoreboard.errors.append("\(error)")
       }
     }
@@ -95,13 +95,6 @@ final class Workshop: Sendable {
 
   private func work(in folder: String) -> Result<CommandContext, any Error>? {
     entries.withLock { $0[folder]?.work }
-  }
-
-  private func ambiguousAnswers(in folder: String) -> [String]? {
-    guard case .failure(LearnerWorkError.ambiguous(_, let answers)) = work(in: folder) else {
-      return nil
-    }
-    return answers
   }
 
   private func learnerContext(for folder: String) -> CommandContext? {
@@ -183,7 +176,11 @@ final class Workshop: Sendable {
         snapshots[chapter.number].flatMap { knownResult(for: $0, in: folder) }
       } _: { chapter, result in
         let entry = GradedChapter(snapshot: snapshots[chapter.number], result: result)
-        graded.withLock { $0[folder, default: [:]][chapter.number] = entry }
+        graded.withLock { graded in
+          // A learner who has sent a second answer keeps their last marks.
+          if case .problem(.ambiguous) = result, graded[folder]?[chapter.number] != nil { return }
+          graded[folder, default: [:]][chapter.number] = entry
+        }
         onUpdate()
       }
     }
@@ -262,6 +259,9 @@ extension CommandContext {
   func forBoardEntry(in files: SentFiles) throws -> CommandContext {
     let work = try LearnerWork(in: files, workbook: root)
     guard work.isUnidentified else { return forLearner(work) }
+    guard work.fileProblems.isEmpty else {
+      throw WorkbookError(work.fileProblems.joined(separator: " ").escapingControlCharacters)
+    }
     throw WorkbookError(
       "Can't tell which chapter \(work.path.escapingControlCharacters) is for, because it doesn't "
         + "adopt a chapter's contract.")

@@ -9,17 +9,23 @@ struct LearnerProgress: Sendable {
   let results: [(chapter: Chapter, result: ChapterResult)]
   /// Where the learner's files are. See `TextStyle.actualPaths`.
   var actualPaths: [String: String] = [:]
-  /// The paths of the learner's answers, if there are several and it's unclear which to grade.
-  var ambiguousAnswers: [String] = []
+  /// The paths of the answers that have an equal claim to a chapter, by the chapter's number.
+  var rivals: [Int: [String]] = [:]
 
-  fileprivate var ambiguityNotice: String? {
-    guard !ambiguousAnswers.isEmpty else { return nil }
-    let names: [String] = ambiguousAnswers.map {
-      "`\($0.trimmingPrefix(name).trimmingPrefix("/"))`"
+  /// Returns what keeps a chapter from being graded, if it isn't anything in the code.
+  fileprivate func notice(for chapter: Chapter, shortName: String) -> String? {
+    if let paths = rivals[chapter.number] {
+      let list: String = paths.map { "`\($0.trimmingPrefix(name).trimmingPrefix("/"))`" }
+        .joined(conjunction: "and").escapingControlCharacters
+      return "\(shortName) has more than one answer for chapter \(chapter.number): \(list). "
+        + "Grading resumes when only one is left."
     }
-    return
-      ("has more than one answer: \(names.joined(conjunction: "and")). Grading resumes when "
-      + "only one is left.").escapingControlCharacters
+    let result: ChapterResult? = results.first { $0.chapter == chapter }?.result
+    switch result {
+    case .problem(.unreadable(let message)): return message.escapingControlCharacters
+    case .problem(.empty(let path)): return "`\(actualPaths[path] ?? path)` is empty."
+    default: return nil
+    }
   }
 }
 
@@ -36,7 +42,7 @@ struct WorkshopScoreboard {
   /// The paths of work that was sent but isn't used.
   var ignored: [String] = []
 
-  /// Why each of the remaining paths can't be used.
+  /// Why each of the remaining paths, or a file in one, can't be used.
   var errors: [String] = []
 
   private static let columnWidth = 13
@@ -77,6 +83,7 @@ struct WorkshopScoreboard {
   }
 
   private func progress(_ result: ChapterResult) -> String {
+    if case .problem(.ambiguous) = result { return "ambiguous" }
     guard case .graded(let stepResults) = result else { return result.isSent ? "build error" : "–" }
     let required = stepResults.filter { !$0.step.isOptional }
     let passed = required.count { $0.status == .passed }
@@ -87,17 +94,18 @@ struct WorkshopScoreboard {
   /// Returns each chapter's first problem and how to inspect it, or else the learner's next step.
   private func problems(of learner: LearnerProgress) -> [String] {
     let style: TextStyle = style(for: learner)
-    if let notice = learner.ambiguityNotice {
-      return style.wrapped("\(style.failure("✗")) This folder \(notice)", indent: 2, hanging: 4)
-    }
-    func lines(_ summary: String, diffing selection: String) -> [String] {
+    func lines(_ summary: String, diffing selection: String?) -> [String] {
       let lines: [String] = style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
-      guard let command = style.commandLine(for: "diff \(selection)") else { return lines }
+      guard let selection, let command = style.commandLine(for: "diff \(selection)") else {
+        return lines
+      }
       return lines + ["    " + style.dim(command)]
     }
     let sent: [(chapter: Chapter, result: ChapterResult)] = learner.results.filter(\.result.isSent)
     let problems: [String] = sent.flatMap { chapter, result -> [String] in
       switch result {
+      case .problem(.ambiguous(let message)):
+        return lines(message.escapingControlCharacters, diffing: nil)
       case .problem(let problem):
         return lines(problem.message(for: chapter, style: style), diffing: "\(chapter.number)")
       case .graded(let stepResults):
@@ -140,7 +148,7 @@ struct WorkshopScoreboard {
     lines.append(style.dim("✓ passed  ✗ failed  ○ not implemented  ? build error"))
     var notices: [String] = errors
     for (name, learner) in zip(names, learners) {
-      if let notice = learner.ambiguityNotice { notices.append("\(name) \(notice)") }
+      notices += chapters.compactMap { learner.notice(for: $0, shortName: name) }
     }
     if !ignored.isEmpty {
       notices.append("Ignoring \(ignored.joined(conjunction: "and")).".escapingControlCharacters)
@@ -156,11 +164,13 @@ struct WorkshopScoreboard {
 
   private func marks(for learner: LearnerProgress, chapter: Chapter) -> String {
     let result = learner.results.first { $0.chapter == chapter }?.result
-    if let result, case .problem = result {
-      return String(repeating: result.isSent ? "?" : mark(.todo), count: chapter.steps.count)
-    }
     return chapter.steps.map { step in
-      mark(result?.stepResults.first { $0.step == step }?.status)
+      switch result {
+      case nil, .problem(.ambiguous): mark(nil)
+      case .problem(.notSent): mark(.todo)
+      case .problem: "?"
+      case .graded(let stepResults): mark(stepResults.first { $0.step == step }?.status)
+      }
     }.joined()
   }
 

@@ -6,7 +6,7 @@ internal import Platform
 extension LearnerWork {
   /// Sentences that name any other work at the same path.
   var warnings: [String] {
-    var warnings: [String] = []
+    var warnings: [String] = fileProblems
     if !ignoredPaths.isEmpty {
       let list: String = ignoredPaths.map { "`\($0)`" }.joined(conjunction: "and")
       warnings.append(
@@ -27,12 +27,30 @@ extension LearnerWork {
     return paths.map { "`\($0)`" }.joined(conjunction: "and")
   }
 
-  /// Returns the unused files' paths. A folder stands for several if nothing in it is used.
-  func unusedPaths(among sent: SentFiles) -> [String] {
-    let used: [URL] = Curriculum.chapters.flatMap { files(of: $0).swiftFiles.map(url) }
-    let realPaths: Set<String> = Set(used.map(\.realPath.path))
-    let candidates: [SentItem] = sent.files + sent.textFiles.filter(\.declaresState)
-    var remaining: [SentItem] = candidates.filter { !realPaths.contains($0.url.realPath.path) }
+  /// Returns a warning if the solution stands in for some of a chapter's files.
+  func warning(aboutSuppliedFilesOf chapter: Chapter) -> String? {
+    let names: [String] = suppliedFiles(of: chapter)
+    guard !names.isEmpty else { return nil }
+    return "Using the solution's \(names.joined(conjunction: "and")). To use the learner's, give a "
+      + "folder with all of their files for chapter \(chapter.number), and no other answer."
+  }
+
+  private var usedFiles: [URL] { Curriculum.chapters.flatMap { files(of: $0).swiftFiles.map(url) } }
+
+  /// Returns the files that no chapter uses, and that aren't among a chapter's rival answers.
+  func unusedFiles(among sent: SentFiles) -> [SentItem] {
+    let used: Set<String> = Set(usedFiles.map(\.realPath.path))
+    let rivalPaths: Set<String> = Set(rivals.values.joined())
+    return (sent.files + sent.textFiles.filter(\.declaresState)).filter { file in
+      !used.contains(file.url.realPath.path)
+        && !rivalPaths.contains { (file.path + "/").hasPrefix($0 + "/") }
+    }
+  }
+
+  /// Returns the paths of unused files. A folder stands for several if nothing in it is used.
+  func paths(of unused: [SentItem], in sent: SentFiles) -> [String] {
+    let used: [URL] = usedFiles
+    var remaining: [SentItem] = unused
     var paths: [String] = []
     for folder in sent.folders.dropFirst() where !used.contains(where: folder.contains) {
       guard remaining.count(where: { folder.contains($0.url) }) > 1 else { continue }

@@ -14,20 +14,27 @@ package struct LearnerWork: Sendable {
   /// The paths of the files and folders that supply the chapters.
   private(set) var usedPaths: [String] = []
   /// The paths of the answers that have an equal claim to a chapter, by the chapter's number.
-  private var rivals: [Int: [String]] = [:]
+  package private(set) var rivals: [Int: [String]] = [:]
   /// The chapters' folders and files that aren't in the usual place, by their usual paths.
   private var locations: [String: URL] = [:]
+  /// The usual paths of the inherited files that the solution stands in for.
+  private var suppliedPaths: Set<String> = []
   /// What's in a chapter's folder without being part of the chapter, by its usual path.
   private var excludedPaths: [String] = []
-  /// Whether the work is a single chapter that doesn't say which one it is, so it stands for any.
+  /// Whether the work doesn't say which chapter it's for, so it stands for any.
   package private(set) var isUnidentified: Bool = false
   /// The paths of any other work that was sent along with this, and may be newer.
   package private(set) var ignoredPaths: [String] = []
+  /// A sentence for each file that says why it can't be used, if no chapter's result would.
+  package private(set) var fileProblems: [String] = []
   /// Whether there were too many files to look at all of them.
   private(set) var isSearchIncomplete: Bool = false
 
   /// The folder with the learner's `Chapters` and `.workbook`, or else whatever they sent.
   package var root: URL { item.url.realPath }
+
+  /// False if every chapter that was sent has more than one answer.
+  package var hasUsableChapter: Bool { !usedPaths.isEmpty }
 
   /// Creates the work in a folder that has the workbook's layout.
   init(root: URL) {
@@ -40,7 +47,7 @@ package struct LearnerWork: Sendable {
   ///
   /// - Parameter workbook: The folder whose solutions supply the inherited files for a chapter that
   ///   was sent without them.
-  /// - Throws: An error if there's no work, or if it's unclear which is meant.
+  /// - Throws: An error if there's no work.
   package init(in sent: SentFiles, workbook: URL) throws {
     let groups: [[LearnerWorkSearch.Match]] = try LearnerWorkSearch(sent: sent).run()
     path = sent.start.path
@@ -57,11 +64,10 @@ package struct LearnerWork: Sendable {
         rivals[chapter.number] = matches.map(\.path)
       }
     }
-    let isUnclear: Bool = groups[0].count > 1 && groups[0].contains(where: \.isUnidentified)
-    if locations.isEmpty || isUnclear {
-      throw LearnerWorkError.ambiguous(path: path, answers: rivals.values.joined().unique.sorted())
-    }
-    ignoredPaths = unusedPaths(among: sent)
+    isUnidentified = groups[0][0].isUnidentified
+    let unused: [SentItem] = unusedFiles(among: sent)
+    fileProblems = (isUnidentified ? [sent.start] + sent.files : unused).compactMap(\.problem)
+    if hasUsableChapter { ignoredPaths = paths(of: unused.filter { $0.problem == nil }, in: sent) }
     isSearchIncomplete = sent.isTruncated
   }
 
@@ -71,7 +77,6 @@ package struct LearnerWork: Sendable {
     guard let place = match.place(of: chapter) else { return }
     let folder: String = "Chapters/\(chapter.folder)"
     locations[folder] = place.url
-    if match.isUnidentified { isUnidentified = true }
     switch match.layout {
     case .clone:
       usedPaths.append(place.parent.path)
@@ -88,6 +93,8 @@ package struct LearnerWork: Sendable {
       usedPaths.append(place.path)
       locations[folder] = workbook.appending(path: "Solutions/\(chapter.folder)")
       locations[chapter.statePath] = place.url
+      // The files beside it may be someone else's.
+      supplyInheritedFiles(of: chapter, from: workbook)
     }
   }
 
@@ -100,9 +107,8 @@ package struct LearnerWork: Sendable {
       (try? FileManager.default.contentsOfDirectory(atPath: folder.url.path)) ?? []
     // A stray copy in the learner's own folder breaks their build, which the mentor should see.
     if names.contains("State.swift"), folder.child("State.swift").url.exists { return }
-    guard let renamed = sent.answers(in: folder).first, renamed.depth == folder.depth + 1 else {
-      return
-    }
+    let answers: [SentItem] = sent.answers(in: folder).filter { $0.depth == folder.depth + 1 }
+    guard let renamed = answers.first(where: { $0.problem == nil }) ?? answers.first else { return }
     locations[chapter.statePath] = renamed.url
     excludeAnswers(to: chapter, in: folder, among: sent)
   }
@@ -123,7 +129,9 @@ package struct LearnerWork: Sendable {
       supplyInheritedFiles(of: chapter, from: workbook)
     }
     for file in chapter.inheritedFiles {
-      if let version = files.version(of: file) { locations[chapter.path(of: file)] = version.url }
+      guard let version = files.version(of: file) else { continue }
+      locations[chapter.path(of: file)] = version.url
+      suppliedPaths.remove(chapter.path(of: file))
     }
   }
 
@@ -134,7 +142,14 @@ package struct LearnerWork: Sendable {
   private mutating func supplyInheritedFiles(of chapter: Chapter, from workbook: URL) {
     for file in chapter.inheritedFiles {
       locations[chapter.path(of: file)] = workbook.appending(path: chapter.solutionPath(of: file))
+      suppliedPaths.insert(chapter.path(of: file))
     }
+  }
+
+  /// Returns the names of the inherited files that are the solution's, and not the learner's.
+  package func suppliedFiles(of chapter: Chapter) -> [String] {
+    chapter.inheritedFiles.filter { suppliedPaths.contains(chapter.path(of: $0)) }.map(\.name)
+      .filter { !$0.isCompatibilityFile }
   }
 
   /// Returns the file or folder for a path that starts with `Chapters/`.
@@ -184,7 +199,8 @@ package struct LearnerWork: Sendable {
     if let paths = rivals[chapter.number] {
       let list: String = paths.map { "`\($0)`" }.joined(conjunction: "and")
       return .ambiguous(
-        message: "\(path) has more than one answer for chapter \(chapter.number): \(list).")
+        message: "\(path) has more than one answer for chapter \(chapter.number): \(list). Remove "
+          + "all but one of them, or give that one's own path.")
     }
     guard !includes(chapter) else { return nil }
     let sent: [Int] = Curriculum.chapters.filter(includes).map(\.number)

@@ -69,17 +69,18 @@ struct LearnerWorkSearch {
     let looseFiles: [SentItem] = sent.files.filter { $0.parent.chapterByName == nil }
     groups += byDepth(looseFiles.compactMap(match(looseFile:)))
     groups += byDepth(sent.textFiles.compactMap(match(textFile:)))
-    if let first = groups.first {
-      // A file that names no chapter mustn't stand for all those that weren't sent.
-      return [first] + groups.dropFirst().map { group in group.filter { !$0.isUnidentified } }
-    }
+    // A file that names no chapter stands for any, but only if nothing else was sent.
+    let identified: [[Match]] = groups.map { group in group.filter { !$0.isUnidentified } }
+      .filter { !$0.isEmpty }
+    if !identified.isEmpty { return identified }
+    if let first = groups.first { return [first] }
     if let item = (sent.folders + sent.files).first(where: \.isUnreadable) {
       throw WorkbookError.unreadable(item.path)
     }
     if let archive = sent.files.first(where: \.isArchive) {
       throw error("has no Chapters folder or State.swift. Try unpacking \(archive.path).")
     }
-    throw LearnerWorkError.nothingFound(path: sent.start.path)
+    throw NoWorkError(path: sent.start.path)
   }
 
   private func byDepth(_ matches: [Match]) -> [[Match]] {

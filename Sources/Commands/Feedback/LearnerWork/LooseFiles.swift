@@ -42,6 +42,8 @@ struct LooseFiles {
   var excluded: [SentItem] {
     let inheritedNames: [String] = (otherChapters + [chapter]).flatMap(\.inheritedFiles).map(\.name)
     var added: [SentItem] = files.filter { !inheritedNames.contains($0.originalFileName) }
+    // A file that can't be read may well be another chapter's answer.
+    added.removeAll { $0.problem != nil }
     if isShared { added = helpers(among: added) }
     return files.filter { !added.contains($0) }
   }

@@ -79,14 +79,27 @@ struct SentItem: Hashable, Sendable {
 
   var source: SourceFile { SourceFile(text) }
 
+  /// A sentence that says why this Swift file has no code to read, or nil if it has some.
+  var problem: String? {
+    guard hasSourceName, !url.isFolder else { return nil }
+    guard let data else { return "`\(path)` can't be read." }
+    // A UTF-16 file can decode as valid UTF-8, so detect it by its null bytes.
+    guard !data.contains(0), let text = String(validating: data, as: UTF8.self) else {
+      return "`\(path)` isn't valid UTF-8."
+    }
+    return text.allSatisfy(\.isWhitespace) ? "`\(path)` is empty." : nil
+  }
+
   /// The file's contents, or an empty string if it can't be an answer.
-  private var text: String {
+  private var text: String { String(decoding: data ?? Data(), as: UTF8.self) }
+
+  private var data: Data? {
     var info = stat()
     // Reading a named pipe or a device could block forever.
     guard stat(url.path, &info) == 0, info.st_mode & S_IFMT == S_IFREG,
-      info.st_size <= Self.maxFileSize, let data = try? Data(contentsOf: url)
-    else { return "" }
-    return String(decoding: data, as: UTF8.self)
+      info.st_size <= Self.maxFileSize
+    else { return nil }
+    return try? Data(contentsOf: url)
   }
 }
 

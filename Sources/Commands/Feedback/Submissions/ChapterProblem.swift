@@ -147,7 +147,7 @@ package enum ChapterProblem: Error, Hashable, Sendable {
         return style.advice("Next:", commands: [remedy])
       }
       action = "ask the learner for \(usualPath)."
-    case .ambiguous: action = "remove all but one of them, or give that one's own path."
+    case .ambiguous: action = "choose one of the answers."
     case .renamed where Self.isInSubfolder(usualPath):
       action = "move \(path) to \(style.path(chapter.statePath))."
     case .renamed: action = "rename \(path.fileName) to State.swift."

@@ -129,13 +129,13 @@ import Testing
   @Test(arguments: [
     ("room/nobody", "room/nobody doesn't exist."), ("room/cem.zip", "cem.zip is an archive."),
     ("room/notes", "notes has no Chapters folder"), ("room/notes/a.txt", "isn't a folder or a"),
-    ("room", "room has more than one answer. Choose one of these: ROOT/room/ada 'ROOT/room/ben b'"),
+    ("room", "room has more than one answer for chapter 4: `ROOT/room/ada` and `ROOT/room/ben b`."),
   ])
   func `a path that has no single answer says why`(_ path: String, _ message: String) async throws {
     let workbook: TestWorkbook = try TestWorkbook()
     defer { workbook.remove() }
     for file in ["ada/State.swift", "ben b/04-Replication/State.swift", "cem.zip", "notes/a.txt"] {
-      try workbook.write("// Text", to: "room/\(file)")
+      try workbook.write(file.hasSuffix(".swift") ? answer : "Text", to: "room/\(file)")
     }
     #expect(await workbook.run("diff 4 --of \(workbook.url.path)/\(path)") == 1)
     let errors: String = workbook.errors.text.collapsingWhitespace
@@ -162,27 +162,32 @@ import Testing
         "State (1).swift"))
   }
 
-  @Test func `the board keeps a learner who resends, and says how to resume grading`() async throws
+  @Test(arguments: [false, true])
+  func `the board keeps a resent chapter's marks, and says how to choose`(hasOtherChapter: Bool)
+    async throws
   {
     let workbook: TestWorkbook = try TestWorkbook()
     defer { workbook.remove() }
-    let elections: Chapter = CarryFixture.elections
+    var tasks: Chapter = try workbook.chapter(1)
+    tasks.steps = [tasks.steps[0]]
+    let code: String = try TestWorkbook.solution(of: tasks)
+    if hasOtherChapter { try workbook.write(answer, to: "ada/State.swift") }
     let workshop = Workshop(
-      folders: [workbook.url.path + "/ada"], chapters: [elections], context: workbook.context)
+      folders: [workbook.url.path + "/ada"], chapters: [tasks], context: try workbook.withProducts()
+    )
     func view(after change: () throws -> Void) async throws -> [String] {
       try change()
       try await workshop.refresh()
-      return workshop.scoreboard.projectorView(of: [elections])
+      return workshop.scoreboard.projectorView(of: [tasks])
     }
-    let before: [String] = try await view { try workbook.write(answer, to: "ada/ada.swift") }
-    let during: [String] = try await view { try workbook.write(answer, to: "ada/ada (1).swift") }
-    #expect(during.starts(with: before))
+    let before: [String] = try await view { try workbook.write(code, to: "ada/ada.swift") }
+    let during: [String] = try await view { try workbook.write(code, to: "ada/ada (1).swift") }
+    #expect(before[1].hasPrefix("ada  ✓") && during.starts(with: before))
     #expect(
       during.dropFirst(before.count).joined(separator: " ")
-        == "ada has more than one answer: `ada (1).swift` and `ada.swift`. Grading resumes when "
-        + "only one is left.")
-    let old: URL = workbook.url.appending(path: "ada/ada.swift")
-    #expect(try await view { try FileManager.default.removeItem(at: old) } == before)
+        == "ada has more than one answer for chapter 1: `ada (1).swift` and `ada.swift`. Grading "
+        + "resumes when only one is left.")
+    #expect(try await view { try workbook.delete("ada/ada.swift") } == before)
   }
 
   @Test func `an answer in a text file is used if it's alone, and named otherwise`() throws {

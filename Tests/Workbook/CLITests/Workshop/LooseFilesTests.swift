@@ -119,4 +119,33 @@ import Testing
     #expect(await workbook.run("check 1 --of \(workbook.url.path)/ada") == 1)
     #expect(workbook.output.text.contains("conflict") && !workbook.output.text.contains("pull"))
   }
+
+  @Test(
+    arguments: ["State.swift", "State (2).swift", "mine.swift"],
+    [("", "is empty"), ("a\0c\0t\0", "isn't valid UTF-8")])
+  func `a file that can't be read is named, and hides nothing else`(
+    name: String, file: (text: String, problem: String)
+  ) throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try send(
+      [name: file.text, "State (1).swift": answer(to: 2)], to: workbook)
+    #expect(sources(of: 2, in: context) == ["State.swift": answer(to: 2)])
+    #expect(
+      context.learnerWork?.warnings == ["`\(workbook.url.path)/ada/\(name)` \(file.problem)."])
+  }
+
+  @Test(arguments: [("ada/State (1).swift", true), ("ada", false)])
+  func `check and diff say when the solution stands in for a file`(path: String, standsIn: Bool)
+    async throws
+  {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    _ = try send(["State (1).swift": answer(to: 4), "Elections.swift": "// Ada's"], to: workbook)
+    let context: CommandContext = try workbook.context.forLearner(
+      in: "\(workbook.url.path)/\(path)")
+    for command in ["check 4.1", "diff 4"] { _ = await workbook.run(command, in: context) }
+    #expect(workbook.errors.text.contains("Using the solution's Elections.swift.") == standsIn)
+    #expect(workbook.output.text.contains("Elections.swift: not sent") == standsIn)
+  }
 }
