@@ -9,7 +9,9 @@ internal import RaftTesting
 extension DisksChecks {
   static var persistCostCheck: Check {
     Check(
-      "5.5.cost", "Code whose cost for a small change grows with the log passes with a note.",
+      "5.5.cost",
+      "Code that uses the disk with nothing to write, or whose cost for a small change grows with "
+        + "the log, passes with a note.",
       section: "chapter 5", call: "persist()"
     ) { check in
       try check.withServer(State.self, disk: DiskContents()) { harness in
@@ -17,6 +19,7 @@ extension DisksChecks {
           await harness.receiveEntries(longLogLength / 2, term: 1)
           try await harness.server.persist()
         }
+        try await harness.noteIdleWrites()
         try await harness.noteCost(of: "a heartbeat") { await harness.receiveEntries(0, term: 1) }
         try await harness.noteCost(of: "a new entry") { await harness.receiveEntries(1, term: 1) }
         try await harness.noteCost(of: "a new term") { await harness.server.observe(2) }
@@ -56,6 +59,18 @@ extension ServerHarness where State: DisksContract {
     await deliver(
       RequestVote(
         term: term, candidateID: 3, lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm))
+  }
+
+  /// Gives a note if a call writes or fsyncs although the whole state is already durable.
+  fileprivate func noteIdleWrites() async throws {
+    guard let folder else { return }
+    let before: Int = folder.operationCount
+    try await server.persist()
+    guard folder.operationCount > before else { return }
+    throw Advice(
+      note: "your persist() uses the disk when there's nothing to write. Skip both the append and "
+        + "the fsync in that case. Every heartbeat calls persist(), so on a slow disk the calls can "
+        + "queue up until the cluster stalls in step 5.10.")
   }
 
   /// Makes a change and persists it, and gives a note if that writes or reads much of the log.

@@ -190,8 +190,20 @@ extension SwarmRun {
         : "While a quorum can communicate, its servers catch up and every client gets a response.",
       section: "§5.2, §5.6")
     throw rule.violation(
-      "The cluster stopped making progress: \(shortfall.summary).", harness.serverFacts,
+      "The cluster stopped making progress: \(shortfall.summary).", harness.serverFacts + diskFacts,
       expected: shortfall.expected, actual: shortfall.actual)
+  }
+
+  /// Any fsyncs that were wasted. They can stall a cluster, and nothing else in a report shows them.
+  private var diskFacts: [Fact] {
+    cluster.machines.compactMap { machine in
+      // Recovery may fsync a file that hasn't changed.
+      guard let folder = machine.incarnation?.folder, folder.emptySyncCount > 5 else { return nil }
+      return Fact(
+        "\(machine.id)'s disk",
+        "\(folder.emptySyncCount) of \(folder.syncCount) fsyncs had nothing to write (see step 5.5)"
+      )
+    }
   }
 
   /// Runs until the goal is reached, or returns what's missing once the cluster stops advancing.

@@ -80,6 +80,12 @@ public struct DiskContents: Sendable {
 
   // MARK: - Syncing
 
+  /// Returns whether an fsync would change nothing about a file.
+  func isSynced(_ name: String) -> Bool {
+    guard let file = names[name] else { return true }
+    return inodes[file].edits.allSatisfy { $0 == .append([]) }
+  }
+
   /// Returns a checkpoint after the file's latest edit, or nil if the file doesn't exist.
   func checkpoint(for name: String) -> Checkpoint? {
     names[name].map {

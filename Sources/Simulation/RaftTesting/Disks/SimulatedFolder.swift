@@ -22,6 +22,8 @@ public final class SimulatedFolder: DataDirectory, @unchecked Sendable {
   public private(set) var operationCount = 0
   /// The number of file syncs, not counting directory syncs.
   public private(set) var syncCount = 0
+  /// The number of file syncs that had nothing new to make durable.
+  package private(set) var emptySyncCount: Int = 0
   public private(set) var hasFailed = false
   /// The faults to inject, keyed by operation number starting at 1.
   public var faults: [Int: OperationFault] = [:]
@@ -106,6 +108,7 @@ public final class SimulatedFolder: DataDirectory, @unchecked Sendable {
   nonisolated(nonsending) public func sync(_ file: String) async throws {
     try validate(file)
     syncCount += 1
+    if contents.isSynced(file) { emptySyncCount += 1 }
     let fault = beginOperation()
     let checkpoint = contents.checkpoint(for: file)
     if fault == .ioError, let checkpoint { contents.loseWrites(upTo: checkpoint) }

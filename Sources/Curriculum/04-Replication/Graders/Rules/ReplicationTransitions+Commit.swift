@@ -22,12 +22,21 @@ extension ReplicationTransitions {
 
   /// Returns the commit rules for a handler that should call `advanceCommitIndex()`.
   ///
-  /// - Parameter id: The ID of the rule to report if the handler fails to advance `commitIndex`.
+  /// - Parameters:
+  ///   - id: The ID of the rule to report if the handler fails to advance `commitIndex`.
+  ///   - isCovered: Whether `statement` is about a transition. The others get the general rules.
   @ListBuilder<TransitionRule<Call>>
-  static func commitRules<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
+  static func commitRules<Call>(
+    _ id: String, _ statement: String,
+    where isCovered: @escaping TransitionRule<Call>.Condition = { _ in true }
+  ) -> [TransitionRule<Call>] {
     TransitionRule(id, "§5.3", statement)
       .when(\.canCommit)
-      .whenOutcome { $0.after.commitIndex == $0.before.commitIndex }
+      // With an older entry in the way, the handler may have made the call, and the scan stopped.
+      .whenOutcome {
+        isCovered($0) && $0.after.commitIndex == $0.before.commitIndex
+          && !$0.hasUncommittedOlderEntry
+      }
       .then(.commitIndex, is: \.expectedCommitIndex)
     (commitSafety() + exactCommitIndex()).map { (rule: TransitionRule<Call>) in
       rule.blaming("advanceCommitIndex")
@@ -91,7 +100,10 @@ extension ReplicationTransitions {
   // MARK: - 4.7 Applying entries
 
   @ListBuilder<TransitionRule<Call>>
-  static func applyRules<Call>(_ id: String, _ statement: String) -> [TransitionRule<Call>] {
+  static func applyRules<Call>(
+    _ id: String, _ statement: String,
+    where isCovered: @escaping TransitionRule<Call>.Condition = { _ in true }
+  ) -> [TransitionRule<Call>] {
     TransitionRule(
       "4.7.only-committed", "Figure 2, All Servers",
       "An entry is applied only after it's committed, and only once."
@@ -111,7 +123,7 @@ extension ReplicationTransitions {
     .blaming("applyCommitted")
     .then(.lastApplied, is: \.after.commitIndex).given(.commitIndex)
     TransitionRule(id, "Figure 2, All Servers", statement)
-      .when { $0.after.commitIndex > $0.before.commitIndex }
+      .when { isCovered($0) && $0.after.commitIndex > $0.before.commitIndex }
       .then(.lastApplied, is: \.after.commitIndex).given(.commitIndex)
   }
 }

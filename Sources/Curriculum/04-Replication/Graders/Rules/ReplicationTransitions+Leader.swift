@@ -47,8 +47,11 @@ extension ReplicationTransitions {
     }
     commitRules(
       "4.6.single-server",
-      "A single server is a quorum, so propose calls advanceCommitIndex for the new entry.")
-    applyRules("4.7.single-server", "A server with no peers applies the entries that it commits.")
+      "A single server is a quorum, so propose calls advanceCommitIndex for the new entry.",
+      where: \.isSingleServer)
+    applyRules(
+      "4.7.single-server", "A server with no peers applies the entries that it commits.",
+      where: \.isSingleServer)
   }
 
   // MARK: - 4.3 Sending entries
