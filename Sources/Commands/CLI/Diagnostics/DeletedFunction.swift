@@ -12,6 +12,8 @@ struct DeletedFunction {
   /// The step that writes it, or nil if it's provided code.
   let step: String?
   private let skeleton: SourceFile
+  /// The lines that still call something with its name.
+  private let calls: [SourcePosition]
 
   /// Returns the deleted functions that can be put back, which requires their types to be there.
   ///
@@ -31,8 +33,18 @@ struct DeletedFunction {
       !changed.contains(original.name) && !present.contains(original.function?.signature ?? "")
     }.compactMap { original in
       let step: String? = solution.regions.first { $0.declaration.key == original.key }?.step
-      let function = DeletedFunction(declaration: original, step: step, skeleton: skeleton)
+      let function = DeletedFunction(
+        declaration: original, step: step, skeleton: skeleton,
+        calls: calls(to: original.name, in: files))
       return function.place(in: state) == nil ? nil : function
+    }
+  }
+
+  private static func calls(to name: String, in files: [String: SourceFile]) -> [SourcePosition] {
+    files.flatMap { path, file in
+      zip(file.tokens, file.tokens.dropFirst())
+        .filter { token, next in token.text == name && next.text == "(" }
+        .map { token, _ in SourcePosition(file: path, line: token.line) }
     }
   }
 
@@ -41,8 +53,13 @@ struct DeletedFunction {
   /// Returns whether a compile error says that a function with this name is missing.
   fileprivate func isMissed(by error: Diagnostic) -> Bool {
     let name: String = declaration.name
+    // The compiler mistakes a call for a property with the same name, as with `nextIndex`.
+    if error.message.hasPrefix("cannot call value of non-function type") {
+      return calls.contains(error.position)
+    }
     return error.message.contains("cannot find '\(name)' in scope")
       || error.message.contains("has no member '\(name)'")
+      || error.message.hasSuffix("('\(declaration.title)')")
       || error.notes.contains { note in
         note.message.hasPrefix("protocol requires ")
           && [name, declaration.title].contains { note.message.contains("'\($0)'") }

@@ -3,9 +3,9 @@ internal import SwiftSource
 
 /// Finds the lines of a Swift file that are English or Markdown, outside its comments and strings.
 ///
-/// Catching up deletes these lines, so anything that could be mistyped code, in any language, counts
-/// as code. A dropped colon puts two names in a row, and a slip of the Shift key starts a line with a
-/// capital, so a sentence needs more evidence than either.
+/// Catching up deletes these lines, so anything that could be mistyped code, in any language,
+/// counts as code. A dropped colon puts two names in a row, and a slip of the Shift key starts a
+/// line with a capital, so a sentence needs more evidence than either.
 struct ProseReader {
   private enum Kind {
     case prose

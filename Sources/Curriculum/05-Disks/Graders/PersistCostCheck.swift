@@ -69,8 +69,8 @@ extension ServerHarness where State: DisksContract {
     guard folder.operationCount > before else { return }
     throw Advice(
       note: "your persist() uses the disk when there's nothing to write. Skip both the append and "
-        + "the fsync in that case. Every heartbeat calls persist(), so on a slow disk the calls can "
-        + "queue up until the cluster stalls in step 5.10.")
+        + "the fsync in that case. Every heartbeat calls persist(), so on a slow disk the calls "
+        + "can queue up until the cluster stalls in step 5.10.")
   }
 
   /// Makes a change and persists it, and gives a note if that writes or reads much of the log.

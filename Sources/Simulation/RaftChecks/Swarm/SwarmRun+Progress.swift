@@ -194,7 +194,7 @@ extension SwarmRun {
       expected: shortfall.expected, actual: shortfall.actual)
   }
 
-  /// Any fsyncs that were wasted. They can stall a cluster, and nothing else in a report shows them.
+  /// Any fsyncs that were wasted. They can stall a cluster, and nothing else shows them.
   private var diskFacts: [Fact] {
     cluster.machines.compactMap { machine in
       // Recovery may fsync a file that hasn't changed.

@@ -80,6 +80,28 @@ import Testing
     #expect(try await RewriteVerifier(context).compileErrors(in: code) == [])
   }
 
+  @Test(arguments: Sweep.isExhaustive ? Curriculum.chapters.map(\.number) : [4, 9])
+  func `any function that the code needs is named`(number: Int) async throws {
+    let workbook = try TestWorkbook(solutions: .current)
+    defer { workbook.remove() }
+    let chapter: Chapter = try workbook.chapter(number)
+    let verifier = RewriteVerifier(try workbook.withProducts())
+    let solution: ReferenceSolution = try verifier.context.solution(of: chapter)
+    // Each of these has a namesake: in a compatibility file, as a property, or with other labels.
+    let sample: [String] = ["appendEntries", "nextIndex", "init"]
+    for region in solution.regions
+    where Sweep.isExhaustive || sample.contains(region.declaration.name) {
+      try workbook.write(
+        text(of: solution, without: region.declaration.lines), to: chapter.statePath)
+      let code = Submission(chapter: chapter, context: verifier.context)
+      // A contract has defaults for a few functions, and `MissingFunction` names those.
+      guard let problem = try await CompileDiagnoser(code, verifier: verifier).problem() else {
+        continue
+      }
+      #expect(problem.message(for: chapter).contains("`\(region.function)` is missing"))
+    }
+  }
+
   @Test func `a stub gets the file's indentation and line endings`() async throws {
     func converted(_ text: String) -> String {
       text.replacing("  ", with: "\t").replacing("\n", with: "\r\n")
