@@ -5,12 +5,16 @@ package struct Release: Hashable, Sendable {
   package let version: String
   package let commit: String
 
+  /// The version of this code, which `--version` and `doctor` print.
+  package static let currentVersion: String = "1.0.0"
+
+  /// The earlier releases.
   package static let all: [Release] = [
     Release(version: "0.1", commit: "73909b2"), Release(version: "0.2", commit: "ccf5eae"),
     Release(version: "0.3", commit: "8ef8ee86"), Release(version: "0.4", commit: "5e934802"),
     Release(version: "0.5", commit: "970ec953"), Release(version: "0.6", commit: "79f556d1"),
     Release(version: "0.7", commit: "d4352c66"), Release(version: "0.8", commit: "dc3e45a5"),
-    Release(version: "0.9", commit: "ce5d857f"),
+    Release(version: "0.9", commit: "ce5d857f"), Release(version: "0.10", commit: "d433bfcc"),
   ]
 
   package static func named(_ name: String) -> Release? {

@@ -1,3 +1,4 @@
+internal import Curriculum
 package import Feedback
 internal import Foundation
 internal import Grading
@@ -43,6 +44,10 @@ package struct CommandDispatcher {
     var topic = ""
     do {
       if try showHelp(for: words) { return 0 }
+      if words.first == "--version" {
+        console.write(Release.currentVersion)
+        return 0
+      }
       let command = try command(named: words.first.map { $0.hasPrefix("-") ? "" : $0 } ?? "")
       topic = command.name
       let arguments = try Arguments(

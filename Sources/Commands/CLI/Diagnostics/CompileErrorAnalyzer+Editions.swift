@@ -26,6 +26,9 @@ extension CompileErrorAnalyzer {
   }
 
   /// Explains an error that's due to a Given.swift whose store predates chapter 7's sessions.
+  ///
+  /// That store remembers only each client's last response. A compatibility file could fake its
+  /// `machine`, but the snapshots would then claim to follow chapter 7's session rules.
   private func explainingOldGiven(_ error: CompileError) -> CompileError? {
     let path = "Chapters/\(chapter.folder)/Given.swift"
     guard ["'machine'", "'size'"].contains(where: error.message.contains),

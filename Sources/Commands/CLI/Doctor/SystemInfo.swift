@@ -1,3 +1,4 @@
+internal import Curriculum
 internal import Feedback
 internal import Foundation
 internal import Networking
@@ -82,6 +83,7 @@ extension SystemInfo {
 
   var diagnoses: [Diagnosis] {
     [
+      Diagnosis("workbook", .ok, Release.currentVersion),
       machineDiagnosis, compilerDiagnosis, runtimeDiagnosis, gitDiagnosis, diskDiagnosis,
       folderDiagnosis, networkDiagnosis,
     ]
@@ -143,10 +145,12 @@ extension SystemInfo {
     guard let freeDiskBytes else {
       return Diagnosis("disk", .warning, "Can't determine the free space.")
     }
-    guard freeDiskBytes >= 1_000_000_000 else {
+    guard freeDiskBytes >= 2_000_000_000 else {
+      // The first chapters need less, and the rest may already be built.
+      let status: Diagnosis.Status = freeDiskBytes < 1_000_000_000 ? .error : .warning
       return Diagnosis(
-        "disk", .error, "\(freeDiskBytes / 1_000_000) MB free.",
-        remedy: "Free up some space. Building every chapter takes more than 500 MB.")
+        "disk", status, "\(freeDiskBytes / 1_000_000) MB free.",
+        remedy: "Free up some space. Building and running every chapter takes about 2 GB.")
     }
     return Diagnosis("disk", .ok, "\(freeDiskBytes / 1_000_000_000) GB free.")
   }

@@ -16,7 +16,8 @@ extension Subcommand {
           + "grade a chapter as a test suite, for example with `CHAPTER=1 swift test`."
       ],
       usage: status.usage + ["<subcommand>"])
-    page.addSection("OPTIONS", status.options + [helpOption])
+    page.addSection(
+      "OPTIONS", status.options + [HelpEntry("--version", "Show the version."), helpOption])
     for group in groups {
       let named = group.commands.filter { !$0.name.isEmpty }
       page.addSection("\(group.title) SUBCOMMANDS", named.map { HelpEntry($0.name, $0.summary) })

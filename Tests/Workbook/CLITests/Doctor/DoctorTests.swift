@@ -1,3 +1,4 @@
+import Curriculum
 import Foundation
 import Platform
 import Testing
@@ -32,6 +33,7 @@ import Testing
     #expect(report.isReady && report.isAllOK)
     #expect(
       report.text == """
+          ✓ workbook          \(Release.currentVersion)
           ✓ machine           Abacus 7, 2 cores, 9 GB, macOS 26.2
           ✓ Swift             6.3, with the tools in /Applications/Xcode.app/Contents/Developer
           ✓ runtime           Has the hooks that the simulator needs.
@@ -41,6 +43,11 @@ import Testing
           ✓ network           Connections to 127.0.0.1 work.
 
         """)
+  }
+
+  @Test func `too little space for a whole build is a warning`() {
+    let report: DoctorReport = report(info { $0.freeDiskBytes = 1_200_000_000 })
+    #expect(report.isReady && report.text.contains("! disk"))
   }
 
   @Test func `a missing requirement is an error`() {
