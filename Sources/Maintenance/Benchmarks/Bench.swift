@@ -10,7 +10,7 @@ final class Bench: Sendable {
   let context: CommandContext
   /// The runners built so far, by chapter number.
   private let runners: Locked<[Int: URL]> = Locked([:])
-  /// How many runs of `redis-benchmark` have failed and been repeated.
+  /// How many measurements have failed and been repeated.
   let retryCount: Locked<Int> = Locked(0)
 
   init(context: CommandContext) { self.context = context }
@@ -84,18 +84,21 @@ final class Bench: Sendable {
     defer { progress.end() }
     let (lines, status) = try await makeProcess(program, arguments, in: folder).output()
     guard status == .exited(0) else {
+      if let crash = SwiftPMCrash(command: command, output: lines) { throw crash }
       throw WorkbookError(
         "`\(command)` failed:\n" + Self.relevantLines(lines).joined(separator: "\n"))
     }
     return lines
   }
 
-  /// Tries a measurement three times, and reports each failure.
+  /// Tries a measurement three times, and reports and counts each failure of the given type.
   ///
-  /// On a busy machine, a leader change can abort `redis-benchmark`.
-  func retrying<Value>(_ attempt: () async throws -> Value) async throws -> Value {
+  /// On a busy machine, a leader change can abort `redis-benchmark` with a `WorkbookError`.
+  func retrying<Value, Failure: Error>(
+    after _: Failure.Type = WorkbookError.self, _ attempt: () async throws -> Value
+  ) async throws -> Value {
     for _ in 1..<3 {
-      do { return try await attempt() } catch let error as WorkbookError {
+      do { return try await attempt() } catch let error as Failure {
         retryCount.withLock { $0 += 1 }
         context.console.writeError("\(error)\nRetrying.")
       }

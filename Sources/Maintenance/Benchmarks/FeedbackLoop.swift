@@ -36,8 +36,10 @@ struct FeedbackLoop {
     // The first compilation may have to fill the module cache.
     _ = try await timeBaseline()
     let defaultBuild: [Metric] = try await measureDefaultBuild()
-    // SwiftPM itself sometimes crashes with Swift Build, which would waste the measurements above.
-    let swiftBuild: [Metric] = try await bench.retrying(measureSwiftBuild)
+    let earlierRetries: Int = bench.retryCount.value
+    var swiftBuild: [Metric] = try await bench.retrying(after: SwiftPMCrash.self, measureSwiftBuild)
+    let crashes = Metric.Value(number: Double(bench.retryCount.value - earlierRetries), unit: "")
+    swiftBuild.append(Metric("SwiftPM crashes that were retried", crashes, table: "Errors"))
     return [
       .init(title: "feedback loop", figures: defaultBuild),
       .init(title: "feedback loop with Swift Build", figures: swiftBuild),

@@ -265,4 +265,17 @@ import Testing
       #expect(throws: WorkbookError.self) { try answer.requireVerdict(in: [line]) }
     }
   }
+
+  @Test(arguments: [(#"Thread 0 "swift-test":"#, 2), ("error: a test failed", 0)])
+  func `only SwiftPM's own crash repeats a build`(output: String, retries: Int) async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let bench = Bench(context: workbook.context)
+    await #expect(throws: (any Error).self) {
+      try await bench.retrying(after: SwiftPMCrash.self) {
+        try await bench.run("/bin/sh", ["-c", #"echo "$0"; exit 1"#, output])
+      }
+    }
+    #expect(bench.retryCount.value == retries)
+  }
 }

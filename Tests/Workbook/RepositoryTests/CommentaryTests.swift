@@ -23,15 +23,21 @@ import Testing
   }
 
   @Test(arguments: folders)
-  func `a commentary's code comes from the solution or the catalog`(folder: String) throws {
-    let paths =
-      try Page.files(in: "Solutions/\(folder)", withExtension: "swift")
-      + ["Tests/Mutants/\(folder).md"]
-    let tested = try paths.flatMap { codeLines(in: try Page($0).text) }
-    let quoted = try Page("Solutions/\(folder)/Commentary.md").text
-      .captures(of: #"(?s)```swift\n(.*?)```"#).flatMap(codeLines)
-    #expect(!quoted.isEmpty)
-    #expect(Set(quoted).subtracting(tested + ["// …"]) == [])
+  func `a commentary quotes the solution, or an entry that it links to`(folder: String) throws {
+    let solution: [String] = try Page.files(in: "Solutions/\(folder)", withExtension: "swift")
+      .flatMap { codeLines(in: try Page($0).text) }
+    let catalog = try Page("Tests/Mutants/\(folder).md")
+    let entries: [String] = catalog.text.components(separatedBy: "\n### ")
+    let commentary: String = try Page("Solutions/\(folder)/Commentary.md").text
+    #expect(commentary.contains("```swift"))
+    for section in commentary.components(separatedBy: "\n## ") {
+      let linked: [String] = entries.filter { entry in
+        section.contains("\(catalog.path)#\(entry.prefix { $0 != ":" })-")
+      }
+      let others: [String] = section.hasPrefix("Why ") ? [] : linked.flatMap(codeLines)
+      let quoted = try section.captures(of: #"(?s)```swift\n(.*?)```"#).flatMap(codeLines)
+      #expect(Set(quoted).subtracting(solution + others + ["// …"]) == [])
+    }
   }
 
   @Test(arguments: folders)

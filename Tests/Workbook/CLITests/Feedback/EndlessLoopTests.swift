@@ -31,8 +31,8 @@ import Testing
       .grade(tasks, step: tasks.steps[0])
     #expect(result.stepResults.map(\.status) == [.timeout])
     #expect(notices.value.count == 1 && notices.value.joined().contains("it keeps running"))
-    // A sample can miss the innermost frame, but never the whole stack.
-    #expect(notices.value.joined().contains("Look in "))
+    #expect(notices.value.joined().contains("Look in spin(): \(helper):1"))
+    #expect(result.stepResults.first?.location?.suspects.first?.name == "spin()")
     #expect(workbook.builds.count == 1)
   }
 
