@@ -108,7 +108,9 @@ struct DeletedFunction {
         $0.line <= index && index < $0.lines.upperBound
       }
       let documentsAnother: Bool = next.line == index + 2 && next.text != "}"
-      return !documentsAnother && container?.qualifiedName == declaration.owner
+      // An extension isn't a declaration, so a comment inside one has no container.
+      let isInExtension: Bool = container == nil && (next.column > 0 || next.text == "}")
+      return !documentsAnother && (isInExtension || container?.qualifiedName == declaration.owner)
     }
     return index.map { $0 + 1 }
   }

@@ -35,7 +35,7 @@ extension DiagnosticExplainer {
   /// The keywords that can explain a syntax error. The others are also common names, or typos.
   private static let unmistakableKeywords: Set<String> = [
     "and", "not", "mut", "lambda", "const", "raise", "except", "elif", "def", "function", "fn",
-    "fun",
+    "fun", "del", "yield",
   ]
 
   private var isUnexpectedToken: Bool { message.hasPrefix("expected ") }
@@ -62,20 +62,15 @@ extension DiagnosticExplainer {
       isUnexpectedToken || isRunOnStatement
       || message.hasPrefix("found an unexpected second identifier")
     if isSyntaxError {
+      // Loops have advice of their own, and at the start of a line, `or` is a typo for `for`.
+      if precedingTokens.first == "for" { return nil }
+      if nextToken == "or" { return Self.foreignKeywords["or"] }
       return adjacentTokens.first(where: Self.unmistakableKeywords.contains)
         .flatMap { Self.foreignKeywords[$0] }
     }
     guard isUnknownName, let name = quotedNames.first else { return nil }
     if let advice = Self.foreignKeywords[name] { return advice }
     if name == "=>" { return "Swift's closure syntax is `{ x in … }`." }
-    let pattern = precedingTokens.lastIndex(of: "case").map { precedingTokens[$0...] }
-    if let pattern, !pattern.contains(":"), !pattern.contains("=") {
-      return "Add `let` before each name that this `case` binds: `let \(name)`."
-    }
-    if isDeclared(name, with: "let") || isDeclared(name, with: "var") {
-      return "`\(name)` is declared inside a `{ … }` block and goes out of scope when the block "
-        + "ends. Declare it before the block."
-    }
     if ["follower", "candidate"].contains(name), precedingTokens.last == "=" {
       return "Enum cases need a leading dot: `.\(name)`."
     }
@@ -126,6 +121,9 @@ extension DiagnosticExplainer {
     if isComprehension, isUnexpectedToken || isRunOnStatement {
       return
         "Swift has no list comprehensions. Start with an empty array and append to it in a loop."
+    }
+    if message.hasPrefix("expected '{'"), line.hasSuffix(":") {
+      return "Swift requires `{ … }` around the body, even if it's a single line."
     }
     if mentions("the 'do' keyword is used to specify a 'catch' region") {
       return "Write `do { … } catch { … }`, with `try` before each call that can throw."
@@ -187,9 +185,6 @@ extension DiagnosticExplainer {
     }
     if mentions("'continue' is only allowed") || mentions("'break' is only allowed") {
       return "A closure can't control the loop around it. Use `return` to exit the closure."
-    }
-    if mentions("anonymous closure argument not contained") {
-      return "`$0` only works inside a closure: `{ $0.… }`."
     }
     if mentions("get-only"), lineContains("log") {
       return "Modify the log with `append(…)` and `truncate(after: …)`."

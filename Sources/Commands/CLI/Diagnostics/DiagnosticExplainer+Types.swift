@@ -44,6 +44,8 @@ extension DiagnosticExplainer {
 
   /// Advice for using a term or a log index in a way that `Ordinal` doesn't support.
   var ordinalAdvice: String? {
+    // In a condition, a single `|` or `&` makes its operands look like numbers.
+    guard !line.contains(" | "), !line.contains(" & ") else { return nil }
     let ordinals = ["LogIndex", "Term"]
     if ordinals.allSatisfy(unwrappedTypes.contains) {
       return "`Term` and `LogIndex` are different types, so you can't combine them or use one in "
@@ -91,8 +93,11 @@ extension DiagnosticExplainer {
 
   var conversionAdvice: String? {
     let metatype = quotedNames.first { $0.hasSuffix(".Type") }
-    if let type = metatype?.split(separator: ".").dropLast().last, mentions("thrown expression") {
+    if let type = metatype?.split(separator: ".").dropLast().last, type.hasSuffix("Error") {
       return "`\(type)` is a type. Write `\(type)()` to create an instance."
+    }
+    if mentions("initializer call after type name"), precedingTokens.suffix(2) == ["of", ":"] {
+      return "To pass a type as an argument, add `.self`, as in `String.self`."
     }
     guard let from = quotedNames.first, let to = quotedNames.dropFirst().first,
       mentions("cannot convert") || mentions("cannot assign value")
@@ -202,9 +207,7 @@ extension DiagnosticExplainer {
       return
         "Values of this type can't be compared directly. Compare one of their properties instead."
     }
-    if mentions("cannot conform to 'Comparable'")
-      || mentions("key path") && lineContains("sorted", "min", "max")
-    {
+    if mentions("cannot conform to 'Comparable'") {
       return "Specify what to sort by: `sorted { $0.… < $1.… }`."
     }
     return mentions("cannot conform to 'Equatable'")
@@ -215,6 +218,9 @@ extension DiagnosticExplainer {
     guard mentions("is a 'let' constant") || mentions("is immutable"), !quotedNames.isEmpty else {
       return nil
     }
+    // In a condition, `=` is a typo for `==`.
+    let statement: [String] = precedingTokens.reversed().prefix { $0 != "{" }
+    guard !["if", "guard", "while"].contains(where: statement.contains) else { return nil }
     let name = quotedNames.first { !["let", "self"].contains($0) } ?? ""
     if notes.contains(where: { $0.message.contains("explicit 'self.'") })
       || line.trimmed.hasPrefix("\(name) = \(name)")
