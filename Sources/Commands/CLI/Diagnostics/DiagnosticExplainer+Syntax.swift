@@ -91,12 +91,24 @@ extension DiagnosticExplainer {
     return nil
   }
 
+  /// Advice for an unmatched bracket. Other typos cause the same errors, so this counts them.
+  var bracketAdvice: String? {
+    for (open, close) in [("(", ")"), ("[", "]"), ("{", "}")] {
+      let unclosed: Int = tokens.count { $0.text == open } - tokens.count { $0.text == close }
+      let start = notes.first { $0.message.contains("to match this opening '\(open)'") }
+      if unclosed > 0, let start, start.line < lineNumber {
+        return "The `\(open)` on line \(start.line) is never closed."
+      }
+      if unclosed > 0, open == "{", nextToken == "else" { return "A `}` is missing before `else`." }
+      if unclosed < 0, isRunOnStatement, nextToken == close {
+        return "This `\(close)` has no matching `\(open)`."
+      }
+    }
+    return nil
+  }
+
   /// Advice for loops, conditions, and literals that use another language's syntax.
   var syntaxAdvice: String? {
-    let open = notes.first { $0.message.contains("to match this opening") }
-    if let open, open.line < lineNumber {
-      return "The compiler is still looking for the end of what starts on line \(open.line)."
-    }
     if mentions("found 'async' in expression") {
       return "To start a call without waiting for it, write `async let one = …`."
     }

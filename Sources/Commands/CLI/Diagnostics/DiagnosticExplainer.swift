@@ -39,10 +39,9 @@ struct DiagnosticExplainer {
 
   var explanation: String? {
     let all: [String?] = [
-      lookalikeAdvice, keywordAdvice, syntaxAdvice, throwingAdvice, awaitAdvice, isolationAdvice,
-      optionalAdvice,
-      ordinalAdvice, numericAdvice, conversionAdvice, mutationAdvice, memberAdvice, omissionAdvice,
-      declarationAdvice,
+      lookalikeAdvice, keywordAdvice, bracketAdvice, syntaxAdvice, throwingAdvice, awaitAdvice,
+      isolationAdvice, optionalAdvice, ordinalAdvice, numericAdvice, conversionAdvice,
+      mutationAdvice, memberAdvice, omissionAdvice, declarationAdvice,
     ]
     return all.compactMap(\.self).first
   }

@@ -135,7 +135,7 @@ import Testing
   @Test(arguments: [
     ("print(\"hello)", nil),
     ("print(\"hello\"\nlet x = 1", "The `(` on line 47 is never closed."),
-    ("print(\"hello\"))", "There's an extra `)`."),
+    ("print(\"hello\"))", "This `)` has no matching `(`."),
     ("/* print(\"hello\")", "The comment starts on line 47. Close it with `*/`."),
   ])
   func `an unbalanced delimiter is reported first`(_ code: String, _ explanation: String?)

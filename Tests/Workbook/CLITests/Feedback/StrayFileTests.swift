@@ -121,9 +121,12 @@ import Testing
     for name in names { try workbook.write(solved, to: "\(folder)/\(name)") }
     try workbook.write("func helper() {}", to: "\(folder)/StateHelpers.swift")
     let others = names.dropFirst().map { "\(folder)/\($0)" }
-    let copy = StrayFile(
-      path: "\(folder)/\(names[0])", reason: .copy(of: tasks.statePath, others: others))
-    #expect(try await grade(workbook) == .stray(copy))
+    guard case .stray(let copy) = try await grade(workbook) else {
+      throw WorkbookError("Expected a stray file.")
+    }
+    #expect(copy.path == "\(folder)/\(names[0])")
+    #expect(copy.reason == .copy(of: tasks.statePath, others: others))
+    #expect(copy.message(style: .plain).contains("invalid redeclaration"))
     #expect(names.allSatisfy(copy.message(style: .plain).contains))
   }
 
@@ -149,7 +152,8 @@ import Testing
           lines: ["\(original):1:1: error: invalid redeclaration of 'x'"], root: workbook.url)
         #expect(
           StrayFile.findCopy(in: submission, errors: log.errors)
-            == StrayFile(path: copy, reason: .copy(of: original, others: [])))
+            == StrayFile(
+              path: copy, reason: .copy(of: original, others: []), diagnostic: log.errors[0]))
       }
     }
   }
