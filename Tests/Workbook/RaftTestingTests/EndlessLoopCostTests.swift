@@ -2,6 +2,8 @@ import RaftTesting
 import Simulator
 import Testing
 
+@testable import Grading
+
 /// The work that a loop which awaits can cause is limited.
 @Suite(.concurrent) struct EndlessLoopCostTests {
   @Test func `a short run doesn't wait long for a task that ignores cancellation`() throws {
@@ -33,5 +35,16 @@ import Testing
       }.count
     }
     #expect(copies == SimulatedFolder.maxCrashPoints)
+  }
+
+  @Test func `a report keeps only the end of a long run, and counts the rest`() throws {
+    let check = CheckContext(rule: Rule("1.1.rule", "A rule.", section: ""), call: "f()")
+    let violation = try #require(throws: RuleViolation.self) {
+      try check.runOnce { simulation in
+        for number in 1...RuleViolation.maxEvents + 7 { simulation.record("task", "\(number)") }
+        throw check.violation("It failed.", expected: "a", actual: "b")
+      }
+    }
+    #expect(violation.trace.first?.text == "8" && violation.droppedEventCount == 7)
   }
 }

@@ -109,7 +109,7 @@ package struct CheckContext: Sendable {
       case .violatesRuleBecause(let summary, let functions):
         (violation.summary, violation.functions) = (summary, functions)
       }
-      violation.trace = simulation.trace
+      violation.attachTrace(of: simulation)
       violation.recording = recording(of: simulation, violation: violation)
       throw violation
     }
@@ -118,18 +118,19 @@ package struct CheckContext: Sendable {
 
   /// Returns the run's trace for an HTML page, or nil if it has no servers.
   private func recording(of simulation: Simulation, violation: RuleViolation) -> Trace? {
-    guard let server = simulation.events.first?.server, let step = StepID(prefixOf: rule.id)
+    let events: [Trace.Event] = simulation.events
+    guard let server = events.first?.server, let step = StepID(prefixOf: rule.id)
     else { return nil }
     // The diagram needs a lane for every recipient, even one that isn't in the cluster.
-    let lastServer = simulation.events.compactMap(\.server).max() ?? server
+    let lastServer = events.compactMap(\.server).max() ?? server
     var trace = Trace(
       header: Trace.Header(
         chapter: step.chapter, servers: lastServer.number, seed: nil,
         scenario: "\(call): \(server) runs your code, and its peers are scripted"),
-      events: simulation.events)
+      events: events)
     trace.header.testedServer = server
     trace.recordFailure(violation.rule.id, violation.summary, at: simulation.now, server: server)
-    return trace
+    return trace.tail(RuleViolation.maxEvents)
   }
 }
 

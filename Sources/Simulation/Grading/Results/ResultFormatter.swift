@@ -108,7 +108,8 @@ public enum ResultFormatter {
     lines += facts(of: violation, style: style)
     if !violation.trace.isEmpty {
       let table = TraceTable(
-        violation.trace, width: style.width - 11, maxRows: rowLimit(for: violation.trace))
+        violation.trace, width: style.width - 11, maxRows: rowLimit(for: violation.trace),
+        droppedCount: violation.droppedEventCount ?? 0)
       lines += [""] + table.lines.map { "           " + style.dim($0) } + [""]
     }
     if let diagram = violation.diagram {

@@ -97,6 +97,8 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
   public var functions: [String] = []
   /// The task events that led to the failure.
   public var trace: [TaskEvent] = []
+  /// The number of events before those in `trace`, or nil if it has them all.
+  var droppedEventCount: Int?
   /// A sequence diagram of the last events in the run.
   public var diagram: SequenceDiagram?
   /// The HTML page that shows the run, relative to the workbook's root.
@@ -118,7 +120,7 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
 
   private enum CodingKeys: String, CodingKey {
     case rule, summary, facts, mismatch, functions
-    case trace, diagram, pagePath, replayCommand, run
+    case trace, droppedEventCount, diagram, pagePath, replayCommand, run
   }
 
   public init(_ rule: Rule, _ summary: String, facts: [Fact] = [], expected: String, actual: String)
@@ -137,10 +139,15 @@ public struct RuleViolation: Error, Hashable, Codable, Sendable {
     mismatch = nil
   }
 
+  /// The most events that a report or a page keeps. A loop that awaits can record half a million.
+  static let maxEvents: Int = 20_000
+
   /// Attaches a run's events up to the time of the violation, unless it already has some.
   mutating func attachTrace(of simulation: Simulation) {
     guard trace.isEmpty else { return }
     let end: Duration = time ?? simulation.now
-    trace = simulation.trace.filter { $0.time <= end }
+    let events: [TaskEvent] = simulation.trace.filter { $0.time <= end }
+    trace = events.suffix(Self.maxEvents)
+    if events.count > trace.count { droppedEventCount = events.count - trace.count }
   }
 }

@@ -34,7 +34,9 @@ public struct TraceTable: Sendable {
   ///
   /// If there are more events than that, repeating cycles are collapsed first, so that heartbeats
   /// don't crowd out the events that led to the failure.
-  public init(_ events: [TaskEvent], width: Int, maxRows: Int = 24) {
+  ///
+  /// - Parameter droppedCount: The number of events that came before these.
+  public init(_ events: [TaskEvent], width: Int, maxRows: Int = 24, droppedCount: Int = 0) {
     let lanes = Self.lanes(of: events)
     let rows = events.count > maxRows ? Self.collapsed(events) : events.map(Row.event)
     let shown = rows.suffix(maxRows)
@@ -45,7 +47,7 @@ public struct TraceTable: Sendable {
     }
     let fitsInColumns = timeWidth + laneWidths.reduce(0, { $0 + $1 + 3 }) <= width
     var lines: [String] = []
-    let omittedCount = events.count - shown.reduce(0) { $0 + $1.count }
+    let omittedCount = droppedCount + events.count - shown.reduce(0) { $0 + $1.count }
     if omittedCount > 0 {
       lines.append("… \(omittedCount) earlier \(omittedCount == 1 ? "event" : "events")")
     }
