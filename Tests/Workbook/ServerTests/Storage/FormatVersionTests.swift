@@ -15,7 +15,10 @@ import Testing
     #expect((3...10).map { FormatVersion(chapter: $0).rawValue } == [3, 3, 3, 3, 4, 3, 3, 3])
   }
 
-  @Test(arguments: [("chapter-7", false), ("release-0.9/chapter-7", true)], 1...3)
+  @Test(
+    arguments: [
+      ("chapter-7", false), ("release-0.9/chapter-7", true), ("release-0.10/chapter-7", true),
+    ], 1...3)
   func `a released log opens whole, and then the old version is refused`(
     stored: (folder: String, hasMarker: Bool), server: Int
   ) throws {
@@ -23,7 +26,9 @@ import Testing
     let file: URL = .repositoryRoot.appending(
       path: "Tests/Workbook/Stored/\(stored.folder)/\(id)/log")
     let released: [UInt8] = Array(try Data(contentsOf: file))
-    let state: PersistentState = try ParsedLog(released, server: id, path: file.path).state
+    let state: PersistentState = try ParsedLog(
+      released, server: id, version: .sessionMarker, path: file.path
+    ).state
     #expect(state.log.entries.contains { $0.command == "sessions v2" } == stored.hasMarker)
     try scratch.write(released)
     for _ in 1...2 {
