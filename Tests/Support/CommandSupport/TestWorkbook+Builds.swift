@@ -73,8 +73,8 @@ extension TestWorkbook {
   func replaceCompiler(with script: String) throws {
     let real: String = SearchPath(ProcessInfo.processInfo.environment).find("swiftc")?.path ?? ""
     try writeScript("real() { \(real.shellQuoted) \"$@\"; }\n\(script)", to: "bin/swiftc")
-    // The toolchain's identity is the same, so the old compiler's results would still count.
-    try? FileManager.default.removeItem(at: products.appending(path: "Submissions"))
+    // The toolchain's identity is the same, so the old compiler's trial would still count.
+    try? FileManager.default.removeItem(at: products.appending(path: "Submissions/trial.json"))
   }
 
   /// Restores chapter 1's skeleton, with `code` as the answer to its first step.
