@@ -36,6 +36,18 @@ import Testing
     return try #require(try error.shrink())
   }
 
+  @Test func `an event is numbered without counting the earlier ones`() throws {
+    let check: Check = .randomHistories(step: "1.1", "", call: "pop()", count: 1, length: 1) {
+      history in
+      // A scan of the earlier records, which takes quadratic time, would count this one too.
+      history.recordSetup("event source", "a stack")
+      for _ in 1...3 { history.record("push") }
+      try history.expect(false, Self.order, "", expected: "", actual: "")
+    }
+    let error = try #require(throws: ShrinkableViolation.self) { try check.run() }
+    #expect(error.violation.facts.last?.label == "event 3")
+  }
+
   @Test func `correct code passes`() throws {
     #expect(try check(capacity: .max).run() == nil)
     #expect(check(capacity: .max).isEngine)
