@@ -66,6 +66,11 @@ struct DeletedFunction {
       }
   }
 
+  /// Returns whether a syntax error is on a line with its name, as when `func` is misspelled.
+  fileprivate func mayBeHidden(by error: Diagnostic) -> Bool {
+    error.message.hasPrefix("expected ") && calls.contains(error.position)
+  }
+
   // MARK: - Restoring
 
   /// Returns the code with the skeleton's version back in place.
@@ -159,7 +164,10 @@ struct DeletedFunction {
 extension [DeletedFunction] {
   /// Returns the functions whose absence causes some of the errors.
   func causing(_ errors: [Diagnostic]) -> [DeletedFunction] {
-    filter { errors.contains(where: $0.isMissed(by:)) }
+    filter { function in
+      errors.contains(where: function.isMissed(by:))
+        && !errors.contains(where: function.mayBeHidden(by:))
+    }
   }
 
   func restored(in code: Submission) -> Submission {

@@ -105,6 +105,16 @@ import Testing
     }
   }
 
+  @Test func `a misspelled func is a syntax error, not a deletion`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let code: String = try TestWorkbook.solution(of: elections)
+    try workbook.write(
+      code.replacing("func observe", with: "fnuc observe"), to: elections.statePath)
+    #expect(await workbook.run("check 3.1", in: try workbook.withProducts()) == 1)
+    #expect(workbook.output.text.contains("fnuc") && !workbook.output.text.contains("is missing"))
+  }
+
   @Test func `a stub gets the file's indentation and line endings`() async throws {
     func converted(_ text: String) -> String {
       text.replacing("  ", with: "\t").replacing("\n", with: "\r\n")
