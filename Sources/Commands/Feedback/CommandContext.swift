@@ -65,7 +65,7 @@ package struct CommandContext: Sendable {
     for warning in learnerWork?.warnings ?? [] { console.writeWarning(warning) }
   }
 
-  /// Warns about unused work, and about any of the chapter's files that the solution stands in for.
+  /// Warns about unused work, and about any of the chapter's files that the solution supplies.
   package func warnAboutSentWork(for chapter: Chapter) {
     warnAboutUnusedWork()
     if let warning = learnerWork?.warning(aboutSuppliedFilesOf: chapter) {

@@ -27,7 +27,7 @@ struct ChapterDiff {
   let inherited: [CarriedFile]
   /// The files that the learner added, named by their paths within the chapter's folder.
   let added: [(name: String, source: SourceFile)]
-  /// The names of the inherited files that the solution stands in for.
+  /// The names of the inherited files that the solution supplies.
   var notSent: [String] = []
   /// The learner's own functions that the selected step's functions use.
   var helpers: [(title: String, lines: [String])] = []

@@ -27,7 +27,7 @@ extension LearnerWork {
     return paths.map { "`\($0)`" }.joined(conjunction: "and")
   }
 
-  /// Returns a warning if the solution stands in for some of a chapter's files.
+  /// Returns a warning if the solution supplies some of a chapter's files.
   func warning(aboutSuppliedFilesOf chapter: Chapter) -> String? {
     let names: [String] = suppliedFiles(of: chapter)
     guard !names.isEmpty else { return nil }

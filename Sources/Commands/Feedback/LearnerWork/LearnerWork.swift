@@ -17,7 +17,7 @@ package struct LearnerWork: Sendable {
   package private(set) var rivals: [Int: [String]] = [:]
   /// The chapters' folders and files that aren't in the usual place, by their usual paths.
   private var locations: [String: URL] = [:]
-  /// The usual paths of the inherited files that the solution stands in for.
+  /// The usual paths of the inherited files that the solution supplies.
   private var suppliedPaths: Set<String> = []
   /// What's in a chapter's folder without being part of the chapter, by its usual path.
   private var excludedPaths: [String] = []

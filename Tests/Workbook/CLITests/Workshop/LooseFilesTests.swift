@@ -136,7 +136,7 @@ import Testing
   }
 
   @Test(arguments: [("ada/State (1).swift", true), ("ada", false)])
-  func `check and diff say when the solution stands in for a file`(path: String, standsIn: Bool)
+  func `check and diff say when the solution supplies a file`(path: String, standsIn: Bool)
     async throws
   {
     let workbook = try TestWorkbook()
