@@ -34,7 +34,7 @@ extension Bench {
     let memory = Metric.Value(number: (Double(peak.bytes) / 1_000_000).rounded(), unit: "MB")
     let name = "peak memory of a grading process (step \(peak.step))"
     // Tests/Measurements.md explains the limit.
-    return Metric(name, memory, target: .atMost(100))
+    return Metric(name, memory, target: .atMost(100), table: "Memory")
   }
 
   private func linearizabilityCheck() async throws -> Metric {
