@@ -104,7 +104,7 @@ import Testing
     let forS3 = await leader.makeInstallSnapshot(for: 3)
 
     #expect(forS2?.term == 2)
-    #expect(forS2?.snapshot.lastIncludedIndex == 50)
+    #expect(forS2?.snapshot.lastIncludedIndex == 600)
     #expect(forS3 == nil, "As far as the leader knows, S3 needs no compacted entries.")
   }
 
@@ -131,7 +131,7 @@ import Testing
     await leader.receive(InstallSnapshot.Reply(term: 2), from: 2, to: request)
 
     let report = await leader.report
-    #expect(report.nextIndex[2] == 51, "Replication resumes after the snapshot.")
+    #expect(report.nextIndex[2] == 601, "Replication resumes after the snapshot.")
   }
 
   @Test(.grades("9.10"))
@@ -163,13 +163,15 @@ import Testing
     return server
   }
 
-  /// Returns the leader of term 2, which has compacted 50 entries and learned that `peer` needs
-  /// them.
+  /// Returns the leader of term 2, whose snapshot covers 600 entries that `peer` needs.
+  ///
+  /// With 500 or fewer, a server could keep them all in its log, and wouldn't send the snapshot.
   private func leaderWhosePeerIsEmpty(_ peer: ServerID) async throws -> any SnapshotsContract {
     let host = try TestHost()
     let leader = state.init(host.setup)
-    let writes = Array(repeating: LogEntry(term: 1, command: "put x 1"), count: 51)
-    _ = await leader.receive(AppendEntries(term: 1, leaderID: 3, entries: writes, leaderCommit: 50))
+    let writes = Array(repeating: LogEntry(term: 1, command: "put x 1"), count: 601)
+    _ = await leader.receive(
+      AppendEntries(term: 1, leaderID: 3, entries: writes, leaderCommit: 600))
     await leader.takeSnapshot()
     await leader.winElection(on: host)
     let rejection = AppendEntries.Reply(term: 2, success: false)
