@@ -33,7 +33,7 @@ final class WriteAheadLog {
     self.header = header
     let snapshot = try Snapshot.load(from: folder)
     let url = folder.appendingPathComponent("log")
-    let bytes = try DurableFile(url).contents()
+    var bytes: [UInt8] = try DurableFile(url).contents()
     let parsed = try ParsedLog(
       bytes, server: id, version: version, path: url.path, snapshot: snapshot)
     state = parsed.state
@@ -46,9 +46,10 @@ final class WriteAheadLog {
       // Copy the valid frames instead of truncating in place. They may be only in the page cache,
       // and if their fsync failed, no later fsync of this file would write them.
       size = parsed.validLength
-      file = try DurableFile.replace("log", in: folder) {
-        try $0.append(header + bytes[header.count..<parsed.validLength])
-      }
+      // The buffer is as large as the file, so reuse it instead of building another.
+      bytes.removeLast(bytes.count - parsed.validLength)
+      bytes.replaceSubrange(..<header.count, with: header)
+      file = try DurableFile.replace("log", in: folder) { try $0.append(bytes) }
     }
   }
 
