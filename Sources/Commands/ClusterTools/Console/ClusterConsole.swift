@@ -130,8 +130,14 @@ struct ClusterConsole: Sendable {
     }
     let ports = clientPorts.map(String.init).joined(separator: ", ")
     let example = "redis-cli -c -p \(clientPorts[0]) set color blue"
-    return "\(clientPorts.count) servers are listening for clients on local ports \(ports) "
-      + "(try `\(example)`). Type `help` for a list of commands, or `quit` to stop. "
+    let listening: String =
+      if clientPorts.count == 1 {
+        "1 server is listening for clients on local port \(ports)"
+      } else {
+        "\(clientPorts.count) servers are listening for clients on local ports \(ports)"
+      }
+    return
+      "\(listening) (try `\(example)`). Type `help` for a list of commands, or `quit` to stop. "
       + (cluster.roster.map { "\($0) " } ?? "") + cluster.plan.outputNotice
   }
 
