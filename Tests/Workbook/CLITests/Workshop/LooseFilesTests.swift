@@ -136,7 +136,7 @@ import Testing
   }
 
   @Test(arguments: [("ada/State (1).swift", true), ("ada", false)])
-  func `check and diff say when the solution supplies a file`(path: String, standsIn: Bool)
+  func `check and diff say when the solution supplies a file`(path: String, isSupplied: Bool)
     async throws
   {
     let workbook = try TestWorkbook()
@@ -145,7 +145,7 @@ import Testing
     let context: CommandContext = try workbook.context.forLearner(
       in: "\(workbook.url.path)/\(path)")
     for command in ["check 4.1", "diff 4"] { _ = await workbook.run(command, in: context) }
-    #expect(workbook.errors.text.contains("Using the solution's Elections.swift.") == standsIn)
-    #expect(workbook.output.text.contains("Elections.swift: not sent") == standsIn)
+    #expect(workbook.errors.text.contains("Using the solution's Elections.swift.") == isSupplied)
+    #expect(workbook.output.text.contains("Elections.swift: not sent") == isSupplied)
   }
 }
