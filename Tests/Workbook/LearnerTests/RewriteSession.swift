@@ -140,7 +140,8 @@ struct RewriteSession {
     try expectTodosRemain(in: outcome)
     let second: Outcome = try await run(
       WorkbookCommand(arguments).line(using: .swiftRun), changing: chapter)
-    #expect(second.exitCode == 0 && second.after == outcome.after, comment(second))
+    let hasMore: Bool = outcome.text.collapsingWhitespace.contains("run this command again")
+    #expect(second.exitCode == 0 && (second.after != outcome.after) == hasMore, comment(second))
     return outcome
   }
 

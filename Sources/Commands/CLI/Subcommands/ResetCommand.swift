@@ -132,9 +132,14 @@ struct ChapterResetter {
     guard rewrite.changedPaths.isEmpty else {
       let subject: String = deleted.count == 1 ? "the stub" : "the stubs"
       let titles: String = deleted.map(\.title).joined(conjunction: "and")
-      return report(
-        "Put back \(subject) of \(titles) in \(chapter.statePath), and changed nothing else.",
-        backupLines: try commit(rewrite))
+      var message: String =
+        "Put back \(subject) of \(titles) in \(chapter.statePath), and changed nothing else."
+      if let reset = try? StepReset(rewrite.proposed, solution: solution).resetting(step),
+        reset != rewrite.proposed
+      {
+        message += " To reset the rest of step \(step.number) too, run this command again."
+      }
+      return report(message, backupLines: try commit(rewrite))
     }
     do {
       rewrite.proposed = try StepReset(rewrite.original, solution: solution, style: style)

@@ -83,6 +83,18 @@ import Testing
     #expect(try await RewriteVerifier(context).compileErrors(in: code) == [])
   }
 
+  @Test(arguments: [("observe", "3.1", false), ("becomeLeader", "3.4", true)])
+  func `reset says to run it again if the step has more to reset`(
+    name: String, step: String, hasMore: Bool
+  ) async throws {
+    let workbook: TestWorkbook = try makeWorkbook(deleting: name)
+    defer { workbook.remove() }
+    #expect(await workbook.run("reset \(step)") == 0)
+    #expect(workbook.output.text.collapsingWhitespace.contains("run this command again") == hasMore)
+    #expect(await workbook.run("reset \(step)") == 0)
+    #expect(try workbook.read(elections.statePath).ranges(of: "todo(").count == (hasMore ? 2 : 1))
+  }
+
   @Test(arguments: Sweep.isExhaustive ? Curriculum.chapters.map(\.number) : [4, 9])
   func `any function that the code needs is named`(number: Int) async throws {
     let workbook = try TestWorkbook(solutions: .current)
