@@ -78,7 +78,9 @@ extension DisksChecks {
             actual: "\(committedCount) committed, \(applied.count) answered")
         }
       }
-      for servers in 1...3 { try checkCommitsPromptly(servers: servers, check) }
+      for submits in [true, false] {
+        for servers in 1...3 { try checkCommitsPromptly(servers: servers, submits: submits, check) }
+      }
     }
 
     Check(
@@ -201,7 +203,12 @@ extension DisksChecks {
   }
 
   /// Checks that no commit waits for a later event, while commands arrive at random times.
-  private static func checkCommitsPromptly(servers: Int, _ check: CheckContext) throws {
+  ///
+  /// - Parameter submits: If false, commands are only proposed. This check's `persist` call then
+  ///   doesn't queue behind the one from `submit`, which can hide a late commit without step 5.11.
+  private static func checkCommitsPromptly(
+    servers: Int, submits: Bool, _ check: CheckContext
+  ) throws {
     try check.runSeeds(4, onDeadlock: .ignored) { simulation in
       let harness = try await makeLeader(
         servers: servers, responsivePeers: servers / 2, in: simulation)
@@ -211,7 +218,11 @@ extension DisksChecks {
         let (report, index) = (await harness.server.report, savedIndex.value)
         let copies = 1 + harness.base.peers.count { report.matchIndex[$0] ?? 0 >= index }
         let hasCommand = simulation.randomInt(below: 8) == 0
-        if hasCommand { simulation.spawn { _ = await harness.submit("c\(number)") } }
+        if hasCommand, submits {
+          simulation.spawn { _ = await harness.submit("c\(number)") }
+        } else if hasCommand {
+          _ = await harness.server.propose(Command("put c\(number) 1"))
+        }
         await harness.base.run(for: .milliseconds(1))
         let later = await harness.server.report
         try check.expect(
