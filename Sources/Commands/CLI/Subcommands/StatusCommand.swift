@@ -24,13 +24,15 @@ extension Subcommand {
           chapter: chapter, result: result, style: console.style,
           legacyNames: LegacyNames(chapter, context: context)))
     }
-    console.write(scoreboards.lines(style: console.style))
+    var ending: [String] = []
     if context.track == .short {
       let note =
         "You're on the short track, which needs only some of the steps in chapters 1 and 2."
       let command = Suggestion("--full", "switch back to the full track")
-      console.write([""] + console.style.advice(note, commands: [command]))
+      ending = [""] + console.style.advice(note, commands: [command])
     }
+    let height: Int? = console.height().map { $0 - ending.count }
+    console.write(scoreboards.lines(style: console.style, height: height) + ending)
     return 0
   }
 }

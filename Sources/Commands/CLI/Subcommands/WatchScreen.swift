@@ -98,9 +98,6 @@ final class WatchScreen: Sendable {
 
   private func fits(_ lines: [String]) -> Bool {
     guard let height = console.height() else { return true }
-    // The terminal wraps a long command or path, and the cursor takes up a row of its own.
-    let width: Int = console.width() ?? console.style.width
-    let rows: [Int] = lines.map { max(1, ($0.displayWidth + width - 1) / width) }
-    return rows.reduce(1, +) <= height
+    return lines.fits(columns: console.width() ?? console.style.width, rows: height)
   }
 }

@@ -2,30 +2,6 @@ internal import Curriculum
 package import Grading
 internal import Platform
 
-extension [ChapterScoreboard] {
-  /// The index of the chapter that the learner is working on, or nil if every one is done.
-  ///
-  /// A learner may skip ahead, so a chapter that they've started comes first.
-  package var current: Int? {
-    firstIndex { $0.isStarted && !$0.isDone } ?? firstIndex { !$0.isDone }
-  }
-
-  /// Returns the current chapter in full, and a one-line summary of every other chapter.
-  package func lines(style: TextStyle) -> [String] {
-    let lines =
-      indices.flatMap { $0 == current ? self[$0].lines : [self[$0].summary] + self[$0].notes } + [
-        ""
-      ]
-    if let current { return lines + self[current].nextSteps }
-    let optionalSteps = flatMap(\.remainingOptionalSteps)
-    return lines
-      + style.advice(
-        optionalSteps.isEmpty ? "Every step of every chapter passes." : "Every chapter is done.",
-        commands: flatMap(\.chapter.suggestions)
-          + optionalSteps.map { Suggestion("hint \($0.number)", "optional: \($0.title)") })
-  }
-}
-
 /// Formats a chapter's results as a heading followed by a row for each step.
 package struct ChapterScoreboard {
   package let chapter: Chapter
@@ -36,6 +12,8 @@ package struct ChapterScoreboard {
   package var isCompact: Bool
   /// Whether the work includes the next chapter, which a file sent to a mentor doesn't.
   package var hasNextChapter: Bool = true
+  /// Whether the first failure is shown in full, and not on one line like the others.
+  var explainsFailure: Bool = true
   let carriedFiles: [CarriedFile]
   private let legacyNames: LegacyNames?
 
@@ -54,6 +32,8 @@ package struct ChapterScoreboard {
   }
 
   var stepResults: [StepResult] { result.stepResults }
+
+  package var failures: [StepResult] { stepResults.filter(\.isFailure) }
 
   package var isDone: Bool {
     guard case .graded = result else { return false }
@@ -86,7 +66,7 @@ package struct ChapterScoreboard {
   }
 
   private func rows(for stepResult: StepResult) -> [String] {
-    if stepResult == stepResults.first(where: \.isFailure) {
+    if explainsFailure, stepResult == failures.first {
       return ResultFormatter.lines(for: stepResult, style: style)
     }
     return briefRows(for: stepResult).flatMap(style.fitted)
@@ -134,13 +114,17 @@ package struct ChapterScoreboard {
 
   package var summary: String { heading(progress: progress) }
 
-  /// The notes of every step, for display under the summary.
-  package var notes: [String] {
-    stepResults.flatMap { ResultFormatter.notes(of: $0, style: style, namingStep: true) }
+  /// The summary, followed by a line for each failure, and by every step's notes.
+  package var overview: [String] {
+    [summary] + failures.map(briefRow).flatMap(style.fitted)
+      + stepResults.flatMap { ResultFormatter.notes(of: $0, style: style, namingStep: true) }
   }
 
   private var progress: String {
     if case .problem(let problem) = result { return problem.summary }
+    if isSingleStep {
+      return "\(stepResults.passingSteps.count) of \(stepResults.count) selected"
+    }
     func passed(isOptional: Bool) -> Int {
       stepResults.count { $0.status == .passed && $0.step.isOptional == isOptional }
     }

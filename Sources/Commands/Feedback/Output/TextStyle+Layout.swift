@@ -9,3 +9,12 @@ extension TextStyle {
     return lines
   }
 }
+
+extension [String] {
+  /// Returns whether these lines fit in a terminal of this size.
+  package func fits(columns: Int, rows: Int) -> Bool {
+    // The terminal wraps a long command or path, and the cursor takes up a row of its own.
+    let heights: [Int] = map { Swift.max(1, ($0.displayWidth + columns - 1) / columns) }
+    return heights.reduce(1, +) <= rows
+  }
+}

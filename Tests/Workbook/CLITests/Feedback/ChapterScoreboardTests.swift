@@ -102,14 +102,13 @@ import Testing
 
   @Test func `a chapter that can't be built also gets a one-line summary`() {
     let scoreboards = [
-      ChapterScoreboard(chapter: tasks, result: .graded(stepResults([.failed])), style: .plain),
+      ChapterScoreboard(chapter: tasks, result: .problem(.missing(tasks.statePath)), style: .plain),
       ChapterScoreboard(
-        chapter: Curriculum.chapters[1],
-        result: .problem(.missing(Curriculum.chapters[1].statePath)), style: .plain),
+        chapter: Curriculum.chapters[1], result: .graded(stepResults([.failed])), style: .plain),
     ]
     let lines = scoreboards.lines(style: .plain)
     #expect(
-      lines.contains { $0.hasPrefix("02 Counter  ") && $0.hasSuffix("  State.swift is missing") })
+      lines.contains { $0.hasPrefix("01 Tasks  ") && $0.hasSuffix("  State.swift is missing") })
   }
 
   @Test func `the advice is a sentence followed by commands`() {

@@ -1,0 +1,64 @@
+import Curriculum
+import Grading
+import Platform
+import Testing
+
+@testable import Feedback
+
+/// What's left in an 80 by 24 terminal after a report.
+@Suite(.concurrent) struct LastScreenTests {
+  private let style: TextStyle = TextStyle(width: 80, usesColor: false)
+
+  /// Returns a chapter whose first step passes, and whose second fails with this many facts.
+  private func scoreboard(of chapter: Chapter, isStarted: Bool, factCount: Int? = nil)
+    -> ChapterScoreboard
+  {
+    var results: [StepResult] = chapter.steps.map {
+      StepResult(step: $0, status: .todo, diagnosis: .unfinished(UnfinishedStep($0)))
+    }
+    if isStarted { results[0] = StepResult(step: chapter.steps[0], status: .passed) }
+    if let factCount {
+      let step: Step = chapter.steps[1]
+      var violation = RuleViolation(
+        Rule("\(step.number).rule", "The rule.", section: "§1"), "It happened.", expected: "right",
+        actual: "wrong")
+      violation.facts = (0..<factCount).map { Fact("fact", "\($0)") }
+      results[1] = StepResult(
+        step: step, status: .failed, violation: violation,
+        position: SourcePosition(file: chapter.statePath, line: 32))
+    }
+    return ChapterScoreboard(chapter: chapter, result: .graded(results), style: style)
+  }
+
+  @Test(arguments: 0...24)
+  func `a failure is on the last screen, in full if it can fit`(factCount: Int) throws {
+    let all: [ChapterScoreboard] = Curriculum.chapters.map {
+      scoreboard(of: $0, isStarted: $0.number <= 5, factCount: $0.number == 3 ? factCount : nil)
+    }
+    let failure: StepResult = try #require(all[2].failures.first)
+    let explanation: [String] = ResultFormatter.lines(for: failure, style: style)
+    for report in [all.lines(style: style, height: 24), all[2].report(height: 24)] {
+      let screen: [String] = report.suffix(23)
+      #expect(report.allSatisfy { $0.displayWidth <= 80 })
+      #expect(report.contains(explanation))
+      #expect(report.contains("Next: fix 3.2 Granting votes."))
+      #expect(screen.contains(explanation) == (explanation.count <= 23))
+      #expect(screen.contains { $0.hasPrefix("  ✗ 3.2") })
+    }
+  }
+
+  @Test(arguments: 0..<27)
+  func `every failing step is named, whichever chapters are started`(pattern: Int) {
+    // Each of three chapters is untouched, unfinished or failing.
+    let states: [Int] = [pattern % 3, pattern / 3 % 3, pattern / 9]
+    let all: [ChapterScoreboard] = zip(Curriculum.chapters, states).map { chapter, state in
+      scoreboard(of: chapter, isStarted: state > 0, factCount: state == 2 ? 0 : nil)
+    }
+    let report: [String] = all.lines(style: style, height: 24)
+    for failure in all.flatMap(\.failures) {
+      #expect(report.contains { $0.hasPrefix("  ✗ \(failure.step.number)") })
+      #expect(report.suffix(23).contains { $0.contains(failure.step.number) })
+    }
+    #expect(all.current == states.lastIndex(of: 2) ?? states.lastIndex(of: 1) ?? 0)
+  }
+}
