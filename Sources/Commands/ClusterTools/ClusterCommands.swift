@@ -12,7 +12,7 @@ package enum ClusterCommands {
     _ arguments: Arguments, _ context: CommandContext
   ) async throws -> Int32 {
     try await Subcommand.simulate(arguments, context) { options, port, opensBrowser in
-      Subcommand.warnAboutSimulationOptions(arguments, in: context)
+      try Subcommand.warnAboutSimulationOptions(arguments, in: context)
       try await LiveSimulation(options, context: context).serve(
         port: port, opensBrowser: opensBrowser)
     }

@@ -60,15 +60,13 @@ package struct CommandContext: Sendable {
     return context
   }
 
-  /// Warns if the path given to `--of` holds more work than the command is using.
-  package func warnAboutUnusedWork() {
-    for warning in learnerWork?.warnings ?? [] { console.writeWarning(warning) }
-  }
-
-  /// Warns about unused work, and about any of the chapter's files that the solution supplies.
-  package func warnAboutSentWork(for chapter: Chapter) {
-    warnAboutUnusedWork()
-    if let warning = learnerWork?.warning(aboutSuppliedFilesOf: chapter) {
+  /// Warns about sent work that isn't used, and about any files that the solution supplies.
+  ///
+  /// Every command that takes someone else's work calls this once for each path.
+  package func warnAboutSentWork(for chapters: [Chapter]) {
+    guard let learnerWork else { return }
+    for warning in learnerWork.warnings { console.writeWarning(warning) }
+    if let warning = learnerWork.warning(aboutSuppliedFilesOf: chapters) {
       console.writeWarning(warning)
     }
   }

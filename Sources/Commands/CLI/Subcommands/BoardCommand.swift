@@ -48,13 +48,23 @@ extension Subcommand {
       !SentFiles.clutter.contains(URL(fileURLWithPath: $0).lastPathComponent)
     }
     let requested: [String] = entries.isEmpty ? paths : entries
+    // A folder that's empty now may get its work later, but a path that's missing is a mistake.
+    if isWatching, requested.contains(where: FileManager.default.fileExists) {
+      let chapters =
+        selectedChapters ?? context.chapters.filter { $0.number <= Chapter.defaultNumber }
+      try await Workshop(
+        folders: requested, chapters: chapters, context: context, presentation: .projector
+      )
+      .watch(restarter: Restarter(arguments.words, context: context))
+    }
     // Report invalid folders first, because grading the others can take a while.
+    let chapters: [Chapter] = selectedChapters ?? context.chapters
     var folders: [String] = []
     var hasErrors: Bool = false
     for folder in requested {
       do {
         let learner: CommandContext = try context.forBoardEntry(in: SentFiles(at: folder))
-        learner.warnAboutUnusedWork()
+        learner.warnAboutSentWork(for: chapters)
         if learner.learnerWork?.hasUsableChapter == false { hasErrors = true }
         folders.append(folder)
       } catch {
@@ -62,18 +72,10 @@ extension Subcommand {
         hasErrors = true
       }
     }
+    if isWatching { console.writeError("Create a folder for each learner, then try again.") }
     guard !folders.isEmpty else { return 1 }
-    if isWatching {
-      let chapters =
-        selectedChapters ?? context.chapters.filter { $0.number <= Chapter.defaultNumber }
-      // A folder that's empty now may get its work later.
-      try await Workshop(
-        folders: requested, chapters: chapters, context: context, presentation: .projector
-      )
-      .watch(restarter: Restarter(arguments.words, context: context))
-    }
     let workshop = Workshop(
-      folders: folders, chapters: selectedChapters ?? context.chapters, context: context,
+      folders: folders, chapters: chapters, context: context,
       presentation: wantsJSON ? .json : .table)
     try await workshop.refresh()
     if wantsJSON {

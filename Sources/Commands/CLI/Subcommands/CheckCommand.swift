@@ -44,7 +44,7 @@ extension Subcommand {
     let selection =
       try rule.map { try ChapterSelection($0.step.number, chapters: context.chapters) }
       ?? arguments.selection(among: context.chapters)
-    if !arguments.has("--solution") { context.warnAboutSentWork(for: selection.chapter) }
+    if !arguments.has("--solution") { context.warnAboutSentWork(for: [selection.chapter]) }
     let action = try RuleChecker.Action(arguments)
     let runs = try arguments.integer("--runs", in: 1...10_000) ?? 0
     let steps = selection.step.map { [$0] } ?? selection.chapter.steps
@@ -80,7 +80,7 @@ extension Subcommand {
     if arguments.has("--json") {
       console.write(try GradeReport(chapter: selection.chapter, result: result).json)
     } else {
-      console.write(scoreboard.lines + [""] + scoreboard.nextSteps)
+      console.write(scoreboard.report(height: console.height()))
     }
     return scoreboard.isDone ? 0 : 1
   }

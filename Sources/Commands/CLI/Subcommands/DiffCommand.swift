@@ -28,7 +28,7 @@ extension Subcommand {
     let chapter = selection.chapter
     let console = context.console
     let style = console.style
-    context.warnAboutUnusedWork()
+    context.warnAboutSentWork(for: [chapter])
     if let problem = try ChapterProblem.find(in: chapter, context: context) {
       throw WorkbookError(problem.message(for: chapter, style: style))
     }

@@ -91,7 +91,7 @@ extension Subcommand {
     let page = namedPage ?? (arguments.has("--open") ? defaultPage : nil)
     let output = try outputOptions(from: arguments, chapter: chapter, page)
     let client = RunnerClient(context)
-    if !arguments.has("--live") { warnAboutSimulationOptions(arguments, in: context) }
+    if !arguments.has("--live") { try warnAboutSimulationOptions(arguments, in: context) }
     if chapter.simulation?.kind == .clients, servers != nil {
       throw UsageError("Chapter \(chapter.number) has no servers.")
     }
@@ -134,6 +134,7 @@ extension Subcommand {
   /// Warns about the options that have no effect. With `--live`, the process that serves the page
   /// calls this, so that the warnings appear only once.
   package static func warnAboutSimulationOptions(_ arguments: Arguments, in context: CommandContext)
+    throws
   {
     let console: Console = context.console
     let isLive: Bool = arguments.has("--live")
@@ -142,7 +143,7 @@ extension Subcommand {
     if arguments.has("--solution"), isLive || arguments.values["--checker"] != "mine" {
       arguments.warn(ignoring: ["--of"], with: "--solution", on: console)
     } else {
-      context.warnAboutUnusedWork()
+      context.warnAboutSentWork(for: arguments.has("--solution") ? [] : [try arguments.chapter()])
     }
   }
 

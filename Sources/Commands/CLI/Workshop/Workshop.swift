@@ -49,6 +49,8 @@ final class Workshop: Sendable {
   private let entries = Mutex<[String: Entry]>([:])
   /// The latest run for each folder. The live view repeats one that has failed.
   private let runs = Mutex<[String: Run]>([:])
+  /// The error that ended a folder's latest run, which the live view shows as a notice.
+  private let runErrors: Mutex<[String: String]> = Mutex([:])
   private let queue = GradingQueue()
   private let presentation: Presentation
 
@@ -79,9 +81,12 @@ final class Workshop: Sendable {
 
   var scoreboard: WorkshopScoreboard {
     var scoreboard = WorkshopScoreboard(learners: learners, style: context.console.style)
+    var works: [LearnerWork] = []
     for folder in folders {
+      if let error = runErrors.withLock({ $0[folder] }) { scoreboard.errors.append(error) }
       switch work(in: folder) {
       case .success(let found):
+        if let work = found.learnerWork { works.append(work) }
         scoreboard.ignored += found.learnerWork?.ignoredPaths ?? []
         scoreboard.errors += (found.learnerWork?.fileProblems ?? []).map(
           \.escapingControlCharacters)
@@ -90,6 +95,7 @@ final class Workshop: Sendable {
       case .failure(let error): scoreboard.errors.append("\(error)")
       }
     }
+    scoreboard.suppliedFiles = LearnerWork.suppliedFilesNotice(for: works, chapters: chapters)
     return scoreboard
   }
 
@@ -215,7 +221,7 @@ final class Workshop: Sendable {
     let shownLines = Mutex<[String]>([])
     let show: @Sendable () -> Void = {
       shownLines.withLock { shownLines in
-        let lines = self.scoreboard.projectorView(of: self.chapters)
+        let lines = self.scoreboard.projectorView(of: self.chapters, height: console.height())
         guard lines != shownLines else { return }
         shownLines = lines
         console.redraw(with: lines)
@@ -233,7 +239,8 @@ final class Workshop: Sendable {
         }
         try await Task.sleep(for: .seconds(1))
       } catch let error as WorkbookError {
-        console.writeError("\(error)")
+        for (folder, _) in changed { runErrors.withLock { $0[folder] = "\(error)" } }
+        show()
         try await Task.sleep(for: Self.retryDelay)
       }
     }
@@ -243,10 +250,11 @@ final class Workshop: Sendable {
   private static let retryDelay: Duration = .seconds(10)
 
   private func retryOnError(_ task: Task<Void, any Error>, folder: String) {
+    runErrors.withLock { $0[folder] = nil }
     Task {
       guard case .failure(let error) = await task.result else { return }
       if !task.isCancelled {
-        context.console.writeError("\(folder.escapingControlCharacters): \(error)")
+        runErrors.withLock { $0[folder] = "\(error)" }
         try? await Task.sleep(for: Self.retryDelay)
       }
       runs.withLock { if $0[folder]?.task == task { $0[folder] = nil } }

@@ -12,25 +12,36 @@ struct LearnerProgress: Sendable {
   /// The paths of the answers that have an equal claim to a chapter, by the chapter's number.
   var rivals: [Int: [String]] = [:]
 
-  /// Returns what keeps a chapter from being graded, if it isn't anything in the code.
-  fileprivate func notice(for chapter: Chapter, shortName: String) -> String? {
-    if let paths = rivals[chapter.number] {
+  /// Returns a sentence for each set of rival answers to any of these chapters.
+  fileprivate func rivalries(in chapters: [Chapter], shortName: String) -> [String] {
+    let numbers: [Int] = chapters.map(\.number)
+    return numbers.compactMap { rivals[$0] }.unique.map { paths in
+      let contested: [Int] = numbers.filter { rivals[$0] == paths }
       let list: String = paths.map { "`\($0.trimmingPrefix(name).trimmingPrefix("/"))`" }
         .joined(conjunction: "and").escapingControlCharacters
-      return "\(shortName) has more than one answer for chapter \(chapter.number): \(list). "
-        + "Grading resumes when only one is left."
+      return "\(shortName) has more than one answer for \(contested.chapterList): \(list)."
     }
-    let result: ChapterResult? = results.first { $0.chapter == chapter }?.result
-    switch result {
-    case .problem(.unreadable(let message)): return message.escapingControlCharacters
-    case .problem(.empty(let path)): return "`\(actualPaths[path] ?? path)` is empty."
-    default: return nil
+  }
+
+  /// Returns what keeps any of these chapters from being graded, if it isn't anything in the code.
+  fileprivate func notices(for chapters: [Chapter], shortName: String) -> [String] {
+    var notices: [String] = rivalries(in: chapters, shortName: shortName).map {
+      "\($0) Grading resumes when only one is left."
     }
+    for (chapter, result) in results where chapters.contains(chapter) {
+      switch result {
+      case .problem(.unreadable(let message)): notices.append(message.escapingControlCharacters)
+      case .problem(.empty(let path)): notices.append("`\(actualPaths[path] ?? path)` is empty.")
+      default: break
+      }
+    }
+    return notices
   }
 }
 
 extension ChapterResult {
   fileprivate var isSent: Bool { if case .problem(.notSent) = self { false } else { true } }
+  fileprivate var isAmbiguous: Bool { if case .problem(.ambiguous) = self { true } else { false } }
 }
 
 /// Formats a workshop's progress as a table for the mentor or as a view for the projector.
@@ -41,7 +52,8 @@ struct WorkshopScoreboard {
   var skipped: [String] = []
   /// The paths of work that was sent but isn't used.
   var ignored: [String] = []
-
+  /// The sentence that says which files the solution supplies, if it does.
+  var suppliedFiles: String?
   /// Why each of the remaining paths, or a file in one, can't be used.
   var errors: [String] = []
 
@@ -53,7 +65,10 @@ struct WorkshopScoreboard {
   var table: [String] {
     let width = min(names.map(\.displayWidth).max() ?? 0, style.width / 2)
     // Leave out the chapters that nobody has reached.
-    let lastStarted = learners.compactMap { $0.results.lastIndex { progress($0.result) != "–" } }
+    let lastStarted: [Int] = learners.compactMap { learner in
+      learner.results.lastIndex { !$0.result.isAmbiguous && progress($0.result) != "–" }
+        ?? learner.results.firstIndex(where: \.result.isAmbiguous)
+    }
     let columnCount = (lastStarted.max() ?? 0) + 1
     let titles =
       learners.first { !$0.results.isEmpty }?.results.prefix(columnCount).map(\.chapter.title) ?? []
@@ -66,7 +81,8 @@ struct WorkshopScoreboard {
         let notes = learner.results.flatMap(\.result.stepResults).flatMap {
           ResultFormatter.notes(of: $0, style: style(for: learner), namingStep: true)
         }
-        return [style.bold(row(name, counts, width))] + problems(of: learner) + notes + [""]
+        return [style.bold(row(name, counts, width))] + problems(of: learner, named: fullName)
+          + notes + [""]
       }
   }
 
@@ -83,7 +99,7 @@ struct WorkshopScoreboard {
   }
 
   private func progress(_ result: ChapterResult) -> String {
-    if case .problem(.ambiguous) = result { return "ambiguous" }
+    if result.isAmbiguous { return "ambiguous" }
     guard case .graded(let stepResults) = result else { return result.isSent ? "build error" : "–" }
     let required = stepResults.filter { !$0.step.isOptional }
     let passed = required.count { $0.status == .passed }
@@ -92,7 +108,7 @@ struct WorkshopScoreboard {
   }
 
   /// Returns each chapter's first problem and how to inspect it, or else the learner's next step.
-  private func problems(of learner: LearnerProgress) -> [String] {
+  private func problems(of learner: LearnerProgress, named name: String) -> [String] {
     let style: TextStyle = style(for: learner)
     func lines(_ summary: String, diffing selection: String?) -> [String] {
       let lines: [String] = style.wrapped("\(style.failure("✗")) \(summary)", indent: 2, hanging: 4)
@@ -102,10 +118,13 @@ struct WorkshopScoreboard {
       return lines + ["    " + style.dim(command)]
     }
     let sent: [(chapter: Chapter, result: ChapterResult)] = learner.results.filter(\.result.isSent)
-    let problems: [String] = sent.flatMap { chapter, result -> [String] in
+    var problems: [String] = learner.rivalries(in: sent.map(\.chapter), shortName: name).flatMap {
+      lines("\($0) Remove all but one of them, or give that one's own path.", diffing: nil)
+    }
+    problems += sent.flatMap { chapter, result -> [String] in
       switch result {
-      case .problem(.ambiguous(let message)):
-        return lines(message.escapingControlCharacters, diffing: nil)
+      case .problem(.ambiguous):
+        return []
       case .problem(let problem):
         return lines(problem.message(for: chapter, style: style), diffing: "\(chapter.number)")
       case .graded(let stepResults):
@@ -133,7 +152,9 @@ struct WorkshopScoreboard {
   }
 
   /// Returns one row per learner, with one mark per step. Failure details are omitted.
-  func projectorView(of chapters: [Chapter]) -> [String] {
+  ///
+  /// - Parameter height: The terminal's height in rows, or nil if there's no terminal.
+  func projectorView(of chapters: [Chapter], height: Int? = nil) -> [String] {
     let availableWidth: Int = style.width - chapters.map { width(of: $0) + 1 }.reduce(1, +)
     let nameWidth: Int = min(names.map(\.displayWidth).max() ?? 0, max(4, availableWidth))
     func row(_ name: String, _ cells: [String]) -> String {
@@ -145,11 +166,17 @@ struct WorkshopScoreboard {
       let cells: [String] = chapters.map { marks(for: learner, chapter: $0) }
       lines.append(row(style.bold(name.prefix(columns: nameWidth)), cells))
     }
-    lines.append(style.dim("✓ passed  ✗ failed  ○ not implemented  ? build error"))
+    // The cursor takes up a row of its own.
+    let freeRows: Int? = height.map { $0 - lines.count - 1 }
+    return lines + footer(notices: notices(for: chapters), rows: freeRows).map(style.dim)
+  }
+
+  private func notices(for chapters: [Chapter]) -> [String] {
     var notices: [String] = errors
     for (name, learner) in zip(names, learners) {
-      notices += chapters.compactMap { learner.notice(for: $0, shortName: name) }
+      notices += learner.notices(for: chapters, shortName: name)
     }
+    if let suppliedFiles { notices.append(suppliedFiles.escapingControlCharacters) }
     if !ignored.isEmpty {
       notices.append("Ignoring \(ignored.joined(conjunction: "and")).".escapingControlCharacters)
     }
@@ -157,7 +184,27 @@ struct WorkshopScoreboard {
       let list: String = LearnerWork.names(for: skipped).joined(conjunction: "and")
       notices.append("No answer found in \(list).")
     }
-    return lines + notices.flatMap { style.wrapped($0, indent: 0) }.map(style.dim)
+    return notices.unique
+  }
+
+  /// Returns the legend and as many notices as fit in some rows, and counts the other notices.
+  private func footer(notices: [String], rows: Int?) -> [String] {
+    let legend: String = "✓ passed  ✗ failed  ○ not implemented  ? build error"
+    var layouts: [[String]] = []
+    for shown in (0...notices.count).reversed() {
+      var lines: [String] = notices.prefix(shown).flatMap { notice in
+        notice.split(separator: "\n").flatMap { style.wrapped(String($0), indent: 0) }
+      }
+      let hidden: Int = notices.count - shown
+      if hidden > 0 {
+        let count: String = "\(hidden)\(shown > 0 ? " more" : "") notice\(hidden == 1 ? "" : "s")"
+        lines.append("Enlarge the window to see \(count).")
+      }
+      layouts.append([legend] + lines)
+      if shown == 0 { layouts.append(lines) }
+    }
+    guard let rows else { return layouts[0] }
+    return layouts.first { $0.fits(columns: style.width, rows: rows + 1) } ?? []
   }
 
   private func width(of chapter: Chapter) -> Int { max(chapter.steps.count, chapter.title.count) }

@@ -61,7 +61,7 @@ extension LocalCluster.Plan {
     func build(_ target: GradingTarget, in context: CommandContext) async throws -> Result<
       Answer, WorkbookError
     > {
-      context.warnAboutSentWork(for: chapter)
+      context.warnAboutSentWork(for: [chapter])
       return try await GradingPipeline(context, hostsServers: true).runner(
         for: chapter, target: target
       )

@@ -1,6 +1,6 @@
 internal import Curriculum
 internal import Foundation
-internal import Grading
+package import Grading
 internal import Platform
 
 extension LearnerWork {
@@ -27,12 +27,25 @@ extension LearnerWork {
     return paths.map { "`\($0)`" }.joined(conjunction: "and")
   }
 
-  /// Returns a warning if the solution supplies some of a chapter's files.
-  func warning(aboutSuppliedFilesOf chapter: Chapter) -> String? {
-    let names: [String] = suppliedFiles(of: chapter)
-    guard !names.isEmpty else { return nil }
-    return "Using the solution's \(names.joined(conjunction: "and")). To use the learner's, give a "
-      + "folder with all of their files for chapter \(chapter.number), and no other answer."
+  /// Returns a warning if the solution supplies some of these chapters' files.
+  func warning(aboutSuppliedFilesOf chapters: [Chapter]) -> String? {
+    let numbers: [Int] = chapters.filter { !suppliedFiles(of: $0).isEmpty }.map(\.number)
+    guard let sentence = Self.suppliedFilesNotice(for: [self], chapters: chapters) else {
+      return nil
+    }
+    return "\(sentence) To use the learner's, give a folder with all of their files for "
+      + "\(numbers.chapterList), and no other answer."
+  }
+
+  /// Returns a sentence that says which files the solution supplies, and for whom, if it does.
+  package static func suppliedFilesNotice(for works: [LearnerWork], chapters: [Chapter]) -> String?
+  {
+    let affected: [LearnerWork] = works.filter { !chapters.flatMap($0.suppliedFiles).isEmpty }
+    guard !affected.isEmpty else { return nil }
+    let names: [String] = affected.flatMap { chapters.flatMap($0.suppliedFiles) }.unique
+    let paths: [String] = affected.map { "`\($0.path)`" }
+    return "Using the solution's \(names.joined(conjunction: "and")) for "
+      + "\(paths.joined(conjunction: "and"))."
   }
 
   private var usedFiles: [URL] { Curriculum.chapters.flatMap { files(of: $0).swiftFiles.map(url) } }
@@ -42,7 +55,7 @@ extension LearnerWork {
     let used: Set<String> = Set(usedFiles.map(\.realPath.path))
     let rivalPaths: Set<String> = Set(rivals.values.joined())
     return (sent.files + sent.textFiles.filter(\.declaresState)).filter { file in
-      !used.contains(file.url.realPath.path)
+      !used.contains(file.url.realPath.path) && !file.isUnpackedArchive
         && !rivalPaths.contains { (file.path + "/").hasPrefix($0 + "/") }
     }
   }

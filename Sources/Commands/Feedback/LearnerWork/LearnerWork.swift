@@ -204,8 +204,17 @@ package struct LearnerWork: Sendable {
     }
     guard !includes(chapter) else { return nil }
     let sent: [Int] = Curriculum.chapters.filter(includes).map(\.number)
-    let others: String = "chapter\(sent.count == 1 ? "" : "s") \(sent.joined(conjunction: "and"))"
-    let ending: String = sent.isEmpty ? "." : ", only for \(others)."
+    let ending: String = sent.isEmpty ? "." : ", only for \(sent.chapterList)."
     return .notSent(message: "\(path) has no code for chapter \(chapter.number)\(ending)")
+  }
+}
+
+extension [Int] {
+  /// These chapters in words, such as "chapter 4", "chapters 3 and 4" or "chapters 1 to 10".
+  package var chapterList: String {
+    if let first, let last, count > 2, last - first == count - 1 {
+      return "chapters \(first) to \(last)"
+    }
+    return "chapter\(count == 1 ? "" : "s") \(joined(conjunction: "and"))"
   }
 }

@@ -38,6 +38,15 @@ struct SentItem: Hashable, Sendable {
     [".zip", ".tar", ".gz", ".tgz"].contains(where: name.lowercased().hasSuffix)
   }
 
+  /// Whether this is an archive that was unpacked into a folder of the same name after it arrived.
+  var isUnpackedArchive: Bool {
+    let folder: URL = url.deletingPathExtension()
+    guard isArchive, folder.isFolder, let arrived = FileStamp.changeTime(ofItem: url.path),
+      let unpacked = FileStamp.changeTime(ofItem: folder.path)
+    else { return false }
+    return arrived <= unpacked
+  }
+
   var isUnreadable: Bool { url.exists && !FileManager.default.isReadableFile(atPath: url.path) }
 
   /// Whether the name is a Swift file's, or what a download may have made of one.

@@ -145,6 +145,36 @@ import Testing
       ])
   }
 
+  @Test func `work that was sent twice gets one notice, however many chapters it has`() {
+    let paths: [String] = ["ben/new", "ben/old"]
+    let learner = LearnerProgress(
+      name: "ben", results: Curriculum.chapters.map { ($0, .problem(.ambiguous(message: ""))) },
+      rivals: Dictionary(uniqueKeysWithValues: Curriculum.chapters.map { ($0.number, paths) }))
+    let board = WorkshopScoreboard(learners: [learner], style: .plain)
+    let view: [String] = board.projectorView(of: Array(Curriculum.chapters.prefix(4)))
+    for (lines, last) in [(board.table, 10), (view, 4)] {
+      #expect(lines.count { $0.contains("more than one answer") } == 1)
+      #expect(lines.contains { $0.contains("for chapters 1 to \(last): `new` and `old`.") })
+    }
+    #expect(board.table[1] == "ben  ambiguous")
+  }
+
+  @Test(arguments: 1...13) func `notices never push a row off the screen`(learnerCount: Int) {
+    let learners: [LearnerProgress] = (1...learnerCount).map {
+      LearnerProgress(name: "learner\($0)", results: [])
+    }
+    var board = WorkshopScoreboard(learners: learners, style: TextStyle(width: 53, usesColor: true))
+    board.errors = (1...5).map {
+      "Notice \($0) is long enough to need a second row on this screen."
+    }
+    let lines: [String] = board.projectorView(of: Array(Curriculum.chapters.prefix(4)), height: 15)
+    #expect(lines.fits(columns: 53, rows: 15))
+    #expect(lines.count { $0.contains("learner") } == learnerCount)
+    let hidden: Int = 5 - lines.count { $0.contains("Notice") }
+    let isCounted: Bool = lines.contains { $0.contains("Enlarge the window to see \(hidden) ") }
+    #expect(isCounted == (hidden > 0 && learnerCount < 13))
+  }
+
   @Test func `twelve learners fit on a projector in a large font`() {
     let names = (1...12).map { "../room/learner-number-\($0)" }
     for chapters in [Curriculum.chapters.prefix(4), Curriculum.chapters.suffix(4)] {

@@ -136,16 +136,32 @@ import Testing
   }
 
   @Test(arguments: [("ada/State (1).swift", true), ("ada", false)])
-  func `check and diff say when the solution supplies a file`(path: String, isSupplied: Bool)
+  func `each command says once when the solution supplies a file`(path: String, isSupplied: Bool)
     async throws
   {
+    for command in ["check 4.1 --of", "diff 4 --of", "simulate 4 --of", "board --chapters 4"] {
+      let workbook = try TestWorkbook()
+      defer { workbook.remove() }
+      _ = try send(["State (1).swift": answer(to: 4), "Elections.swift": "// Ada's"], to: workbook)
+      let sent: String = "\(workbook.url.path)/\(path)"
+      let words: [String] = command.components(separatedBy: " ") + [sent]
+      let dispatcher = CommandDispatcher(commands: workbook.commands, console: workbook.console)
+      _ = await dispatcher.run(words) { workbook.context }
+      let warning: String = "Using the solution's Elections.swift for `\(sent)`."
+      let count: Int = workbook.errors.text.collapsingWhitespace.ranges(of: warning).count
+      #expect(count == (isSupplied ? 1 : 0), "\(command)")
+      guard words[0] == "diff" else { continue }
+      #expect(workbook.output.text.contains("Elections.swift: not sent") == isSupplied)
+    }
+  }
+
+  @Test func `an archive is named only until it's unpacked`() throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    _ = try send(["State (1).swift": answer(to: 4), "Elections.swift": "// Ada's"], to: workbook)
-    let context: CommandContext = try workbook.context.forLearner(
-      in: "\(workbook.url.path)/\(path)")
-    for command in ["check 4.1", "diff 4"] { _ = await workbook.run(command, in: context) }
-    #expect(workbook.errors.text.contains("Using the solution's Elections.swift.") == isSupplied)
-    #expect(workbook.output.text.contains("Elections.swift: not sent") == isSupplied)
+    let folder: String = "\(workbook.url.path)/ada"
+    for name in ["work.zip", "newer.zip"] { try workbook.write("", to: "ada/\(name)") }
+    try workbook.write(answer(to: 4), to: "ada/work/State.swift")
+    let work: LearnerWork? = try workbook.context.forLearner(in: folder).learnerWork
+    #expect(work?.ignoredPaths == ["\(folder)/newer.zip"])
   }
 }
