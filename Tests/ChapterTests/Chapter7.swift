@@ -28,14 +28,17 @@ import Testing
   func `7.2 Discarding responses`() {
     var machine = state.machine.init(maxSessions: 10)
     let client = machine.register()
-    let put = KeyValue.Operation.put(key: "x", value: "1")
-    let first = SessionCommand(clientID: client, sequenceNumber: 1, lowestInFlight: 1, put)
-    let second = SessionCommand(clientID: client, sequenceNumber: 2, lowestInFlight: 2, put)
+    func command(_ number: Int, _ operation: KeyValue.Operation) -> SessionCommand {
+      SessionCommand(clientID: client, sequenceNumber: number, lowestInFlight: number, operation)
+    }
+    let first = command(1, .put(key: "x", value: "1"))
 
-    #expect(machine.apply(.command(first)) == .done)
-    #expect(machine.apply(.command(second)) == .done)
-    #expect(
-      machine.apply(.command(first)) != .done, "Its response is gone, and it mustn't run again.")
+    #expect(machine.apply(first) == .done)
+    #expect(machine.apply(command(2, .put(key: "x", value: "2"))) == .done)
+    _ = machine.apply(.command(first))
+
+    let read = machine.apply(command(3, .get(key: "x")))
+    #expect(read == .value("2"), "The first response is gone, but a late copy mustn't run again.")
   }
 
   @Test(.grades("7.3"))
