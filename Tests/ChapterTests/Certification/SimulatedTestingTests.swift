@@ -1,7 +1,9 @@
 import ClusterTesting
 import Contracts
+import Grading
 import Raft
 import RaftTesting
+import Simulator
 import TestSupport
 import Testing
 
@@ -43,6 +45,11 @@ extension Trait where Self == ReportsTrait {
   @Test(.enabled(if: Sweep.isExhaustive), .reports("The test hung", "an infinite loop?"))
   func `an infinite loop fails one test`() {
     while elapsedTime == .zero {}
+  }
+
+  @Test(.reports("issues: []", "isFinished: true"))
+  func `a test may need more jobs than a grader's run gets`() async throws {
+    for _ in 0..<SimulationLimits.grading.maxSteps { try await advanceTime(by: .seconds(1)) }
   }
 
   @Test(.reports("Deadlock"))
@@ -125,19 +132,5 @@ extension Trait where Self == ReportsTrait {
 
   @Test func `a cluster outside the simulator throws`() {
     #expect(throws: RunFailure.self) { try TestCluster(ModelNode.self) }
-  }
-
-  @Test func `a filter selects only the step or chapter that it names`() {
-    func selected(_ arguments: String...) -> [String] {
-      let selection = TestSelection(arguments: ["tests"] + arguments, chapter: nil)
-      return [("1.1", 1), ("1.10", 1), ("10.1", 10)]
-        .filter { selection.includes(step: $0, of: $1, testID: "Chapter\($1)/\($0) awaits") }
-        .map(\.0)
-    }
-    #expect(selected("--filter", "1.1") == ["1.1"])
-    #expect(selected("--filter=1.10", "--filter", #"10\.1"#) == ["1.10", "10.1"])
-    #expect(selected("--filter", "Chapter1") == ["1.1", "1.10"])
-    #expect(selected("--filter", "1.1", "--filter", "missing") == ["1.1"])
-    #expect(selected("--filter", "awaits") == ["1.1", "1.10", "10.1"])
   }
 }

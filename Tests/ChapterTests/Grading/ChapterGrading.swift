@@ -49,14 +49,13 @@ actor ChapterGrading {
     return try await task.value
   }
 
-  /// Returns the results through a step, as `check` would report them for the whole chapter.
-  func results(through last: Step) async throws -> [StepResult] {
+  /// Returns some steps' results, through `last`, as `check` would report them for a chapter.
+  func results(of steps: [Step], through last: Step) async throws -> [StepResult] {
     // The cluster step takes the longest, so it starts first if that leaves a core for the others.
-    let cluster: [Step] =
-      MachineInfo.usableCores > 1 ? chapter.steps.filter(\.functions.isEmpty) : []
-    start((cluster.prefix(1) + chapter.steps).unique)
+    let cluster: [Step] = MachineInfo.usableCores > 1 ? steps.filter(\.functions.isEmpty) : []
+    start((cluster.prefix(1) + steps).unique)
     var results: [StepResult] = []
-    for step in chapter.steps where step.id <= last.id {
+    for step in steps where step.id <= last.id {
       let task = explained[step] ?? Task { try await session.explain(unexplainedResult(of: step)) }
       explained[step] = task
       results.append(try await task.value)

@@ -11,11 +11,18 @@ struct ChapterTrait: SuiteTrait, TestScoping {
     try await body()
     if ChildRun.current == nil { try await Gradebook.shared.finish(chapter: number) }
   }
+
+  /// Sets up a report that stands until a step is graded. This runs even if no test is selected.
+  fileprivate static let installReport: Void = {
+    ClosingReport.install()
+    guard TestSelection.current.isNarrowed, ChildRun.current == nil else { return }
+    ClosingReport.setStepReport(StepReport.withoutSteps(for: .current))
+  }()
 }
 
 extension Trait where Self == ChapterTrait {
   static func chapter(_ number: Int) -> Self {
-    ClosingReport.install()
+    _ = ChapterTrait.installReport
     return Self(number: number)
   }
 }

@@ -26,24 +26,33 @@ actor Gradebook {
     static let target: GradingTarget = .learner
   #endif
 
-  private let selection: TestSelection = .current
   private let context: CommandContext
+  private let listedSteps: Task<Set<StepID>, Never> = Task { await SelectedSteps.listed() }
+  /// The selected steps, which are known once any test has been prepared.
+  private var selected: SelectedSteps = SelectedSteps()
   private var gradings: [Int: ChapterGrading] = [:]
-  private var scoreboards: [Int: ChapterScoreboard] = [:]
+  private var report: StepReport = StepReport()
   private var reportedFailures: Set<StepID> = []
+  private lazy var isWorkbookUnwritten: Bool = Curriculum.chapters.allSatisfy(isUnwritten)
 
   private init() {
-    var style = TextStyle.plain
-    style.suggestsTests = true
-    style.program = WorkbookCommand.Program(
-      forCloneAt: StepLauncher.root, environment: ProcessInfo.processInfo.environment)
-    style.code = CodeSelection(Self.target)
     let console = Console(
-      style: style, printsSlowActivities: true, output: { _ in },
+      style: StepReport.style, printsSlowActivities: true, output: { _ in },
       errors: { Terminal.standardError.write($0) })
     context = CommandContext(
       root: StepLauncher.root, console: console, environment: ProcessInfo.processInfo.environment,
       executable: StepLauncher.products(anchor: Anchor.self).appendingPathComponent("workbook"))
+  }
+
+  /// Notes that a step's test is going to run. Call this before you ask about the step.
+  func select(_ id: StepID) async {
+    let listed: Set<StepID> = await listedSteps.value
+    selected.ids.formUnion(listed.union([id]))
+  }
+
+  /// Returns whether a step is graded by itself, and not along with most of its chapter.
+  func gradesAlone(_ id: StepID) -> Bool {
+    Curriculum.chapter(id.chapter).map(selected.includesMost) != true
   }
 
   /// Returns why a step's test should be skipped, if that's known in time.
@@ -53,18 +62,17 @@ actor Gradebook {
   /// later as passed, and nobody sees it before the end.
   func reasonToSkip(_ id: StepID) async throws -> String? {
     let (step, chapter) = try find(id)
-    guard let grading = try grading(of: chapter), !selection.writesXUnit else {
+    guard let grading = try grading(of: chapter), !TestSelection.current.writesXUnit else {
       if case .skipped(let reason) = try await verdict(for: id) { return reason }
       return nil
     }
-    let candidates: [Step] =
-      selection.includesAllSteps(of: id.chapter) ? skippable(in: grading) : []
+    let candidates: [Step] = gradesAlone(id) ? [] : skippable(in: grading)
     guard candidates.contains(step) else { return nil }
     await grading.start(candidates)
     let result: StepResult = try await grading.unexplainedResult(of: step)
     guard result.status == .todo else { return nil }
     // In another design, a step that looks unwritten can pass, and then it won't fail the run.
-    if let next = grading.unwrittenSteps.first(where: { !$0.isOptional }), next != step,
+    if let next = nextUnwrittenStep(in: grading), next != step,
       try await grading.unexplainedResult(of: next).isComplete
     {
       return nil
@@ -72,29 +80,33 @@ actor Gradebook {
     return ResultFormatter.unimplementedNote(result)
   }
 
+  private func nextUnwrittenStep(in grading: ChapterGrading) -> Step? {
+    grading.unwrittenSteps.first { !$0.isOptional && selected.ids.contains($0.id) }
+  }
+
   /// Returns the steps that are probably blocked, and that wouldn't fail the run if they were.
   private func skippable(in grading: ChapterGrading) -> [Step] {
-    let unwritten: [Step] = grading.unwrittenSteps
-    let next: Step? = unwritten.first { !$0.isOptional }
-    return grading.chapter.steps.filter { step in
-      if step == next { return selection.isWholeWorkbook && step.id != "1.1" }
-      return unwritten.contains(step) || next.map { $0.id < step.id } == true
+    let next: Step? = nextUnwrittenStep(in: grading)
+    return selected.steps(of: grading.chapter).filter { step in
+      if step == next { return toleratesUnwrittenSteps(of: grading.chapter) }
+      return grading.unwrittenSteps.contains(step) || next.map { $0.id < step.id } == true
     }
   }
 
   /// Waits for a step and the ones before it, and returns what its test should report.
   func verdict(for id: StepID) async throws -> Verdict {
-    let isWholeChapter = selection.includesAllSteps(of: id.chapter)
+    let isAlone: Bool = gradesAlone(id)
     let (step, chapter) = try find(id)
     guard let grading = try grading(of: chapter) else {
-      guard case .problem(let problem) = scoreboards[id.chapter]?.result,
-        !isWholeChapter || step == chapter.steps[0]
+      guard case .problem(let problem) = report.scoreboards[id.chapter]?.result,
+        isAlone || step == selected.steps(of: chapter).first
       else { return .skipped(reason: "the chapter can't be graded") }
       return .unfinished(reason: problem.message(for: chapter), at: nil)
     }
     var results: [StepResult] =
-      isWholeChapter
-      ? try await grading.results(through: step) : try await gradeOnly(step, with: grading)
+      isAlone
+      ? try await gradeOnly(step, with: grading)
+      : try await grading.results(of: selected.steps(of: chapter), through: step)
     guard let result = results.first(where: { $0.step == step }) else {
       throw WorkbookError("Step \(id) wasn't graded.")
     }
@@ -102,8 +114,13 @@ actor Gradebook {
       return .graded(result, isFirstFailure: results.first(where: \.isFailure) == result)
     }
     let note = ResultFormatter.unimplementedNote(result)
-    if isWholeChapter { results = try await finish(chapter: id.chapter) }
-    guard !isWholeChapter || failsRun(result, among: results) else { return .skipped(reason: note) }
+    if !isAlone {
+      results = try await finish(chapter: id.chapter)
+      // Something has to fail, since a run with only skipped tests would pass.
+      guard results.firstUnfinished == result, !results.contains(where: \.isFailure),
+        !toleratesUnwrittenSteps(of: chapter)
+      else { return .skipped(reason: note) }
+    }
     let hint: String = context.console.style.line("hint \(result.nextStepID)")
     let measurement: String = result.measurement.map { " \($0)" } ?? ""
     return .unfinished(
@@ -111,40 +128,48 @@ actor Gradebook {
       at: result.position)
   }
 
-  /// Returns whether an unwritten step must fail, since a run with only skipped tests would pass.
+  /// Returns whether the run can pass while a chapter has required steps that aren't written.
   ///
-  /// A plain `swift test` covers chapters that the learner hasn't reached, so it tolerates
-  /// unwritten steps as long as something has been written.
-  private func failsRun(_ result: StepResult, among results: [StepResult]) -> Bool {
-    guard results.firstUnfinished == result, !results.contains(where: \.isFailure)
-    else { return false }
-    return !selection.isWholeWorkbook
-      || result.step.id.chapter == 1 && results.allSatisfy { $0.status == .todo }
-        && Curriculum.chapters.allSatisfy(isUnwritten)
+  /// A run of the workbook covers chapters that the learner hasn't reached, so it can, as long as
+  /// something has been written.
+  private func toleratesUnwrittenSteps(of chapter: Chapter) -> Bool {
+    selected.includesMostOfWorkbook && (chapter.number > 1 || !isWorkbookUnwritten)
   }
 
   /// Returns whether this is the first of a step's tests to report its failure.
   func claimFailure(of id: StepID) -> Bool { reportedFailures.insert(id).inserted }
 
-  /// Waits for all of a chapter's steps, if all were selected, and adds them to the report.
+  /// Waits for a chapter's selected steps, if that's most of them, and adds them to the report.
   @discardableResult func finish(chapter number: Int) async throws -> [StepResult] {
-    guard selection.includesAllSteps(of: number), let grading = gradings[number],
+    guard let grading = gradings[number], selected.includesMost(of: grading.chapter),
       let last = grading.chapter.steps.last
     else { return [] }
-    let results: [StepResult] = try await grading.results(through: last)
-    if scoreboards[number] == nil { record(.graded(results), for: grading.chapter) }
+    let results: [StepResult] = try await grading.results(
+      of: selected.steps(of: grading.chapter), through: last)
+    guard report.scoreboards[number] == nil else { return results }
+    var shown: [StepResult] = results
+    // The report on part of a chapter would take an unwritten optional step for the next one.
+    if !selected.includesAll(of: grading.chapter), !results.passingSteps.isEmpty {
+      shown.removeAll { $0.status == .todo && $0.isComplete }
+    }
+    record(.graded(shown), for: grading.chapter)
     return results
   }
 
-  /// Grades a step that a filter selects, and returns the results of all such steps so far.
+  /// Grades a step by itself, and returns the results of all such steps so far.
   private func gradeOnly(_ step: Step, with grading: ChapterGrading) async throws -> [StepResult] {
     let new: StepResult = try await grading.result(ofOnly: step)
-    let known: [StepResult] = scoreboards[step.id.chapter]?.result.stepResults ?? []
+    let known: [StepResult] = report.scoreboards[step.id.chapter]?.result.stepResults ?? []
     guard !known.contains(new) else { return known }
     let results: [StepResult] = (known + [new]).sorted { $0.step.id < $1.step.id }
-    let isPartial: Bool = results.count < grading.chapter.steps.count
-    record(.graded(results), for: grading.chapter, isSingleStep: isPartial)
+    record(.graded(results), for: grading.chapter)
     return results
+  }
+
+  /// Adds an error that kept a step from being graded to the report.
+  func record(_ error: any Error, inChapter number: Int) {
+    report.errors.append("Chapter \(number) couldn't be graded. \(error)")
+    report.publish(for: selected)
   }
 
   private func find(_ id: StepID) throws -> (Step, Chapter) {
@@ -157,7 +182,7 @@ actor Gradebook {
   /// Returns the chapter's grading, or records why it can't be graded and returns nil.
   private func grading(of chapter: Chapter) throws -> ChapterGrading? {
     if let grading = gradings[chapter.number] { return grading }
-    if case .problem = scoreboards[chapter.number]?.result { return nil }
+    if case .problem = report.scoreboards[chapter.number]?.result { return nil }
     if Self.target == .learner,
       let problem = ChapterProblem.findIncludingUnreadable(in: chapter, context: context)
     {
@@ -168,28 +193,14 @@ actor Gradebook {
     return gradings[chapter.number]
   }
 
-  private func record(_ result: ChapterResult, for chapter: Chapter, isSingleStep: Bool = false) {
+  private func record(_ result: ChapterResult, for chapter: Chapter) {
     let isLearner = Self.target == .learner
-    scoreboards[chapter.number] = ChapterScoreboard(
-      chapter: chapter, result: result, style: context.console.style, isSingleStep: isSingleStep,
+    report.scoreboards[chapter.number] = ChapterScoreboard(
+      chapter: chapter, result: result, style: context.console.style,
+      isSingleStep: !selected.includesAll(of: chapter),
       carriedFiles: isLearner ? context.carriedFiles(of: chapter, skipsUntouched: true) : [],
       legacyNames: isLearner ? LegacyNames(chapter, context: context) : nil)
-    ClosingReport.setStepReport(report)
-  }
-
-  private var report: [String] {
-    let all = scoreboards.values.sorted { $0.chapter.number < $1.chapter.number }
-    let style = context.console.style
-    guard Self.target == .learner else {
-      let lines = all.flatMap { all.count > 1 && $0.isDone ? [$0.summary] : $0.lines }
-      let command = Suggestion(
-        "check \(all.first?.chapter.number ?? 1)", "test your own code", running: .own)
-      return [""] + lines + [""] + style.advice("That was the solution.", commands: [command])
-    }
-    guard selection.isWholeWorkbook else {
-      return all.flatMap { [""] + $0.lines + [""] + $0.nextSteps }
-    }
-    return [""] + all.lines(style: style)
+    report.publish(for: selected)
   }
 
   /// Returns whether the learner has written none of the chapter's steps.

@@ -15,9 +15,10 @@ package final class SimulatedRun: Sendable {
   package let simulation: Simulation
   package let clusters: Locked<[any SimulatedSystem]> = Locked([])
 
-  init(seed: UInt64) {
+  /// - Parameter isTrial: Whether to allow only as many jobs as a grader's run gets.
+  init(seed: UInt64, isTrial: Bool) {
     self.seed = seed
-    let limits = SimulationLimits.grading(maxSteps: 5_000_000)
+    let limits: SimulationLimits = isTrial ? .grading : .grading(maxSteps: 5_000_000)
     simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: limits)
   }
 

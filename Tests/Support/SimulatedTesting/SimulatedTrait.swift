@@ -12,7 +12,6 @@ public struct SimulatedTrait: TestTrait, SuiteTrait, TestScoping {
     guard ChildRun.current == nil else { return }
     try await test.skip(if: !TestProcess.isSupported, TestProcess.UnsupportedHost.advice)
     guard !test.isSuite else { return }
-    // A step's number is a regular expression too, so it can match this test by accident.
     try await test.skip(if: !TestSelection.current.includes(testID: "\(test.id)"), "not selected")
     // Only now can a test be skipped, and an xUnit file counts a canceled test as passed.
     if await canStartEarly(test), let blockage = try? await IsolatedTest.shared(test).blockage() {

@@ -14,7 +14,13 @@ package enum ClosingReport {
   /// Arranges for the report to be printed when the process exits.
   package static func install() { _ = installed }
 
-  package static func setStepReport(_ lines: [String]) { own.withLock { $0.stepReport = lines } }
+  /// - Parameter showsBug: Whether the lines show a step that fails, and isn't just unwritten.
+  package static func setStepReport(_ lines: [String], showsBug: Bool = false) {
+    own.withLock { record in
+      record.stepReport = lines
+      record.showsBug = showsBug
+    }
+  }
 
   package static func noteFailedStep() { own.withLock { $0.hasFailedStep = true } }
 
@@ -35,12 +41,16 @@ package enum ClosingReport {
   /// - Parameter status: The process's exit code, which macOS doesn't reveal.
   private static func processWillExit(status: Int32?) {
     let arguments = CommandLine.arguments
+    guard !arguments.contains("--list-tests") else { return }
     let isSwiftTesting = arguments.contains("--testing-library")
     let file = StepLauncher.products(anchor: Anchor.self).appending(path: "last-test-run.json")
     let process = [arguments[0], "\(isSwiftTesting)"] + arguments.values(ofOption: bundleOption)
     var record = RunRecord.continuing(file, command: parentID, process: process.joined())
     let own = own.value
-    if !own.stepReport.isEmpty { record.stepReport = own.stepReport }
+    if !own.stepReport.isEmpty {
+      record.stepReport = own.stepReport
+      record.showsBug = own.showsBug
+    }
     record.hasFailedStep = record.hasFailedStep || own.hasFailedStep
     record.failedExperiments += own.failedExperiments
     record.hasFailed = record.hasFailed || status == EXIT_FAILURE
@@ -50,8 +60,9 @@ package enum ClosingReport {
     // XCTest runs first, so it leaves the report to Swift Testing.
     guard isSwiftTesting || status == nil else { return }
     // With a process for each chapter, repeat the long report only in the last.
+    let selection: TestSelection = .current
     let showsSteps =
-      !own.stepReport.isEmpty || !TestSelection.current.isWholeWorkbook
+      !own.stepReport.isEmpty || selection.hasFilter || selection.chapter != nil
       || record.processCount > Curriculum.chapters.count
     let steps = showsSteps ? record.stepReport : []
     var notes = record.failureLines
@@ -59,10 +70,11 @@ package enum ClosingReport {
     if status == nil, !steps.isEmpty, TestSources.hasUnsimulatedTests {
       notes.append("This leaves out your tests that aren't simulated. Their results are above.")
     }
+    if !notes.isEmpty { notes.insert("", at: 0) }
+    // A step's bug usually breaks the experiments too, so it gets the last screen.
+    let lines: [String] = record.showsBug ? notes + steps : steps + notes
     // Use Swift Testing's stream, or SwiftPM may show the two in either order.
-    for line in steps + (notes.isEmpty ? [] : [""] + notes) {
-      Terminal.standardError.write(line + "\n")
-    }
+    for line in lines { Terminal.standardError.write(line + "\n") }
   }
 
   /// The option that names the test bundle on macOS, where every target has the same executable.

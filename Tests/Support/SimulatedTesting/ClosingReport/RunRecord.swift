@@ -11,6 +11,8 @@ struct RunRecord: Codable, Sendable {
   private var processes: [String] = []
   /// The report on the steps, in the form that `check` uses.
   var stepReport: [String] = []
+  /// Whether that report shows a step that fails, and isn't just unwritten.
+  var showsBug: Bool = false
   var hasFailedStep: Bool = false
   var failedExperiments: [String] = []
   /// Whether a process has exited with a failure.

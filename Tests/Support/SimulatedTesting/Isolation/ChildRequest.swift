@@ -14,6 +14,8 @@ struct ChildRequest: Codable, Sendable {
   /// The position of the case to run, or nil to list the cases instead.
   let caseIndex: Int?
   let runsOnlyFirstSeed: Bool
+  /// Whether each run gets only as many jobs as a grader's does.
+  let isTrial: Bool
   /// A compiled submission for `underTest` to use instead of the learner's code.
   let plugin: URL?
   let folder: URL

@@ -60,7 +60,7 @@ package final class ChildRun: Sendable {
   @MainActor private func simulate(seed: Int, _ body: @escaping Body) {
     update { $0.seed = seed }
     markOutput(ofSeed: seed)
-    let run = SimulatedRun(seed: UInt64(truncatingIfNeeded: seed))
+    let run = SimulatedRun(seed: UInt64(truncatingIfNeeded: seed), isTrial: request.isTrial)
     SimulatedRun.active.withLock { $0 = run }
     defer { SimulatedRun.active.withLock { $0 = nil } }
     do {
@@ -69,6 +69,7 @@ package final class ChildRun: Sendable {
         conclude(run)
       }
     } catch {
+      if case SimulationError.stepLimitExceeded = error { update { $0.reachedJobLimit = true } }
       record(Test.current?.mayUseExitTest == true ? RunFailure.exitTest(causing: error) : error)
       conclude(run)
     }

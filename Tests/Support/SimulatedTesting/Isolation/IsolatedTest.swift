@@ -9,6 +9,8 @@ actor IsolatedTest {
   private var cases: CaseList?
   /// The results that `blockage` found, by position, which needn't be found again.
   private var earlyReports: [Int: TestReport] = [:]
+  /// Whether the test has turned out to need more jobs than a trial allows.
+  private var isLong: Bool = false
 
   private init(_ test: Test) { self.test = test }
 
@@ -24,7 +26,7 @@ actor IsolatedTest {
   func blockage() async throws -> String? {
     var reason: String?
     for index in try await listedCases().indices {
-      let report = try await TestProcess(test).run(case: index, onlyFirstSeed: true)
+      let report = try await run(case: index, onlyFirstSeed: true)
       if test.seeds.count == 1 || !report.failures.isEmpty { earlyReports[index] = report }
       guard let blockage = report.blockage else { return nil }
       report.printOutput(from: test.quotedName)
@@ -38,7 +40,22 @@ actor IsolatedTest {
     _ = try await listedCases()
     guard let index = cases?.claim(testCase.label) else { throw RunFailure.changingArguments }
     if let report = earlyReports.removeValue(forKey: index) { return report }
-    return try await TestProcess(test).run(case: index)
+    return try await run(case: index, onlyFirstSeed: false)
+  }
+
+  /// Runs a case with a low limit on jobs, and again with the full limit if it needs that.
+  ///
+  /// A loop that awaits takes many seconds to reach the full limit, and no lower one can tell it
+  /// from a long experiment. But the graders of the steps that it runs can.
+  private func run(case index: Int, onlyFirstSeed: Bool) async throws -> TestReport {
+    let process = TestProcess(test)
+    if !isLong {
+      let trial = try await process.run(case: index, onlyFirstSeed: onlyFirstSeed, isTrial: true)
+      guard trial.reachedJobLimit else { return trial }
+      if await test.runsStepThatHangs() { return trial }
+      isLong = true
+    }
+    return try await process.run(case: index, onlyFirstSeed: onlyFirstSeed)
   }
 
   private func listedCases() async throws -> CaseList {

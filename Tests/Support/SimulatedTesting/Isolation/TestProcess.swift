@@ -34,10 +34,12 @@ package struct TestProcess: Sendable {
   }
 
   /// Runs the case at this position, or lists the cases if `index` is nil.
-  package func run(case index: Int? = 0, onlyFirstSeed: Bool = false) async throws -> TestReport {
+  package func run(case index: Int? = 0, onlyFirstSeed: Bool = false, isTrial: Bool = false)
+    async throws -> TestReport
+  {
     let request = ChildRequest(
-      testID: "\(test.id)", caseIndex: index, runsOnlyFirstSeed: onlyFirstSeed, plugin: plugin,
-      folder: URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID())"))
+      testID: "\(test.id)", caseIndex: index, runsOnlyFirstSeed: onlyFirstSeed, isTrial: isTrial,
+      plugin: plugin, folder: URL.temporaryDirectory.appendingPathComponent("workbook-\(UUID())"))
     try FileManager.default.createDirectory(
       at: request.attachmentsFolder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: request.folder) }
@@ -57,17 +59,33 @@ package struct TestProcess: Sendable {
     var lines = CapturedOutput.unmarked(log.components(separatedBy: "\n"), keepingForwarded: true)
     if lines.last == "" { lines.removeLast() }
     if !report.isFinished, report.unimplementedStep == nil {
-      report.issues.append(crash(in: log, status: status))
+      let crash: CrashLog = crash(in: log, status: status)
+      report.issues.append(issue(for: crash))
+      if crash.exceededLimit == .simulationSteps { report.reachedJobLimit = true }
       lines = CrashLog.printedLines(in: Data(lines.joined(separator: "\n").utf8))
     }
     report.output = SeedMarker.output(in: lines, onlyLastSeed: !report.failures.isEmpty)
     return report
   }
 
-  private func relaunch(_ request: ChildRequest) async throws -> ProcessExit {
-    // Keep the arguments that load the tests, but not those that select tests or write results.
-    let inherited = zip(CommandLine.arguments, CommandLine.arguments.dropFirst())
+  /// Returns the ID of every test in this executable, whatever the command's filters.
+  package static func listTests() async throws -> [String] {
+    // The higher verbosity adds each test's position, which is part of its ID.
+    let child = ChildProcess(
+      executable: URL(fileURLWithPath: CommandLine.arguments[0]),
+      arguments: loadingArguments + ["--list-tests", "--verbosity", "1"],
+      environment: StepLauncher.environment)
+    return try await child.output(timeout: StepLauncher.timeout).lines
+  }
+
+  /// The arguments that load the tests, without those that select tests or write results.
+  private static var loadingArguments: [String] {
+    zip(CommandLine.arguments, CommandLine.arguments.dropFirst())
       .filter { option, _ in ["--test-bundle-path", "--testing-library"].contains(option) }
+      .flatMap { [$0, $1] }
+  }
+
+  private func relaunch(_ request: ChildRequest) async throws -> ProcessExit {
     let options: [(String, String)] = [
       ("--filter", request.filter), ("--verbosity", "\(Int.min)"),
       ("--event-stream-output-path", request.eventsFile.path),
@@ -78,16 +96,19 @@ package struct TestProcess: Sendable {
     environment[ChildRequest.variable] = try request.json
     let child = ChildProcess(
       executable: URL(fileURLWithPath: CommandLine.arguments[0]),
-      arguments: (inherited + options).flatMap { [$0, $1] }, environment: environment)
+      arguments: Self.loadingArguments + options.flatMap { [$0, $1] }, environment: environment)
     return try await child.run(
       output: FileHandle(forWritingTo: request.logFile), timeout: StepLauncher.timeout)
   }
 
-  private func crash(in log: String, status: ProcessExit) -> TestReport.Issue {
+  private func crash(in log: String, status: ProcessExit) -> CrashLog {
     let signal: Int32? = if case .signaled(let number) = status { number } else { nil }
     // Without a backtrace, which a Mac may not provide, the error message names a file.
     let paths = TargetFiles(in: StepLauncher.root.appending(path: "Chapters"), path: "Chapters")
-    let crash = CrashLog(log, signal: signal, paths: paths.swiftFiles, testPaths: testPaths)
+    return CrashLog(log, signal: signal, paths: paths.swiftFiles, testPaths: testPaths)
+  }
+
+  private func issue(for crash: CrashLog) -> TestReport.Issue {
     let position = crash.position.map { " at \($0)" } ?? ""
     let text =
       if let reason = crash.exceededLimit?.hangReason {

@@ -29,6 +29,8 @@ package struct TestReport: Codable, Sendable {
   package var unimplementedStep: String?
   /// The file name and line of that `todo`.
   var todoPosition: String = ""
+  /// Whether a run was stopped because it used up its jobs.
+  var reachedJobLimit: Bool = false
   /// The reason that the test gave for canceling itself, if it did.
   var cancellation: String?
   /// The events that led to the first failure, and the servers' states, if there's a cluster.
