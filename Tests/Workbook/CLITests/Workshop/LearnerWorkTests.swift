@@ -70,7 +70,7 @@ import Testing
     #expect(workbook.errors.text.collapsingWhitespace.ranges(of: warning).count == 2)
     #expect(!workbook.output.text.contains("secondTry"))
     #expect(await workbook.run("diff 4 --of \(folder)/\(used)") == 0)
-    #expect(workbook.errors.text.ranges(of: "Warning: Using `").count == 2)
+    #expect(workbook.errors.text.collapsingWhitespace.ranges(of: "Warning: Using `").count == 2)
   }
 
   @Test func `a step's diff mentions a second answer in the chapter's folder`() async throws {
