@@ -34,7 +34,8 @@ struct CompileDiagnoser {
       return .doesNotCompile(explained)
     }
     cause.diagnostic = errors.first { $0.position == cause.position } ?? explained[0].diagnostic
-    return .doesNotCompile([cause] + explained.filter { $0.position != cause.position })
+    let rest: [CompileError] = explained.filter { $0.position != cause.position }
+    return .doesNotCompile([cause.addingOthers(from: errors)] + rest)
   }
 
   /// Finds a bad paste or deletion. These cause errors that look like something else.

@@ -38,11 +38,11 @@ struct CompileErrorAnalyzer {
     let found =
       braceErrors(diagnostics) + explained(syntaxErrors) + mismatchedRequirements
       + explained(otherErrors) + missingRequirements + explained(symptoms).map(blamingState)
-    // Keep one compiler error per line. A call without `try await` produces two, for example.
+    // Each line gets one entry, which carries the line's other errors.
     let distinct = found.filter { error in
       error.excerpt == nil && error.explanation == nil || seen.insert(error.position).inserted
     }
-    return accountingForEditions(distinct)
+    return accountingForEditions(distinct.map { $0.addingOthers(from: diagnostics) })
   }
 
   private var unchangedProvidedFiles: [String] {

@@ -88,9 +88,11 @@ extension DiagnosticExplainer {
   }
 
   var awaitAdvice: String? {
-    let isInSequenceMethod =
-      !lineWords.isDisjoint(with: Self.sequenceMethods)
-      && (enclosingClosures.first.map { !Set($0).isDisjoint(with: Self.sequenceMethods) } ?? true)
+    // Words such as `first` and `min` are common names too, so only a closure's method counts.
+    let closureStart: [String] = nextToken == "{" ? precedingTokens : enclosingClosures.first ?? []
+    let isInSequenceMethod: Bool = zip(closureStart, closureStart.dropFirst()).contains {
+      $0 == "." && Self.sequenceMethods.contains($1)
+    }
     let loopAdvice =
       "This method doesn't accept an `async` closure. Use a loop instead: `for … in … { … }`."
     if mentions("is 'async' but is not marked with 'await'") {

@@ -4,38 +4,28 @@ internal import SwiftSource
 
 /// Explanations for unknown names and for syntax borrowed from other languages.
 extension DiagnosticExplainer {
-  /// The Swift equivalents of keywords from Python, Go, JavaScript, Java, Kotlin, and Rust.
+  /// The Swift equivalents of keywords from Python, JavaScript, and Kotlin.
   private static let keywordEquivalents = [
     "None": "nil", "null": "nil", "undefined": "nil", "True": "true", "False": "false",
-    "this": "self", "const": "let", "val": "let", "final": "let", "raise": "throw",
-    "except": "catch", "elif": "else if", "match": "switch", "def": "func", "function": "func",
-    "fn": "func", "fun": "func",
+    "this": "self", "const": "let", "elif": "else if", "def": "func", "fun": "func",
   ]
 
   /// Advice for other languages' keywords and built-ins, including those in `keywordEquivalents`.
+  ///
+  /// Don't add a word that an answer might use as a name, such as `match`, `range` or `sum`.
   private static let foreignKeywords: [String: String] = [
     "and": "Swift uses `&&` instead of `and`.", "or": "Swift uses `||` instead of `or`.",
     "not": "Swift uses `!` instead of `not`.", "mut": "Swift uses `var` instead of `let mut`.",
-    "new": "Swift has no `new`. Call the initializer directly: `Name()`.",
-    "del": "To remove a key from a dictionary, write `values[key] = nil`.",
-    "len": "Use `count` to get a collection's length: `names.count`.",
-    "range": "Write a range as `0..<count`, or as `1...count` to include the upper bound.",
     "enumerate": "Write `names.enumerated()`.", "lambda": "Swift's closure syntax is `{ x in … }`.",
-    "float": "Write `Double(…)`.", "str": "Write `String(…)`.", "int": "Write `Int(…)`.",
+    "float": "Write `Double(…)`.",
     "Math": "`min(a, b)` and `max(a, b)` are global functions in Swift.",
     "console": "Write `print(…)`.", "fmt": "Write `print(…)`.", "println": "Write `print(…)`.",
     "System": "Write `print(…)`.",
-    "yield": "Send a value to the stream with `continuation.yield(…)`.",
-    "go": "To run code concurrently, add a child task to a task group: `group.addTask { … }`.",
-    "sum": "To sum an array, write `numbers.reduce(0, +)`.",
-    "gather": "To await several calls concurrently, use `async let` or a task group.",
-    "Promise": "To await several calls concurrently, use `async let` or a task group.",
   ].merging(keywordEquivalents.mapValues { "The Swift equivalent is `\($0)`." }) { $1 }
 
-  /// The keywords that can explain a syntax error. The others are also common names, or typos.
+  /// The keywords that can explain a syntax error. The others are also typos.
   private static let unmistakableKeywords: Set<String> = [
-    "and", "not", "mut", "lambda", "const", "raise", "except", "elif", "def", "function", "fn",
-    "fun", "del", "yield",
+    "and", "not", "mut", "lambda", "const", "elif", "def", "fun",
   ]
 
   private var isUnexpectedToken: Bool { message.hasPrefix("expected ") }
@@ -70,8 +60,8 @@ extension DiagnosticExplainer {
     }
     guard isUnknownName, let name = quotedNames.first else { return nil }
     if let advice = Self.foreignKeywords[name] { return advice }
-    if name == "=>" { return "Swift's closure syntax is `{ x in … }`." }
-    if ["follower", "candidate"].contains(name), precedingTokens.last == "=" {
+    let operand: String? = precedingTokens.last { $0 != "=" && $0 != "!" }
+    if ["follower", "candidate"].contains(name), operand == "role" {
       return "Enum cases need a leading dot: `.\(name)`."
     }
     if ["Date", "ContinuousClock"].contains(name) {
@@ -161,7 +151,7 @@ extension DiagnosticExplainer {
   private static let foreignMembers: [String: String] = [
     "length": "count", "size": "count", "len": "count", "push": "append(…)", "clear": "removeAll()",
     "shift": "removeFirst()", "includes": "contains(…)", "has": "contains(…)",
-    "indexOf": "firstIndex(of: …)", "index": "firstIndex(of: …)", "toString": "description",
+    "indexOf": "firstIndex(of: …)", "toString": "description",
     "some": "contains { … }", "every": "allSatisfy { … }",
   ]
 
@@ -198,20 +188,23 @@ extension DiagnosticExplainer {
     if mentions("'continue' is only allowed") || mentions("'break' is only allowed") {
       return "A closure can't control the loop around it. Use `return` to exit the closure."
     }
-    if mentions("get-only"), lineContains("log") {
+    if mentions("get-only"), assignmentTarget == "log" {
       return "Modify the log with `append(…)` and `truncate(after: …)`."
-    }
-    if mentions("get-only"), lineContains("votes") {
-      return "`votes` is a set. Use `votes.insert(…)`."
     }
     if mentions("function is unused") { return "Add `()` to call the function." }
     return nil
   }
 
+  /// The first name in the statement that has the error.
+  private var assignmentTarget: String? {
+    let statement: [String] = precedingTokens.reversed().prefix { $0 != "{" && $0 != ";" }
+    return (statement.reversed() + [nextToken]).first { $0 != "self" && $0 != "." }
+  }
+
   private func dictionaryAdvice(_ member: String) -> String? {
     switch member {
     case "get", "getOrDefault": "Look up a key with a subscript: `values[key]`."
-    case "items", "entries": "Write `for (key, value) in values { … }`."
+    case "items": "Write `for (key, value) in values { … }`."
     case "has", "containsKey", "includes": "Write `values[key] != nil`."
     case "append", "add", "put", "set", "insert", "push": "Write `values[key] = …`."
     default: Self.foreignMembers[member].map { "Write `\($0)`." }
@@ -236,9 +229,6 @@ extension DiagnosticExplainer {
     }
     if mentions("used before being initialized") {
       return "Give the variable an initial value where you declare it, such as `= []` or `= 0`."
-    }
-    if mentions("cannot convert", "closure result type"), line.contains("sum(") {
-      return Self.foreignKeywords["sum"]
     }
     if mentions("closure captures", "before it is declared") {
       return "`\(quotedNames.first ?? "It")` is declared later in the function. Move this code "

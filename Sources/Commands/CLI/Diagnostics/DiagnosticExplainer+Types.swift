@@ -92,6 +92,9 @@ extension DiagnosticExplainer {
   }
 
   var conversionAdvice: String? {
+    if nextToken == "{", precedingTokens.last == "=", quotedNames.contains(where: isSet) {
+      return "Braces make a closure. A set literal has square brackets: `[a, b]`."
+    }
     let metatype = quotedNames.first { $0.hasSuffix(".Type") }
     if let type = metatype?.split(separator: ".").dropLast().last, type.hasSuffix("Error") {
       return "`\(type)` is a type. Write `\(type)()` to create an instance."
@@ -119,6 +122,8 @@ extension DiagnosticExplainer {
     return collectionConversionAdvice(from, to) ?? valueConversionAdvice(from, to)
   }
 
+  private func isSet(_ type: String) -> Bool { type.hasPrefix("Set<") }
+
   private func collectionConversionAdvice(_ from: String, _ to: String) -> String? {
     if from.hasPrefix("ArraySlice<") {
       if to.hasPrefix("[") {
@@ -145,7 +150,6 @@ extension DiagnosticExplainer {
     if from.hasPrefix("[("), to == "[String]" {
       return "This is an array of tuples. Use `.map { $0.1 }` to get the second element of each."
     }
-    if to.hasPrefix("Set<") { return Self.setAdvice }
     return to.hasPrefix("ClosedRange<") ? "Write a closed range with three dots: `1...9`." : nil
   }
 
@@ -180,8 +184,6 @@ extension DiagnosticExplainer {
     return involvesDictionaryElement ? Self.dictionaryElementAdvice : nil
   }
 
-  private static let setAdvice =
-    "This is a set. Use `insert(…)` to add an element and `count` to get its size."
   private static let dictionaryElementAdvice =
     "Each element of a dictionary is a tuple with a `key` and a `value`."
 
@@ -192,7 +194,7 @@ extension DiagnosticExplainer {
     if involvesDictionaryElement { return Self.dictionaryElementAdvice }
     // For `votes += 1`, the compiler assumes that a term or a log index was intended.
     if mentions("cannot be applied", "'Set<", "'Int'") || mentions("'Set<", "'Ordinal'") {
-      return Self.setAdvice
+      return "This is a set. Use `insert(…)` to add an element and `count` to get its size."
     }
     if mentions("any Account"),
       mentions("cannot be applied to two") || mentions("an instance of a class")
@@ -232,16 +234,15 @@ extension DiagnosticExplainer {
         ? "The dictionary may not contain this key. Provide a default: `\(name)[…, default: []]`."
         : nil
     }
-    if lineContains("sort") { return "`sort` works in place. Use `sorted` to get a sorted copy." }
-    if chapter == 7, isDeclared(name, with: "let"), !mentions("mutating member") {
+    if nextToken == "sort" { return "`sort` works in place. Use `sorted` to get a sorted copy." }
+    if chapter == 7, isDeclared(name, with: "let"), !mentions("mutating member"),
+      line.contains("\(name).")
+    {
       return "Reading a value from a dictionary gives you a copy. Modify it in place: "
         + "`sessions[clientID]?.responses[number] = …`."
     }
-    if isDeclared(name, with: "let") {
-      return "A `let` constant can't change. Declare it as `var \(name)`."
-    }
-    return mentions("cannot assign to property")
-      ? "`\(name)` is immutable. Create a new value with a different `\(name)`."
-      : "`\(name)` is a constant. Make a mutable copy first: `var copy = \(name)`."
+    // Assigning to a parameter is as likely to be an assignment that's the wrong way around.
+    guard isDeclared(name, with: "let") else { return nil }
+    return "A `let` constant can't change. Declare it as `var \(name)`."
   }
 }

@@ -72,7 +72,7 @@ struct ShadowingType {
   func deleted(from code: Submission) -> Submission {
     let start: Int = declaration.firstToken.bytes.lowerBound
     var result: Submission = code
-    result.delete(start..<(declaration.tokens.last?.bytes.upperBound ?? start), in: path)
+    result.delete(start..<(declaration.tokens.byteRange?.upperBound ?? start), in: path)
     return result
   }
 

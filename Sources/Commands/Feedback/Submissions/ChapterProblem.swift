@@ -185,7 +185,7 @@ package enum ChapterProblem: Error, Hashable, Sendable {
 
   /// Returns the lines to show below the chapter's heading.
   ///
-  /// Only the first compile error is included, because fixing it often fixes the others.
+  /// Only the first line with compile errors is included, because fixing it often fixes the others.
   package func lines(for chapter: Chapter, style: TextStyle) -> [String] {
     guard case .doesNotCompile(let errors) = self, let error = errors.first else {
       return style.wrapped(message(for: chapter, style: style), indent: 2)
@@ -200,8 +200,15 @@ package enum ChapterProblem: Error, Hashable, Sendable {
     if let quotation = error.quotation(style: style) {
       lines += style.wrapped(quotation, indent: 4)
     }
-    if errors.count > 1 {
-      let others = errors.count == 2 ? "1 more error" : "\(errors.count - 1) more errors"
+    // A line of pasted prose has an error for every word, and the diagnosis explains them all.
+    let shown: [String] = error.isCompilersOwn ? error.otherMessages : []
+    if !shown.isEmpty { lines.append("    Also on this line:") }
+    for message in shown {
+      lines += style.wrapped(message.escapingControlCharacters, indent: 6, hanging: 8)
+    }
+    let count: Int = errors.map { 1 + $0.otherMessages.count }.reduce(0, +) - 1 - shown.count
+    if count > 0 {
+      let others: String = count == 1 ? "1 more error" : "\(count) more errors"
       lines += style.wrapped("… and \(others), which may be caused by this one.", indent: 4)
     }
     return lines

@@ -1,4 +1,5 @@
 package import Grading
+internal import Platform
 
 /// A compile error as it's shown to the learner. It always includes the compiler's own words.
 package struct CompileError: Hashable, Sendable {
@@ -10,6 +11,8 @@ package struct CompileError: Hashable, Sendable {
   package var explanation: String?
   /// The compiler's error. `message` either repeats it, or is the workbook's own diagnosis.
   package var diagnostic: Diagnostic?
+  /// The compiler's other errors on the same line, each with its label.
+  package var otherMessages: [String] = []
   /// The file that has the cause, if the error is reported in another one.
   package var fileToFix: String?
   /// What to do next, if it isn't to edit a file until it compiles.
@@ -26,9 +29,19 @@ package struct CompileError: Hashable, Sendable {
     self.diagnostic = diagnostic
   }
 
+  /// Whether `message` is the compiler's, and not the workbook's own diagnosis.
+  var isCompilersOwn: Bool { message == diagnostic?.labeledMessage }
+
+  /// Returns this error, along with those of the compiler's on its line that it doesn't quote.
+  package func addingOthers(from errors: [Diagnostic]) -> CompileError {
+    var error: CompileError = self
+    error.otherMessages = errors.filter { $0.position == position }.map(\.labeledMessage).unique
+      .filter { $0 != diagnostic?.labeledMessage }
+    return error
+  }
+
   /// Returns a sentence with the compiler's error, or nil if `message` already is that error.
   func quotation(style: TextStyle) -> String? {
-    guard let diagnostic, message != diagnostic.labeledMessage else { return nil }
-    return diagnostic.quotation(style: style)
+    isCompilersOwn ? nil : diagnostic?.quotation(style: style)
   }
 }

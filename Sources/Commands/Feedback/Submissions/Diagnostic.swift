@@ -22,6 +22,9 @@ package struct Diagnostic: Hashable, Sendable {
   package var headline: String { "\(file):\(line):\(column): \(labeledMessage)" }
   package var labeledMessage: String { "\(kind.rawValue): \(message)" }
 
+  /// Whether it's about a generic parameter, which any other mistake on its line can cause.
+  fileprivate var isInferenceFailure: Bool { message.hasSuffix("could not be inferred") }
+
   /// Returns the compiler's own words, to go beside a diagnosis of the workbook's.
   func quotation(style: TextStyle) -> String {
     let place: String =
@@ -41,7 +44,15 @@ package struct BuildLog: Error, Hashable {
   private(set) var diagnostics: [Diagnostic]
   package let lines: [String]
 
-  package var errors: [Diagnostic] { diagnostics.filter { $0.kind == .error } }
+  /// The errors, line by line in order of appearance, with each line's most specific ones first.
+  package var errors: [Diagnostic] {
+    let all: [Diagnostic] = diagnostics.filter { $0.kind == .error }
+    let lines: [SourcePosition: [Diagnostic]] = Dictionary(grouping: all, by: \.position)
+    return all.map(\.position).unique.flatMap { position in
+      let errors: [Diagnostic] = lines[position, default: []]
+      return errors.filter { !$0.isInferenceFailure } + errors.filter(\.isInferenceFailure)
+    }
+  }
 
   /// Whether the compiler failed, but the build output contains none of its errors.
   package var isMissingErrors: Bool { errors.isEmpty && lines.contains("Failed frontend command:") }

@@ -95,6 +95,21 @@ import Testing
     }
   }
 
+  @Test(arguments: ["_ = Task.isCanceled", "try Task.checkCancelation()", "await Task.yeild()"])
+  func `every error on the first line is shown, and the others are counted`(_ typo: String)
+    async throws
+  {
+    let workbook = try makeWorkbook([
+      (tasks.statePath, "todo(\"1.3 Task groups\")", "\(typo); return []"),
+      (tasks.statePath, "todo(\"1.5 Yielding\")", "_ = (one, other, third); return 0"),
+    ])
+    defer { workbook.remove() }
+    let lines: [String] = try await errorLines(tasks, workbook)
+    #expect(lines[0].contains("has no member"))
+    #expect(lines.contains("error: generic parameter 'Success' could not be inferred"))
+    #expect(lines.last == "… and 3 more errors, which may be caused by this one.")
+  }
+
   @Test func `other errors come before missing requirements`() async throws {
     let workbook = try makeWorkbook([
       (tasks.statePath, "func readConcurrently", "func readTogether"),
