@@ -56,7 +56,7 @@ extension SourceFile {
   /// A body that's a single expression gets an explicit `return`.
   package func statements(of function: Function) -> [String] {
     let inside = function.tokens.dropFirst().dropLast()
-    guard let first = inside.first, let last = inside.last else { return [] }
+    guard let first = inside.first, let range = inside.byteRange else { return [] }
     var depth = 0
     let outermost = inside.map(\.text).filter { word in
       if ["{", "(", "["].contains(word) { depth += 1 }
@@ -70,7 +70,7 @@ extension SourceFile {
     let isExpression =
       ["if", "switch"].contains(first.text)
       ? !inside.contains { $0.text == "return" } : keywords.isDisjoint(with: outermost)
-    var lines = Self.lines(of: bytes[first.bytes.lowerBound..<last.bytes.upperBound])
+    var lines = Self.lines(of: bytes[range])
     if isExpression, function.result.joined().contains("->") { lines[0] = "return " + lines[0] }
     return lines
   }

@@ -18,6 +18,14 @@ public struct Token: Hashable, Sendable {
 }
 
 extension ArraySlice<Token> {
+  /// The bytes that these tokens span, or nil if there are none.
+  ///
+  /// They may not end with the last token, since a string comes before those that it interpolates.
+  package var byteRange: Range<Int>? {
+    guard let first, let end = map(\.bytes.upperBound).max() else { return nil }
+    return first.bytes.lowerBound..<end
+  }
+
   /// The code in a form that's the same however it's commented, indented, or wrapped.
   package var code: [String] {
     indices.compactMap { index in

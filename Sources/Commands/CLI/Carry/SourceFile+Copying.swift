@@ -60,7 +60,7 @@ extension SourceFile {
     let end: Int =
       endsLine
       ? offset(ofLine: declaration.lines.upperBound + 1) - 1
-      : declaration.tokens.map(\.bytes.upperBound).max() ?? start
+      : declaration.tokens.byteRange?.upperBound ?? start
     return (start..<end, startsLine ? "" : indentation(of: declaration))
   }
 }

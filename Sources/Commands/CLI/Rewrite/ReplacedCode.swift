@@ -92,7 +92,7 @@ struct ReplacedCode {
 extension SourceFile {
   fileprivate func comments(in declaration: Declaration) -> [String] {
     let start: Int = declaration.firstToken.bytes.lowerBound
-    let end: Int = declaration.tokens.last?.bytes.upperBound ?? start
+    let end: Int = declaration.tokens.byteRange?.upperBound ?? start
     guard commentRanges.contains(where: { $0.overlaps(start..<end) }) else { return [] }
     return zip(commentRanges, comments).filter { $0.0.overlaps(start..<end) }.map(\.1.trimmed)
   }

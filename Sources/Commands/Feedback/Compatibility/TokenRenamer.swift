@@ -261,8 +261,7 @@ struct TokenRenamer {
   }
 
   private func byteRange(of tokens: Range<Int>) -> Range<Int> {
-    let ranges = file.tokens[tokens].map(\.bytes)
-    return (ranges.first?.lowerBound ?? 0)..<(ranges.map(\.upperBound).max() ?? 0)
+    file.tokens[tokens].byteRange ?? 0..<0
   }
 
   /// Returns a comment with new names between its backticks.

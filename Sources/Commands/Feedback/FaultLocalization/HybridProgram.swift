@@ -46,8 +46,9 @@ struct HybridProgram: Sendable {
         return
       case .failure(let log):
         let files = hybrid.sourceFiles
-        let broken = log.errors.map {
-          files[$0.file]?.declaration(containingLine: $0.line - 1)?.key
+        let broken: [String?] = log.errors.map { error in
+          files[error.file]?.declarations.first { !$0.isType && $0.lines.contains(error.line - 1) }?
+            .key
         }
         let failed = traced.filter { broken.contains($0.declaration.key) }.map(\.key)
         guard !failed.isEmpty else { return nil }
@@ -125,6 +126,8 @@ struct HybridProgram: Sendable {
   }
 
   /// Returns the code that the bodies call. The trace is a mapped file, so it survives a crash.
+  ///
+  /// It names the module of `open`, which a learner's global could otherwise hide.
   private static func supportSource(count: Int) -> String {
     """
     import \(libc)
@@ -133,7 +136,8 @@ struct HybridProgram: Sendable {
       nonisolated(unsafe) static var callCount = 0
       nonisolated(unsafe) static let calls = getenv("WORKBOOK_CALLS").flatMap { path in
         let size = \(CallTrace.fileSize(functions: count))
-        let address = mmap(nil, size, PROT_READ | PROT_WRITE, MAP_SHARED, open(path, O_RDWR), 0)
+        let file = \(libc).open(path, O_RDWR)
+        let address = mmap(nil, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0)
         return Int(bitPattern: address) == -1 ? nil : address?.assumingMemoryBound(to: Int.self)
       }
       static let replaced = Set(
