@@ -17,6 +17,8 @@ struct WatchLoop: Sendable {
   /// The files that are being graded, or nil if their result is already on the screen.
   private let inProgress: Locked<Files?> = Locked(nil)
 
+  private var watcher: FileWatcher { context.watcher(for: selection.chapter) }
+
   private var saved: Files {
     Files(
       paths: context.files(of: selection.chapter).allPaths,
@@ -26,7 +28,7 @@ struct WatchLoop: Sendable {
   /// Runs until the task is canceled.
   func run() async {
     // Start watching first, so that an edit made during the first run isn't missed.
-    let changes: AsyncStream<Void> = context.watcher(for: selection.chapter).changes
+    let changes: AsyncStream<Void> = watcher.changes
     var grading: Task<Void, Never> = Task { await gradeLatestSave() }
     defer { grading.cancel() }
     for await _ in changes {
@@ -41,12 +43,15 @@ struct WatchLoop: Sendable {
 
   private func gradeLatestSave() async {
     while !Task.isCancelled {
+      let stamps: [String] = watcher.stamps
       let files: Files = saved
       inProgress.withLock { $0 = files }
       let content: WatchScreen.Content
       do { content = try await grade(files) } catch { content = .error("\(error)") }
       inProgress.withLock { $0 = nil }
-      if isCurrent(files) { return screen.show(content) }
+      // Even a save that changes nothing can break a build, or leave a file empty for a moment.
+      let isSuspect: Bool = !content.isGraded && watcher.stamps != stamps
+      if isCurrent(files), !isSuspect { return screen.show(content) }
     }
   }
 

@@ -10,6 +10,8 @@ final class WatchScreen: Sendable {
     /// A step has hung, and the others are still being graded.
     case hang(notice: String)
     case error(String)
+
+    var isGraded: Bool { if case .result(.graded, _, _) = self { true } else { false } }
   }
 
   private let selection: ChapterSelection

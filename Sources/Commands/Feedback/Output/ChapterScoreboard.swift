@@ -91,6 +91,7 @@ package struct ChapterScoreboard {
     while let first = rest.first {
       let group = rest.prefix {
         $0.status == first.status && !$0.isFailure && $0.notes.isEmpty && $0.measurement == nil
+          && isPassingSoFar($0) == isPassingSoFar(first)
       }
       rest = rest.dropFirst(max(1, group.count))
       guard group.count > 1, let last = group.last else {
@@ -99,9 +100,15 @@ package struct ChapterScoreboard {
       }
       let numbers = "\(first.step.number) to \(last.step.number)"
       let todoRow = "  \(style.dim("○")) \(numbers): not implemented yet"
-      rows.append(first.status == .passed ? "  \(style.success("✓")) \(numbers)" : todoRow)
+      let qualifier: String = isPassingSoFar(first) ? style.dim(", passing so far") : ""
+      let passedRow: String = "  \(style.success("✓")) \(numbers)\(qualifier)"
+      rows.append(first.status == .passed ? passedRow : todoRow)
     }
     return rows
+  }
+
+  private func isPassingSoFar(_ stepResult: StepResult) -> Bool {
+    if case .passingSoFar = stepResult.diagnosis { true } else { false }
   }
 
   /// A note on how to see a passing step's output, which the scoreboard omits.

@@ -97,14 +97,20 @@ public struct CrashLog: Sendable {
     return parts[0] == "Chapters" ? [linked, loaded] : [linked]
   }
 
-  /// Returns the last twelve lines before the runtime's own output begins.
+  /// The length at which a printed line is cut. Whatever shows the line may cut it shorter.
+  package static let maxLineLength: Int = 1_000
+
+  /// Returns the last twelve lines before the runtime's own output begins. "…" marks any cut.
   package static func printedLines(in output: Data) -> [String] {
     var end: Data = output.suffix(256 << 10)
     // A loop's output has thousands of lines, which are slow to examine.
     if let marker = end.range(of: Data(ExceededLimit.loop.marker.utf8)) {
       end = end[..<marker.lowerBound].suffix(4 << 10)
     }
-    let text = String(decoding: end, as: UTF8.self)
+    let newline: UInt8 = UInt8(ascii: "\n")
+    let startsMidLine: Bool =
+      end.startIndex > output.startIndex && output[end.startIndex - 1] != newline
+    let text: String = (startsMidLine ? "…" : "") + String(decoding: end, as: UTF8.self)
     let runtimePrefixes = [
       "*** ", "swift-runtime: ", "Thread ", "Fatal error", "watchdog: ", "Backtrace took", "💣",
       "SWIFT TASK", "_Concurrency/", "Swift/", "Crash: ", "Illegal instruction",
@@ -113,6 +119,9 @@ public struct CrashLog: Sendable {
     let lines = text.split(separator: "\n").prefix { line in
       !line.contains(trap) && !runtimePrefixes.contains { line.hasPrefix($0) }
     }
-    return lines.suffix(12).map { String($0.prefix(200)) }
+    return lines.suffix(12).map { line in
+      let start: Substring = line.prefix(maxLineLength)
+      return start.endIndex == line.endIndex ? String(line) : start + "…"
+    }
   }
 }

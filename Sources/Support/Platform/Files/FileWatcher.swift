@@ -32,5 +32,6 @@ public struct FileWatcher: Sendable {
     return changes
   }
 
-  private var stamps: [String] { files().map { FileStamp.stamp(forFile: $0.path) ?? $0.path } }
+  /// A value that changes with every save, even one that leaves the text as it was.
+  package var stamps: [String] { files().map { FileStamp.stamp(forFile: $0.path) ?? $0.path } }
 }

@@ -244,6 +244,27 @@ import Testing
       ])
   }
 
+  @Test func `a compact scoreboard says which steps pass only so far`() {
+    let next: Step = tasks.steps[4]
+    let partial: [StepResult] = tasks.steps[2...3].map {
+      StepResult(
+        step: $0, status: .passed,
+        diagnosis: .passingSoFar(needs: UnfinishedStep(next), through: next.id))
+    }
+    let scoreboard = ChapterScoreboard(
+      chapter: tasks, result: .graded(stepResults([.passed, .passed]) + partial), style: .plain,
+      isCompact: true)
+    #expect(scoreboard.lines.dropFirst() == ["  ✓ 1.1 to 1.2", "  ✓ 1.3 to 1.4, passing so far"])
+  }
+
+  @Test(arguments: [200, 201, 5_000, 300_000])
+  func `a printed line says so if it's cut`(length: Int) {
+    let printed: [String] = CrashLog.printedLines(in: Data(repeating: 0x78, count: length))
+    let stepResult = StepResult(step: tasks.steps[0], status: .passed, printedLines: printed)
+    #expect(ResultFormatter.lines(for: stepResult).last?.hasSuffix("x…") == (length > 200))
+    #expect(printed.last?.hasSuffix("…") == (length > CrashLog.maxLineLength))
+  }
+
   @Test func `the scoreboard shows a passing step's output or explains how to see it`() {
     let stepResult = StepResult(step: tasks.steps[0], status: .passed, printedLines: ["reading a"])
     func lines(isSingleStep: Bool) -> [String] {

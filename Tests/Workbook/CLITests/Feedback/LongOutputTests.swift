@@ -37,7 +37,7 @@ import Testing
     // Mixed noise can look like a stack frame, which gives its own path.
     if seed < Self.fragments.count { #expect(log.position?.file == Self.state) }
     let lines = CrashLog.printedLines(in: Data((noise(seed: seed) + " \nlast\n").utf8))
-    #expect(lines.last == "last" && lines.allSatisfy { $0.count <= 200 })
+    #expect(lines.last == "last" && lines.allSatisfy { $0.count <= CrashLog.maxLineLength + 1 })
   }
 
   @Test(arguments: 0..<fragments.count + 4) func `a compiler's error is found among any lines`(

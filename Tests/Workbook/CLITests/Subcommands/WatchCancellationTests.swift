@@ -45,6 +45,30 @@ import Testing
     #expect(workbook.list(".build/platform/debug/Submissions/work") == [])
   }
 
+  @Test func `an error isn't shown if saving the same text may have caused it`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try workbook.withProducts()
+    try workbook.replaceCompiler(
+      with: """
+        if [ $1 = -emit-library ] && [ ! -e \(workbook.url.path.shellQuoted)/go ]; then
+          \(gate(in: workbook))
+          echo '\(tasks.statePath):1:1: error: the file was modified during the build'; exit 1
+        fi
+        real "$@"
+        """)
+    try await ProgramBuilder(context).trial(for: tasks).save(nil)
+    let solution: String = try TestWorkbook.solution(of: tasks)
+    try workbook.write(solution, to: tasks.statePath)
+    let watch: Task<Int32, Never> = Task { await workbook.run("watch 1.1", in: context) }
+    defer { watch.cancel() }
+    try await waitUntil { workbook.exists("started") }
+    try workbook.write(solution, to: tasks.statePath)
+    try workbook.write("", to: "go")
+    try await waitUntil { workbook.output.text.contains("Watching ") }
+    #expect(workbook.output.text.contains("✓ 1.1") && !workbook.output.text.contains("modified"))
+  }
+
   @Test func `a build of the workbook outlasts a cancellation`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
