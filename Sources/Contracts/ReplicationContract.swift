@@ -59,8 +59,8 @@ public struct CommittedEntry: Hashable, Codable, Sendable {
   }
 }
 
-extension CommittedEntry: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension CommittedEntry: BuiltInDescribable {
+  public var builtInDescription: String {
     "CommittedEntry(index: \(index), term: \(term), command: \(command.compactDescription))"
   }
 }

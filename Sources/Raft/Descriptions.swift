@@ -1,97 +1,94 @@
 // What `print` shows. Swift's default uses reflection, which is slow and lists every entry or byte.
-//
-// These are debug descriptions, so that a learner can still add `CustomStringConvertible`, which
-// `print` prefers.
 
 // MARK: - Messages
 
-extension RequestVote: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension RequestVote: BuiltInDescribable {
+  public var builtInDescription: String {
     "RequestVote(term: \(term), candidateID: \(candidateID), lastLogIndex: \(lastLogIndex), "
       + "lastLogTerm: \(lastLogTerm))"
   }
 }
 
-extension RequestVote.Reply: CustomDebugStringConvertible {
-  public var debugDescription: String { "Reply(term: \(term), voteGranted: \(voteGranted))" }
+extension RequestVote.Reply: BuiltInDescribable {
+  public var builtInDescription: String { "Reply(term: \(term), voteGranted: \(voteGranted))" }
 }
 
-extension PreVote: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension PreVote: BuiltInDescribable {
+  public var builtInDescription: String {
     "PreVote(term: \(term), candidateID: \(candidateID), lastLogIndex: \(lastLogIndex), "
       + "lastLogTerm: \(lastLogTerm))"
   }
 }
 
-extension PreVote.Reply: CustomDebugStringConvertible {
-  public var debugDescription: String { "Reply(term: \(term), voteGranted: \(voteGranted))" }
+extension PreVote.Reply: BuiltInDescribable {
+  public var builtInDescription: String { "Reply(term: \(term), voteGranted: \(voteGranted))" }
 }
 
-extension AppendEntries: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension AppendEntries: BuiltInDescribable {
+  public var builtInDescription: String {
     "AppendEntries(term: \(term), leaderID: \(leaderID), prevLogIndex: \(prevLogIndex), "
       + "prevLogTerm: \(prevLogTerm), entries: \(entries.compactDescription), "
       + "leaderCommit: \(leaderCommit))"
   }
 }
 
-extension AppendEntries.Reply: CustomDebugStringConvertible {
-  public var debugDescription: String {
-    "Reply(term: \(term), success: \(success), conflict: \(conflict?.debugDescription ?? "nil"))"
+extension AppendEntries.Reply: BuiltInDescribable {
+  public var builtInDescription: String {
+    "Reply(term: \(term), success: \(success), conflict: \(conflict?.builtInDescription ?? "nil"))"
   }
 }
 
-extension AppendEntries.ConflictHint: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension AppendEntries.ConflictHint: BuiltInDescribable {
+  public var builtInDescription: String {
     "ConflictHint(term: \(term?.description ?? "nil"), firstIndex: \(firstIndex))"
   }
 }
 
-extension ReadIndex: CustomDebugStringConvertible {
-  public var debugDescription: String { "ReadIndex(term: \(term), followerID: \(followerID))" }
+extension ReadIndex: BuiltInDescribable {
+  public var builtInDescription: String { "ReadIndex(term: \(term), followerID: \(followerID))" }
 }
 
-extension ReadIndex.Reply: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension ReadIndex.Reply: BuiltInDescribable {
+  public var builtInDescription: String {
     "Reply(term: \(term), index: \(index?.description ?? "nil"))"
   }
 }
 
-extension InstallSnapshot: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension InstallSnapshot: BuiltInDescribable {
+  public var builtInDescription: String {
     "InstallSnapshot(term: \(term), leaderID: \(leaderID), snapshot: \(snapshot))"
   }
 }
 
-extension InstallSnapshot.Reply: CustomDebugStringConvertible {
-  public var debugDescription: String { "Reply(term: \(term))" }
+extension InstallSnapshot.Reply: BuiltInDescribable {
+  public var builtInDescription: String { "Reply(term: \(term))" }
 }
 
 // MARK: - State
 
-extension LogEntry: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension LogEntry: BuiltInDescribable {
+  public var builtInDescription: String {
     "LogEntry(term: \(term), command: \(command.compactDescription))"
   }
 }
 
-extension Log.Difference: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension Log.Difference: BuiltInDescribable {
+  public var builtInDescription: String {
     "Difference(lastCommonIndex: \(lastCommonIndex), appended: \(appended.compactDescription))"
   }
 }
 
-extension Snapshot: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension Snapshot: BuiltInDescribable {
+  public var builtInDescription: String {
     "Snapshot(lastIncludedIndex: \(lastIncludedIndex), lastIncludedTerm: \(lastIncludedTerm), "
       + "configuration: \(configuration), data: \(data.count) bytes)"
   }
 }
 
-extension PersistentState: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension PersistentState: BuiltInDescribable {
+  public var builtInDescription: String {
     "PersistentState(currentTerm: \(currentTerm), votedFor: \(votedFor?.description ?? "nil"), "
-      + "log: \(log), snapshot: \(snapshot?.debugDescription ?? "nil"))"
+      + "log: \(log), snapshot: \(snapshot?.builtInDescription ?? "nil"))"
   }
 }
 

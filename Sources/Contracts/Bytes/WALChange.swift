@@ -34,8 +34,8 @@ extension WALChange {
   }
 }
 
-extension WALChange: CustomDebugStringConvertible {
-  public var debugDescription: String {
+extension WALChange: BuiltInDescribable {
+  public var builtInDescription: String {
     switch self {
     case .promise(let term, let votedFor):
       "promise(term: \(term), votedFor: \(votedFor?.description ?? "nil"))"

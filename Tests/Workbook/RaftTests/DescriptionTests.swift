@@ -42,6 +42,18 @@ import Testing
     }
   }
 
+  private struct Described: BuiltInDescribable, CustomStringConvertible, Equatable {
+    var isReflected: Bool = false
+    var builtInDescription: String { "ours" }
+    var description: String { "my " + (isReflected ? String(reflecting: self) : debugDescription) }
+  }
+
+  @Test func `a learner's description is used in arrays and optionals, and may build on ours`() {
+    #expect("\(Described()) \([Described()])" == "my ours [my ours]")
+    #expect(String(describing: Optional(Described())) == "Optional(my ours)")
+    #expect("\([Described(isReflected: true)])" == "[my ours]")
+  }
+
   @Test func `a large value has a short description`() {
     let entry = LogEntry(term: 1, command: Command(String(repeating: "é", count: 5_000)))
     for value in values(entries: Array(repeating: entry, count: 1_000), bytes: 100_000) {
