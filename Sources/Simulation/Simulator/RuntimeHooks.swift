@@ -55,6 +55,7 @@ enum RuntimeHooks {
 /// `Task.yield` and `Task.sleep` have no hooks, so `Contracts` forwards them to these methods.
 extension Simulation: TaskHost {
   nonisolated(nonsending) public func yield() async {
+    yieldStreak.recordYield(atStep: steps, time: nanoseconds)
     await withUnsafeContinuation { continuation in
       _ = sleepers.add(due: nanoseconds) { _ in continuation.resume() }
     }

@@ -27,6 +27,7 @@ public final class Simulation: @unchecked Sendable {
   var sleepers = SleepQueue()
   package internal(set) var nanoseconds: Int64 = 0
   var isInsideJob = false
+  var yieldStreak: YieldStreak = YieldStreak()
   /// Whether the run has ended and its leftover tasks are being canceled. Tracing is off by then.
   private var isShuttingDown = false
 
@@ -178,9 +179,14 @@ extension Simulation {
       return
     }
     if steps >= stepLimit, isInsideJob, limits.trapsAtStepLimit {
-      fatalError(SimulationError.stepLimitExceeded(after: steps).description)
+      fatalError(stepLimitError.description)
     }
     readyJobs.append(ReadyJob(job: job, serial: serial))
+  }
+
+  private var stepLimitError: SimulationError {
+    let isPolling: Bool = yieldStreak.isPolling(atStep: steps, time: nanoseconds)
+    return isPolling ? .endlessPolling(after: steps) : .stepLimitExceeded(after: steps)
   }
 
   /// Runs one job. If no job is ready, advances the clock to the next sleeper's deadline.
@@ -190,7 +196,7 @@ extension Simulation {
     if sleepers.nextDue <= nanoseconds { wakeSleepers() }
     if !readyJobs.isEmpty {
       if steps >= stepLimit, !limits.trapsAtStepLimit || steps >= stepLimit + 10_000 {
-        throw SimulationError.stepLimitExceeded(after: steps)
+        throw stepLimitError
       }
       runNextJob(recordsDecision: true)
     } else if sleepers.nextDue < .max {

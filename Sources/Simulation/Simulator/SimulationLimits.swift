@@ -40,17 +40,26 @@ public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible 
   case deadlock(after: Duration)
   /// The code keeps suspending and resuming without ever finishing.
   case stepLimitExceeded(after: Int)
+  /// The code keeps yielding, which holds the clock still, without ever finishing.
+  case endlessPolling(after: Int)
   /// Replaying the same decisions led to a different run.
   case notReproducible
 
   /// The end of `stepLimitExceeded`'s description, by which a parent process recognizes its trap.
   package static let stepLimitMarker: String = "it keeps suspending without ever finishing"
+  /// The same for `endlessPolling`.
+  package static let pollingMarker: String =
+    "it keeps yielding without ever finishing. Simulated time doesn't pass while a task yields, so "
+    + "polling can't work here. To wait for something, await it directly, or use a continuation or "
+    + "a task group"
 
   public var description: String {
     switch self {
     case .deadlock: "Deadlock: every task is waiting, and nothing is left to wake one."
     case .stepLimitExceeded(let steps):
       "The code is still running after \(steps) steps: \(Self.stepLimitMarker)."
+    case .endlessPolling(let steps):
+      "The code is still running after \(steps) steps: \(Self.pollingMarker)."
     case .notReproducible:
       "The same schedule produced a different run. The code has its own source of randomness."
     }

@@ -42,8 +42,23 @@ import Testing
 
   @Test func `yielding forever hits the step limit`() throws {
     let simulation = Simulation(schedule: .inOrder, limits: SimulationLimits(maxSteps: 1000))
-    #expect(throws: SimulationError.stepLimitExceeded(after: 1000)) {
+    #expect(throws: SimulationError.endlessPolling(after: 1000)) {
       try simulation.run { _ in while !Task.isCancelled { await Task.yield() } }
+    }
+  }
+
+  @Test(arguments: [true, false])
+  func `a loop is called polling only if it yields while the clock stands still`(sleeps: Bool) {
+    let simulation = Simulation(schedule: .inOrder, limits: SimulationLimits(maxSteps: 20_000))
+    let expected: SimulationError =
+      sleeps ? .stepLimitExceeded(after: 20_000) : .endlessPolling(after: 20_000)
+    #expect(throws: expected) {
+      try simulation.run { simulation in
+        while !Task.isCancelled {
+          await simulation.yield()
+          if sleeps { try await simulation.clock.sleep(for: .seconds(1)) }
+        }
+      }
     }
   }
 

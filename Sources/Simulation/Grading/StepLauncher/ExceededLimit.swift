@@ -12,6 +12,11 @@ package enum ExceededLimit: CaseIterable, Sendable {
   case memory
   /// One run took too many of the simulator's steps.
   case simulationSteps
+  /// One run took too many steps, and spent the last of them yielding.
+  case polling
+
+  /// Whether it's the simulator's limit on steps, and not one on a real resource.
+  package var isStepLimit: Bool { self == .simulationSteps || self == .polling }
 
   /// What the child prints before it traps, so that its parent can tell which limit it was.
   package var marker: String {
@@ -21,6 +26,7 @@ package enum ExceededLimit: CaseIterable, Sendable {
     case .cpuTime: "watchdog: this process used up its CPU time"
     case .memory: ProcessGuard.memoryLimitMessage
     case .simulationSteps: SimulationError.stepLimitMarker
+    case .polling: SimulationError.pollingMarker
     }
   }
 
@@ -38,7 +44,7 @@ package enum ExceededLimit: CaseIterable, Sendable {
     switch self {
     case .loop: "it keeps running past the time limit (an infinite loop?)"
     case .blocked: "it blocks its thread, so nothing else can run"
-    case .simulationSteps: "it keeps suspending without ever finishing"
+    case .simulationSteps, .polling: marker
     case .cpuTime, .memory: nil
     }
   }

@@ -20,7 +20,7 @@ struct FinishedProcess {
   var wasStoppedByLimit: Bool {
     if isOutputTruncated { return true }
     return exitStatus != .exited(0)
-      && ![nil, .simulationSteps].contains(ExceededLimit(markedIn: output))
+      && ExceededLimit(markedIn: output)?.isStepLimit == false
   }
 
   /// Returns what one run printed. The default is the run in which the process ended.

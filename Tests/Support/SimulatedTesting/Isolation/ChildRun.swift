@@ -69,7 +69,10 @@ package final class ChildRun: Sendable {
         conclude(run)
       }
     } catch {
-      if case SimulationError.stepLimitExceeded = error { update { $0.reachedJobLimit = true } }
+      switch error as? SimulationError {
+      case .stepLimitExceeded, .endlessPolling: update { $0.reachedJobLimit = true }
+      default: break
+      }
       record(Test.current?.mayUseExitTest == true ? RunFailure.exitTest(causing: error) : error)
       conclude(run)
     }

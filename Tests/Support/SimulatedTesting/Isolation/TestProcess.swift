@@ -61,7 +61,7 @@ package struct TestProcess: Sendable {
     if !report.isFinished, report.unimplementedStep == nil {
       let crash: CrashLog = crash(in: log, status: status)
       report.issues.append(issue(for: crash))
-      if crash.exceededLimit == .simulationSteps { report.reachedJobLimit = true }
+      report.reachedJobLimit = crash.exceededLimit?.isStepLimit == true
       lines = CrashLog.printedLines(in: Data(lines.joined(separator: "\n").utf8))
     }
     report.output = SeedMarker.output(in: lines, onlyLastSeed: !report.failures.isEmpty)

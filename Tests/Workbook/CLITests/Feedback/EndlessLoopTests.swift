@@ -36,6 +36,33 @@ import Testing
     #expect(workbook.builds.count == 1)
   }
 
+  @Test func `polling is explained, and following the advice passes`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try workbook.withProducts()
+    func grade(waitingWith statement: String) async throws -> StepResult? {
+      try workbook.answerFirstStep(
+        """
+        let reads = Task {
+          defer { fulfilledValue = 1 }
+          var all: [String] = []
+          for name in names { all.append(try await files.read(name)) }
+          return all
+        }
+        \(statement)
+        return try await withTaskCancellationHandler { try await reads.value } onCancel: {
+          reads.cancel()
+        }
+        """)
+      return try await GradingPipeline(context, options: .verdictsOnly)
+        .grade(tasks, step: tasks.steps[0]).stepResults.first
+    }
+    let polling = try await grade(waitingWith: "while fulfilledValue == nil { await Task.yield() }")
+    #expect(polling?.status == .timeout)
+    #expect(polling?.violation?.summary.contains("time doesn't pass while a task yields") == true)
+    #expect(try await grade(waitingWith: "")?.status == .passed)
+  }
+
   @Test func `in watch, the notice replaces the old result`() throws {
     let output = OutputRecorder()
     let console = Console(
