@@ -22,7 +22,7 @@ package struct LibraryCache: Sendable {
   ) async throws -> Result<URL, BuildLog> {
     let arguments: [String] = compiler.arguments(for: submission, output: output)
     let key: String = submission.digest(
-      context: compiler.fingerprint + arguments.joined(separator: " "))
+      context: compiler.context.toolchainFingerprint + arguments.joined(separator: " "))
     let chapterFolder: URL = compiler.folder.appending(path: "\(name)/\(submission.chapter.folder)")
     let entry: URL = chapterFolder.appending(path: key)
     let library: URL = entry.appending(path: ChapterProgram.pluginFile)

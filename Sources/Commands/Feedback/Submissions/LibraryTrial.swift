@@ -120,6 +120,6 @@ package struct LibraryTrial: Sendable {
   /// What the outcome depends on. On a Mac, the loader and the runtime are part of the system.
   private var fingerprint: String {
     let system: String = ProcessInfo.processInfo.operatingSystemVersionString
-    return ContentHash.digest(of: [SubmissionCompiler(context).fingerprint, system])
+    return ContentHash.digest(of: [context.toolchainFingerprint, system])
   }
 }

@@ -14,7 +14,7 @@ package struct SubmissionCompiler: Sendable {
   /// The generated file that exposes `State` to a runner.
   package static let holderFile: String = "\(ChapterProgram.holderClass).swift"
 
-  private let context: CommandContext
+  let context: CommandContext
 
   package init(_ context: CommandContext) { self.context = context }
 
@@ -76,9 +76,6 @@ package struct SubmissionCompiler: Sendable {
     try Task.checkCancellation()
     return output
   }
-
-  /// A fingerprint of the compiler and the modules that a submission imports, but not the graders.
-  var fingerprint: String { context.toolchainFingerprint }
 }
 
 // MARK: - The command line
