@@ -6,7 +6,7 @@ package struct Release: Hashable, Sendable {
   package let commit: String
 
   /// The version of this code, which `--version` and `doctor` print.
-  package static let currentVersion: String = "1.0.0"
+  package static let currentVersion: String = "1.0.1"
 
   /// The earlier releases.
   package static let all: [Release] = [
@@ -15,6 +15,7 @@ package struct Release: Hashable, Sendable {
     Release(version: "0.5", commit: "970ec953"), Release(version: "0.6", commit: "79f556d1"),
     Release(version: "0.7", commit: "d4352c66"), Release(version: "0.8", commit: "dc3e45a5"),
     Release(version: "0.9", commit: "ce5d857f"), Release(version: "0.10", commit: "d433bfcc"),
+    Release(version: "1.0", commit: "4d68cf51"),
   ]
 
   package static func named(_ name: String) -> Release? {
