@@ -35,11 +35,13 @@ extension ChapterScoreboard {
     return others + explanation + [""] + brief
   }
 
-  /// Whether a step fails, or the chapter can't be graded.
-  fileprivate var isBroken: Bool {
-    if case .problem = result { return true }
-    return !failures.isEmpty
+  /// The numbers of the steps that fail, or the chapter's name if it can't be graded.
+  fileprivate var brokenParts: [String] {
+    if case .problem = result { return ["chapter \(chapter.number)"] }
+    return failures.map(\.step.number)
   }
+
+  fileprivate var isBroken: Bool { !brokenParts.isEmpty }
 }
 
 extension [ChapterScoreboard] {
@@ -57,10 +59,10 @@ extension [ChapterScoreboard] {
   package func lines(style: TextStyle, height: Int? = nil) -> [String] {
     guard let current else { return flatMap(\.overview) + [""] + doneAdvice(style: style) }
     var advice: [String] = self[current].nextSteps
-    let otherFailures: [String] = self[..<current].flatMap(\.failures).map(\.step.number)
+    let otherFailures: [String] = self[..<current].flatMap(\.brokenParts)
     if !otherFailures.isEmpty {
       let list: String = otherFailures.joined(conjunction: "and")
-      advice += style.wrapped("Also failing, in earlier chapters: \(list).", indent: 0)
+      advice += style.wrapped("Also failing: \(list).", indent: 0)
     }
     return self[current].report(
       height: height, above: self[..<current].flatMap(\.overview),

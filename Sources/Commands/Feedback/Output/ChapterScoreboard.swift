@@ -121,9 +121,12 @@ package struct ChapterScoreboard {
 
   package var summary: String { heading(progress: progress) }
 
-  /// The summary, followed by a line for each failure, and by every step's notes.
+  /// The summary, followed by the problem or a line for each failure, and by every step's notes.
   package var overview: [String] {
-    [summary] + failures.map(briefRow).flatMap(style.fitted)
+    if case .problem(let problem) = result {
+      return [summary] + style.wrapped(problem.message(for: chapter, style: style), indent: 2)
+    }
+    return [summary] + failures.map(briefRow).flatMap(style.fitted)
       + stepResults.flatMap { ResultFormatter.notes(of: $0, style: style, namingStep: true) }
   }
 

@@ -72,7 +72,8 @@ import Testing
     try workbook.write("\0", to: "\(folder)/Binary.swift")
     try workbook.write("", to: "Chapters/03-Elections/main.swift")
     #expect(await workbook.run("") == 0)
-    #expect(workbook.output.text.contains("a file can't be read"))
+    #expect(workbook.output.text.contains("\(folder)/Binary.swift isn't valid UTF-8"))
+    #expect(workbook.output.text.contains("Also failing: chapter 1."))
     #expect(workbook.output.text.contains("main.swift turns the chapter into a program"))
   }
 
