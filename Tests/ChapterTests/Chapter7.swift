@@ -28,14 +28,15 @@ import Testing
   func `7.2 Discarding responses`() {
     var machine = state.machine.init(maxSessions: 10)
     let client = machine.register()
-    func command(_ number: Int, _ operation: KeyValue.Operation) -> SessionCommand {
-      SessionCommand(clientID: client, sequenceNumber: number, lowestInFlight: number, operation)
+    func command(_ number: Int, _ operation: KeyValue.Operation) -> ClientRequest {
+      .command(
+        SessionCommand(clientID: client, sequenceNumber: number, lowestInFlight: number, operation))
     }
     let first = command(1, .put(key: "x", value: "1"))
 
     #expect(machine.apply(first) == .done)
     #expect(machine.apply(command(2, .put(key: "x", value: "2"))) == .done)
-    _ = machine.apply(.command(first))
+    _ = machine.apply(first)
 
     let read = machine.apply(command(3, .get(key: "x")))
     #expect(read == .value("2"), "The first response is gone, but a late copy mustn't run again.")
