@@ -230,7 +230,7 @@ extension ReadHistory {
   /// Passes a reply to S1, or fails the RPC, and notes what that proves for each pending call.
   func finish(_ rpc: HeldNetwork.RPC, with reply: AnyMessage?) {
     network.finish(rpc, with: reply)
-    highestTerm = max(highestTerm, reply?.term ?? 0)
+    noteTerm(of: reply, to: rpc)
     for call in calls { call.note(reply, to: rpc, lease: lease) }
     if reply != nil, rpc.round != nil, rpc.request.term < report.currentTerm { hasOldReply = true }
     guard rpc.isAcknowledged(by: reply) else { return }

@@ -97,6 +97,11 @@ extension ReadHistory {
         // Reads arrive more often than the timer fires, so restarting it keeps it from firing.
         isRoundPostponed =
           heartbeatEffect == .restarted && network.sentCount == sentCount && !peers.isEmpty
+        if network.sentCount > sentCount, isLeader {
+          // A call's own requests replicate the last write, so it takes another to keep S1 busy.
+          write()
+          try await runTasks()
+        }
       }
       try await deliverRequests(to: reachable, lag: lag)
     }

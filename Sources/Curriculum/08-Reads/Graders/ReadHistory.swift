@@ -46,6 +46,10 @@ final class ReadHistory<State: ReadsContract>: @unchecked Sendable {
   private(set) var termsWon: [Term] = []
   private(set) var lastInheritedIndex: LogIndex = 0
   var highestTerm: Term = 0
+  /// The requests outside a round whose replies have just reported a higher term.
+  var deposingRPCs: [HeldNetwork.RPC] = []
+  /// How many requests outside a round have failed, by the time when S1 sent them.
+  var failureCounts: [Duration: Int] = [:]
   var round: Int = 0
   var isHeartbeatDue: Bool = false
   /// What S1 did to its heartbeat timer when its tasks last ran.

@@ -69,9 +69,7 @@ extension ReadHistory {
     if let heartbeatEffect { isHeartbeatDue = heartbeatEffect == .fired }
     let timerEffect = timers.election.takeEffect()
     if timerEffect != nil { sinceTimeout = (confirmedRound, []) }
-    try history.expect(
-      report.currentTerm >= highestTerm, .adoptsTerm, "S1 ignored a higher term in a message.",
-      expected: "term \(highestTerm)", actual: "term \(report.currentTerm)")
+    try expectAdoptedTerms(before: before)
     for call in calls where call.result != nil { try expectValidResult(of: call, before: before) }
     calls.removeAll { $0.result != nil }
     for call in calls where call.report.currentTerm == report.currentTerm {

@@ -46,6 +46,9 @@ extension RandomHistory.Property {
   static let adoptsTerm: Self = Self(
     "A server adopts a higher term from any request or reply.", section: "§5.1",
     ids: ["8.6.higher-term"])
+  static let readsOwnReplies: Self = Self(
+    "Until a leadership check has its result, every reply to its requests reaches the handler.",
+    section: "§5.1", in: "confirmLeadership")
   static let repliesWithTerm: Self = Self(
     "A reply carries the current term of the server that sends it.", section: "§5.1",
     ids: ["8.6.own-term"], in: "receive(_: ReadIndex)")
