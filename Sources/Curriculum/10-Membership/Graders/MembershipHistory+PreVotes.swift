@@ -95,7 +95,8 @@ extension MembershipHistory {
       // Let the model know whatever S1 has persisted.
       try await save()
       _ = try await checkHearsLeader()
-      interruption = try await interrupt(isTimeout: isTimeout, using: &rng)
+      interruption = try await interrupt(
+        wasCandidate: isTimeout && before.role == .candidate, using: &rng)
       if isTimeout || interruption != nil { expected = report }
     }
     await harness.wait(for: .milliseconds(150))
@@ -124,12 +125,19 @@ extension MembershipHistory {
   }
 
   /// Makes the pre-vote in flight out of date, or doesn't and returns nil.
-  private func interrupt(isTimeout: Bool, using rng: inout SeededGenerator) async throws
+  ///
+  /// - Parameter wasCandidate: Whether the pre-vote began because S1's election timed out.
+  private func interrupt(wasCandidate: Bool, using rng: inout SeededGenerator) async throws
     -> RandomHistory.Property?
   {
-    if isTimeout, let candidacy, candidacy.term == report.currentTerm, report.role == .candidate,
-      rng.oneIn(2)
-    {
+    if wasCandidate, var candidacy, candidacy.term == report.currentTerm, rng.oneIn(2) {
+      if report.role == .follower {
+        // S1 has abandoned that election, so only a later timeout can make it the leader.
+        candidacy = await server.becomeCandidate()
+        self.candidacy = candidacy
+        report = await server.report
+        history.record("an overlapping call wins its pre-vote, and starts term \(candidacy.term)")
+      }
       history.record("meanwhile, every peer's vote for term \(candidacy.term) arrives")
       for peer in peers { await receiveVote(from: peer, for: candidacy) }
       try await appendNoOp()
