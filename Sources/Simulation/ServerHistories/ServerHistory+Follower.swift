@@ -25,8 +25,14 @@ extension ServerHistory {
     advanceLeader(using: &rng)
     let length = cluster.log.count
     let match = log.commonPrefixLength(with: cluster.log)
-    let start = rng.pick(match, match, match, rng.int(in: 0...match), rng.int(in: 0...length))
-    let end = rng.pick(length, length, rng.int(in: start...length))
+    var start = rng.pick(match, match, match, rng.int(in: 0...match), rng.int(in: 0...length))
+    var end = rng.pick(length, length, rng.int(in: start...length))
+    if keepsEntries, rng.oneIn(3) {
+      // So little of this log is compacted that a random part would rarely overlap it.
+      let base: Int = report.log.baseIndex.number
+      start = rng.int(in: 0...base)
+      end = max(start, rng.pick(end, end, rng.int(in: start...base)))
+    }
     let request = AppendEntries(
       term: cluster.term, leaderID: cluster.leader, prevLogIndex: LogIndex(start),
       prevLogTerm: cluster.log.term(at: start) ?? 0, entries: Array(cluster.log[start..<end]),

@@ -156,7 +156,9 @@ extension ServerHistory {
   // MARK: - Replication
 
   /// Has the leader build its next request for a peer, and delivers the reply now or later.
-  func replicate(to peer: ServerID, isDelayed: Bool) async throws {
+  ///
+  /// - Parameter end: An index at which to end the request's batch early.
+  func replicate(to peer: ServerID, isDelayed: Bool, endingAt end: LogIndex? = nil) async throws {
     let needsSnapshot = report.nextIndex[peer] ?? report.log.lastIndex.next <= report.log.baseIndex
     let install =
       features.contains(.sendingSnapshots)
@@ -166,7 +168,14 @@ extension ServerHistory {
     if install != nil || needsSnapshot {
       reply = try await exchange(install, with: peer, isNeeded: needsSnapshot)
     } else {
-      reply = try await exchange(await server.makeAppendEntries(for: peer), with: peer)
+      let built: AppendEntries = await server.makeAppendEntries(for: peer)
+      let request: AppendEntries = end.map(built.ending) ?? built
+      history.record("S1 sends \(peer) \(built.shortDescription)")
+      if request.lastIndex < built.lastIndex {
+        history.record(
+          "the grader ends that batch at index \(request.lastIndex), as if it were full")
+      }
+      reply = try await exchange(request, with: peer)
     }
     if let index = reply.acknowledgedIndex {
       leadership.stored[peer] = max(leadership.stored[peer] ?? 0, index)
@@ -178,7 +187,6 @@ extension ServerHistory {
   }
 
   private func exchange(_ request: AppendEntries, with peer: ServerID) async throws -> PeerReply {
-    history.record("S1 sends \(peer) \(request.shortDescription)")
     try await observe()
     let start = request.prevLogIndex.number
     let end = start + request.entries.count

@@ -66,6 +66,7 @@ extension ServerHistory {
     if isLeader {
       updateMaxCommitIndex()
       limit = leadership.maxCommitIndex
+      if features.contains(.shortBatches) { try checkCommittedTerm() }
     }
     try history.expect(
       commitIndex <= limit, commitProperty.during(suspect),

@@ -23,6 +23,18 @@ extension ServerHistory {
     try expectLog(oldLog, suspect ?? property, "Taking a snapshot changed the entries after it.")
   }
 
+  /// Fills S1's empty log with as many entries as it keeps, so that its snapshots compact the log.
+  func sendKeptEntries() async throws {
+    guard let type = State.self as? any SnapshotsContract.Type else { return }
+    let count: Int = await KeptEntries.count(for: type, in: history.simulation)
+    guard count > 0 else { return }
+    keepsEntries = true
+    let request: AppendEntries = KeptEntries.request(adding: count)
+    cluster.log = request.entries
+    cluster.commit(count)
+    try await deliver(AnyMessage(request), isLate: false)
+  }
+
   func overlapProperty(of request: AppendEntries) -> RandomHistory.Property {
     if request.lastIndex <= report.log.baseIndex { return .oldRequest }
     return request.lastIndex < report.log.lastIndex ? .delayedRequest : .overlap

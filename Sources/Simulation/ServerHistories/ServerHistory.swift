@@ -6,7 +6,7 @@ internal import Simulator
 
 /// Something that a server can do once the learner has finished a certain step.
 package enum ServerFeature: Sendable {
-  case voting, leading, replies, committing, applying, clients
+  case voting, leading, replies, committing, shortBatches, applying, clients
   case disk, rewriting
   case compaction, sessions, trimming, eagerCompaction
   case sendingSnapshots, installingSnapshots, snapshotReplies
@@ -37,8 +37,8 @@ extension ReplicationContract {
 
 /// Takes one server through a random history, and compares it with a model after every event.
 ///
-/// The history calls only handlers, never the timers, so every event has a predictable result. It's
-/// confined to the simulation's thread.
+/// The history calls the handlers, and nothing that the server sends by itself arrives, so every
+/// event has a predictable result. It's confined to the simulation's thread.
 final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
   enum Event: CaseIterable {
     case entries, otherLeader, delayedRequest, voteRequest, snapshotRequest, pause
@@ -55,6 +55,8 @@ final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
   let electionTimer: RecordedTimer = RecordedTimer()
   /// Whether S1 has installed a snapshot from a leader.
   var hasInstalled: Bool = false
+  /// Whether S1 was given a long log because it keeps entries that its snapshot covers.
+  var keepsEntries: Bool = false
   /// The most entries that one event adds. A few histories have logs longer than one batch.
   let maxBurst: Int
   /// While S1 leads, only one in this many crashes and requests from other servers happens.
@@ -85,8 +87,13 @@ final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
 
   init(_ history: RandomHistory, features: Set<ServerFeature>, newest: Set<ServerFeature>) {
     (self.history, self.features, self.newest, setup) = (history, features, newest, history.setup)
-    maxBurst = setup.oneIn(12) ? 130 : setup.pick(1, 2, 3)
-    interruptionOdds = setup.pick(2, 4, 12)
+    if features.contains(.shortBatches) {
+      maxBurst = 3
+      interruptionOdds = 1
+    } else {
+      maxBurst = setup.oneIn(12) ? 130 : setup.pick(1, 2, 3)
+      interruptionOdds = setup.pick(2, 4, 12)
+    }
     folder = features.contains(.disk) ? SimulatedFolder(simulation: history.simulation) : nil
     if features.contains(.sessions) { cluster.workload = setup.oneIn(6) ? .reads : .sessions }
     server = Self.makeServer(history.simulation, folder: folder, timer: electionTimer)
@@ -111,7 +118,8 @@ final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
     history.recordSetup("cluster", "5 servers; S1 runs your code, and starts with an empty log")
     try await open()
     unsavedStates = [UnsavedState(report, log)]
-    let events = Self.weightedEvents(using: &setup) + favoredEvents
+    if newest.contains(.trimming) { try await sendKeptEntries() }
+    let events = drawEvents()
     // A real host saves after every request, but a slow disk lets several changes pile up.
     let savesAlways = folder != nil && setup.oneIn(2)
     if savesAlways { history.recordSetup("disk", "S1 persists its state after every event") }
@@ -132,9 +140,11 @@ final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
   }
 
   /// Returns the events to draw from. Each history favors a few of them, and omits others.
-  private static func weightedEvents(using setup: inout SeededGenerator) -> [Event] {
+  private func drawEvents() -> [Event] {
+    if features.contains(.shortBatches) { return Self.shortBatchEvents }
     let weighted = setup.weighted(Event.allCases, by: 0, 1, 1, 2, 5)
     return weighted + [.entries, .entries, .entries, .otherLeader, .election, .quorumReplies]
+      + favoredEvents
   }
 
   /// Extra chances for the snapshot events that this step is about, which need a long lead-up.
@@ -171,6 +181,7 @@ final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
       return try await sendSnapshot(using: &rng)
     case .snapshotRequest where isActiveLeader && favorsSendingSnapshots:
       try await catchUpSlowestPeer(using: &rng)
+    case .pause where isActiveLeader && features.contains(.shortBatches): try await loseHeartbeats()
     case .pause where features.contains(.configurations):
       let time = Duration.milliseconds(rng.pick(50, 100, 400))
       history.record("\(ResultFormatter.describe(time)) pass")
@@ -186,6 +197,8 @@ final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
       for _ in 0..<rng.pick(1, 1, 2, 4) where isActiveLeader {
         try await replicate(to: peer, isDelayed: isDelayed)
       }
+    case .quorumReplies where isActiveLeader && features.contains(.shortBatches):
+      try await replicatePrefix(using: &rng)
     case .quorumReplies where isActiveLeader && features.contains(.replies):
       for peer in peers.shuffled(using: &rng).prefix(3) where isActiveLeader {
         try await replicate(to: peer, isDelayed: false)

@@ -31,8 +31,11 @@ extension ReplicationChecks {
       }
     }
 
-    Check("4.6.stale-acks", "A reelected leader counts only acknowledgments from its new term.") {
-      check in
+    Check(
+      "4.6.stale-acks",
+      "A reelected leader counts only acknowledgments of entries from its new term. "
+        + CommitRule.noOpCaveat
+    ) { check in
       try check.runOnce { simulation in
         let harness = await makeReelectedLeader(simulation)
         let (log, oldCommitIndex) = (await harness.log, await harness.server.report.commitIndex)
@@ -95,7 +98,7 @@ extension ReplicationChecks {
       try check.withServer(State.self, servers: 5, saved: saved) { harness in
         await harness.makeLeader()
         // These entries reach a quorum, but they're from an earlier term, so they can be replaced.
-        for peer: ServerID in [2, 3] { await harness.acknowledge(through: 2, from: peer) }
+        for peer: ServerID in [2, 3] { await harness.acknowledge(exactly: 2, from: peer) }
         let commitIndex: LogIndex = await harness.server.report.commitIndex
         guard Situation.isReached("the entries are uncommitted", if: commitIndex == 0) else {
           return
@@ -163,6 +166,20 @@ extension ServerHarness where State: ReplicationContract {
         return
       }
       server.receive(.init(term: request.term, success: false), from: peer, to: request)
+    }
+  }
+
+  /// Makes `peer`, which lacks the entry at `index`, acknowledge a batch that ends there.
+  fileprivate func acknowledge(exactly index: LogIndex, from peer: ServerID) async {
+    await invoke(handler: "makeAppendEntries(for:) and replies from \(peer)") { server in
+      for _ in 0...2 * server.report.log.lastIndex.number {
+        if server.report.matchIndex[peer, default: 0] >= index { break }
+        let request: AppendEntries = server.makeAppendEntries(for: peer).ending(at: index)
+        let isMatch: Bool = request.prevLogIndex < index
+        simulation.record(
+          "\(peer)", "\(isMatch ? "accepts" : "rejects") \(request.fullDescription)")
+        server.receive(.init(term: request.term, success: isMatch), from: peer, to: request)
+      }
     }
   }
 

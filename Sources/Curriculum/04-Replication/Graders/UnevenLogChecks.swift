@@ -32,69 +32,55 @@ extension ReplicationChecks {
     }.asEngine()
   }
 
-  /// Brings an empty follower up to date, and then delivers copies of its earlier replies.
-  static var lateRepliesCheck: Check {
+  /// Follows a log to its end, because a leader's no-op can make up the whole of its first batch.
+  static var everyBatchCheck: Check {
     Check(
-      "4.5.catches-up",
-      "A follower gets every entry, however far behind it is and however late its replies arrive.",
-      section: "§5.3", call: "receive(reply, from: peer, to: request)"
+      "4.3.latest-entries", "A request carries the entry at nextIndex, however large it is.",
+      section: "§5.3", call: "makeAppendEntries(for: peer)"
     ) { check in
-      // The longer log doesn't fit in one batch.
-      for length in [7, 1_100] {
-        let log = Log(Array(repeating: LogEntry(term: 1, command: "a"), count: length))
-        try check.withServer(
-          State.self, servers: 2, saved: PersistentState(currentTerm: 1, log: log)
-        ) { harness in
+      for commands in unevenCommands {
+        // S1 and S2 aren't a quorum, so nothing is committed.
+        try check.withServer(State.self, servers: 5) { harness in
           await harness.makeLeader()
-          let (stored, lastIndex) = await harness.server.withIsolation { server in
-            var follower = EmptyFollower()
-            follower.catchUp(with: server)
-            if let (request, reply) = follower.firstRejection {
-              server.receive(reply, from: 2, to: request)
-            }
-            _ = server.propose("b")
-            follower.catchUp(with: server)
-            return (follower.lastIndex, server.report.log.lastIndex)
-          }
-          try check.expect(
-            "S2 acknowledged every request that matched its log, but never got S1's last entry.",
-            [
-              Fact(
-                "history",
-                "S2 caught up from an empty log, and then its first rejection arrived again")
-            ],
-            equal: ComparedValue("S2's last index", expected: lastIndex, actual: stored))
+          for command in commands { await harness.propose(command) }
+          for _ in 0...commands.count + 1 { try await sendBatch(from: harness.server, check) }
         }
       }
-    }.asEngine()
+    }.asEngine().needing("4.5")
+  }
+
+  /// Every sequence of up to three small and large commands, shortest first.
+  static var unevenCommands: [[Command]] {
+    var all: [[Command]] = []
+    var longest: [[Command]] = [[]]
+    for _ in 1...3 {
+      longest = longest.flatMap { [$0 + ["a"], $0 + [largeCommand]] }
+      all += longest
+    }
+    return all
+  }
+
+  /// Checks the leader's next request for S2, and acknowledges it.
+  private static func sendBatch(from leader: isolated State, _ check: CheckContext) throws {
+    let report: ServerReport = leader.report
+    guard report.role == .leader, let next = report.nextIndex[2], report.log[next] != nil
+    else { return }
+    let request: AppendEntries = leader.makeAppendEntries(for: 2)
+    try check.expect(
+      request.lastIndex >= next,
+      "S2 is waiting for entry \(next), but S1's request leaves it out.",
+      [Fact("S1's log", describeSizes(of: report.log.entries))],
+      expected: "a request with entry \(next)", actual: request.shortDescription)
+    leader.receive(.init(term: request.term, success: true), from: 2, to: request)
   }
 
   private static func makeCommand(size: Int) -> Command {
     Command(String(decoding: [UInt8](repeating: UInt8(ascii: "x"), count: size), as: UTF8.self))
   }
 
-  private static func describeSizes(of entries: some Sequence<LogEntry>) -> String {
-    "commands of \(entries.map { "\($0.command.text.utf8.count)" }.joined(separator: ", ")) bytes"
-  }
-}
-
-/// A follower, S2, that starts with an empty log and gives hints with its rejections.
-private struct EmptyFollower {
-  private(set) var lastIndex: LogIndex = 0
-  private(set) var firstRejection: (AppendEntries, AppendEntries.Reply)?
-
-  /// Exchanges messages with the leader, which may back up and then send one entry at a time.
-  mutating func catchUp(with leader: isolated some ReplicationContract) {
-    let goal = leader.report.log.lastIndex
-    for _ in 0..<2 * goal.number + 10 where lastIndex < goal {
-      let request = leader.makeAppendEntries(for: 2)
-      let isMatch = request.prevLogIndex <= lastIndex
-      let reply = AppendEntries.Reply(
-        term: request.term, success: isMatch,
-        conflict: isMatch ? nil : .init(term: nil, firstIndex: lastIndex.next))
-      if isMatch { lastIndex = max(lastIndex, request.prevLogIndex + request.entries.count) }
-      if !isMatch, firstRejection == nil { firstRejection = (request, reply) }
-      leader.receive(reply, from: 2, to: request)
-    }
+  static func describeSizes(of entries: some Sequence<LogEntry>) -> String {
+    let sizes: [String] = entries.map { "\($0.command.text.utf8.count)" }
+    return
+      "\(sizes.count == 1 ? "a command" : "commands") of \(sizes.joined(separator: ", ")) bytes"
   }
 }

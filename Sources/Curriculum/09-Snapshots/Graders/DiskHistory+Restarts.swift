@@ -108,6 +108,8 @@ extension DiskHistory {
           saved.isEquivalent(to: before), .recovers, "S1 restarted with a different state.",
           expected: before.durableSummary, actual: saved.summary(comparedWith: before))
       }
+      // If S1 keeps covered entries, only now can its log file be empty.
+      try await corruptFile(using: &rng)
     case 2, 3:
       let copy = SimulatedFolder(harness.disk(), simulation: history.simulation)
       let operation = rng.pick(1, rng.int(in: 1...7))

@@ -15,6 +15,8 @@ struct DiskHistory<State: SnapshotsContract> {
   var folder: SimulatedFolder
   /// The commands in S1's log, including the compacted ones.
   var commands: [Command] = []
+  /// How many entries to add before each snapshot, so that S1 drops some that the last one lacks.
+  var keptCount: Int = 0
   var hasRestarted: Bool = false
   /// S1's state at its last successful `persist` call.
   var saved: PersistentState = PersistentState()
@@ -28,6 +30,10 @@ struct DiskHistory<State: SnapshotsContract> {
     ) { history in
       var run = Self(history)
       if step == "9.6" { try await run.harness.server.recover() }
+      var setup: SeededGenerator = history.setup
+      if step == "9.5", setup.oneIn(2) {
+        run.keptCount = await KeptEntries.count(for: State.self, in: history.simulation)
+      }
       for var rng in history.events {
         await run.change(using: &rng)
         if step == "9.5", rng.oneIn(5) { return try await run.failPersist(using: &rng) }
@@ -49,6 +55,17 @@ struct DiskHistory<State: SnapshotsContract> {
     harness = ServerHarness(history.simulation, servers: 3, folder: folder) { _, _ in
       .unreachable()
     }
+  }
+
+  private mutating func applyKeptEntries(after report: ServerReport) async {
+    history.record("S1 receives \(keptCount) entries, and applies its whole log")
+    let entry = LogEntry(term: report.currentTerm, command: "get k1")
+    commands += repeatElement(entry.command, count: keptCount)
+    await harness.deliver(
+      AppendEntries(
+        term: entry.term, leaderID: 2, prevLogIndex: report.log.lastIndex,
+        prevLogTerm: report.log.lastTerm, entries: Array(repeating: entry, count: keptCount),
+        leaderCommit: report.log.lastIndex + keptCount))
   }
 
   /// Performs a random subset of the events.
@@ -86,6 +103,7 @@ struct DiskHistory<State: SnapshotsContract> {
     case .apply: await send([], in: term, after: last)
     case .applyOne: await send([], in: term, after: min(last, report.commitIndex.next))
     case .compact:
+      if keptCount > 0 { await applyKeptEntries(after: report) }
       history.record("S1 takes a snapshot")
       await harness.takeSnapshot()
     }

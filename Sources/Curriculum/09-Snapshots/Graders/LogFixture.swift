@@ -2,6 +2,7 @@ internal import Contracts
 internal import Grading
 internal import Raft
 internal import RaftTesting
+internal import ServerHistories
 
 /// The log of a cluster that S2 leads.
 ///
@@ -10,9 +11,6 @@ internal import RaftTesting
 enum LogFixture {
   /// The term in which S2 is the leader. Every entry is from an earlier term.
   static let currentTerm: Term = 9
-
-  /// The most entries that a server may keep after its snapshot covers them. See Tolerances.md.
-  static let maxKeptEntries: Int = 500
 
   static func term(at index: Int) -> Term { index == 0 ? 0 : Term(min(index / 4 + 1, 8)) }
 
@@ -133,7 +131,7 @@ extension ServerHarness where State: SnapshotsContract {
   func compactLog(through index: Int, lastIndex: Int) async {
     await takeSnapshot(at: index, lastIndex: lastIndex)
     guard await log.baseIndex.number < index else { return }
-    let offset: Int = LogFixture.maxKeptEntries
+    let offset: Int = KeptEntries.limit
     await takeSnapshot(at: index + offset, lastIndex: lastIndex + offset)
   }
 

@@ -3,6 +3,7 @@ internal import Curriculum
 internal import Grading
 internal import Raft
 internal import RaftTesting
+internal import ServerHistories
 internal import Simulator
 
 /// Histories in which each event adds hundreds or thousands of entries to a log with a small store.
@@ -115,15 +116,15 @@ struct LongLogHistory<State: SnapshotsContract> {
     // A server may keep some entries for peers that are slightly behind.
     let kept = await applied - harness.log.baseIndex.number
     try history.expect(
-      kept <= LogFixture.maxKeptEntries, .dropsApplied,
+      kept <= KeptEntries.limit, .dropsApplied,
       "S1 kept most of the entries that its snapshot covers.",
-      expected: "at most \(LogFixture.maxKeptEntries) applied entries left",
+      expected: "at most \(KeptEntries.limit) applied entries left",
       actual: "\(kept) applied entries left")
   }
 
   /// Even a server that keeps covered entries has to trim this request.
   private mutating func resendCompactedEntries(using rng: inout SeededGenerator) async throws {
-    await receive(LogFixture.maxKeptEntries + rng.int(in: 20...40), uncommitted: 2)
+    await receive(KeptEntries.limit + rng.int(in: 20...40), uncommitted: 2)
     history.record("S1 takes a snapshot")
     await harness.takeSnapshot()
     let base: Int = await harness.log.baseIndex.number

@@ -32,8 +32,10 @@ extension SnapshotsChecks {
         let simulation = harness.simulation
         let savedStates = TaskResults<PersistentState>()
         let errors = TaskResults<any Error>()
+        let kept: Int = await KeptEntries.count(for: State.self, in: simulation)
         for number in 1...8 {
-          await harness.replicate(through: 3 * number + 2, commitIndex: 3 * number)
+          let commitIndex: Int = (kept + 3) * number
+          await harness.replicate(through: commitIndex + 2, commitIndex: commitIndex)
           if simulation.randomInt(below: 2) == 0 { await harness.takeSnapshot() }
           let state = await harness.persistentState
           simulation.spawn {

@@ -55,7 +55,9 @@ extension NetworkHistory {
     if count == 1, kind != .calm, let last = clients.lastCommand, rng.oneIn(4) {
       (commands, property) = ([last], .sameCommand)
     } else if count == 1, kind != .calm, rng.oneIn(5) {
-      (commands, property) = ([rng.pick("", "", "x", "put a", "get a b", "put %zz 1")], .anyCommand)
+      (commands, property) = (
+        [rng.pick("", "", "no-op", "put a", "get a b", "put %zz 1")], .anyCommand
+      )
     }
     if harness.peers.isEmpty { property = .singleServer }
     if kind == .large { property = .manyClients }

@@ -33,7 +33,7 @@ enum NetworkHistoryKind {
 
 /// Takes S1 through a random history in which it sends its own requests to correct followers.
 ///
-/// `ServerHistory` calls only handlers. This one also runs the heartbeat timer and the `async`
+/// `ServerHistory` drives the handlers itself. This one runs the heartbeat timer and the `async`
 /// methods, in clusters of any size. It's confined to the simulation's thread.
 final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   private enum Event: CaseIterable {
@@ -87,7 +87,9 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
       servers = setup.pick(3, 5, 5, setup.int(in: 2...9), setup.int(in: 6...9))
     }
     let length = kind == .large && stage == .applying ? 12_000 : setup.pick(0, setup.int(in: 1...5))
-    let entries = (0..<length).map { LogEntry(term: Term(min($0 / 2 + 1, 3)), command: "a") }
+    let entries = (0..<length).map { offset in
+      LogEntry(term: Term(min(offset / 2 + 1, 3)), command: Self.inheritedCommand(at: offset))
+    }
     let saved = PersistentState(currentTerm: Log(entries).lastTerm, log: Log(entries))
     let peers = RaftTesting.peers(of: 1, clusterSize: servers)
     let states = peers.map { peer in
@@ -123,6 +125,12 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
       "\(servers) \(servers == 1 ? "server" : "servers"); S1 runs "
         + "your code, and starts with log \(saved.log.fullDescription)"
     )
+  }
+
+  /// Any earlier leader may have appended a no-op, which S1 must treat like every other entry.
+  private static func inheritedCommand(at offset: Int) -> Command {
+    let commands: [Command] = ["a", "no-op", "noop", ""]
+    return commands[offset % commands.count]
   }
 
   func run() async throws {

@@ -54,13 +54,10 @@ extension ReplicationTransitions {
         $0.after.commitIndex > $0.quorumIndex && $0.after.commitIndex <= $0.halfClusterIndex
       }
       .keeps(.commitIndex)
-    TransitionRule(
-      "4.6.current-term-only", "§5.4.2, Figure 8",
-      "Only entries from the leader's current term are committed by counting replicas."
-    )
-    .when { !$0.canCommit && $0.quorumIndex > $0.before.commitIndex }
-    .whenOutcome { $0.after.commitIndex <= $0.quorumIndex }
-    .keeps(.commitIndex)
+    TransitionRule("4.6.current-term-only", "§5.4.2, Figure 8", CommitRule.statement)
+      .when { !$0.canCommit && $0.quorumIndex > $0.before.commitIndex }
+      .whenOutcome { $0.after.commitIndex <= $0.quorumIndex }
+      .keeps(.commitIndex)
   }
 
   private static let commitProgress: [TransitionRule<AdvanceCommitCall>] = transitionRules {
