@@ -117,7 +117,9 @@ extension ReplicationChecks {
   }
 
   /// Returns S1 as the leader of term 6 in a cluster of five. In term 1, S1 committed x0 and
-  /// replicated x1 and x2 to S2. In term 5, S3 overwrote x1 and x2 with z.
+  /// replicated x1 through x3 to S2. In term 5, S3 overwrote those three with z.
+  ///
+  /// S2's old acknowledgment covers the index of S1's next command, even if a no-op precedes it.
   private static func makeReelectedLeader(_ simulation: Simulation) async -> ServerHarness<State> {
     let harness = ServerHarness<State>(simulation, servers: 5)
     await harness.makeLeader()
@@ -127,7 +129,8 @@ extension ReplicationChecks {
       }
     }
     let firstIndex = await harness.proposeAndGetIndex("x1") ?? 1
-    if let lastIndex = await harness.proposeAndGetIndex("x2") {
+    await harness.propose("x2")
+    if let lastIndex = await harness.proposeAndGetIndex("x3") {
       await harness.acknowledge(through: lastIndex, from: 2)
     }
     await harness.deliver(
@@ -150,8 +153,8 @@ extension ReplicationChecks {
       [
         Fact(
           "history",
-          "In term 1, S1 committed x0 and replicated x1 and x2 to S2. In term 5, S3 overwrote "
-            + "x1 and x2 with z. S1 won term 6. " + lastEvents),
+          "In term 1, S1 committed x0 and replicated x1 through x3 to S2. In term 5, S3 overwrote "
+            + "those three with z. S1 won term 6. " + lastEvents),
         Fact("S1's log", await harness.log.fullDescription),
       ], expected: "commitIndex \(limit)", actual: "commitIndex \(commitIndex)")
   }
