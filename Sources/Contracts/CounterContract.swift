@@ -68,11 +68,13 @@ public enum CounterEvent: Hashable, Codable, Sendable, CustomStringConvertible {
 
 /// A delay that represents network or disk I/O. Other tasks can run in the meantime.
 public protocol Pause: Sendable {
+  /// Suspends the calling task for a while. Write the call as `await pause()`.
   func callAsFunction() async
 }
 
 /// A slow service that has to approve each increment.
 public protocol Permission: Sendable {
+  /// Waits for the service, and returns whether it approves.
   func ask() async -> Bool
 }
 
@@ -91,6 +93,7 @@ public protocol IntMutex: Sendable {
 ///
 /// Reads and writes take time, and you must hold the lock to perform them.
 public protocol Account: Sendable {
+  /// A number that no other account has.
   var id: Int { get }
 
   /// Acquires the lock. Waiting tasks are served in first-in, first-out order.
@@ -102,28 +105,37 @@ public protocol Account: Sendable {
   /// Releases the lock. Call this only from the task that holds the lock.
   func release()
 
+  /// Returns the balance.
   func read() async -> Int
+  /// Replaces the balance.
   func write(_ balance: Int) async
 }
 
 /// A measurement that's slow to evaluate. Several samples can be evaluated concurrently.
 public protocol Sample: Sendable {
+  /// Takes the measurement, and returns its value.
   func evaluate() async throws -> Int
 }
 
 /// A message that tells a peer the sender's current count (step 2.7).
 public struct Count: Request, CustomStringConvertible {
+  /// The server whose count this is.
   public let sender: ServerID
+  /// The sender's count when it sent this message.
   public let value: Int
 
+  /// Creates a message with a server's count.
   public init(sender: ServerID, value: Int) {
     self.sender = sender
     self.value = value
   }
 
+  /// The peer's answer.
   public struct Reply: Hashable, Codable, Sendable, CustomStringConvertible {
+    /// The peer's own count.
     public let value: Int
 
+    /// Creates a reply with the peer's own count.
     public init(value: Int) { self.value = value }
 
     public var description: String { "Count.Reply(\(value))" }

@@ -7,8 +7,11 @@ public import Raft
 public enum KeyValue {
   /// A request to read or write one key.
   public enum Operation: Hashable, Codable, Sendable {
+    /// Sets the key's value.
     case put(key: String, value: String)
+    /// Reads the key's value.
     case get(key: String)
+    /// Removes the key.
     case delete(key: String)
     /// Sets the key to `value` if its current value is `expected`, where nil means absent.
     case compareAndSet(key: String, expected: String?, value: String)
@@ -39,6 +42,7 @@ public enum KeyValue {
 ///
 /// It must be deterministic, so its state can't depend on anything but the commands.
 public protocol StateMachine: Sendable {
+  /// Creates a state machine that has applied no commands.
   init()
 
   /// Applies an operation and returns the response.
@@ -49,6 +53,7 @@ public protocol StateMachine: Sendable {
 }
 
 extension StateMachine {
+  /// Applies the operation in a command, or returns `.notUnderstood` if it doesn't hold one.
   public mutating func apply(_ command: Command) -> KeyValue.Response {
     KeyValue.Operation(command).map { apply($0) } ?? .notUnderstood
   }

@@ -13,8 +13,10 @@ public protocol Network: Sendable {
 
 /// An error indicating that an RPC timed out. The peer may or may not have received the request.
 public struct RPCTimeout: Error, Hashable, Sendable, CustomStringConvertible {
+  /// The server that didn't reply.
   public let peer: ServerID
 
+  /// Creates the error for a peer that didn't reply.
   public init(_ peer: ServerID) { self.peer = peer }
 
   public var description: String { "timed out waiting for a reply from \(peer)" }

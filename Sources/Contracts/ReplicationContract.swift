@@ -48,10 +48,14 @@ extension ReplicationContract {
 
 /// A committed log entry and its index. `term` is the entry's term, not the server's current term.
 public struct CommittedEntry: Hashable, Codable, Sendable {
+  /// The entry's position in the log.
   public let index: LogIndex
+  /// The term in which a leader created the entry.
   public let term: Term
+  /// The command for the state machine.
   public let command: Command
 
+  /// Creates a record of the committed entry at `index`.
   public init(index: LogIndex, term: Term, command: Command) {
     self.index = index
     self.term = term

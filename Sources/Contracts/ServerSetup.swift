@@ -4,14 +4,18 @@ public import Raft
 ///
 /// Passing a single value lets later chapters add dependencies without changing the initializer.
 public struct ServerSetup: Sendable {
+  /// This server's ID.
   public let id: ServerID
   /// The other servers in the cluster, not including this one.
   public let peers: [ServerID]
   /// The cluster's initial configuration, which excludes servers that join later. A configuration
   /// in the log or a snapshot takes precedence.
   public let initialConfiguration: [ServerID]
+  /// The network for sending RPCs to peers.
   public let network: any Network
+  /// The timer that calls `electionTimeoutElapsed` when it fires.
   public let electionTimer: any RestartableTimer
+  /// The timer that calls `heartbeatIntervalElapsed` when it fires.
   public let heartbeatTimer: any RestartableTimer
   /// The state that the host persisted before a restart. It's empty on the first start.
   public let persistedState: PersistentState

@@ -99,6 +99,7 @@ public protocol BlockingExecutor: Sendable {
 
 /// One part of a long computation. It takes time and never suspends.
 public protocol Chunk: Sendable {
+  /// Does this chunk's work, and returns its result.
   func compute() -> Int
 }
 
@@ -116,5 +117,6 @@ public protocol Job: Sendable {
 
 /// An error indicating that an operation didn't finish within its timeout.
 public struct TimeoutError: Error, Hashable, Sendable {
+  /// Creates the error.
   public init() {}
 }

@@ -6,7 +6,9 @@ public protocol Ordinal {
   /// The conforming type.
   associatedtype OrdinalType = Self
 
+  /// The term or index as an integer.
   var number: Int { get }
+  /// Creates a term or an index from an integer.
   init(_ number: Int)
 }
 

@@ -2,8 +2,10 @@
 ///
 /// It's a distinct type so that the compiler catches a server ID used as a term or a log index.
 public struct ServerID: Hashable, Comparable, Codable, Sendable {
+  /// The ID as an integer, such as 2 for S2.
   public let number: Int
 
+  /// Creates an ID from an integer.
   public init(_ number: Int) { self.number = number }
 
   public static func < (left: ServerID, right: ServerID) -> Bool { left.number < right.number }
@@ -28,8 +30,10 @@ extension ServerID: ExpressibleByIntegerLiteral, CustomStringConvertible {
 /// Terms act as Raft's logical clock. A server's term only increases, so servers can detect stale
 /// information without relying on wall clocks.
 public struct Term: Hashable, Comparable, Codable, Sendable {
+  /// The term as an integer.
   public let number: Int
 
+  /// Creates a term from an integer.
   public init(_ number: Int) { self.number = number }
 
   /// The following term, which a candidate enters when it starts an election (§5.2).
@@ -56,10 +60,13 @@ extension Term: ExpressibleByIntegerLiteral, CustomStringConvertible {
 ///
 /// The first entry has index 1, and index 0 means "before the first entry" (Raft, Figure 2).
 public struct LogIndex: Hashable, Comparable, Codable, Sendable {
+  /// The index as an integer.
   public let number: Int
 
+  /// Creates an index from an integer.
   public init(_ number: Int) { self.number = number }
 
+  /// The index after this one.
   public var next: LogIndex { LogIndex(number + 1) }
 
   /// The preceding index. Don't use this on index 0.
@@ -84,5 +91,10 @@ extension LogIndex: ExpressibleByIntegerLiteral, CustomStringConvertible {
 
 /// A server's current role (Raft, §5.1, Figure 4).
 public enum Role: String, Codable, Sendable, CaseIterable {
-  case follower, candidate, leader
+  /// A server that only responds to leaders and candidates. Every server starts as one.
+  case follower
+  /// A server that's asking for votes in order to lead its current term.
+  case candidate
+  /// The server that won its current term's election, and that handles clients' commands.
+  case leader
 }

@@ -12,8 +12,10 @@ internal import Synchronization
 /// - `no-op`, or anything else the state machine doesn't recognize: has no effect. A leader can
 ///   append such an entry at the start of its term (§8).
 public struct Command: Hashable, Codable, Sendable {
+  /// The command as a string, such as `put x 1`.
   public let text: String
 
+  /// Creates a command from a string.
   public init(_ text: String) { self.text = text }
 
   public init(from decoder: any Decoder) throws {
@@ -33,9 +35,12 @@ extension Command: ExpressibleByStringLiteral, CustomStringConvertible {
 
 /// A command and the term in which the leader received it (Raft, §5.3).
 public struct LogEntry: Hashable, Codable, Sendable {
+  /// The term in which a leader received the command (Figure 2).
   public let term: Term
+  /// The command for the state machine.
   public let command: Command
 
+  /// Creates an entry. Its index is its position in a log.
   public init(term: Term, command: Command) {
     self.term = term
     self.command = command
@@ -53,6 +58,7 @@ public struct Log: Sendable {
   private var storage: Storage
   private var count: Int
 
+  /// Creates an empty log.
   public init() { self.init([]) }
 
   /// Creates a log whose entries follow the given base index and term.
@@ -142,6 +148,7 @@ public struct Log: Sendable {
     count += 1
   }
 
+  /// Appends entries in order.
   public mutating func append(contentsOf entries: some Sequence<LogEntry>) {
     for entry in entries { append(entry) }
   }

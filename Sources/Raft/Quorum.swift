@@ -10,6 +10,7 @@ public struct Quorum: Hashable, Codable, Sendable {
     case clusterSize = "servers"
   }
 
+  /// Creates the quorum for a cluster with this many servers in all.
   public init(of clusterSize: Int) { self.clusterSize = clusterSize }
 
   /// The smallest number of servers that make up a majority.

@@ -2,7 +2,7 @@ public import Raft
 
 // The released contracts of the chapters whose `State` isn't a Raft server. See `LegacyContract`.
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol TasksChapter: TasksContract, LegacyContract {
   func readInTurn(_ names: [String]) async throws -> [String]
   func readAtOnce(_ first: String, _ second: String, _ third: String) async throws -> [String]
@@ -33,7 +33,7 @@ extension TasksChapter {
   public func _restartTimer() { resetTimer() }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol CounterChapter: CounterContract, LegacyContract {
   init(id: ServerID, peers: [ServerID], network: any Network, tickets: any Guarded)
   var counters: [ServerID: Int] { get }
@@ -53,7 +53,7 @@ extension CounterChapter {
   public func _lostUpdateInterleaving() -> [CounterEvent] { losingSchedule() }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol ConsistencyChapter: ConsistencyContract, LegacyContract {
   init(steps: Int)
   func isBefore(_ first: ClientOperation, _ second: ClientOperation) -> Bool
@@ -85,7 +85,7 @@ extension ConsistencyChapter {
   public func _isCausallyConsistent(_ history: [ClientOperation]) -> Bool { isCausal(history) }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol ClientsChapter: ClientsContract, LegacyContract where Machine: SessionMachine {
   init(servers: [ServerID], network: any ClientNetwork, attempts: Int)
   func ask(_ request: ClientRequest) async -> KeyValue.Answer?

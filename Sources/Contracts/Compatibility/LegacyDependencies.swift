@@ -2,7 +2,7 @@ public import Raft
 
 // The released protocols for state machines, storage and networks. See `LegacyContract`.
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol SessionMachine: SessionStateMachine {
   init(most: Int)
 }
@@ -12,7 +12,7 @@ extension SessionMachine {
   public init(maxSessions: Int) { self.init(most: maxSessions) }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol SnapshotMachine: SnapshottableStateMachine {
   init(contents: [UInt8]) throws
   var contents: [UInt8] { get }
@@ -31,12 +31,14 @@ extension SnapshotMachine {
 /// This extends the base protocol, so that the `contents` in StoreCompatibility.swift outranks it.
 @_documentation(visibility: internal)
 extension StateMachine where Self: SnapshottableStateMachine {
+  @available(swift, deprecated: 100000)
   public var contents: [UInt8] { serialize() }
 
+  @available(swift, deprecated: 100000)
   public init(contents: [UInt8]) throws { try self.init(serialized: contents) }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol DataFolder: DataDirectory {
   nonisolated(nonsending) func replace(_ file: String, with draft: String) async throws
   nonisolated(nonsending) func cut(_ file: String, to length: Int) async throws
@@ -83,7 +85,7 @@ struct LegacyFolder: DataFolder {
   nonisolated(nonsending) func syncFolder() async throws { try await base.syncDirectory() }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol ClientNetwork: ClientTransport {
   func pause() async throws
 }
@@ -108,7 +110,7 @@ struct LegacyClientNetwork: ClientNetwork {
 /// The network type that a legacy `State` expects from the provided files of chapters 9 and 10.
 ///
 /// It's declared here so that a chapter with its own `Door` shadows it without a conflict.
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public struct Door: Network {
   private let base: any Network
 

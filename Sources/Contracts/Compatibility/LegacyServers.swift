@@ -2,7 +2,7 @@ public import Raft
 
 // The released contracts of the Raft servers. See `LegacyContract`.
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol RaftServer: ServerContract, LegacyContract {
   func answer(_ request: AnyMessage) async throws -> AnyMessage?
 }
@@ -27,10 +27,10 @@ extension RaftServer {
   }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol ElectionsChapter: ElectionsContract, RaftServer {}
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol ReplicationChapter: ReplicationContract, RaftServer {
   static var readsAside: Bool { get }
   func entries(for peer: ServerID) -> AppendEntries
@@ -47,7 +47,7 @@ extension ReplicationChapter {
   public func _makeAppendEntries(for peer: ServerID) -> AppendEntries { entries(for: peer) }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol DisksChapter: DisksContract, ReplicationChapter {
   func records(in bytes: [UInt8]) throws -> (changes: [Change], length: Int)
   func record(of change: Change) -> [UInt8]
@@ -83,7 +83,7 @@ extension DisksChapter {
   public func _compactWAL() async throws { try await rewrite() }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol ReadsChapter: ReadsContract, ReplicationChapter {
   func isStillLeader() async -> Bool
 }
@@ -101,7 +101,7 @@ extension ReadsChapter {
   public func _confirmLeadership() async -> Bool { await isStillLeader() }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol SnapshotsChapter: SnapshotsContract, DisksChapter {
   func snapshot(in bytes: [UInt8]) throws -> Snapshot
   func withoutCompacted(_ request: AppendEntries) -> AppendEntries
@@ -126,7 +126,7 @@ extension SnapshotsChapter {
   public func _makeInstallSnapshot(for peer: ServerID) -> InstallSnapshot? { snapshot(for: peer) }
 }
 
-@_documentation(visibility: internal)
+@_documentation(visibility: internal) @available(swift, deprecated: 100000)
 public protocol MembershipChapter: MembershipContract, SnapshotsChapter {
   func servers(upTo index: LogIndex) -> [ServerID]
   func isMajority(_ voters: Set<ServerID>) -> Bool
