@@ -5,9 +5,6 @@ package struct Release: Hashable, Sendable {
   package let version: String
   package let commit: String
 
-  /// The version of this code, which `--version` and `doctor` print.
-  package static let currentVersion: String = "1.0.1"
-
   /// The earlier releases.
   package static let all: [Release] = [
     Release(version: "0.1", commit: "73909b2"), Release(version: "0.2", commit: "ccf5eae"),

@@ -13,6 +13,9 @@ package enum ChapterResult: Sendable {
 extension [StepResult] {
   package var passingSteps: [Step] { filter { $0.status == .passed }.map(\.step) }
 
+  /// The result that a report is mainly about: the failure that it explains, or else the next step.
+  package var reported: StepResult? { first(where: \.isFailure) ?? firstUnfinished }
+
   /// The result of the step to work on next, or nil if the chapter is done.
   ///
   /// A step that already calls a later step's code only has to wait for it, so the unfinished steps

@@ -16,6 +16,8 @@ package struct GradingSession: Sendable {
     package var runsEnginesOnly: Bool = false
     /// Receives each step's verdict as it arrives, when a whole chapter is graded.
     package var onVerdict: @Sendable (Chapter, StepResult) -> Void = { _, _ in }
+    /// A step to grade and explain before the rest of its chapter, and who to tell about it.
+    package var firstStep: (step: Step, onResult: @Sendable (StepResult) -> Void)?
     /// Receives the notice of the first hang, which is otherwise printed.
     package var onHang: (@Sendable (String) -> Void)?
     /// Returns when the session may start another process.
@@ -71,12 +73,20 @@ package struct GradingSession: Sendable {
     explainer = FailureExplainer(investigation)
   }
 
+  package var submission: Submission { investigation.submission }
+
   private var explains: Bool { target == .learner && options.explainsFailures }
 
   /// Grades every step, and explains the failures.
   package func gradeChapter() async throws -> [StepResult] {
-    let verdicts: [StepResult] = try await showingProgress { progress in
-      try await launcher.grade(chapter, target: target) { verdict in
+    var known: [StepResult] = []
+    if let (step, onResult) = options.firstStep {
+      let (verdict, explained) = try await gradeAndExplain(step, rule: nil)
+      known = [verdict]
+      onResult(explained)
+    }
+    let verdicts: [StepResult] = try await showingProgress(after: known) { progress in
+      try await launcher.grade(chapter, target: target, reusing: known) { verdict in
         options.onVerdict(chapter, verdict)
         progress.add(verdict)
       }
@@ -92,6 +102,12 @@ package struct GradingSession: Sendable {
 
   /// Grades one step, or only the checks of one of its rules, and explains a failure.
   package func grade(_ step: Step, rule: String? = nil) async throws -> StepResult {
+    try await gradeAndExplain(step, rule: rule).explained
+  }
+
+  private func gradeAndExplain(_ step: Step, rule: String?) async throws
+    -> (verdict: StepResult, explained: StepResult)
+  {
     var investigation: Investigation = investigation
     investigation.launcher = launcher(for: rule)
     let verdict: StepResult = try await showingProgress { progress in
@@ -99,11 +115,11 @@ package struct GradingSession: Sendable {
       progress.add(verdict)
       return verdict
     }
-    guard explains, verdict.isFailure else { return verdict }
+    guard explains, verdict.isFailure else { return (verdict, verdict) }
     if rule == nil { await investigation.otherSteps.add([verdict]) }
     return try await lookingForBug {
       let explained: StepResult = await FailureExplainer(investigation).explain(verdict)
-      return await NextStepFinder(self.investigation).directing(explained)
+      return (verdict, await NextStepFinder(self.investigation).directing(explained))
     }
   }
 
@@ -129,11 +145,13 @@ package struct GradingSession: Sendable {
     explains ? await explainer.explain(verdict) : verdict
   }
 
-  private func showingProgress<Value>(_ body: (GradingProgress) async throws -> Value)
+  private func showingProgress<Value>(
+    after known: [StepResult] = [], _ body: (GradingProgress) async throws -> Value
+  )
     async rethrows -> Value
   {
     let progress = GradingProgress(
-      chapter, announcesHangs: explains, console: console, onHang: options.onHang)
+      chapter, after: known, announcesHangs: explains, console: console, onHang: options.onHang)
     defer { progress.end() }
     return try await body(progress)
   }

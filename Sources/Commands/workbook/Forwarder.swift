@@ -111,12 +111,16 @@ internal import Platform
   private func build(_ product: String, with builder: PackageBuilder) async throws -> URL {
     defer { StatusLine.clear() }
     let result = try await builder.build(product, onWait: announce, onProgress: StatusLine.show)
+    let ownFiles = OwnFiles(root: builder.root, environment: builder.environment)
     switch result {
-    case .success(let program): return program
+    case .success(let program):
+      if product == Self.commandsProduct { await ownFiles.keepOriginals() }
+      return program
     case .failure(let failure):
       let output: [String] = failure.lines.filter { !$0.hasPrefix("[") }
+      let advice: String = await ownFiles.restoringAdvice() ?? PackageBuilder.advice
       throw WorkbookError(
-        (output + ["The workbook itself failed to build. \(PackageBuilder.advice)"])
+        (output + ["The workbook itself failed to build. \(advice)"])
           .joined(separator: "\n"))
     }
   }

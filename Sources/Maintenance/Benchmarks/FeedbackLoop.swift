@@ -72,6 +72,7 @@ struct FeedbackLoop {
       },
       try await measureWatch(step: "1.1", chapter: tasks, target: 3.5),
       try await measureWatch(step: "4.4", chapter: replication, target: 8),
+      try await WatchBenchmark(bench: bench, clone: clone).firstResult(),
       try await measureCheck("4.4", of: replication, editing: "4.4", target: 9),
       try await measureCheck("4", of: replication, editing: "4.4", target: 40),
       // Chapter 10 is the slowest to grade.
@@ -176,29 +177,14 @@ struct FeedbackLoop {
 
   /// Measures the time from a save until a running `watch` reports that the step passed.
   private func measureWatch(step: String, chapter: Chapter, target: Double) async throws -> Metric {
-    let progress = ProgressIndicator("workbook watch \(step) …", console: bench.context.console)
-    defer { progress.end() }
     try edit(step: step, chapter: chapter)
-    let (output, continuation) = AsyncStream<String>.makeStream()
-    // Run the executable directly: on Linux, the baseline hangs while a `swift run` is active.
-    let child = bench.makeProcess(executable, ["watch", step], in: clone.root)
-    let watcher = Task {
-      defer { continuation.finish() }
-      // Without a timeout, a save that `watch` misses would hang the benchmark.
-      return try await child.run(timeout: .seconds(900)) { continuation.yield($0) }
-    }
-    let metric = await Result {
-      var lines = output.makeAsyncIterator()
+    return try await WatchBenchmark(bench: bench, clone: clone).watching(step) { lines in
       try await Self.waitUntilPassed(step, output: &lines)
       return try await compare("`watch \(step)`", rounds: 5, target: target) {
         try edit(step: step, chapter: chapter)
         return try await clock.measure { try await Self.waitUntilPassed(step, output: &lines) }
       }
     }
-    // Stop `watch`, or it would also grade the next benchmark's edits.
-    watcher.cancel()
-    _ = await watcher.result
-    return try metric.get()
   }
 
   /// Reads the output of `watch` up to the end of its next result.
@@ -258,7 +244,7 @@ struct FeedbackLoop {
   }
 
   /// Returns a random number, so that no cache, even from an earlier run, has seen the edit.
-  private static func uniqueNumber() -> Int { .random(in: 0...Int.max) }
+  static func uniqueNumber() -> Int { .random(in: 0...Int.max) }
 
   // MARK: - Timing
 

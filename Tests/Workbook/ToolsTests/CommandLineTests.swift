@@ -17,7 +17,7 @@ import Testing
       "check one", "Expected a chapter, such as 1, or a step, such as 1.3, but got 'one'.",
       "help check"
     ),
-    ("check", "'check' needs a chapter, such as 1, or a step, such as 1.3.", "help check"),
+    ("rules", "'rules' needs a chapter, such as 1, or a step, such as 1.3.", "help rules"),
     ("check 1 --jsno", "Unknown option '--jsno'. Did you mean '--json'?", "help check"),
     ("--verbose", "Unknown option '--verbose'.", "help"),
     ("--short --full", "--short and --full can't be used together.", "help"),

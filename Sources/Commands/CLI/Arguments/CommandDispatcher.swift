@@ -45,7 +45,7 @@ package struct CommandDispatcher {
     do {
       if try showHelp(for: words) { return 0 }
       if words.first == "--version" {
-        console.write(Release.currentVersion)
+        console.write(WorkbookVersion.current)
         return 0
       }
       let command = try command(named: words.first.map { $0.hasPrefix("-") ? "" : $0 } ?? "")

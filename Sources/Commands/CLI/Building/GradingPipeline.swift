@@ -27,8 +27,13 @@ package struct GradingPipeline: Sendable {
     switch try await session(for: chapter, target: target) {
     case .failure(let problem): return .problem(problem)
     case .success(let session):
-      guard let step else { return .graded(try await session.gradeChapter()) }
-      return .graded([try await session.grade(step)])
+      if let step { return .graded([try await session.grade(step)]) }
+      let results: [StepResult] = try await session.gradeChapter()
+      // Without the explanations, a hint could be for the wrong step.
+      if target == .learner, options.explainsFailures {
+        LastGrade(results, of: session.submission).save(for: chapter, context: context)
+      }
+      return .graded(results)
     }
   }
 
@@ -92,7 +97,7 @@ package struct GradingPipeline: Sendable {
   {
     let diagnoser = CompileDiagnoser(submission, verifier: RewriteVerifier(context))
     guard let problem = try await diagnoser.problem(explaining: log.errors) else {
-      throw log.workbookError(in: context)
+      throw await log.workbookError(in: context)
     }
     return problem
   }

@@ -73,8 +73,10 @@ package struct ProgramBuilder: Sendable {
   }
 
   private func build(_ product: String, activity: String) async throws -> URL {
-    try await products.builder.build(product, activity: activity, console: context.console)
-      .mapError { $0.workbookError(in: context) }.get()
+    switch try await products.builder.build(product, activity: activity, console: context.console) {
+    case .success(let program): return program
+    case .failure(let log): throw await log.workbookError(in: context)
+    }
   }
 
   /// Tries the fast path, and returns nil if the full build has to take over.

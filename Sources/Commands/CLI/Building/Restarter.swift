@@ -43,9 +43,11 @@ struct Restarter: Sendable {
       try await context.program(forwarder.path, ["--help"]).output()
     }
     guard status == .exited(0) else {
-      throw WorkbookError(lines.suffix(20).joined(separator: "\n"))
+      // This leaves room for the longest list of changed files.
+      throw WorkbookError(lines.suffix(70).joined(separator: "\n"))
     }
     progress.end()
+    Keyboard.stop()
     ChildRegistry.terminateAll()
     try CurrentProcess.exec(forwarder, words)
   }

@@ -83,7 +83,7 @@ extension SystemInfo {
 
   var diagnoses: [Diagnosis] {
     [
-      Diagnosis("workbook", .ok, Release.currentVersion),
+      Diagnosis("workbook", .ok, WorkbookVersion.current),
       machineDiagnosis, compilerDiagnosis, runtimeDiagnosis, gitDiagnosis, diskDiagnosis,
       folderDiagnosis, networkDiagnosis,
     ]

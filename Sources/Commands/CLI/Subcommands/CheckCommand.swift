@@ -7,11 +7,11 @@ internal import Tracing
 extension Subcommand {
   static let check = Subcommand(
     name: "check", summary: "Grade a chapter or a single step.",
-    usage: ["<chapter>", "<step>"].map {
+    usage: ["[<chapter>]", "<step>"].map {
       "\($0) [--runs <n>] [--json] [--solution] [--of <folder>]"
     } + ["[<step>] <rule> [--debug | --prepare-debug] [<options>]"],
     arguments: [
-      .chapterArgument, .stepArgument,
+      .currentChapterArgument, .stepArgument,
       .init("<rule>", "A rule ID, such as 4.4.stale-term. Shows its failing run."),
     ],
     options: [
@@ -21,6 +21,7 @@ extension Subcommand {
       .json, .solution, .learnerFolder,
     ],
     examples: [
+      .init("check", "Grade the chapter that you're working on."),
       .init("check 1", "Grade all of chapter 1."), .init("check 1.3", "Grade step 1.3."),
       .init("check 3.8 --runs 1000", "Try 1,000 more clusters, each with different faults."),
       .init("check 4.4.stale-term", "Show that rule's failing run, with what your code printed."),
@@ -41,12 +42,14 @@ extension Subcommand {
       arguments.warn(ignoring: ["--of"], with: "--solution", on: context.console)
     }
     let rule = try RuleSelection(arguments.positionals, chapters: context.chapters)
-    let selection =
-      try rule.map { try ChapterSelection($0.step.number, chapters: context.chapters) }
-      ?? arguments.selection(among: context.chapters)
-    if !arguments.has("--solution") { context.warnAboutSentWork(for: [selection.chapter]) }
     let action = try RuleChecker.Action(arguments)
     let runs = try arguments.integer("--runs", in: 1...10_000) ?? 0
+    let (selection, work): (ChapterSelection, ChapterWork?) =
+      if let rule { (try ChapterSelection(rule.step.number, chapters: context.chapters), nil) } else
+      {
+        try await arguments.selectionOrCurrent(in: context)
+      }
+    if !arguments.has("--solution") { context.warnAboutSentWork(for: [selection.chapter]) }
     let steps = selection.step.map { [$0] } ?? selection.chapter.steps
     // Cluster steps have no functions of their own, because they exercise the earlier steps.
     guard runs == 0 || steps.contains(where: \.functions.isEmpty) else {
@@ -65,8 +68,13 @@ extension Subcommand {
     async let carried =
       arguments.gradingTarget == .learner
       ? context.carriedFiles(of: selection.chapter, skipsUntouched: true) : []
-    let result = try await GradingPipeline(context, options: .init(extraRuns: runs))
-      .grade(selection.chapter, step: selection.step, target: arguments.gradingTarget)
+    let result: ChapterResult
+    if let known = work?.result, runs == 0, arguments.gradingTarget == .learner {
+      result = known
+    } else {
+      result = try await GradingPipeline(context, options: .init(extraRuns: runs))
+        .grade(selection.chapter, step: selection.step, target: arguments.gradingTarget)
+    }
     let console = context.console
     var scoreboard = ChapterScoreboard(
       chapter: selection.chapter, result: result, style: console.style,

@@ -26,10 +26,12 @@ struct WatchLoop: Sendable {
   }
 
   /// Runs until the task is canceled.
-  func run() async {
+  ///
+  /// - Parameter work: The chapter's code, which may have been graded in order to choose it.
+  func run(startingWith work: ChapterWork?) async {
     // Start watching first, so that an edit made during the first run isn't missed.
     let changes: AsyncStream<Void> = watcher.changes
-    var grading: Task<Void, Never> = Task { await gradeLatestSave() }
+    var grading: Task<Void, Never> = Task { await gradeLatestSave(reusing: work) }
     defer { grading.cancel() }
     for await _ in changes {
       // Saving twice out of habit shouldn't waste the work so far.
@@ -41,13 +43,15 @@ struct WatchLoop: Sendable {
     }
   }
 
-  private func gradeLatestSave() async {
+  private func gradeLatestSave(reusing work: ChapterWork? = nil) async {
     while !Task.isCancelled {
       let stamps: [String] = watcher.stamps
       let files: Files = saved
       inProgress.withLock { $0 = files }
       let content: WatchScreen.Content
-      do { content = try await grade(files) } catch { content = .error("\(error)") }
+      var known: ChapterResult?
+      if let work, work.code == files.code, case .graded = work.result { known = work.result }
+      do { content = try await grade(files, reusing: known) } catch { content = .error("\(error)") }
       inProgress.withLock { $0 = nil }
       // Even a save that changes nothing can break a build, or leave a file empty for a moment.
       let isSuspect: Bool = !content.isGraded && watcher.stamps != stamps
@@ -58,16 +62,24 @@ struct WatchLoop: Sendable {
   /// The watcher takes a moment to notice a save, so this reads the files again.
   private func isCurrent(_ files: Files) -> Bool { !Task.isCancelled && files == saved }
 
-  private func grade(_ files: Files) async throws -> WatchScreen.Content {
+  private func grade(_ files: Files, reusing known: ChapterResult?) async throws
+    -> WatchScreen.Content
+  {
     try await restarter.restartIfSourcesChanged()
     var options = GradingSession.Options()
     options.onHang = { notice in
-      if isCurrent(files) { screen.show(.hang(notice: notice)) }
+      if isCurrent(files) { screen.show(hangNotice: notice) }
     }
+    if let step = screen.reportedStep {
+      options.firstStep = (step, { if isCurrent(files) { screen.show(.partial($0)) } })
+    }
+    let pipeline = GradingPipeline(context, options: options)
     async let carried = context.carriedFiles(of: selection.chapter, skipsUntouched: true)
     do {
-      let result: ChapterResult = try await GradingPipeline(context, options: options)
-        .grade(selection.chapter, step: selection.step)
+      let result: ChapterResult =
+        if let known { known } else {
+          try await pipeline.grade(selection.chapter, step: selection.step)
+        }
       let names: LegacyNames? = LegacyNames(selection.chapter, context: context)
       return .result(result, carriedFiles: await carried, legacyNames: names)
     } catch let failure as CompilerFailure {

@@ -3,40 +3,80 @@ internal import Grading
 internal import Platform
 internal import Synchronization
 
-/// What `watch` shows: the latest result, cut down to fit the terminal's window.
+/// What `watch` shows: the latest result, and a hint if the learner has asked for one.
 final class WatchScreen: Sendable {
   enum Content: Sendable {
     case result(ChapterResult, carriedFiles: [CarriedFile] = [], legacyNames: LegacyNames? = nil)
-    /// A step has hung, and the others are still being graded.
-    case hang(notice: String)
+    /// What's known while the other steps are still being graded.
+    case partial(StepResult?, hangNotice: String? = nil)
     case error(String)
 
     var isGraded: Bool { if case .result(.graded, _, _) = self { true } else { false } }
   }
 
-  private let selection: ChapterSelection
-  private let console: Console
-  private let content: Mutex<Content?> = Mutex(nil)
-
-  init(_ selection: ChapterSelection, console: Console) {
-    self.selection = selection
-    self.console = console
+  private struct ShownHint {
+    let hint: Hint
+    let legacyNames: [String]
+    /// The step that has to pass for the hint to go away. Its checks may have blamed another step.
+    let goal: StepID
   }
 
-  func show(_ newContent: Content) {
-    content.withLock { content in
-      content = newContent
-      draw(newContent)
+  private struct State {
+    var content: Content?
+    /// The step that the last grade was about. It outlasts a save that doesn't compile.
+    var reported: StepResult?
+    var hint: ShownHint?
+    /// Whether the learner has asked for a hint before it's known which step needs one.
+    var wantsHint: Bool = false
+    /// Why there's no hint.
+    var hintProblem: String?
+  }
+
+  private let selection: ChapterSelection
+  private let context: CommandContext
+  private let readsKeys: @Sendable () -> Bool
+  private let state: Mutex<State> = Mutex(State())
+
+  private var console: Console { context.console }
+
+  init(
+    _ selection: ChapterSelection, context: CommandContext,
+    readsKeys: @escaping @Sendable () -> Bool = { Keyboard.isReading }
+  ) {
+    self.selection = selection
+    self.context = context
+    self.readsKeys = readsKeys
+  }
+
+  var reportedStep: Step? { state.withLock { $0.reported?.step } }
+
+  func show(_ content: Content) {
+    update { state in
+      state.content = content
+      state.hintProblem = nil
+      switch content {
+      case .result(.graded(let results), _, _): note(results, in: &state)
+      case .partial(let result?, _): note([result], in: &state)
+      default: break
+      }
     }
   }
+
+  /// Reports a hang, below any result that's already known.
+  func show(hangNotice: String) {
+    update { state in
+      var known: StepResult?
+      if case .partial(let result, _) = state.content { known = result }
+      state.content = .partial(known, hangNotice: hangNotice)
+    }
+  }
+
+  func showNextHint() { update { $0.wantsHint = true } }
 
   /// Removes a result that's out of date.
-  func clear() {
-    content.withLock { content in
-      content = nil
-      console.clear()
-    }
-  }
+  func clear() { update { $0.content = nil } }
+
+  func redraw() { state.withLock { if $0.content != nil { draw($0) } } }
 
   /// Draws the screen again whenever the window is resized, until the task is canceled.
   func followWindow() async throws {
@@ -46,60 +86,70 @@ final class WatchScreen: Sendable {
       let size: [Int?] = [console.width(), console.height()]
       guard size != drawnSize else { continue }
       drawnSize = size
-      content.withLock { if let content = $0 { draw(content) } }
+      redraw()
     }
   }
 
-  private func draw(_ content: Content) {
+  private func update(_ change: (inout State) -> Void) {
+    state.withLock { state in
+      change(&state)
+      if state.wantsHint, isStepKnown(in: state) {
+        state.wantsHint = false
+        do { state.hint = try nextHint(in: state) } catch { state.hintProblem = "\(error)" }
+      }
+      draw(state)
+    }
+  }
+
+  private func note(_ results: [StepResult], in state: inout State) {
+    state.reported = results.reported
+    if results.passingSteps.contains(where: { $0.id == state.hint?.goal }) { state.hint = nil }
+  }
+
+  private func isStepKnown(in state: State) -> Bool {
+    switch state.content {
+    case .result, .error: true
+    case .partial, nil: state.reported != nil
+    }
+  }
+
+  private func nextHint(in state: State) throws -> ShownHint {
+    guard
+      let step = try state.reported?.step ?? selection.step
+        ?? ChapterWork(selection.chapter, context: context).firstUnwrittenStep
+    else { throw WorkbookError("There's no hint, because no step is known to need one.") }
+    let provider = try HintProvider(state.reported?.nextStepID ?? step.id, context: context)
+    var lastLevel: Int = provider.seenCount
+    if let shown = state.hint?.hint, shown.step == provider.step { lastLevel = shown.level }
+    // There's no room for all three, so the first follows the last.
+    let hint: Hint = provider.reveal(level: lastLevel % Hint.titles.count + 1)
+    return ShownHint(hint: hint, legacyNames: provider.legacyNames(usedIn: [hint]), goal: step.id)
+  }
+
+  private func draw(_ state: State) {
+    var hint: [String] = []
+    if let problem = state.hintProblem {
+      hint = console.style.wrapped(problem, indent: 0) + [""]
+    } else if let shown = state.hint {
+      hint = shown.hint.lines(style: console.style) + shown.legacyNames + [""]
+    }
+    let layout = WatchLayout(
+      selection: selection, hint: hint, readsKeys: readsKeys(), console: console)
     console.clear()
-    switch content {
-    case .hang(let notice):
-      console.write(console.style.wrapped(notice, indent: 0) + [""])
+    switch state.content {
+    case nil: console.write(hint)
+    case .partial(let result, let hangNotice):
+      console.write(layout.lines(ofPartial: result, hangNotice: hangNotice))
     case .error(let message):
+      console.write(hint)
       console.writeError(message)
-      console.write([""] + footer)
+      console.write([""] + layout.footer)
     case .result(let result, let carriedFiles, let legacyNames):
       let scoreboard = ChapterScoreboard(
         chapter: selection.chapter, result: result, style: console.style,
         isSingleStep: selection.step != nil, isCompact: true, carriedFiles: carriedFiles,
         legacyNames: legacyNames)
-      console.write(lines(of: scoreboard))
+      console.write(layout.lines(of: scoreboard))
     }
-  }
-
-  private var footer: [String] {
-    let style: TextStyle = console.style
-    let folder: String = "Chapters/\(selection.chapter.folder)"
-    let text: String = "Watching \(folder). Save to regrade, or press Ctrl-C to stop."
-    return style.wrapped(text, indent: 0).map(style.dim)
-  }
-
-  /// Returns as much as fits. Advice goes first, then the other steps, and the explanation last.
-  private func lines(of scoreboard: ChapterScoreboard) -> [String] {
-    let all: [String] = scoreboard.lines
-    var explanation: [String] = all
-    var location: [String] = []
-    if let failure = scoreboard.result.stepResults.first(where: \.isFailure) {
-      explanation = ResultFormatter.lines(for: failure, style: scoreboard.style)
-      location = ResultFormatter.location(of: failure, style: scoreboard.style)
-    }
-    let layouts: [[String]] = [
-      all + [""] + scoreboard.nextSteps + [""] + footer, all + [""] + footer,
-      explanation + footer, explanation,
-    ]
-    if let layout = layouts.first(where: fits) { return layout }
-    let check: String = scoreboard.style.line("check \(selection.number)")
-    var ending: [String] = ["  … `\(check)` shows the rest."] + location
-    var start: [String] = Array(explanation.prefix { $0 != location.first })
-    // What went wrong matters more than where, so keep the step's heading and its next two lines.
-    while !fits(start + ending), start.count > 3 { start.removeLast() }
-    while !fits(start + ending), !ending.isEmpty { ending.removeLast() }
-    while !fits(start), start.count > 1 { start.removeLast() }
-    return start + ending
-  }
-
-  private func fits(_ lines: [String]) -> Bool {
-    guard let height = console.height() else { return true }
-    return lines.fits(columns: console.width() ?? console.style.width, rows: height)
   }
 }

@@ -12,14 +12,15 @@ final class GradingProgress: Sendable {
   private let style: TextStyle
   private let activity: String
   private let indicator: ProgressIndicator
-  private let results: Mutex<[StepResult]> = Mutex([])
+  private let results: Mutex<[StepResult]>
 
   /// - Parameter onHang: Receives the notice, which is otherwise printed.
   init(
-    _ chapter: Chapter, announcesHangs: Bool, console: Console,
+    _ chapter: Chapter, after known: [StepResult] = [], announcesHangs: Bool, console: Console,
     onHang: (@Sendable (String) -> Void)? = nil
   ) {
     self.chapter = chapter
+    results = Mutex(known)
     self.announcesHangs = announcesHangs
     self.onHang = onHang
     style = console.style

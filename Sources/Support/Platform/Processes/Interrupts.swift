@@ -32,12 +32,18 @@ public enum Interrupts {
         signal: number, queue: DispatchQueue(label: "interrupts"))
       source.setEventHandler {
         if let interceptor = takeInterceptor() { return interceptor() }
-        ChildRegistry.terminateAll()
-        cleanup()
         // Nothing else retains the source, so capture it here to keep it alive.
-        withExtendedLifetime(source) { _exit(code) }
+        withExtendedLifetime(source) { exit(code: code, cleanup: cleanup) }
       }
       source.resume()
     }
+  }
+
+  /// Kills all children, restores the terminal, and exits without waiting for any task.
+  package static func exit(code: Int32, cleanup: () -> Void) -> Never {
+    Keyboard.stop()
+    ChildRegistry.terminateAll()
+    cleanup()
+    _exit(code)
   }
 }

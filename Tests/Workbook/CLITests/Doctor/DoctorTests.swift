@@ -33,7 +33,7 @@ import Testing
     #expect(report.isReady && report.isAllOK)
     #expect(
       report.text == """
-          ✓ workbook          \(Release.currentVersion)
+          ✓ workbook          \(WorkbookVersion.current)
           ✓ machine           Abacus 7, 2 cores, 9 GB, macOS 26.2
           ✓ Swift             6.3, with the tools in /Applications/Xcode.app/Contents/Developer
           ✓ runtime           Has the hooks that the simulator needs.
@@ -125,10 +125,10 @@ import Testing
   }
 
   @Test(arguments: ["error: link command failed", "/w/Solutions/a.swift:1:1: error: expected '}'"])
-  func `a build error outside the chapters ends with that advice`(line: String) {
+  func `a build error outside the chapters ends with that advice`(line: String) async {
     let log: BuildLog = BuildLog(lines: [line], root: URL(fileURLWithPath: "/w"))
     let context = CommandContext(root: URL(fileURLWithPath: "/w"), console: .silent)
-    #expect(log.workbookError(in: context).description.hasSuffix(PackageBuilder.advice))
+    #expect(await log.workbookError(in: context).description.hasSuffix(PackageBuilder.advice))
   }
 
   @Test(arguments: ["check 1", "simulate 3", "book", "finale", "doctor"])

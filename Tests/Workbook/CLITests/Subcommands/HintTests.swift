@@ -109,7 +109,7 @@ import Testing
     #expect(
       workbook.output.text == """
         You've started every step of chapter 1, so name the step that you need a hint for.
-          swift run workbook check 1   find out which step is failing
+          swift run workbook check 1   see where the chapter stands
 
         """)
   }

@@ -11,11 +11,16 @@ import Testing
 @Suite(.concurrent) struct WatchTests {
   private let tasks = Curriculum.chapters[0]
 
+  private func screen(on console: Console) throws -> WatchScreen {
+    let context = CommandContext(root: TestWorkbook.repositoryRoot, console: console)
+    return WatchScreen(try ChapterSelection("1"), context: context)
+  }
+
   private func lines(_ result: ChapterResult, rows: Int, columns: Int = 100) throws -> [String] {
     let output = OutputRecorder()
     let console = Console(
       style: .plain, width: { columns }, height: { rows }, output: output.add, errors: output.add)
-    WatchScreen(try ChapterSelection("1"), console: console).show(.result(result))
+    try screen(on: console).show(.result(result))
     return output.text.components(separatedBy: "\n").dropLast()
   }
 
@@ -56,13 +61,40 @@ import Testing
     }
   }
 
+  @Test func `a hint stays on the screen until its step passes`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let console = Console(
+      style: .plain, isInteractive: true, width: { 80 }, height: { 24 },
+      output: workbook.output.add, errors: workbook.output.add)
+    var context = CommandContext(root: TestWorkbook.repositoryRoot, console: console)
+    context.outputRoot = workbook.url
+    let screen = WatchScreen(try ChapterSelection("1"), context: context, readsKeys: { true })
+    func shows(_ texts: String...) -> Bool {
+      let drawn: String = workbook.output.text.components(separatedBy: "\u{1B}[H").last ?? ""
+      let visible: String = drawn.components(separatedBy: "\n").suffix(24).joined()
+      return texts.allSatisfy { visible.contains($0) }
+    }
+    screen.showNextHint()
+    screen.show(.result(.graded(stepResults(facts: 30))))
+    #expect(shows("hint 1 of 3", "It happened.", "h for a hint, q to quit"))
+    screen.showNextHint()
+    screen.clear()
+    #expect(shows("hint 2 of 3") && !shows("It happened."))
+    screen.show(.partial(stepResults(facts: 30)[0]))
+    screen.show(hangNotice: "Step 1.5 hung.")
+    #expect(shows("hint 2 of 3", "It happened.", "Step 1.5 hung.", "still being graded"))
+    screen.show(.partial(StepResult(step: tasks.steps[0], status: .passed)))
+    #expect(shows("✓ 1.1") && !shows("hint 2 of 3"))
+  }
+
   @Test func `resizing the window redraws the result`() async throws {
     let output = OutputRecorder()
     let columns: Locked<Int> = Locked(200)
     let console = Console(
       style: .plain, isInteractive: true, width: { columns.value }, output: output.add,
       errors: output.add)
-    let screen = WatchScreen(try ChapterSelection("1"), console: console)
+    let screen: WatchScreen = try screen(on: console)
     screen.show(.result(.graded(stepResults(facts: 0))))
     try #require(output.text.contains("or press Ctrl-C to stop."))
     let following: Task<Void, any Error> = Task { try await screen.followWindow() }

@@ -1,0 +1,104 @@
+internal import Foundation
+internal import Synchronization
+
+/// Reads keys as they're pressed, whenever this process is its terminal's foreground job.
+///
+/// A background job that read from the terminal, or changed its settings, would be stopped.
+package enum Keyboard {
+  private struct State {
+    var isStarted: Bool = false
+    /// The settings to restore, or nil while the terminal is someone else's.
+    var original: termios?
+  }
+
+  private static let state: Mutex<State> = Mutex(State())
+  private static let wasAskedToSuspend: Atomic<Bool> = Atomic(false)
+
+  /// Whether a key that's pressed now will be read.
+  package static var isReading: Bool { state.withLock { $0.original != nil } }
+
+  private static var isInForeground: Bool { tcgetpgrp(STDIN_FILENO) == getpgrp() }
+
+  /// Starts reading, unless the input or the output is redirected. Call `stop()` before exiting.
+  ///
+  /// - Parameter onForeground: Called when the job comes to the foreground.
+  package static func start(
+    onKey: @escaping @Sendable (Character) -> Void, onForeground: @escaping @Sendable () -> Void
+  ) {
+    // In a pipeline, the keys may be meant for a pager.
+    guard isatty(STDIN_FILENO) == 1, Terminal.standardOutput.isInteractive else { return }
+    state.withLock { $0.isStarted = true }
+    catchSuspension()
+    _ = takeTerminal()
+    Thread {
+      // This thread inherits the mask of one that runs tasks, which blocks every signal.
+      var signals = sigset_t()
+      sigemptyset(&signals)
+      sigaddset(&signals, SIGTSTP)
+      pthread_sigmask(SIG_UNBLOCK, &signals, nil)
+      while state.withLock({ $0.isStarted }) {
+        if wasAskedToSuspend.exchange(false, ordering: .relaxed) { suspend() }
+        if takeTerminal() { onForeground() }
+        for key in pressedKeys() { onKey(key) }
+        Thread.sleep(forTimeInterval: 0.03)
+      }
+    }.start()
+  }
+
+  /// Stops reading, and restores the terminal's settings.
+  package static func stop() {
+    state.withLock { state in
+      guard state.isStarted else { return }
+      state.isStarted = false
+      restore(&state)
+      signal(SIGTSTP, SIG_DFL)
+    }
+  }
+
+  /// Turns off echo and line editing if that's allowed and needed, and returns whether it did.
+  private static func takeTerminal() -> Bool {
+    state.withLock { state in
+      var settings = termios()
+      guard state.isStarted, isInForeground, tcgetattr(STDIN_FILENO, &settings) == 0 else {
+        state.original = nil
+        return false
+      }
+      // After SIGSTOP, which can't be caught, the shell may have put its own settings back.
+      guard state.original == nil || settings.c_lflag & tcflag_t(ICANON) != 0 else { return false }
+      state.original = settings
+      settings.c_lflag &= ~tcflag_t(ICANON | ECHO)
+      withUnsafeMutableBytes(of: &settings.c_cc) { characters in
+        characters[Int(VMIN)] = 1
+        characters[Int(VTIME)] = 0
+      }
+      return tcsetattr(STDIN_FILENO, TCSANOW, &settings) == 0
+    }
+  }
+
+  private static func restore(_ state: inout State) {
+    guard var original = state.original.take(), isInForeground else { return }
+    tcsetattr(STDIN_FILENO, TCSANOW, &original)
+  }
+
+  private static func pressedKeys() -> String {
+    var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
+    guard isReading, poll(&input, 1, 0) > 0, input.revents & Int16(POLLIN) != 0 else { return "" }
+    var bytes = [UInt8](repeating: 0, count: 256)
+    let count: Int = read(STDIN_FILENO, &bytes, bytes.count)
+    // Arrows and function keys send an escape character, followed by letters that nobody typed.
+    return String(decoding: bytes.prefix(max(0, count)).prefix { $0 != 0x1B }, as: UTF8.self)
+  }
+
+  private static func catchSuspension() {
+    wasAskedToSuspend.store(false, ordering: .relaxed)
+    signal(SIGTSTP) { _ in Keyboard.wasAskedToSuspend.store(true, ordering: .relaxed) }
+  }
+
+  /// Does what Ctrl-Z normally does, and returns when the job continues.
+  private static func suspend() {
+    state.withLock { restore(&$0) }
+    signal(SIGTSTP, SIG_DFL)
+    raise(SIGTSTP)
+    catchSuspension()
+  }
+}
