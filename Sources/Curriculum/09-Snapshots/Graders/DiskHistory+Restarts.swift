@@ -99,6 +99,7 @@ extension DiskHistory {
   mutating func restart(using rng: inout SeededGenerator) async throws {
     switch rng.int(in: 1...10) {
     case 1, 9, 10:
+      let hadEntries: Bool = !saved.log.isEmpty
       // Startup rewrites the log file, so a second restart could recover something different.
       for _ in 1...2 {
         history.record("S1 loses power and restarts")
@@ -109,7 +110,8 @@ extension DiskHistory {
           expected: before.durableSummary, actual: saved.summary(comparedWith: before))
       }
       // If S1 keeps covered entries, only now can its log file be empty.
-      try await corruptFile(using: &rng)
+      guard hadEntries, saved.log.isEmpty else { return }
+      for _ in 1...4 { try await corruptFile(using: &rng) }
     case 2, 3:
       let copy = SimulatedFolder(harness.disk(), simulation: history.simulation)
       let operation = rng.pick(1, rng.int(in: 1...7))
