@@ -133,7 +133,7 @@ jobs:
         run: |
           log=$RUNNER_TEMP/watch.log
           touch "$log"
-          swift run workbook watch 1 >"$log" 2>&1 &
+          swift run workbook watch >"$log" 2>&1 &
           watcher=$!
           trap 'cat "$log"; kill "$watcher" || true' EXIT
           until grep -qF 'Save to regrade' "$log"; do

@@ -7,9 +7,9 @@ internal import Simulator
 extension ReplicationContract {
   /// Returns random histories in which leaders change often, and a batch can end at any entry.
   ///
-  /// If a leader appends a no-op, a quorum holds only inherited entries when a batch ends before the
-  /// no-op. No log is long enough to cause that with every batch size, so these histories shorten
-  /// the server's own requests instead.
+  /// If a leader appends a no-op, a quorum holds only inherited entries when a batch ends before
+  /// the no-op. No log is long enough to cause that with every batch size, so these histories
+  /// shorten the server's own requests instead.
   package static func shortBatchHistories(for step: StepID, count: Int) -> Check {
     .randomHistories(
       step: step, "The commit rule holds wherever a batch ends.", call: Check.wholeServer,

@@ -17,8 +17,8 @@ extension Subcommand {
     notes: [
       "The first hint tells you where to look, the second explains the idea, and the third gives "
         + "you most of the code. After that, all three are shown together.",
-      "Without a step, it takes the one that's failing, or else the next one to write. To find out, "
-        + "it grades the chapter if your code has changed.",
+      "Without a step, it takes the one that's failing, or else the next one to write. To find "
+        + "out, it grades the chapter if your code has changed.",
     ]
   ) { arguments, context in
     let level = try arguments.integer("--level", in: 1...3)
@@ -69,7 +69,8 @@ private struct HintPage {
 
   private func footer(_ level: Int, step: Step, isSaved: Bool, isLevelExplicit: Bool) -> [String] {
     let warning =
-      "Can't write \(HintProvider.progressPath), so the workbook won't remember which hints you've seen."
+      "Can't write \(HintProvider.progressPath), so the workbook won't remember which hints "
+      + "you've seen."
     if level < 3 {
       let option = isLevelExplicit || !isSaved ? " --level \(level + 1)" : ""
       let command = Suggestion("hint \(step.number)\(option)", "show the next hint")

@@ -153,8 +153,8 @@ extension ReplicationChecks {
       [
         Fact(
           "history",
-          "In term 1, S1 committed x0 and replicated x1 through x3 to S2. In term 5, S3 overwrote "
-            + "those three with z. S1 won term 6. " + lastEvents),
+          "In term 1, S1 committed x0 and replicated x1 through x3 to S2. In term 5, S3 "
+            + "overwrote those three with z. S1 won term 6. " + lastEvents),
         Fact("S1's log", await harness.log.fullDescription),
       ], expected: "commitIndex \(limit)", actual: "commitIndex \(commitIndex)")
   }

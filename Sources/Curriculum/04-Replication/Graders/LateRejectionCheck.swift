@@ -6,7 +6,7 @@ internal import Simulator
 
 /// Step 4.5: rejections that arrive after a follower has started to catch up.
 extension ReplicationChecks {
-  /// A late rejection does the most damage if it undoes a whole batch. Where that happens depends on
+  /// A late rejection does the most harm if it undoes a whole batch. Where that happens depends on
   /// the leader's batches, its no-op, and its use of hints, so this check varies all that it can.
   static var lateRepliesCheck: Check {
     Check(
