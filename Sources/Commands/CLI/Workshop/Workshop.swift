@@ -75,25 +75,28 @@ final class Workshop: Sendable {
       }
       return LearnerProgress(
         name: folder, results: results, actualPaths: context.console.style.actualPaths,
-        rivals: context.learnerWork?.rivals ?? [:])
+        rivals: context.learnerWork?.rivals ?? [:],
+        ignoredPaths: context.learnerWork?.ignoredPaths ?? [],
+        hasUngradedWork: context.learnerWork?.hasUngradedWork == true
+          || runErrors.withLock { $0[folder] != nil })
     }
   }
 
   var scoreboard: WorkshopScoreboard {
     var scoreboard = WorkshopScoreboard(learners: learners, style: context.console.style)
     var works: [LearnerWork] = []
-    for folder in folders {
-      if let error = runErrors.withLock({ $0[folder] }) { scoreboard.errors.append(error) }
+    for (name, folder) in zip(LearnerWork.names(for: folders), folders) {
+      var errors: [String] = []
+      if let error = runErrors.withLock({ $0[folder] }) { errors.append(error) }
       switch work(in: folder) {
       case .success(let found):
         if let work = found.learnerWork { works.append(work) }
-        scoreboard.ignored += found.learnerWork?.ignoredPaths ?? []
-        scoreboard.errors += (found.learnerWork?.fileProblems ?? []).map(
-          \.escapingControlCharacters)
+        errors += (found.learnerWork?.fileProblems ?? []).map(\.escapingControlCharacters)
       case .failure(is NoWorkError): scoreboard.skipped.append(folder)
       case nil: break
-      case .failure(let error): scoreboard.errors.append("\(error)")
+      case .failure(let error): errors.append("\(error)")
       }
+      scoreboard.errors += errors.map { "\(name): \($0)" }
     }
     scoreboard.suppliedFiles = LearnerWork.suppliedFilesNotice(for: works, chapters: chapters)
     return scoreboard

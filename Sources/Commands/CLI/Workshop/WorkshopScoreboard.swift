@@ -11,23 +11,37 @@ struct LearnerProgress: Sendable {
   var actualPaths: [String: String] = [:]
   /// The paths of the answers that have an equal claim to a chapter, by the chapter's number.
   var rivals: [Int: [String]] = [:]
+  /// The paths of work that was sent but isn't used.
+  var ignoredPaths: [String] = []
+  /// Whether the results may be for older work than the learner has sent.
+  var hasUngradedWork: Bool = false
+
+  private func list(_ paths: [String]) -> String {
+    paths.map { "`\($0.trimmingPrefix(name).trimmingPrefix("/"))`" }.joined(conjunction: "and")
+      .escapingControlCharacters
+  }
+
+  /// A sentence that names the work that isn't used, if there's any.
+  fileprivate var ignoredNotice: String? {
+    guard !ignoredPaths.isEmpty else { return nil }
+    return "Ignoring \(list(ignoredPaths))\(hasUngradedWork ? ", which may be newer" : "")."
+  }
 
   /// Returns a sentence for each set of rival answers to any of these chapters.
   fileprivate func rivalries(in chapters: [Chapter], shortName: String) -> [String] {
     let numbers: [Int] = chapters.map(\.number)
     return numbers.compactMap { rivals[$0] }.unique.map { paths in
       let contested: [Int] = numbers.filter { rivals[$0] == paths }
-      let list: String = paths.map { "`\($0.trimmingPrefix(name).trimmingPrefix("/"))`" }
-        .joined(conjunction: "and").escapingControlCharacters
-      return "\(shortName) has more than one answer for \(contested.chapterList): \(list)."
+      return "\(shortName) has more than one answer for \(contested.chapterList): \(list(paths))."
     }
   }
 
   /// Returns what keeps any of these chapters from being graded, if it isn't anything in the code.
   fileprivate func notices(for chapters: [Chapter], shortName: String) -> [String] {
-    var notices: [String] = rivalries(in: chapters, shortName: shortName).map {
+    let rivalries: [String] = rivalries(in: chapters, shortName: shortName).map {
       "\($0) Grading resumes when only one is left."
     }
+    var notices: [String] = [ignoredNotice].compactMap(\.self)
     for (chapter, result) in results where chapters.contains(chapter) {
       switch result {
       case .problem(.unreadable(let message)): notices.append(message.escapingControlCharacters)
@@ -35,7 +49,7 @@ struct LearnerProgress: Sendable {
       default: break
       }
     }
-    return notices
+    return rivalries + notices.map { "\(shortName): \($0)" }
   }
 }
 
@@ -50,8 +64,6 @@ struct WorkshopScoreboard {
   let style: TextStyle
   /// The paths that have no learner's work yet.
   var skipped: [String] = []
-  /// The paths of work that was sent but isn't used.
-  var ignored: [String] = []
   /// The sentence that says which files the solution supplies, if it does.
   var suppliedFiles: String?
   /// Why each of the remaining paths, or a file in one, can't be used.
@@ -78,8 +90,11 @@ struct WorkshopScoreboard {
         let name: String =
           fullName.displayWidth > width ? "…" + fullName.suffix(columns: width - 1) : fullName
         let counts = learner.results.prefix(columnCount).map { progress($0.result) }
-        let notes = learner.results.flatMap(\.result.stepResults).flatMap {
+        var notes = learner.results.flatMap(\.result.stepResults).flatMap {
           ResultFormatter.notes(of: $0, style: style(for: learner), namingStep: true)
+        }
+        if learner.hasUngradedWork, let notice = learner.ignoredNotice {
+          notes += style.wrapped("! \(notice)", indent: 2, hanging: 4)
         }
         return [style.bold(row(name, counts, width))] + problems(of: learner, named: fullName)
           + notes + [""]
@@ -164,7 +179,9 @@ struct WorkshopScoreboard {
     var lines: [String] = [style.dim(row("", chapters.map(\.title)))]
     for (name, learner) in zip(names, learners) {
       let cells: [String] = chapters.map { marks(for: learner, chapter: $0) }
-      lines.append(row(style.bold(name.prefix(columns: nameWidth)), cells))
+      // The mark shows even if the window has no room for its notice.
+      let mark: String = learner.hasUngradedWork ? style.failure("!") : ""
+      lines.append(row(style.bold(name.prefix(columns: nameWidth)) + mark, cells))
     }
     // The cursor takes up a row of its own.
     let freeRows: Int? = height.map { $0 - lines.count - 1 }
@@ -177,9 +194,6 @@ struct WorkshopScoreboard {
       notices += learner.notices(for: chapters, shortName: name)
     }
     if let suppliedFiles { notices.append(suppliedFiles.escapingControlCharacters) }
-    if !ignored.isEmpty {
-      notices.append("Ignoring \(ignored.joined(conjunction: "and")).".escapingControlCharacters)
-    }
     if !skipped.isEmpty {
       let list: String = LearnerWork.names(for: skipped).joined(conjunction: "and")
       notices.append("No answer found in \(list).")

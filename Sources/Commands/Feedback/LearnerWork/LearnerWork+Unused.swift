@@ -55,9 +55,17 @@ extension LearnerWork {
     let used: Set<String> = Set(usedFiles.map(\.realPath.path))
     let rivalPaths: Set<String> = Set(rivals.values.joined())
     return (sent.files + sent.textFiles.filter(\.declaresState)).filter { file in
-      !used.contains(file.url.realPath.path) && !file.isUnpackedArchive
+      !used.contains(file.url.realPath.path) && !sent.isUnpacked(file)
         && !rivalPaths.contains { (file.path + "/").hasPrefix($0 + "/") }
     }
+  }
+
+  /// Returns whether an unused file may be newer than the answer that's graded instead.
+  func mayBeNewer(_ unused: SentItem) -> Bool {
+    if unused.isArchive { return true }
+    let chapter: Chapter? = unused.parent.chapterByName ?? unused.chapterByContract
+    let chapters: [Chapter] = chapter.map { [$0] } ?? Curriculum.chapters
+    return chapters.contains { unused.isAsNew(as: url($0.statePath)) }
   }
 
   /// Returns the paths of unused files. A folder stands for several if nothing in it is used.

@@ -25,6 +25,8 @@ package struct LearnerWork: Sendable {
   package private(set) var isUnidentified: Bool = false
   /// The paths of any other work that was sent along with this, and may be newer.
   package private(set) var ignoredPaths: [String] = []
+  /// Whether the results may be out of date, because of a rival answer or a newer, unused file.
+  package private(set) var hasUngradedWork: Bool = false
   /// A sentence for each file that says why it can't be used, if no chapter's result would.
   package private(set) var fileProblems: [String] = []
   /// Whether there were too many files to look at all of them.
@@ -68,6 +70,7 @@ package struct LearnerWork: Sendable {
     let unused: [SentItem] = unusedFiles(among: sent)
     fileProblems = (isUnidentified ? [sent.start] + sent.files : unused).compactMap(\.problem)
     if hasUsableChapter { ignoredPaths = paths(of: unused.filter { $0.problem == nil }, in: sent) }
+    hasUngradedWork = !rivals.isEmpty || unused.contains(where: mayBeNewer)
     isSearchIncomplete = sent.isTruncated
   }
 

@@ -72,7 +72,7 @@ struct LearnerWorkSearch {
     // A file that names no chapter stands for any, but only if nothing else was sent.
     let identified: [[Match]] = groups.map { group in group.filter { !$0.isUnidentified } }
       .filter { !$0.isEmpty }
-    if !identified.isEmpty { return identified }
+    if !identified.isEmpty { return identified + guesses(for: groups) }
     if let first = groups.first { return [first] }
     if let item = (sent.folders + sent.files).first(where: \.isUnreadable) {
       throw WorkbookError.unreadable(item.path)
@@ -81,6 +81,18 @@ struct LearnerWorkSearch {
       throw error("has no Chapters folder or State.swift. Try unpacking \(archive.path).")
     }
     throw NoWorkError(path: sent.start.path)
+  }
+
+  /// Assigns chapters to the answers that don't name one, perhaps because of a typo.
+  private func guesses(for groups: [[Match]]) -> [[Match]] {
+    groups.map { group in
+      group.compactMap { match in
+        guard case .looseFiles(nil, let answer) = match.layout,
+          let chapter = answer.chapterByFunctions
+        else { return nil }
+        return Match(item: match.item, layout: .looseFiles(chapter, answer: answer))
+      }
+    }
   }
 
   private func byDepth(_ matches: [Match]) -> [[Match]] {

@@ -31,6 +31,25 @@ package struct SentFiles: Equatable, Sendable {
     files.filter { folder.contains($0.url) && $0.isAnswer }
   }
 
+  /// Returns whether a file is an archive, and an answer has appeared beside it since it arrived.
+  ///
+  /// An archive's name says little about what it unpacks to, so this goes by time.
+  func isUnpacked(_ archive: SentItem) -> Bool {
+    guard archive.isArchive else { return false }
+    var candidates: [SentItem] = answers(in: archive.parent)
+    // If the work is in folders, a loose answer was probably sent separately.
+    if candidates.contains(where: { $0.depth > archive.depth }) {
+      candidates.removeAll { $0.depth == archive.depth }
+    }
+    // A folder that's named after a different archive came from that one.
+    for other in files where other.isArchive {
+      let name: String = other.url.deletingPathExtension().lastPathComponent
+      if name == "Chapters" || archive.name.hasPrefix(name) { continue }
+      candidates.removeAll { other.parent.child(name).contains($0.url) }
+    }
+    return candidates.contains { $0.isAsNew(as: archive.url) }
+  }
+
   private mutating func listFolders() {
     folders = [start]
     var visited: Set<String> = [start.url.path]

@@ -38,13 +38,12 @@ struct SentItem: Hashable, Sendable {
     [".zip", ".tar", ".gz", ".tgz"].contains(where: name.lowercased().hasSuffix)
   }
 
-  /// Whether this is an archive that was unpacked into a folder of the same name after it arrived.
-  var isUnpackedArchive: Bool {
-    let folder: URL = url.deletingPathExtension()
-    guard isArchive, folder.isFolder, let arrived = FileStamp.changeTime(ofItem: url.path),
-      let unpacked = FileStamp.changeTime(ofItem: folder.path)
+  /// Returns whether this item reached this machine, or last changed, no earlier than a file did.
+  func isAsNew(as file: URL) -> Bool {
+    guard let own = FileStamp.changeTime(ofItem: url.path),
+      let other = FileStamp.changeTime(ofItem: file.path)
     else { return false }
-    return arrived <= unpacked
+    return own >= other
   }
 
   var isUnreadable: Bool { url.exists && !FileManager.default.isReadableFile(atPath: url.path) }
@@ -74,6 +73,15 @@ struct SentItem: Hashable, Sendable {
     return Curriculum.chapters.last {
       words.contains($0.contractName) || words.contains($0.legacyContractName)
     }
+  }
+
+  /// The chapter that has the most of this file's functions, for a file that names no contract.
+  var chapterByFunctions: Chapter? {
+    let signatures: [String] = source.functions.map(\.signature)
+    func matchCount(_ chapter: Chapter) -> Int {
+      signatures.count { chapter.step(implementing: $0) != nil }
+    }
+    return Curriculum.chapters.filter { matchCount($0) > 0 }.max { matchCount($0) < matchCount($1) }
   }
 
   /// Whether this is some chapter's `State.swift`, under any name.

@@ -182,7 +182,9 @@ import Testing
     }
     let before: [String] = try await view { try workbook.write(code, to: "ada/ada.swift") }
     let during: [String] = try await view { try workbook.write(code, to: "ada/ada (1).swift") }
-    #expect(before[1].hasPrefix("ada  ✓") && during.starts(with: before))
+    #expect(
+      before[1].hasPrefix("ada  ✓")
+        && during.starts(with: before.map { $0.replacing("ada  ", with: "ada! ") }))
     #expect(
       during.dropFirst(before.count).joined(separator: " ")
         == "ada has more than one answer for chapter 1: `ada (1).swift` and `ada.swift`. Grading "

@@ -155,6 +155,44 @@ import Testing
     }
   }
 
+  @Test(arguments: ["Chapters (3).zip", "ada.zip", "work.tar.gz"])
+  func `newer work marks a learner's row, until it's unpacked`(_ name: String) async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let state: String = Curriculum.chapters[3].statePath
+    func view(after files: [String: String]) async throws -> String {
+      _ = try send(files, to: workbook)
+      let workshop = Workshop(
+        folders: [workbook.url.path + "/ada"], chapters: [], context: workbook.context)
+      try await workshop.refresh()
+      return workshop.scoreboard.projectorView(of: []).joined(separator: "\n")
+    }
+    var screen: String = try await view(after: [state: answer(to: 4)])
+    // Two writes in a row can get the same time.
+    try await waitUntil {
+      try? workbook.write("", to: "ada/\(name)")
+      let times = [name, state].map {
+        FileStamp.changeTime(ofItem: "\(workbook.url.path)/ada/\($0)")
+      }
+      return times[0] != times[1]
+    }
+    screen = try await view(after: [:])
+    #expect(screen.contains("ada! ") && screen.contains("ada: Ignoring `\(name)`"))
+    screen = try await view(after: [state: answer(to: 4)])
+    #expect(!screen.contains("!") && !screen.contains(name))
+    screen = try await view(after: ["State.swift": answer(to: 4)])
+    #expect(screen.contains("ada! ") && screen.contains("`State.swift`, which may be newer"))
+  }
+
+  @Test func `an answer that misspells its contract is placed by its functions`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let typo: String = "actor State: TaskContract {\n  func readSequentially() {}\n}"
+    let context = try send(["State.swift": typo, "State (1).swift": answer(to: 2)], to: workbook)
+    #expect(sources(of: 1, in: context) == ["State.swift": typo])
+    #expect(sources(of: 2, in: context) == ["State.swift": answer(to: 2)])
+  }
+
   @Test func `an archive is named only until it's unpacked`() throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
