@@ -225,7 +225,7 @@ extension DiagnosticExplainer {
     guard !["if", "guard", "while"].contains(where: statement.contains) else { return nil }
     let name = quotedNames.first { !["let", "self"].contains($0) } ?? ""
     if notes.contains(where: { $0.message.contains("explicit 'self.'") })
-      || line.trimmed.hasPrefix("\(name) = \(name)")
+      || line.trimmed.hasPrefix("\(name) = \(name)") && !isDeclared(name, with: "let")
     {
       return "`\(name)` refers to the parameter. Write `self.\(name)` for the property."
     }

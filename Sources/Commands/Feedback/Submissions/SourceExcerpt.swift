@@ -10,8 +10,11 @@ package struct SourceExcerpt: Hashable, Sendable {
   /// - Parameter column: The compiler's one-based column, in UTF-8 bytes.
   package init(_ line: String, column: Int) {
     let indent = line.prefix(while: \.isWhitespace).count
-    text = String(line.dropFirst(indent).map { $0 == "\t" ? " " : $0 })
-    offset = max(0, Self.characterCount(before: column, in: line) - indent)
+    let code = String(line.dropFirst(indent).map { $0 == "\t" ? " " : $0 })
+    let before: Substring = code.prefix(
+      max(0, Self.characterCount(before: column, in: line) - indent))
+    text = code.escapingControlCharacters
+    offset = String(before).escapingControlCharacters.count
   }
 
   /// Creates an excerpt whose caret is under the start of the line's code.
