@@ -19,8 +19,9 @@ extension Test {
     return false
   }
 
-  /// Returns the steps with an `async` function that the test calls, itself or through a cluster.
+  /// Returns the steps with an `async` function that the test calls by name.
   ///
+  /// A cluster may never call a given function, so a hang in one says nothing about a long run.
   /// A backtrace wouldn't help, because a loop that's suspended isn't on the stack.
   private func asyncSteps(of chapter: Chapter) -> [Step] {
     let tests: SourceFile = source(at: URL(filePath: sourceLocation.filePath))
@@ -29,7 +30,7 @@ extension Test {
     let answer: SourceFile = source(at: StepLauncher.root.appending(path: chapter.statePath))
     let steps: [Step] = answer.functions
       .filter { $0.result.contains("async") }
-      .filter { body.contains($0.name) || body.contains("TestCluster") }
+      .filter { body.contains($0.name) }
       .compactMap { chapter.step(implementing: $0.signature) }
     return chapter.steps.filter(steps.contains)
   }
