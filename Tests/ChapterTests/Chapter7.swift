@@ -32,14 +32,14 @@ import Testing
       .command(
         SessionCommand(clientID: client, sequenceNumber: number, lowestInFlight: number, operation))
     }
-    let first = command(1, .put(key: "x", value: "1"))
+    let first = command(1, .compareAndSet(key: "x", expected: nil, value: "1"))
 
-    #expect(machine.apply(first) == .done)
-    #expect(machine.apply(command(2, .put(key: "x", value: "2"))) == .done)
-    _ = machine.apply(first)
+    #expect(machine.apply(first) == .swapped(true))
+    #expect(machine.apply(command(2, .delete(key: "x"))) == .deleted(true))
+    #expect(machine.apply(first) != .swapped(true), "The first response has been discarded.")
 
     let read = machine.apply(command(3, .get(key: "x")))
-    #expect(read == .value("2"), "The first response is gone, but a late copy mustn't run again.")
+    #expect(read == .value(nil), "Even without its response, a late copy mustn't run again.")
   }
 
   @Test(.grades("7.3"))
