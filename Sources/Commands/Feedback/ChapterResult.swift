@@ -8,6 +8,11 @@ package enum ChapterResult: Sendable {
   package var stepResults: [StepResult] {
     if case .graded(let stepResults) = self { stepResults } else { [] }
   }
+
+  package var passesRequiredSteps: Bool {
+    guard case .graded(let results) = self else { return false }
+    return results.allSatisfy { $0.status == .passed || $0.step.isOptional }
+  }
 }
 
 extension [StepResult] {

@@ -27,9 +27,15 @@ actor Gradebook {
   #endif
 
   private let context: CommandContext
-  private let listedSteps: Task<Set<StepID>, Never> = Task { await SelectedSteps.listed() }
+  /// The steps are found before any test runs, because a test can be skipped only then.
+  private let listedSteps: Task<Set<StepID>, Never> = Task {
+    guard TestSelection.current.isNarrowed else { return SelectedSteps.allIDs }
+    // Without the list, each step is still added when its test is prepared.
+    return TestSelection.current.steps(amongTestIDs: (try? await TestProcess.listTests()) ?? [])
+  }
   /// The selected steps, which are known once any test has been prepared.
-  private var selected: SelectedSteps = SelectedSteps()
+  private var selected = SelectedSteps(
+    hasOneChapter: TestSelection.current.chapter != nil, hasFilter: TestSelection.current.hasFilter)
   private var gradings: [Int: ChapterGrading] = [:]
   private var report: StepReport = StepReport()
   private var reportedFailures: Set<StepID> = []
@@ -48,11 +54,12 @@ actor Gradebook {
   func select(_ id: StepID) async {
     let listed: Set<StepID> = await listedSteps.value
     selected.ids.formUnion(listed.union([id]))
+    if selected.isAboutWorkbook { selected.hasWrittenAnyStep = !isWorkbookUnwritten }
   }
 
   /// Returns whether a step is graded by itself, and not along with most of its chapter.
   func gradesAlone(_ id: StepID) -> Bool {
-    Curriculum.chapter(id.chapter).map(selected.includesMost) != true
+    Curriculum.chapter(id.chapter).map(selected.isAbout) != true
   }
 
   /// Returns why a step's test should be skipped, if that's known in time.
@@ -66,31 +73,18 @@ actor Gradebook {
       if case .skipped(let reason) = try await verdict(for: id) { return reason }
       return nil
     }
-    let candidates: [Step] = gradesAlone(id) ? [] : skippable(in: grading)
+    let candidates: [Step] = selected.skippable(in: chapter, unwritten: grading.unwrittenSteps)
     guard candidates.contains(step) else { return nil }
     await grading.start(candidates)
     let result: StepResult = try await grading.unexplainedResult(of: step)
     guard result.status == .todo else { return nil }
     // In another design, a step that looks unwritten can pass, and then it won't fail the run.
-    if let next = nextUnwrittenStep(in: grading), next != step,
+    if let next = selected.firstRequired(of: grading.unwrittenSteps), next != step,
       try await grading.unexplainedResult(of: next).isComplete
     {
       return nil
     }
     return ResultFormatter.unimplementedNote(result)
-  }
-
-  private func nextUnwrittenStep(in grading: ChapterGrading) -> Step? {
-    grading.unwrittenSteps.first { !$0.isOptional && selected.ids.contains($0.id) }
-  }
-
-  /// Returns the steps that are probably blocked, and that wouldn't fail the run if they were.
-  private func skippable(in grading: ChapterGrading) -> [Step] {
-    let next: Step? = nextUnwrittenStep(in: grading)
-    return selected.steps(of: grading.chapter).filter { step in
-      if step == next { return toleratesUnwrittenSteps(of: grading.chapter) }
-      return grading.unwrittenSteps.contains(step) || next.map { $0.id < step.id } == true
-    }
   }
 
   /// Waits for a step and the ones before it, and returns what its test should report.
@@ -110,16 +104,13 @@ actor Gradebook {
     guard let result = results.first(where: { $0.step == step }) else {
       throw WorkbookError("Step \(id) wasn't graded.")
     }
-    guard result.status == .todo else {
+    if result.status == .todo, !isAlone { results = try await finish(chapter: id.chapter) }
+    let note: String = ResultFormatter.unimplementedNote(result)
+    switch selected.verdict(for: result, among: results, in: chapter) {
+    case .graded:
       return .graded(result, isFirstFailure: results.first(where: \.isFailure) == result)
-    }
-    let note = ResultFormatter.unimplementedNote(result)
-    if !isAlone {
-      results = try await finish(chapter: id.chapter)
-      // Something has to fail, since a run with only skipped tests would pass.
-      guard results.firstUnfinished == result, !results.contains(where: \.isFailure),
-        !toleratesUnwrittenSteps(of: chapter)
-      else { return .skipped(reason: note) }
+    case .skipped: return .skipped(reason: note)
+    case .unfinished: break
     }
     let hint: String = context.console.style.line("hint \(result.nextStepID)")
     let measurement: String = result.measurement.map { " \($0)" } ?? ""
@@ -128,20 +119,12 @@ actor Gradebook {
       at: result.position)
   }
 
-  /// Returns whether the run can pass while a chapter has required steps that aren't written.
-  ///
-  /// A run of the workbook covers chapters that the learner hasn't reached, so it can, as long as
-  /// something has been written.
-  private func toleratesUnwrittenSteps(of chapter: Chapter) -> Bool {
-    selected.includesMostOfWorkbook && (chapter.number > 1 || !isWorkbookUnwritten)
-  }
-
   /// Returns whether this is the first of a step's tests to report its failure.
   func claimFailure(of id: StepID) -> Bool { reportedFailures.insert(id).inserted }
 
   /// Waits for a chapter's selected steps, if that's most of them, and adds them to the report.
   @discardableResult func finish(chapter number: Int) async throws -> [StepResult] {
-    guard let grading = gradings[number], selected.includesMost(of: grading.chapter),
+    guard let grading = gradings[number], selected.isAbout(grading.chapter),
       let last = grading.chapter.steps.last
     else { return [] }
     let results: [StepResult] = try await grading.results(

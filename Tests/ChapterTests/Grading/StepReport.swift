@@ -11,13 +11,14 @@ struct StepReport {
   /// SwiftPM usually hides the terminal from the tests, so the default size has to do.
   static let style: TextStyle = {
     var style = TextStyle(width: Terminal.standardError.width ?? 80, usesColor: false)
-    style.suggestsTests = true
+    style.testCommand = TestSelection.current.chapter == nil ? .plain : .withChapter
     style.program = WorkbookCommand.Program(
       forCloneAt: StepLauncher.root, environment: ProcessInfo.processInfo.environment)
     style.code = CodeSelection(Gradebook.target)
     return style
   }()
-  private static let height: Int = Terminal.standardError.height ?? 24
+  /// After a failure, Swift 6.4 adds a heading, and a line each for the steps and the experiments.
+  private static let height: Int = (Terminal.standardError.height ?? 24) - 3
 
   var scoreboards: [Int: ChapterScoreboard] = [:]
   /// The errors that kept steps from getting any verdict.

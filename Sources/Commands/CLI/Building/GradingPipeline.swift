@@ -53,8 +53,7 @@ package struct GradingPipeline: Sendable {
       try await options.waitForTurn()
       let known = try cachedResult(chapter) ?? (allDoneSoFar ? nil : resultIfUntouched(chapter))
       let result = if let known { known } else { try await grade(chapter) }
-      if case .problem = result { allDoneSoFar = false }
-      if !result.stepResults.allSatisfy(\.isComplete) { allDoneSoFar = false }
+      if !result.passesRequiredSteps { allDoneSoFar = false }
       try report(chapter, result)
     }
   }

@@ -14,7 +14,7 @@ struct LastGrade: Codable {
 
   init(_ results: [StepResult], of code: Submission) {
     digest = Self.digest(of: code)
-    isDone = results.allSatisfy(\.isComplete)
+    isDone = ChapterResult.graded(results).passesRequiredSteps
     nextStep = results.reported?.nextStepID.description
   }
 

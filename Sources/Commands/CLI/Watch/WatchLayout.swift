@@ -29,8 +29,9 @@ struct WatchLayout {
     var explanation: [String] = all
     var location: [String] = []
     if let failure = scoreboard.failures.first {
-      explanation = ResultFormatter.lines(for: failure, style: style)
-      location = ResultFormatter.location(of: failure, style: style)
+      explanation = scoreboard.explanation(of: failure)
+      location =
+        ResultFormatter.location(of: failure, style: style) + scoreboard.optionalNote(on: failure)
     }
     // Nothing else tells the learner about the keys.
     let hasFooter: Bool = readsKeys || fits(explanation + footer)

@@ -12,7 +12,13 @@ extension ChapterScoreboard {
         isSingleStep ? stepResults.first { $0.status != .passed } : stepResults.firstUnfinished
       let notice = carriedFiles.outdatedNotice(
         for: chapter, includesGuesses: stepResults.contains(where: \.isFailure), style: style)
-      return notice + (unfinished.map(advice(for:)) ?? chapterDoneAdvice)
+      guard let unfinished else { return notice + chapterDoneAdvice }
+      guard !isSingleStep, unfinished.step.isOptional, failures.allSatisfy(\.step.isOptional) else {
+        return notice + advice(for: unfinished)
+      }
+      // The required steps come first. The failure's own lines say how to fix or drop it.
+      let required: StepResult? = stepResults.filter { !$0.step.isOptional }.firstUnfinished
+      return notice + (required.map(advice(for:)) ?? advice(for: unfinished) + chapterDoneAdvice)
     }
   }
 

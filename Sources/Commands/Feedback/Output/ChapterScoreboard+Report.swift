@@ -23,7 +23,7 @@ extension ChapterScoreboard {
     compact.isCompact = true
     let usual: [String] = compact.lines + ending
     guard let failure = failures.first else { return others + usual }
-    let explanation: [String] = ResultFormatter.lines(for: failure, style: style)
+    let explanation: [String] = explanation(of: failure)
     let fromFailure: [String] = Array(usual.drop { $0 != explanation.first })
     if fromFailure.fits(columns: style.width, rows: height) { return others + usual }
     compact.explainsFailure = false
@@ -31,14 +31,18 @@ extension ChapterScoreboard {
     if explanation.fits(columns: style.width, rows: height) {
       return others + brief + [""] + explanation
     }
-    // The explanation has to scroll, so end with what failed, in one line.
-    return others + explanation + [""] + brief
+    // The explanation has to scroll, so end with its essentials.
+    let note: [String] = optionalNote(on: failure)
+    let recap: [String] = ResultFormatter.recap(of: failure, style: style) {
+      ($0 + note).fits(columns: style.width, rows: height)
+    }
+    return others + explanation + [""] + brief + [""] + recap + note
   }
 
   /// The numbers of the steps that fail, or the chapter's name if it can't be graded.
   fileprivate var brokenParts: [String] {
     if case .problem = result { return ["chapter \(chapter.number)"] }
-    return failures.map(\.step.number)
+    return failures.map { $0.step.number + ($0.step.isOptional ? " (optional)" : "") }
   }
 
   fileprivate var isBroken: Bool { !brokenParts.isEmpty }
@@ -47,10 +51,12 @@ extension ChapterScoreboard {
 extension [ChapterScoreboard] {
   /// The index of the chapter that the learner is working on, or nil if every one is done.
   ///
-  /// A learner may move on from an unfinished chapter, so a later one comes first.
+  /// A learner may move on from an unfinished chapter, so a later one comes first. A chapter in
+  /// which only optional steps fail comes last.
   package var current: Int? {
-    lastIndex(where: \.isBroken) ?? lastIndex { $0.isStarted && !$0.isDone }
-      ?? firstIndex { !$0.isDone }
+    let unfinished: [Int] = indices.filter { !self[$0].isDone && !self[$0].passesRequiredSteps }
+    return unfinished.last { self[$0].isBroken } ?? unfinished.last { self[$0].isStarted }
+      ?? unfinished.first ?? lastIndex(where: \.isBroken)
   }
 
   /// Returns the current chapter in full, and an overview of every other chapter.

@@ -67,7 +67,7 @@ package struct ChapterScoreboard {
 
   private func rows(for stepResult: StepResult) -> [String] {
     if explainsFailure, stepResult == failures.first {
-      return ResultFormatter.lines(for: stepResult, style: style)
+      return explanation(of: stepResult)
     }
     return briefRows(for: stepResult).flatMap(style.fitted)
   }
@@ -92,6 +92,7 @@ package struct ChapterScoreboard {
       let group = rest.prefix {
         $0.status == first.status && !$0.isFailure && $0.notes.isEmpty && $0.measurement == nil
           && isPassingSoFar($0) == isPassingSoFar(first)
+          && $0.blockedDescription == first.blockedDescription
       }
       rest = rest.dropFirst(max(1, group.count))
       guard group.count > 1, let last = group.last else {
@@ -99,10 +100,13 @@ package struct ChapterScoreboard {
         continue
       }
       let numbers = "\(first.step.number) to \(last.step.number)"
-      let todoRow = "  \(style.dim("○")) \(numbers): not implemented yet"
+      let isOptional: Bool = group.allSatisfy(\.step.isOptional)
+      let reason: String =
+        first.blockedDescription ?? "\(isOptional ? "optional, " : "")not implemented yet"
+      let todoRow: String = "  \(style.dim("○")) \(numbers): \(reason)"
       let qualifier: String = isPassingSoFar(first) ? style.dim(", passing so far") : ""
       let passedRow: String = "  \(style.success("✓")) \(numbers)\(qualifier)"
-      rows.append(first.status == .passed ? passedRow : todoRow)
+      rows += style.fitted(first.status == .passed ? passedRow : todoRow)
     }
     return rows
   }
@@ -126,7 +130,7 @@ package struct ChapterScoreboard {
     if case .problem(let problem) = result {
       return [summary] + style.wrapped(problem.message(for: chapter, style: style), indent: 2)
     }
-    return [summary] + failures.map(briefRow).flatMap(style.fitted)
+    return [summary] + failures.flatMap { style.fitted(briefRow($0)) + optionalNote(on: $0) }
       + stepResults.flatMap { ResultFormatter.notes(of: $0, style: style, namingStep: true) }
   }
 

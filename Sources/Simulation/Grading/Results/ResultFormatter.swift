@@ -67,7 +67,7 @@ public enum ResultFormatter {
     description(ofFailure: result, style: style) + nextSteps(after: result, style: style)
   }
 
-  private static func description(ofFailure result: StepResult, style: TextStyle) -> [String] {
+  static func description(ofFailure result: StepResult, style: TextStyle) -> [String] {
     var lines: [String] = [headline(for: result, style: style)]
     if var violation = result.violation {
       if let site = result.crashSite {
@@ -144,7 +144,9 @@ public enum ResultFormatter {
   }
 
   /// Returns where to look for the bug, and the hint command.
-  package static func location(of result: StepResult, style: TextStyle) -> [String] {
+  package static func location(of result: StepResult, style: TextStyle, listsOthers: Bool = true)
+    -> [String]
+  {
     let suspects = result.location?.suspects ?? []
     let opening = result.location?.isConfirmed == false ? "The best guess is" : "Look in"
     let first = suspects.first.map { "\(opening) \(title(of: $0)):" }
@@ -165,7 +167,9 @@ public enum ResultFormatter {
         "\(title(of: other))\(relation): \(style.location(other.position))", indent: 11)
         + rows(of: other.helpers, indent: 13)
     }
-    return wrapped(first) + positionAndHint(for: result, style: style)
+    let best: [String] = wrapped(first) + positionAndHint(for: result, style: style)
+    guard listsOthers else { return best }
+    return best
       + rows(of: suspects.first?.helpers ?? [], indent: 11)
       + wrapped(others.isEmpty ? nil : "The bug could also be in:") + others
   }

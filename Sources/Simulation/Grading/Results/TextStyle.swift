@@ -10,8 +10,8 @@ public struct TextStyle: Hashable, Sendable {
   package var actualPaths: [String: String] = [:]
   /// How suggested commands start the workbook.
   package var program: WorkbookCommand.Program = .swiftRun
-  /// Whether to suggest `swift test` in place of `check`.
-  package var suggestsTests: Bool = false
+  /// The form of `swift test` to suggest in place of `check`, if any.
+  package var testCommand: TestCommand?
 
   /// Anything narrower is unreadable.
   private static let minWidth: Int = 40

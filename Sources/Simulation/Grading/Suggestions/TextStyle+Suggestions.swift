@@ -45,12 +45,10 @@ extension TextStyle {
   }
 
   private func commandLine(for command: WorkbookCommand, running code: CodeSelection) -> String? {
-    if suggestsTests, code == .own, command.words.count == 2, command.words[0] == "check" {
-      let selection: String = command.words[1]
-      if let chapter = Int(selection) { return "CHAPTER=\(chapter) swift test" }
-      if let step = StepID(selection) {
-        return "CHAPTER=\(step.chapter) swift test --filter \(step)"
-      }
+    if code == .own, command.words.count == 2, command.words[0] == "check",
+      let line = testCommand?.line(grading: command.words[1])
+    {
+      return line
     }
     return command.line(running: code, using: program)
   }

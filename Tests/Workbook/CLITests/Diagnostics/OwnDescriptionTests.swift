@@ -16,6 +16,10 @@ import Testing
     public protocol Described {}
     extension Described { public var debugDescription: String { "mine" } }
     extension AppendEntries: Described {}
+
+    // The upgrade note says to keep only the default, as above, or only the requirement.
+    public protocol Loggable { var debugDescription: String { get } }
+    extension RequestVote: Loggable {}
     """
 
   private let experiment: String = """
@@ -23,6 +27,7 @@ import Testing
     import Contracts
     import Raft
 
+    extension CommittedEntry: Loggable {}
     func own(_ entry: LogEntry, _ committed: CommittedEntry, _ request: AppendEntries) -> String {
       entry.debugDescription + committed.debugDescription + request.debugDescription
     }

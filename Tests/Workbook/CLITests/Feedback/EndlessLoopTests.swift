@@ -67,9 +67,11 @@ import Testing
     let output = OutputRecorder()
     let console = Console(
       style: .plain, isInteractive: true, output: output.add, errors: output.add)
-    let screen = WatchScreen(try ChapterSelection("1"), console: console)
+    let screen = WatchScreen(
+      try ChapterSelection("1"),
+      context: CommandContext(root: TestWorkbook.repositoryRoot, console: console))
     screen.show(.result(.graded([StepResult(step: tasks.steps[0], status: .passed)])))
-    screen.show(.hang(notice: "Step 1.1 hung."))
+    screen.show(hangNotice: "Step 1.1 hung.")
     #expect(output.text.components(separatedBy: "\u{1B}[H").last == "Step 1.1 hung.\n\n")
   }
 

@@ -43,8 +43,40 @@ import Testing
       #expect(report.contains(explanation))
       #expect(report.contains("Next: fix 3.2 Granting votes."))
       #expect(screen.contains(explanation) == (explanation.count <= 23))
-      #expect(screen.contains { $0.hasPrefix("  ✗ 3.2") })
+      for essential in ["✗ 3.2", "It happened.", "The rule.", "wrong", "State.swift:32"] {
+        #expect(screen.contains { $0.contains(essential) })
+      }
     }
+  }
+
+  @Test func `a failing optional step doesn't hide the way on`() {
+    let tasks: Chapter = Curriculum.chapters[0]
+    let results: [StepResult] = tasks.steps.map {
+      StepResult(step: $0, status: $0.number == "1.7" ? .failed : .passed)
+    }
+    let first = ChapterScoreboard(chapter: tasks, result: .graded(results), style: style)
+    let all: [ChapterScoreboard] = [
+      first, scoreboard(of: Curriculum.chapters[1], isStarted: false),
+    ]
+    #expect(!first.isDone && all.current == 1)
+    for report in [first.report(height: 24), all.lines(style: style)] {
+      let text: String = report.map(\.trimmed).joined(separator: " ")
+      #expect(text.contains("Step 1.7 is optional, so chapter 1 is done."))
+      #expect(text.contains("workbook reset 1.7") && text.contains("workbook check 2"))
+    }
+  }
+
+  @Test func `blocked steps don't share a row with unwritten ones`() {
+    let elections: Chapter = Curriculum.chapters[2]
+    let blocker = UnfinishedStep(elections.steps[3])
+    let results: [StepResult] = elections.steps.dropFirst(3).map {
+      StepResult(step: $0, status: .todo, diagnosis: .unfinished(blocker))
+    }
+    let compact = ChapterScoreboard(
+      chapter: elections, result: .graded(results), style: .plain, isCompact: true)
+    #expect(compact.lines.count == 3)
+    #expect(
+      compact.lines.last == "  ○ 3.5 to 3.8: blocked until you implement step \(blocker.heading)")
   }
 
   @Test(arguments: 0..<27)

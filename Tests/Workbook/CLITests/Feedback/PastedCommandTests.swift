@@ -28,7 +28,7 @@ import Testing
     }
   }
 
-  @Test(arguments: ["--help", "help check", "nonsense", "check", "reset 1.1"])
+  @Test(arguments: ["--help", "help check", "nonsense", "check 99", "reset 1.1"])
   func `with workbook on the PATH, every suggestion has the short form`(line: String) async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
