@@ -117,6 +117,10 @@ jobs:
           CHAPTER=1 swift test 2>&1 | tee "$RUNNER_TEMP/chapter.log" || status=$?
           test "$status" = 1
           grep -F '1.1  Sequential awaits: not implemented yet' "$RUNNER_TEMP/chapter.log"
+          status=0
+          CHAPTER=3 swift test 2>&1 | tee "$RUNNER_TEMP/chapter.log" || status=$?
+          test "$status" = 1
+          grep -F 'Next: implement 3.1 ' "$RUNNER_TEMP/chapter.log"
 
       - name: Test all the chapters, which aren't implemented yet
         if: ${{ !cancelled() && steps.swift.outcome == 'success' }}
