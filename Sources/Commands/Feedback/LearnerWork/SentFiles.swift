@@ -47,7 +47,8 @@ package struct SentFiles: Equatable, Sendable {
       if name == "Chapters" || archive.name.hasPrefix(name) { continue }
       candidates.removeAll { other.parent.child(name).contains($0.url) }
     }
-    return candidates.contains { $0.isAsNew(as: archive.url) }
+    // In a tie, a needless warning is better than ignoring work silently.
+    return candidates.contains { !archive.isAsNew(as: $0.url) }
   }
 
   private mutating func listFolders() {

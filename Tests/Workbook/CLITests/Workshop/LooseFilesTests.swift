@@ -19,6 +19,16 @@ import Testing
     return try workbook.context.forLearner(in: workbook.url.path + "/ada")
   }
 
+  /// Waits for the file system's clock to tick, since two writes in a row can get the same time.
+  private func awaitNewFileTime(in workbook: TestWorkbook) async throws {
+    func now() -> Duration? {
+      try? workbook.write("", to: "clock")
+      return FileStamp.changeTime(ofItem: workbook.url.path + "/clock")
+    }
+    let start: Duration? = now()
+    try await waitUntil { now() != start }
+  }
+
   private func sources(of number: Int, in context: CommandContext) -> [String: String] {
     let code = Submission(chapter: Curriculum.chapters[number - 1], context: context)
     return Dictionary(
@@ -161,6 +171,7 @@ import Testing
     defer { workbook.remove() }
     let state: String = Curriculum.chapters[3].statePath
     func view(after files: [String: String]) async throws -> String {
+      try await awaitNewFileTime(in: workbook)
       _ = try send(files, to: workbook)
       let workshop = Workshop(
         folders: [workbook.url.path + "/ada"], chapters: [], context: workbook.context)
@@ -168,15 +179,7 @@ import Testing
       return workshop.scoreboard.projectorView(of: []).joined(separator: "\n")
     }
     var screen: String = try await view(after: [state: answer(to: 4)])
-    // Two writes in a row can get the same time.
-    try await waitUntil {
-      try? workbook.write("", to: "ada/\(name)")
-      let times = [name, state].map {
-        FileStamp.changeTime(ofItem: "\(workbook.url.path)/ada/\($0)")
-      }
-      return times[0] != times[1]
-    }
-    screen = try await view(after: [:])
+    screen = try await view(after: [name: ""])
     #expect(screen.contains("ada! ") && screen.contains("ada: Ignoring `\(name)`"))
     screen = try await view(after: [state: answer(to: 4)])
     #expect(!screen.contains("!") && !screen.contains(name))
@@ -193,11 +196,12 @@ import Testing
     #expect(sources(of: 2, in: context) == ["State.swift": answer(to: 2)])
   }
 
-  @Test func `an archive is named only until it's unpacked`() throws {
+  @Test func `an archive is named only until it's unpacked`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     let folder: String = "\(workbook.url.path)/ada"
     for name in ["work.zip", "newer.zip"] { try workbook.write("", to: "ada/\(name)") }
+    try await awaitNewFileTime(in: workbook)
     try workbook.write(answer(to: 4), to: "ada/work/State.swift")
     let work: LearnerWork? = try workbook.context.forLearner(in: folder).learnerWork
     #expect(work?.ignoredPaths == ["\(folder)/newer.zip"])
