@@ -78,7 +78,7 @@ class Terminal:
 
 def with_solution(declaration: str) -> str:
     pattern = re.compile(re.escape(declaration) + r".*?\n  }\n", re.DOTALL)
-    return pattern.sub(lambda _: pattern.findall(SOLUTION)[0], STATE.read_text(), count=1)
+    return pattern.sub(lambda _: str(pattern.findall(SOLUTION)[0]), STATE.read_text(), count=1)
 
 
 def solves_three_steps(terminal: Terminal) -> None:
