@@ -33,7 +33,7 @@ package struct SentFiles: Equatable, Sendable {
 
   /// Returns whether a file is an archive, and an answer has appeared beside it since it arrived.
   ///
-  /// An archive's name says little about what it unpacks to, so this goes by time.
+  /// An archive's name says little about what it unpacks to, so this compares timestamps.
   func isUnpacked(_ archive: SentItem) -> Bool {
     guard archive.isArchive else { return false }
     var candidates: [SentItem] = answers(in: archive.parent)
