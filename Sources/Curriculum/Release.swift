@@ -12,7 +12,7 @@ package struct Release: Hashable, Sendable {
     Release(version: "0.5", commit: "970ec953"), Release(version: "0.6", commit: "79f556d1"),
     Release(version: "0.7", commit: "d4352c66"), Release(version: "0.8", commit: "dc3e45a5"),
     Release(version: "0.9", commit: "ce5d857f"), Release(version: "0.10", commit: "d433bfcc"),
-    Release(version: "1.0", commit: "4d68cf51"),
+    Release(version: "1.0", commit: "4d68cf51"), Release(version: "1.0.1", commit: "8cde8f57"),
   ]
 
   package static func named(_ name: String) -> Release? {

@@ -4,7 +4,7 @@ import Testing
 /// The lists of releases and of unstable compiler features are complete.
 @Suite(.concurrent) struct CompatibilityListTests {
   @Test func `the docs and CI list the same releases as the code`() throws {
-    let rows = try Page(".github/Releases.md").text.captures(of: #"(?m)^\| (\d+\.\d+ \| `\w+)` \|"#)
+    let rows = try Page(".github/Releases.md").text.captures(of: #"(?m)^\| ([\d.]+ \| `\w+)` \|"#)
     #expect(rows == Release.all.map { "\($0.version) | `\($0.commit)" })
     let commits = Release.all.map(\.commit).joined(separator: " ")
     #expect(try Page(".ci/lib/editions").text.contains("releases() { echo \(commits); }"))
