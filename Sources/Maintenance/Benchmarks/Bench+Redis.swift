@@ -84,10 +84,7 @@ extension Bench {
   }
 
   /// The row that keeps a retry from hiding a failure.
-  var retryMetric: Metric {
-    let count = Metric.Value(number: Double(retryCount.value), unit: "")
-    return Metric("runs that failed and were retried", count, table: "Errors")
-  }
+  var retryMetric: Metric { .errors("runs that failed and were retried", count: retryCount.value) }
 
   /// Measures the write throughput of three cluster types, with one Redis server as a baseline.
   ///

@@ -38,8 +38,8 @@ struct FeedbackLoop {
     let defaultBuild: [Metric] = try await measureDefaultBuild()
     let earlierRetries: Int = bench.retryCount.value
     var swiftBuild: [Metric] = try await bench.retrying(after: SwiftPMCrash.self, measureSwiftBuild)
-    let crashes = Metric.Value(number: Double(bench.retryCount.value - earlierRetries), unit: "")
-    swiftBuild.append(Metric("SwiftPM crashes that were retried", crashes, table: "Errors"))
+    let crashes: Int = bench.retryCount.value - earlierRetries
+    swiftBuild.append(.errors("SwiftPM crashes that were retried", count: crashes))
     return [
       .init(title: "feedback loop", figures: defaultBuild),
       .init(title: "feedback loop with Swift Build", figures: swiftBuild),

@@ -48,6 +48,11 @@ struct Metric: Encodable {
     self.isMet = isMet
   }
 
+  /// Returns a count of errors, which is recorded only if there were any.
+  static func errors(_ name: String, count: Int) -> Metric {
+    Metric(name, Value(number: Double(count), unit: ""), table: count > 0 ? "Errors" : nil)
+  }
+
   var formattedValues: String { values.map(\.description).joined(separator: ", ") }
 }
 

@@ -63,9 +63,11 @@ import Testing
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     let bench = Bench(context: workbook.context)
+    #expect(bench.retryMetric.table == nil)
     var failures = ["The leader changed."]
     try await bench.retrying { if let text = failures.popLast() { throw WorkbookError(text) } }
     #expect(bench.retryMetric.formattedValues == "1")
+    #expect(bench.retryMetric.table == "Errors")
     #expect(workbook.errors.text.contains("The leader changed."))
     await #expect(throws: WorkbookError.self) {
       try await bench.retrying { throw WorkbookError("") }
