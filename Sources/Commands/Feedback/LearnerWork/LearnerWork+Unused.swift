@@ -54,8 +54,9 @@ extension LearnerWork {
   func unusedFiles(among sent: SentFiles) -> [SentItem] {
     let used: Set<String> = Set(usedFiles.map(\.realPath.path))
     let rivalPaths: Set<String> = Set(rivals.values.joined())
+    let unpacked: Set<SentItem> = sent.unpackedArchives()
     return (sent.files + sent.textFiles.filter(\.declaresState)).filter { file in
-      !used.contains(file.url.realPath.path) && !sent.isUnpacked(file)
+      !used.contains(file.url.realPath.path) && !unpacked.contains(file)
         && !rivalPaths.contains { (file.path + "/").hasPrefix($0 + "/") }
     }
   }

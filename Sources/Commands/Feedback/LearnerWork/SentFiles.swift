@@ -7,6 +7,9 @@ internal import Platform
 package struct SentFiles: Equatable, Sendable {
   /// The files and folders that macOS and Windows leave behind.
   package static let clutter: Set<String> = ["__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini"]
+  static let alwaysSkipped: Set<String> = clutter.union(["Package.swift"])
+  /// The folders beside `Chapters` that hold the workbook's own code.
+  static let workbookFolders: [String] = ["Solutions", "Sources", "Tests"]
 
   /// The limit keeps a wrong path, such as a home folder, from starting a long search.
   static let maxCount: Int = 1_000
@@ -29,26 +32,6 @@ package struct SentFiles: Equatable, Sendable {
   /// Returns the answers in a folder and its subfolders, with the nearest first.
   func answers(in folder: SentItem) -> [SentItem] {
     files.filter { folder.contains($0.url) && $0.isAnswer }
-  }
-
-  /// Returns whether a file is an archive, and an answer has appeared beside it since it arrived.
-  ///
-  /// An archive's name says little about what it unpacks to, so this compares timestamps.
-  func isUnpacked(_ archive: SentItem) -> Bool {
-    guard archive.isArchive else { return false }
-    var candidates: [SentItem] = answers(in: archive.parent)
-    // If the work is in folders, a loose answer was probably sent separately.
-    if candidates.contains(where: { $0.depth > archive.depth }) {
-      candidates.removeAll { $0.depth == archive.depth }
-    }
-    // A folder that's named after a different archive came from that one.
-    for other in files where other.isArchive {
-      let name: String = other.url.deletingPathExtension().lastPathComponent
-      if name == "Chapters" || archive.name.hasPrefix(name) { continue }
-      candidates.removeAll { other.parent.child(name).contains($0.url) }
-    }
-    // In a tie, a needless warning is better than ignoring work silently.
-    return candidates.contains { !archive.isAsNew(as: $0.url) }
   }
 
   private mutating func listFolders() {
@@ -81,8 +64,8 @@ package struct SentFiles: Equatable, Sendable {
   private static func contents(of folder: SentItem) -> [SentItem] {
     let names: [String] =
       (try? FileManager.default.contentsOfDirectory(atPath: folder.url.path)) ?? []
-    var skipped: Set<String> = clutter.union(["Package.swift"])
-    if names.contains("Chapters") { skipped.formUnion(["Solutions", "Sources", "Tests"]) }
+    var skipped: Set<String> = alwaysSkipped
+    if names.contains("Chapters") { skipped.formUnion(workbookFolders) }
     if names.contains("Examples"), folder.hasChapters { skipped.insert("Examples") }
     let bundles: [String] = [".playground", ".xcodeproj", ".xcworkspace"]
     for name in names where bundles.contains(where: name.hasSuffix) { skipped.insert(name) }

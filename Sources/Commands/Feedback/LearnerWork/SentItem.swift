@@ -96,6 +96,9 @@ struct SentItem: Hashable, Sendable {
 
   var source: SourceFile { SourceFile(text) }
 
+  /// The checksum that a zip file would record for this file, if it can be read.
+  var zipChecksum: UInt32? { data.map(ZipListing.checksum) }
+
   /// A sentence that says why this Swift file has no code to read, or nil if it has some.
   var problem: String? {
     guard hasSourceName, !url.isFolder else { return nil }

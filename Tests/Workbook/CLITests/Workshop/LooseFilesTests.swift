@@ -19,16 +19,6 @@ import Testing
     return try workbook.context.forLearner(in: workbook.url.path + "/ada")
   }
 
-  /// Waits for the file system's clock to tick, since two writes in a row can get the same time.
-  private func awaitNewFileTime(in workbook: TestWorkbook) async throws {
-    func now() -> Duration? {
-      try? workbook.write("", to: "clock")
-      return FileStamp.changeTime(ofItem: workbook.url.path + "/clock")
-    }
-    let start: Duration? = now()
-    try await waitUntil { now() != start }
-  }
-
   private func sources(of number: Int, in context: CommandContext) -> [String: String] {
     let code = Submission(chapter: Curriculum.chapters[number - 1], context: context)
     return Dictionary(
@@ -171,7 +161,7 @@ import Testing
     defer { workbook.remove() }
     let state: String = Curriculum.chapters[3].statePath
     func view(after files: [String: String]) async throws -> String {
-      try await awaitNewFileTime(in: workbook)
+      try await workbook.awaitNewFileTime()
       _ = try send(files, to: workbook)
       let workshop = Workshop(
         folders: [workbook.url.path + "/ada"], chapters: [], context: workbook.context)
@@ -201,7 +191,7 @@ import Testing
     defer { workbook.remove() }
     let folder: String = "\(workbook.url.path)/ada"
     for name in ["work.zip", "newer.zip"] { try workbook.write("", to: "ada/\(name)") }
-    try await awaitNewFileTime(in: workbook)
+    try await workbook.awaitNewFileTime()
     try workbook.write(answer(to: 4), to: "ada/work/State.swift")
     let work: LearnerWork? = try workbook.context.forLearner(in: folder).learnerWork
     #expect(work?.ignoredPaths == ["\(folder)/newer.zip"])
