@@ -34,7 +34,7 @@ struct Throughput {
   let rate: Double
   let clientCPUTime, serverCPUTime: Duration
 
-  /// Returns the servers' CPU time as a multiple of the client's, which factors out the machine.
+  /// Returns the servers' CPU time as a multiple of the client's, which factors out most noise.
   func cpuMetric(of cluster: String, limit: Double) -> Metric {
     Metric(
       "CPU time per write, \(cluster)", .ratio(serverCPUTime / clientCPUTime, to: "the client's"),
@@ -103,11 +103,12 @@ extension Bench {
     let redisRate = try await redisThroughput(workload)
     let redisName: String = "\(label), 1 Redis with appendfsync always"
     var metrics: [Metric] = redisRate.map { [Metric(redisName, .rate($0), table: table)] } ?? []
-    // Each limit is about 1.4 times the measured ratio, so noise passes and a doubling fails.
+    // Each limit is 1.4 times the median of three runs, so noise passes and a doubling fails. The
+    // ratios depend on the processor, and these are for the one that Tests/Measurements.md names.
     for (chapter, suffix, cpuLimit) in [
-      (Self.replicationChapter, "", 5.0),
-      (Curriculum.chapters(with: .persistence)[0], " with their own write-ahead logs", 6.5),
-      (Curriculum.chapters(with: .snapshots)[0], " with snapshots", 9),
+      (Self.replicationChapter, "", 6.0),
+      (Curriculum.chapters(with: .persistence)[0], " with their own write-ahead logs", 7.3),
+      (Curriculum.chapters(with: .snapshots)[0], " with snapshots", 8.7),
     ] {
       let name = "\(label), 3 servers" + suffix
       let run: Throughput = try await throughput(workload, chapter: chapter)
