@@ -116,9 +116,7 @@ extension Bench {
     guard memory > 0 else { throw WorkbookError("No server reported its memory use.") }
     return [
       Metric("restart and apply \(lastIndex) entries", .seconds(time)),
-      Metric(
-        "memory of a server with that log", .megabytes(memory), target: .under(150),
-        table: "Memory"),
+      Metric("peak memory of a server", .megabytes(memory), target: .under(150), table: "Memory"),
     ]
   }
 }
