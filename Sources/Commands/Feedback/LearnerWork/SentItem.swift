@@ -114,11 +114,8 @@ struct SentItem: Hashable, Sendable {
   private var text: String { String(decoding: data ?? Data(), as: UTF8.self) }
 
   private var data: Data? {
-    var info = stat()
     // Reading a named pipe or a device could block forever.
-    guard stat(url.path, &info) == 0, info.st_mode & S_IFMT == S_IFREG,
-      info.st_size <= Self.maxFileSize
-    else { return nil }
+    guard let size = FileStamp.size(ofFile: url.path), size <= Self.maxFileSize else { return nil }
     return try? Data(contentsOf: url)
   }
 }

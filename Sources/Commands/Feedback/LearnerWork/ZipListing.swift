@@ -1,4 +1,5 @@
 internal import Foundation
+internal import Platform
 
 /// The paths and checksums in a zip file's central directory, which needs no decompressing.
 ///
@@ -14,7 +15,7 @@ struct ZipListing {
   private static let endLength: Int = 22
   private static let entryLength: Int = 46
   /// The directory is at the end of the file. This is enough for several thousand entries.
-  private static let maxTailLength: UInt64 = 1_000_000
+  private static let maxTailLength: Int = 1_000_000
 
   private(set) var entries: [Entry] = []
 
@@ -56,16 +57,14 @@ struct ZipListing {
   }
 
   private static func tail(of file: URL) -> [UInt8]? {
-    var info = stat()
     // Opening a named pipe could block forever.
-    guard stat(file.path, &info) == 0, info.st_mode & S_IFMT == S_IFREG,
+    guard let size = FileStamp.size(ofFile: file.path),
       let handle = try? FileHandle(forReadingFrom: file)
     else { return nil }
     defer { try? handle.close() }
-    let size: UInt64 = UInt64(info.st_size)
     do {
-      try handle.seek(toOffset: size - min(size, maxTailLength))
-      return try handle.read(upToCount: Int(maxTailLength)).map { [UInt8]($0) }
+      try handle.seek(toOffset: UInt64(max(0, size - maxTailLength)))
+      return try handle.read(upToCount: maxTailLength).map { [UInt8]($0) }
     } catch {
       return nil
     }

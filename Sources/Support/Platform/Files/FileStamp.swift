@@ -13,6 +13,11 @@ public enum FileStamp {
     status(ofFile: path).map { .seconds($0.modified.tv_sec) + .nanoseconds($0.modified.tv_nsec) }
   }
 
+  /// Returns a file's size in bytes, or nil if there is no regular file.
+  package static func size(ofFile path: String) -> Int? {
+    status(ofFile: path).map { Int($0.st_size) }
+  }
+
   /// Returns when a file or folder was last created, moved or changed on this machine.
   ///
   /// Unlike the modification time, copying or unpacking doesn't preserve this one.
