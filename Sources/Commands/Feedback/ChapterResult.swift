@@ -15,22 +15,19 @@ package enum ChapterResult: Sendable {
   }
 }
 
+extension ChapterResult {
+  /// Returns the result of a chapter's skeleton, without grading it.
+  package static func unwritten(_ chapter: Chapter) -> ChapterResult {
+    .graded(chapter.steps.map(StepResult.unwritten))
+  }
+}
+
+extension StepResult {
+  package static func unwritten(_ step: Step) -> StepResult {
+    StepResult(step: step, status: .todo, diagnosis: .unfinished(UnfinishedStep(step)))
+  }
+}
+
 extension [StepResult] {
   package var passingSteps: [Step] { filter { $0.status == .passed }.map(\.step) }
-
-  /// The result that a report is mainly about: the failure that it explains, or else the next step.
-  package var reported: StepResult? { first(where: \.isFailure) ?? firstUnfinished }
-
-  /// The result of the step to work on next, or nil if the chapter is done.
-  ///
-  /// A step that already calls a later step's code only has to wait for it, so the unfinished steps
-  /// in between come first.
-  package var firstUnfinished: StepResult? {
-    let unfinished: [StepResult] = filter { !$0.isComplete }
-    return unfinished.first { result in
-      !unfinished.contains {
-        $0.step.id > result.step.id && $0.step.id == result.unfinishedStep?.id
-      }
-    }
-  }
 }

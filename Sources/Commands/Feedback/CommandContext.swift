@@ -142,9 +142,9 @@ extension CommandContext {
     files(of: chapter).swiftFiles.filter { !chapter.paths.contains($0) }
   }
 
-  /// Returns a watcher for the chapter's files, including any that are added later.
-  package func watcher(for chapter: Chapter) -> FileWatcher {
-    FileWatcher { files(of: chapter).allPaths.map(url) }
+  /// Returns a watcher for the chapters' files, including any that are added later.
+  package func watcher(for chapters: [Chapter]) -> FileWatcher {
+    FileWatcher { chapters.flatMap { files(of: $0).allPaths.map(url) } }
   }
 
   package func solution(of chapter: Chapter) throws -> ReferenceSolution {

@@ -23,7 +23,7 @@ extension SelectedSteps {
       return .skipped
     }
     // Something has to fail, since a run with only skipped tests would pass.
-    return results.firstUnfinished == result ? .unfinished : .skipped
+    return NextStep(in: .graded(results)) == .write(result) ? .unfinished : .skipped
   }
 
   /// Returns the steps that are probably blocked, and that wouldn't fail the run if they were.

@@ -9,6 +9,8 @@ package enum Keyboard {
     var isStarted: Bool = false
     /// The settings to restore, or nil while the terminal is someone else's.
     var original: termios?
+    var marksPastes: Bool = false
+    var filter = KeyFilter()
   }
 
   private static let state: Mutex<State> = Mutex(State())
@@ -21,13 +23,17 @@ package enum Keyboard {
 
   /// Starts reading, unless the input or the output is redirected. Call `stop()` before exiting.
   ///
-  /// - Parameter onForeground: Called when the job comes to the foreground.
+  /// - Parameters:
+  ///   - marksPastes: Whether the terminal can be asked to mark pasted text.
+  ///   - onKey: Called with each key, in lowercase. Pasted text is ignored.
+  ///   - onForeground: Called when the job comes to the foreground.
   package static func start(
+    marksPastes: Bool,
     onKey: @escaping @Sendable (Character) -> Void, onForeground: @escaping @Sendable () -> Void
   ) {
     // In a pipeline, the keys may be meant for a pager.
     guard isatty(STDIN_FILENO) == 1, Terminal.standardOutput.isInteractive else { return }
-    state.withLock { $0.isStarted = true }
+    state.withLock { $0 = State(isStarted: true, marksPastes: marksPastes) }
     catchSuspension()
     _ = takeTerminal()
     Thread {
@@ -39,13 +45,12 @@ package enum Keyboard {
       while state.withLock({ $0.isStarted }) {
         if wasAskedToSuspend.exchange(false, ordering: .relaxed) { suspend() }
         if takeTerminal() { onForeground() }
-        for key in pressedKeys() { onKey(key) }
-        Thread.sleep(forTimeInterval: 0.03)
+        if let key = nextKey() { onKey(key) }
       }
     }.start()
   }
 
-  /// Stops reading, and restores the terminal's settings.
+  /// Stops reading, discards any input that's left, and restores the terminal's settings.
   package static func stop() {
     state.withLock { state in
       guard state.isStarted else { return }
@@ -71,22 +76,49 @@ package enum Keyboard {
         characters[Int(VMIN)] = 1
         characters[Int(VTIME)] = 0
       }
+      state.filter = KeyFilter()
+      if state.marksPastes { Terminal.standardOutput.write("\u{1B}[?2004h") }
       return tcsetattr(STDIN_FILENO, TCSANOW, &settings) == 0
     }
   }
 
   private static func restore(_ state: inout State) {
     guard var original = state.original.take(), isInForeground else { return }
+    // The shell would run the rest of a paste, or of a word that's being typed, such as "quit".
+    let deadline: ContinuousClock.Instant = .now + .seconds(5)
+    while .now < deadline, hasInput(within: 300), !readInput().isEmpty {}
+    if state.marksPastes { Terminal.standardOutput.write("\u{1B}[?2004l") }
+    tcflush(STDIN_FILENO, TCIFLUSH)
     tcsetattr(STDIN_FILENO, TCSANOW, &original)
   }
 
-  private static func pressedKeys() -> String {
+  /// Waits briefly for input, and returns a key if that completes one.
+  private static func nextKey() -> Character? {
+    let timeout: Int32 = state.withLock { $0.filter.pauseInMilliseconds } ?? 100
+    guard isReading, hasInput(within: timeout) else {
+      if !isReading { Thread.sleep(forTimeInterval: 0.1) }
+      return state.withLock { $0.original == nil ? nil : $0.filter.pause() }
+    }
+    state.withLock { state in
+      // Another thread may have given the terminal back by now.
+      if state.original != nil, hasInput(within: 0) { state.filter.add(readInput()) }
+    }
+    return nil
+  }
+
+  private static func hasInput(within milliseconds: Int32) -> Bool {
     var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
-    guard isReading, poll(&input, 1, 0) > 0, input.revents & Int16(POLLIN) != 0 else { return "" }
-    var bytes = [UInt8](repeating: 0, count: 256)
+    guard poll(&input, 1, milliseconds) > 0 else { return false }
+    if input.revents == Int16(POLLIN) { return true }
+    // A terminal that has been closed is always ready, which would make the caller spin.
+    Thread.sleep(forTimeInterval: Double(milliseconds) / 1000)
+    return false
+  }
+
+  private static func readInput() -> [UInt8] {
+    var bytes = [UInt8](repeating: 0, count: 4096)
     let count: Int = read(STDIN_FILENO, &bytes, bytes.count)
-    // Arrows and function keys send an escape character, followed by letters that nobody typed.
-    return String(decoding: bytes.prefix(max(0, count)).prefix { $0 != 0x1B }, as: UTF8.self)
+    return Array(bytes.prefix(max(0, count)))
   }
 
   private static func catchSuspension() {

@@ -5,7 +5,6 @@ import Grading
 import GradingSupport
 import Platform
 import SimulatedTesting
-import SwiftSource
 
 /// Grades the selected steps as `check` would, and prepares `check`'s report for the end of the
 /// run.
@@ -39,7 +38,8 @@ actor Gradebook {
   private var gradings: [Int: ChapterGrading] = [:]
   private var report: StepReport = StepReport()
   private var reportedFailures: Set<StepID> = []
-  private lazy var isWorkbookUnwritten: Bool = Curriculum.chapters.allSatisfy(isUnwritten)
+  /// What the chapters' files show, before any of them is graded.
+  private lazy var states: [ChapterState] = (try? context.chapterStates()) ?? []
 
   private init() {
     let console = Console(
@@ -54,7 +54,9 @@ actor Gradebook {
   func select(_ id: StepID) async {
     let listed: Set<StepID> = await listedSteps.value
     selected.ids.formUnion(listed.union([id]))
-    if selected.isAboutWorkbook { selected.hasWrittenAnyStep = !isWorkbookUnwritten }
+    guard selected.isAboutWorkbook else { return }
+    // A `todo` status can't tell, because a written step also gets it if an unwritten one blocks it.
+    selected.hasWrittenAnyStep = states.contains { !$0.startedSteps.isEmpty }
   }
 
   /// Returns whether a step is graded by itself, and not along with most of its chapter.
@@ -178,23 +180,21 @@ actor Gradebook {
 
   private func record(_ result: ChapterResult, for chapter: Chapter) {
     let isLearner = Self.target == .learner
+    let isSelection: Bool = !selected.includesAll(of: chapter)
+    var state = ChapterState(chapter, result: result, isSelection: isSelection)
+    var following: ChapterState?
+    if isLearner, selected.ids.allSatisfy({ $0.chapter == chapter.number }) {
+      following = try? context.position(at: state).following
+    } else if isLearner {
+      state.savedAt = states.first { $0.number == chapter.number }?.savedAt
+    }
+    report.states[chapter.number] = state
     report.scoreboards[chapter.number] = ChapterScoreboard(
-      chapter: chapter, result: result, style: context.console.style,
-      isSingleStep: !selected.includesAll(of: chapter),
+      chapter: chapter, result: result, style: context.console.style, isSingleStep: isSelection,
+      following: following,
       carriedFiles: isLearner ? context.carriedFiles(of: chapter, skipsUntouched: true) : [],
       legacyNames: isLearner ? LegacyNames(chapter, context: context) : nil)
     report.publish(for: selected)
-  }
-
-  /// Returns whether the learner has written none of the chapter's steps.
-  ///
-  /// A `todo` status isn't enough to tell, because an implemented step also gets that status if it
-  /// depends on an unimplemented step.
-  private func isUnwritten(_ chapter: Chapter) -> Bool {
-    guard let solution = try? context.solution(of: chapter) else { return false }
-    let files = Submission(chapter: chapter, context: context).renamed.sourceFiles
-    return chapter.steps.compactMap { solution.state(ofStep: $0.number, in: files) }
-      .allSatisfy { $0 == .unwritten }
   }
 }
 

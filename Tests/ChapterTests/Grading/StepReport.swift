@@ -21,6 +21,8 @@ struct StepReport {
   private static let height: Int = (Terminal.standardError.height ?? 24) - 3
 
   var scoreboards: [Int: ChapterScoreboard] = [:]
+  /// The states of the same chapters.
+  var states: [Int: ChapterState] = [:]
   /// The errors that kept steps from getting any verdict.
   var errors: [String] = []
 
@@ -48,10 +50,11 @@ struct StepReport {
 
   private func learnerLines(of all: [ChapterScoreboard], selected: SelectedSteps) -> [String] {
     guard all.count > 1 else { return all.first?.report(height: Self.height) ?? [] }
-    if all.current == nil, !selected.includesWholeWorkbook || !errors.isEmpty {
+    let position = LearnerPosition(states.values.sorted { $0.number < $1.number })
+    if position.nextStep == nil, !selected.includesWholeWorkbook || !errors.isEmpty {
       return all.flatMap(\.overview) + ["", "Every step that was graded is done."]
     }
-    return all.lines(style: style, height: Self.height)
+    return all.lines(at: position, style: style, height: Self.height)
   }
 
   /// Returns the report of a run whose filters select no step, with the command that was meant.

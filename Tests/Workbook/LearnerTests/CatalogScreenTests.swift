@@ -13,7 +13,9 @@ import Testing
 @Suite(.concurrent) struct CatalogScreenTests {
   /// A seeded sample of each chapter's mutants, or all of them with `EXHAUSTIVE=1`.
   @Test(arguments: [4, 3, 2, 1])
-  func `the last screen has the step, what happened, the rule and the place`(_ number: Int)
+  func `the last screen has the step, what happened, the rule, the values and the place`(
+    _ number: Int
+  )
     async throws
   {
     let workbook = try TestWorkbook(solutions: .current)
@@ -40,6 +42,11 @@ import Testing
     var essentials: [String] = [
       "✗ \(failure.step.heading)", violation.summary, violation.rule.statement,
     ]
+    if let mismatch = violation.mismatch {
+      essentials += [
+        "expected \(mismatch.expected.prefix(40))", "actual \(mismatch.actual.prefix(40))",
+      ]
+    }
     if let position = failure.position { essentials.append(style.location(position)) }
     let whole: [StepResult] = chapter.steps.map { step in
       step == failure.step ? failure : StepResult(step: step, status: .passed)

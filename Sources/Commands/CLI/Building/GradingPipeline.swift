@@ -107,9 +107,6 @@ package struct GradingPipeline: Sendable {
     guard Set(context.files(of: chapter).allPaths) == Set(chapter.paths),
       files.allSatisfy({ (try? context.read($0.path)) == $0.text })
     else { return nil }
-    return .graded(
-      chapter.steps.map {
-        StepResult(step: $0, status: .todo, diagnosis: .unfinished(UnfinishedStep($0)))
-      })
+    return .unwritten(chapter)
   }
 }

@@ -8,8 +8,10 @@ internal import SwiftSource
 struct BraceMismatch {
   /// The line where the mismatch becomes apparent.
   let line: Int
-  /// The first line of the function that contains the mismatch.
+  /// The first line of the last function that starts above the mismatch.
   let functionLine: Int
+  /// Whether the mismatch is in that function, and not in whatever follows it.
+  let isInFunction: Bool
   let message: String
 
   /// Returns nil if the braces are balanced.
@@ -34,7 +36,14 @@ struct BraceMismatch {
     let precedingFunction = headers.last { $0.start < end && $0.isFunction && $0.depth == 1 }
     let type = headers.last { $0.start < precedingFunction?.start ?? 0 && $0.depth == 0 }
     functionLine = precedingFunction?.line ?? misplaced?.line ?? last.line
-    if depth > 0 {
+    let later: Token? = precedingFunction.flatMap {
+      Self.unclosedBrace(after: $0, of: type, before: end, in: tokens)
+    }
+    isInFunction = precedingFunction != nil && later == nil
+    if depth > 0, let later {
+      line = misplaced?.line ?? last.line
+      message = "The `{` on line \(later.line) is never closed."
+    } else if depth > 0 {
       line = misplaced?.line ?? last.line
       message = Self.describeMissing(
         depth, function: precedingFunction, type: type, tokens: tokens, end: end)
@@ -42,6 +51,21 @@ struct BraceMismatch {
       (line, message) = Self.describeExtra(
         -depth, function: precedingFunction, type: type?.name ?? "State", tokens: tokens, end: end)
     }
+  }
+
+  /// Returns the first unclosed brace, if the function has already ended by then.
+  private static func unclosedBrace(
+    after function: DeclarationHeader, of type: DeclarationHeader?, before end: Int,
+    in tokens: [Token]
+  ) -> Token? {
+    guard let outer = tokens[(type?.start ?? 0)...].first(where: { $0.text == "{" }),
+      let open = tokens[function.start...].firstIndex(where: { $0.text == "{" }),
+      let close = SourceFile.closingBracket(for: open, in: tokens)
+    else { return nil }
+    let first: Token? = unclosedBraces(inside: outer, from: function.start, to: end, in: tokens)
+      .filter { $0 != outer }.min { $0.bytes.lowerBound < $1.bytes.lowerBound }
+    guard let first, first.bytes.lowerBound > tokens[close].bytes.lowerBound else { return nil }
+    return first
   }
 
   private static func describeMissing(

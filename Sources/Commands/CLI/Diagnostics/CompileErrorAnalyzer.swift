@@ -36,13 +36,23 @@ struct CompileErrorAnalyzer {
     }
     var seen: Set<SourcePosition> = []
     let found =
-      braceErrors(diagnostics) + explained(syntaxErrors) + mismatchedRequirements
-      + explained(otherErrors) + missingRequirements + explained(symptoms).map(blamingState)
+      braceErrors(diagnostics)
+      + addingStep(explained(syntaxErrors) + mismatchedRequirements + explained(otherErrors))
+      + missingRequirements + explained(symptoms).map(blamingState)
     // Each line gets one entry, which carries the line's other errors.
     let distinct = found.filter { error in
       error.excerpt == nil && error.explanation == nil || seen.insert(error.position).inserted
     }
     return accountingForEditions(distinct.map { $0.addingOthers(from: diagnostics) })
+  }
+
+  private var code: Submission { Submission(chapter: chapter, context: context) }
+
+  /// Adds the step to the first error, which is the only one that can be shown.
+  private func addingStep(_ errors: [CompileError]) -> [CompileError] {
+    guard var first = errors.first else { return [] }
+    first.step = code.step(holding: first.position, context: context)
+    return [first] + errors.dropFirst()
   }
 
   private var unchangedProvidedFiles: [String] {
@@ -96,16 +106,20 @@ struct CompileErrorAnalyzer {
         error.message.hasPrefix("unterminated ")
           || isSyntaxError(error) && (mismatch.functionLine..<mismatch.line).contains(error.line)
       }
-      if let cause { return [explained(cause, among: errors)] }
+      if let cause { return addingStep([explained(cause, among: errors)]) }
       let position = SourcePosition(file: path, line: mismatch.line)
       let line = line(at: position)
       let indent = line.prefix(while: \.isWhitespace).utf8.count
       let excerpt = SourceExcerpt(line, column: indent + 1)
-      return [
-        CompileError(
-          position: position, message: mismatch.message, excerpt: excerpt,
-          diagnostic: compilerErrors.first { $0.file == path })
-      ]
+      var error = CompileError(
+        position: position, message: mismatch.message, excerpt: excerpt,
+        diagnostic: compilerErrors.first { $0.file == path })
+      // The mismatch becomes apparent only below the function that has it.
+      if mismatch.isInFunction {
+        let start = SourcePosition(file: path, line: mismatch.functionLine)
+        error.step = code.step(holding: start, context: context)
+      }
+      return [error]
     }
     return []
   }

@@ -1,4 +1,5 @@
 internal import Grading
+internal import Platform
 
 extension TextStyle {
   /// Formats Markdown for a terminal, reflowing prose and preserving the lines of code blocks.
@@ -20,7 +21,7 @@ extension TextStyle {
         isCode.toggle()
         if isCode, !lines.isEmpty { lines.append("") }
       } else if isCode {
-        lines += hardWrapped(line, indent: indent + 2)
+        lines += wrappedCode(line, indent: indent + 2)
       } else if line.allSatisfy(\.isWhitespace) {
         endParagraph()
       } else {
@@ -30,6 +31,28 @@ extension TextStyle {
     }
     endParagraph()
     return lines
+  }
+
+  /// Indents a line of code and breaks it between words. A comment continues as a comment.
+  private func wrappedCode(_ line: String, indent: Int) -> [String] {
+    let margin = String(repeating: " ", count: indent + line.prefix { $0 == " " }.count)
+    let whole: String = margin + line.drop { $0 == " " }
+    guard whole.displayWidth > width else { return [whole] }
+    var lines: [String] = []
+    var current: String = margin
+    var isComment: Bool = false
+    for word in line.drop(while: { $0 == " " }).split(separator: " ") {
+      isComment = isComment || current.hasSuffix(" //")
+      if current == margin {
+        current += word
+      } else if current.displayWidth + 1 + word.count <= width {
+        current += " " + word
+      } else {
+        lines.append(current)
+        current = margin + (isComment ? "// " : "  ") + word
+      }
+    }
+    return lines + [current]
   }
 
   /// Indents a line of code and breaks it at the console's width, ignoring word boundaries.

@@ -42,6 +42,13 @@ struct HintProvider {
     hints = zip(1..., sections).map { Hint(step: step, level: $0, markdown: $1) }
   }
 
+  /// Explains why there's no hint, for a next step that has no ID, or if there's nothing to do.
+  static func reasonForNoHint(at next: NextStep?) -> String {
+    next == nil
+      ? "Nothing is failing and no required step is left, so there's no hint."
+      : "Fix the error first. It isn't in a step's function, so there's no hint."
+  }
+
   /// The level of the last hint that the learner has seen, or 0.
   var seenCount: Int { min(max(0, savedProgress[step.number, default: 0]), hints.count) }
 

@@ -1,4 +1,3 @@
-internal import Curriculum
 internal import Feedback
 internal import Foundation
 public import Grading
@@ -21,7 +20,7 @@ extension Subcommand {
       .json, .solution, .learnerFolder,
     ],
     examples: [
-      .init("check", "Grade the chapter that you're working on."),
+      .init("check", "Grade the chapter that you saved last."),
       .init("check 1", "Grade all of chapter 1."), .init("check 1.3", "Grade step 1.3."),
       .init("check 3.8 --runs 1000", "Try 1,000 more clusters, each with different faults."),
       .init("check 4.4.stale-term", "Show that rule's failing run, with what your code printed."),
@@ -30,8 +29,8 @@ extension Subcommand {
       success: "Every step passed.",
       failure: "A step failed or isn't implemented yet, or an error occurred.") + [.interrupted],
     notes: [
-      "The first failure is shown in full, and the rest get one line each. To see another failure "
-        + "in full, check its step by itself.",
+      "The first required step that fails is shown in full, or else the first optional one. To see "
+        + "another failure in full, check its step by itself.",
       "A compile error in one chapter doesn't keep you from checking the others.",
       "If a rule's ID doesn't start with the step that failed, put the step before it. Given only "
         + "a step, --debug and --prepare-debug use its first failure.",
@@ -44,10 +43,16 @@ extension Subcommand {
     let rule = try RuleSelection(arguments.positionals, chapters: context.chapters)
     let action = try RuleChecker.Action(arguments)
     let runs = try arguments.integer("--runs", in: 1...10_000) ?? 0
-    let (selection, work): (ChapterSelection, ChapterWork?) =
-      if let rule { (try ChapterSelection(rule.step.number, chapters: context.chapters), nil) } else
-      {
-        try await arguments.selectionOrCurrent(in: context)
+    // The chapters' states, if there's a choice to make among them.
+    let states: [ChapterState]? = arguments.positionals.isEmpty ? try context.chapterStates() : nil
+    let chosen: Chapter? = states.map { LearnerPosition($0).reported.chapter }
+    // The JSON names its chapter.
+    if let chosen, !arguments.has("--json") { context.console.write(chosen.announcement) }
+    let selection: ChapterSelection =
+      if let number = rule?.step.number ?? chosen?.number.description {
+        try ChapterSelection(number, chapters: context.chapters)
+      } else {
+        try arguments.selection(among: context.chapters)
       }
     if !arguments.has("--solution") { context.warnAboutSentWork(for: [selection.chapter]) }
     let steps = selection.step.map { [$0] } ?? selection.chapter.steps
@@ -64,33 +69,51 @@ extension Subcommand {
         extraRuns: runs, context: context
       ).check(rule)
     }
+    let check = ChapterCheck(
+      selection: selection, states: states, target: arguments.gradingTarget, context: context)
+    return try await check.run(extraRuns: runs, writesJSON: arguments.has("--json"))
+  }
+}
+
+/// Grades a chapter or a step, and reports it.
+private struct ChapterCheck {
+  let selection: ChapterSelection
+  /// The states from which the chapter was chosen, or nil if the learner named it.
+  let states: [ChapterState]?
+  let target: GradingTarget
+  let context: CommandContext
+
+  private var chapter: Chapter { selection.chapter }
+
+  func run(extraRuns: Int, writesJSON: Bool) async throws -> Int32 {
     // Compare the inherited files while the compiler runs.
     async let carried =
-      arguments.gradingTarget == .learner
-      ? context.carriedFiles(of: selection.chapter, skipsUntouched: true) : []
-    let result: ChapterResult
-    if let known = work?.result, runs == 0, arguments.gradingTarget == .learner {
-      result = known
-    } else {
-      result = try await GradingPipeline(context, options: .init(extraRuns: runs))
-        .grade(selection.chapter, step: selection.step, target: arguments.gradingTarget)
-    }
-    let console = context.console
+      target == .learner ? context.carriedFiles(of: chapter, skipsUntouched: true) : []
+    let result: ChapterResult = try await GradingPipeline(
+      context, options: .init(extraRuns: extraRuns)
+    ).grade(chapter, step: selection.step, target: target)
+    let console: Console = context.console
     var scoreboard = ChapterScoreboard(
-      chapter: selection.chapter, result: result, style: console.style,
-      isSingleStep: selection.step != nil,
+      chapter: chapter, result: result, style: console.style, isSingleStep: selection.step != nil,
       carriedFiles: await carried,
-      legacyNames: arguments.gradingTarget == .learner
-        ? LegacyNames(selection.chapter, context: context) : nil)
-    if let work = context.learnerWork, let next = Curriculum.chapter(selection.chapter.number + 1) {
-      scoreboard.hasNextChapter = work.includes(next)
-    }
-    if arguments.has("--json") {
-      console.write(try GradeReport(chapter: selection.chapter, result: result).json)
+      legacyNames: target == .learner ? LegacyNames(chapter, context: context) : nil)
+    if writesJSON {
+      console.write(try GradeReport(chapter: chapter, result: result).json)
     } else {
+      scoreboard.following = try await position(after: result).following
       console.write(scoreboard.report(height: console.height()))
     }
     return scoreboard.isDone ? 0 : 1
+  }
+
+  private func position(after result: ChapterResult) async throws -> LearnerPosition {
+    let state = ChapterState(chapter, result: result, isSelection: selection.step != nil)
+    guard target == .learner else {
+      let later: [Chapter] = context.chapters.filter { $0.number > chapter.number }
+      return LearnerPosition([state] + later.map { ChapterState($0, result: .unwritten($0)) })
+    }
+    guard let states else { return try context.position(at: state) }
+    return await GradingPipeline(context).position(among: states.with(result, for: chapter))
   }
 }
 

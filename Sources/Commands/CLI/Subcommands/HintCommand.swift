@@ -17,45 +17,48 @@ extension Subcommand {
     notes: [
       "The first hint tells you where to look, the second explains the idea, and the third gives "
         + "you most of the code. After that, all three are shown together.",
-      "Without a step, it takes the one that's failing, or else the next one to write. To find "
-        + "out, it grades the chapter if your code has changed.",
+      "Without a step, it takes the one that `check` puts first. To find out, it grades your code "
+        + "if that has changed.",
     ]
   ) { arguments, context in
-    let level = try arguments.integer("--level", in: 1...3)
-    let (selection, work) = try await arguments.selectionOrCurrent(in: context)
-    let page = HintPage(chapter: selection.chapter, context: context)
-    var step: StepID? = selection.step?.id
-    if step == nil { step = try await page.stepNeedingHint(in: work) }
-    context.console.write(try page.lines(for: step, level: level))
+    let page = HintPage(level: try arguments.integer("--level", in: 1...3), context: context)
+    let named: ChapterSelection? =
+      arguments.positionals.isEmpty ? nil : try arguments.selection(among: context.chapters)
+    if let step = named?.step {
+      context.console.write(try page.lines(for: step.id))
+      return 0
+    }
+    let states: [ChapterState] =
+      try named.map { [try ChapterState(reading: $0.chapter, context: context)] }
+      ?? context.chapterStates()
+    let position: LearnerPosition = await GradingPipeline(context).position(among: states)
+    if named == nil, let active = position.active {
+      context.console.write(active.chapter.announcement)
+    }
+    context.console.write(try page.lines(at: position))
     return 0
   }
 }
 
 /// The output of `hint`.
 private struct HintPage {
-  let chapter: Chapter
+  let level: Int?
   let context: CommandContext
 
   private var style: TextStyle { context.console.style }
 
-  func stepNeedingHint(in known: ChapterWork?) async throws -> StepID? {
-    do {
-      _ = try context.read(chapter.statePath)
-    } catch {
-      let problem = try ChapterProblem.find(in: chapter, context: context)
-      throw problem.map { WorkbookError($0.message(for: chapter)) } ?? error
+  func lines(at position: LearnerPosition) throws -> [String] {
+    if let step = position.nextStep?.id { return try lines(for: step) }
+    let chapter: Chapter = (position.active ?? position.reported).chapter
+    if case .repair(let problem) = position.nextStep, !context.fileExists(chapter.statePath) {
+      throw WorkbookError(problem.message(for: chapter, style: style))
     }
-    var work: ChapterWork = try known ?? ChapterWork(chapter, context: context)
-    return await work.stepNeedingHint()
+    return style.advice(
+      "\(HintProvider.reasonForNoHint(at: position.nextStep)) To get one anyway, name its step.",
+      commands: [Suggestion("check \(chapter.number)", "see where the chapter stands")])
   }
 
-  func lines(for step: StepID?, level: Int?) throws -> [String] {
-    guard let step else {
-      return style.advice(
-        "You've started every step of chapter \(chapter.number), so name the step that you need a "
-          + "hint for.",
-        commands: [Suggestion("check \(chapter.number)", "see where the chapter stands")])
-    }
+  func lines(for step: StepID) throws -> [String] {
     let provider = try HintProvider(step, context: context)
     let seenCount: Int = provider.seenCount
     let levels: [Int] = level.map { [$0] } ?? (seenCount >= 3 ? [1, 2, 3] : [seenCount + 1])

@@ -17,13 +17,16 @@ extension Subcommand {
     if arguments.has("--short") { try context.setTrack(.short) }
     if arguments.has("--full") { try context.setTrack(.full) }
     let console = context.console
+    var states: [ChapterState] = try context.chapterStates()
     var scoreboards: [ChapterScoreboard] = []
     try await GradingPipeline(context).gradeAll(context.chapters) { chapter, result in
+      states = states.with(result, for: chapter)
       scoreboards.append(
         ChapterScoreboard(
           chapter: chapter, result: result, style: console.style,
           legacyNames: LegacyNames(chapter, context: context)))
     }
+    let position = LearnerPosition(states)
     var ending: [String] = []
     if context.track == .short {
       let note =
@@ -31,8 +34,13 @@ extension Subcommand {
       let command = Suggestion("--full", "switch back to the full track")
       ending = [""] + console.style.advice(note, commands: [command])
     }
+    if position.nextStep != nil {
+      let note: String = "To have your code graded on every save, and get hints with a key:"
+      let command = Suggestion("watch", "press h for a hint, and q to quit")
+      ending += [""] + console.style.advice(note, commands: [command])
+    }
     let height: Int? = console.height().map { $0 - ending.count }
-    console.write(scoreboards.lines(style: console.style, height: height) + ending)
+    console.write(scoreboards.lines(at: position, style: console.style, height: height) + ending)
     return 0
   }
 }

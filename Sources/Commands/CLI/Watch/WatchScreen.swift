@@ -6,59 +6,66 @@ internal import Synchronization
 /// What `watch` shows: the latest result, and a hint if the learner has asked for one.
 final class WatchScreen: Sendable {
   enum Content: Sendable {
-    case result(ChapterResult, carriedFiles: [CarriedFile] = [], legacyNames: LegacyNames? = nil)
+    case result(LearnerPosition, carriedFiles: [CarriedFile] = [], legacyNames: LegacyNames? = nil)
     /// What's known while the other steps are still being graded.
     case partial(StepResult?, hangNotice: String? = nil)
-    case error(String)
+    /// The position is all that's known without grading.
+    case error(String, LearnerPosition)
 
-    var isGraded: Bool { if case .result(.graded, _, _) = self { true } else { false } }
+    var isGraded: Bool {
+      guard case .result(let position, _, _) = self else { return false }
+      return !position.reported.result.stepResults.isEmpty
+    }
   }
 
   private struct ShownHint {
     let hint: Hint
     let legacyNames: [String]
-    /// The step that has to pass for the hint to go away. Its checks may have blamed another step.
-    let goal: StepID
   }
 
   private struct State {
     var content: Content?
-    /// The step that the last grade was about. It outlasts a save that doesn't compile.
-    var reported: StepResult?
+    /// The position after the last save that compiled.
+    var lastGraded: LearnerPosition?
+    /// The steps that had some of the learner's code at the last save.
+    var startedSteps: Set<StepID> = []
     var hint: ShownHint?
     /// Whether the learner has asked for a hint before it's known which step needs one.
     var wantsHint: Bool = false
     /// Why there's no hint.
     var hintProblem: String?
+    var drawnSize: [Int?] = []
   }
 
-  private let selection: ChapterSelection
+  private let named: ChapterSelection?
   private let context: CommandContext
   private let readsKeys: @Sendable () -> Bool
   private let state: Mutex<State> = Mutex(State())
 
   private var console: Console { context.console }
+  private var size: [Int?] { [console.width(), console.height()] }
 
+  /// - Parameter named: The chapter or step that `watch` stays on, if it doesn't follow saves.
   init(
-    _ selection: ChapterSelection, context: CommandContext,
+    _ named: ChapterSelection?, context: CommandContext,
     readsKeys: @escaping @Sendable () -> Bool = { Keyboard.isReading }
   ) {
-    self.selection = selection
+    self.named = named
     self.context = context
     self.readsKeys = readsKeys
   }
 
-  var reportedStep: Step? { state.withLock { $0.reported?.step } }
+  /// The step that the last grade put first, which the next save is most likely about.
+  var lastStep: Step? { state.withLock { $0.lastGraded?.nextStep?.result?.step } }
 
   func show(_ content: Content) {
     update { state in
       state.content = content
       state.hintProblem = nil
-      switch content {
-      case .result(.graded(let results), _, _): note(results, in: &state)
-      case .partial(let result?, _): note([result], in: &state)
-      default: break
-      }
+      if isHintObsolete(after: content, in: state) { state.hint = nil }
+      guard case .result(let position, _, _) = content else { return }
+      state.startedSteps = position.reported.startedSteps
+      if content.isGraded { state.lastGraded = position }
     }
   }
 
@@ -76,79 +83,94 @@ final class WatchScreen: Sendable {
   /// Removes a result that's out of date.
   func clear() { update { $0.content = nil } }
 
-  func redraw() { state.withLock { if $0.content != nil { draw($0) } } }
+  func redraw() { state.withLock { if $0.content != nil { draw(&$0) } } }
 
   /// Draws the screen again whenever the window is resized, until the task is canceled.
   func followWindow() async throws {
-    var drawnSize: [Int?] = []
     while console.isInteractive {
       try await Task.sleep(for: .milliseconds(200))
-      let size: [Int?] = [console.width(), console.height()]
-      guard size != drawnSize else { continue }
-      drawnSize = size
-      redraw()
+      if state.withLock({ $0.drawnSize }) != size { redraw() }
     }
   }
 
   private func update(_ change: (inout State) -> Void) {
     state.withLock { state in
       change(&state)
-      if state.wantsHint, isStepKnown(in: state) {
-        state.wantsHint = false
-        do { state.hint = try nextHint(in: state) } catch { state.hintProblem = "\(error)" }
-      }
-      draw(state)
+      if state.wantsHint { answerHintRequest(in: &state) }
+      draw(&state)
     }
   }
 
-  private func note(_ results: [StepResult], in state: inout State) {
-    state.reported = results.reported
-    if results.passingSteps.contains(where: { $0.id == state.hint?.goal }) { state.hint = nil }
+  /// A hint goes when its step is no longer next, or is reset. A typo doesn't remove it.
+  private func isHintObsolete(after content: Content, in state: State) -> Bool {
+    guard let step = state.hint?.hint.step.id else { return false }
+    switch content {
+    case .partial(let result, _): return result?.step.id == step && result?.status == .passed
+    case .error: return false
+    case .result(let position, _, _):
+      guard content.isGraded else { return false }
+      let wasReset: Bool =
+        state.startedSteps.contains(step) && position.active?.startedSteps.contains(step) == false
+      return wasReset || position.nextStep?.id != step
+    }
   }
 
-  private func isStepKnown(in state: State) -> Bool {
+  /// Shows the hint for the step that the screen puts first, or waits until there is one.
+  private func answerHintRequest(in state: inout State) {
+    let next: NextStep?
     switch state.content {
-    case .result, .error: true
-    case .partial, nil: state.reported != nil
+    case .result(let position, _, _), .error(_, let position):
+      // A hint for the next chapter would lead the learner to saves that aren't watched.
+      next = named == nil ? position.nextStep : position.reported.nextStep
+    case .partial(let result?, _) where result.isFailure: next = .fix(result)
+    case .partial, nil: return
+    }
+    state.wantsHint = false
+    guard let step = next?.id else {
+      state.hintProblem = HintProvider.reasonForNoHint(at: next)
+      return
+    }
+    do {
+      state.hint = try nextHint(for: step, after: state.hint?.hint)
+    } catch {
+      state.hintProblem = "\(error)"
     }
   }
 
-  private func nextHint(in state: State) throws -> ShownHint {
-    guard
-      let step = try state.reported?.step ?? selection.step
-        ?? ChapterWork(selection.chapter, context: context).firstUnwrittenStep
-    else { throw WorkbookError("There's no hint, because no step is known to need one.") }
-    let provider = try HintProvider(state.reported?.nextStepID ?? step.id, context: context)
+  private func nextHint(for step: StepID, after shown: Hint?) throws -> ShownHint {
+    let provider = try HintProvider(step, context: context)
     var lastLevel: Int = provider.seenCount
-    if let shown = state.hint?.hint, shown.step == provider.step { lastLevel = shown.level }
+    if let shown, shown.step == provider.step { lastLevel = shown.level }
     // There's no room for all three, so the first follows the last.
     let hint: Hint = provider.reveal(level: lastLevel % Hint.titles.count + 1)
-    return ShownHint(hint: hint, legacyNames: provider.legacyNames(usedIn: [hint]), goal: step.id)
+    return ShownHint(hint: hint, legacyNames: provider.legacyNames(usedIn: [hint]))
   }
 
-  private func draw(_ state: State) {
+  private func draw(_ state: inout State) {
+    state.drawnSize = size
+    var style: TextStyle = console.style
+    style.watching = Watching(readsKeys: readsKeys(), followsSaves: named == nil)
     var hint: [String] = []
     if let problem = state.hintProblem {
-      hint = console.style.wrapped(problem, indent: 0) + [""]
+      hint = style.wrapped(problem, indent: 0) + [""]
     } else if let shown = state.hint {
-      hint = shown.hint.lines(style: console.style) + shown.legacyNames + [""]
+      hint = shown.hint.lines(style: style) + shown.legacyNames + [""]
     }
-    let layout = WatchLayout(
-      selection: selection, hint: hint, readsKeys: readsKeys(), console: console)
+    let layout = WatchLayout(hint: hint, style: style, console: console)
     console.clear()
     switch state.content {
     case nil: console.write(hint)
     case .partial(let result, let hangNotice):
       console.write(layout.lines(ofPartial: result, hangNotice: hangNotice))
-    case .error(let message):
+    case .error(let message, let position):
       console.write(hint)
       console.writeError(message)
-      console.write([""] + layout.footer)
-    case .result(let result, let carriedFiles, let legacyNames):
+      console.write([""] + layout.footer(for: position.reported.chapter))
+    case .result(let position, let carriedFiles, let legacyNames):
       let scoreboard = ChapterScoreboard(
-        chapter: selection.chapter, result: result, style: console.style,
-        isSingleStep: selection.step != nil, isCompact: true, carriedFiles: carriedFiles,
-        legacyNames: legacyNames)
+        chapter: position.reported.chapter, result: position.reported.result, style: style,
+        isSingleStep: named?.step != nil, isCompact: true, following: position.following,
+        carriedFiles: carriedFiles, legacyNames: legacyNames)
       console.write(layout.lines(of: scoreboard))
     }
   }

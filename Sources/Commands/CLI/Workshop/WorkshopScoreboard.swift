@@ -142,8 +142,8 @@ struct WorkshopScoreboard {
         return []
       case .problem(let problem):
         return lines(problem.message(for: chapter, style: style), diffing: "\(chapter.number)")
-      case .graded(let stepResults):
-        guard let stepResult = stepResults.first(where: \.isFailure) else { return [] }
+      case .graded:
+        guard case .fix(let stepResult) = NextStep(in: result) else { return [] }
         let rule = stepResult.violation.map { " \($0.rule.id)" } ?? ""
         let position = stepResult.position.map { ", \(style.location($0))" } ?? ""
         let summary = stepResult.violation.map { " \($0.summary)" } ?? ""
@@ -155,10 +155,8 @@ struct WorkshopScoreboard {
       }
     }
     guard problems.isEmpty else { return problems }
-    let current: Int? = sent.map {
-      ChapterScoreboard(chapter: $0.chapter, result: $0.result, style: style)
-    }.current
-    let next: Step? = current.flatMap { sent[$0].result.stepResults.firstUnfinished?.step }
+    let states: [ChapterState] = sent.map { ChapterState($0.chapter, result: $0.result) }
+    let next: Step? = states.isEmpty ? nil : LearnerPosition(states).nextStep?.result?.step
     let done: String =
       sent.count == learner.results.count
       ? "every chapter is done"

@@ -25,7 +25,7 @@ package actor LiveSimulation {
   package func serve(port: Int, opensBrowser: Bool) async throws {
     let page = try LivePage.serving(.simulation, port: port) { await self.execute($0) }
     self.page = page
-    let changes = context.watcher(for: options.chapter).changes
+    let changes = context.watcher(for: [options.chapter]).changes
     await rerun(
       options.target == .learner
         ? "Running your code. Save your file to run it again." : "Running the reference solution.")

@@ -64,9 +64,7 @@ extension LocalCluster {
       guard let owner = answer.owner else { continue }
       do {
         let results: [StepResult] = try await answer.session(for: owner).gradeChapter()
-        guard let result = results.first(where: \.isFailure) ?? results.firstUnfinished else {
-          continue
-        }
+        guard let result = NextStep(in: .graded(results))?.result else { continue }
         let verb: String = result.isFailure ? "fails" : "hasn't finished"
         sentences.append("\(owner.name)'s answer \(verb) step \(result.step.heading).")
         tips.append(owner.check(result.step.number, to: "see why"))

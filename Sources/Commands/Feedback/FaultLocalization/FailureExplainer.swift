@@ -10,7 +10,8 @@ actor FailureExplainer {
   private static let lastEventCount: Int = 10
 
   private let investigation: Investigation
-  /// The failure that's shown in full, which is the only one that's searched for.
+  /// The failure that's shown in full, which is the only one that's searched for. A required step's
+  /// failure takes the place of an optional one's, as in `NextStep`.
   private var firstFailure: StepResult?
   private var hybrid: HybridProgram?
   private var warnings: [Diagnostic]?
@@ -27,6 +28,7 @@ actor FailureExplainer {
   /// Returns the result with its explanation. Pass the results one at a time, in step order.
   func explain(_ result: StepResult) async -> StepResult {
     guard result.isFailure else { return result }
+    if firstFailure?.step.isOptional == true, !result.step.isOptional { firstFailure = nil }
     let isFirst: Bool = firstFailure == nil
     async let events: [Fact] = isFirst ? lastEvents(before: result) : []
     var explained: StepResult = await locate(result)
@@ -51,8 +53,10 @@ actor FailureExplainer {
       location = try? await localizer.locate(
         guess, in: result.step, suspecting: first.location, using: hybrid)
     } else {
-      hybrid = try? await localizer.program(
-        for: guess, launcher: launcher, fastPath: investigation.fastPath)
+      if hybrid == nil {
+        hybrid = try? await localizer.program(
+          for: guess, launcher: launcher, fastPath: investigation.fastPath)
+      }
       location = try? await localizer.locate(guess, in: result.step, using: hybrid)
     }
     guard var location else { return result }

@@ -22,7 +22,7 @@ extension ChapterScoreboard {
     var compact: ChapterScoreboard = self
     compact.isCompact = true
     let usual: [String] = compact.lines + ending
-    guard let failure = failures.first else { return others + usual }
+    guard case .fix(let failure) = next else { return others + usual }
     let explanation: [String] = explanation(of: failure)
     let fromFailure: [String] = Array(usual.drop { $0 != explanation.first })
     if fromFailure.fits(columns: style.width, rows: height) { return others + usual }
@@ -33,7 +33,9 @@ extension ChapterScoreboard {
     }
     // The explanation has to scroll, so end with its essentials.
     let note: [String] = optionalNote(on: failure)
-    let recap: [String] = ResultFormatter.recap(of: failure, style: style) {
+    let recap: [String] = ResultFormatter.lines(
+      for: failure, style: style, pointer: "Scroll up for the whole failure."
+    ) {
       ($0 + note).fits(columns: style.width, rows: height)
     }
     return others + explanation + [""] + brief + [""] + recap + note
@@ -42,37 +44,45 @@ extension ChapterScoreboard {
   /// The numbers of the steps that fail, or the chapter's name if it can't be graded.
   fileprivate var brokenParts: [String] {
     if case .problem = result { return ["chapter \(chapter.number)"] }
-    return failures.map { $0.step.number + ($0.step.isOptional ? " (optional)" : "") }
+    return failures.map(\.failureLabel)
+  }
+
+  /// A line that names the failures other than the next step's, if there are any.
+  package var otherFailures: [String] {
+    style.alsoFailing(failures.filter { next != .fix($0) }.map(\.failureLabel))
   }
 
   fileprivate var isBroken: Bool { !brokenParts.isEmpty }
 }
 
-extension [ChapterScoreboard] {
-  /// The index of the chapter that the learner is working on, or nil if every one is done.
-  ///
-  /// A learner may move on from an unfinished chapter, so a later one comes first. A chapter in
-  /// which only optional steps fail comes last.
-  package var current: Int? {
-    let unfinished: [Int] = indices.filter { !self[$0].isDone && !self[$0].passesRequiredSteps }
-    return unfinished.last { self[$0].isBroken } ?? unfinished.last { self[$0].isStarted }
-      ?? unfinished.first ?? lastIndex(where: \.isBroken)
-  }
+extension StepResult {
+  fileprivate var failureLabel: String { step.number + (step.isOptional ? " (optional)" : "") }
+}
 
-  /// Returns the current chapter in full, and an overview of every other chapter.
+extension TextStyle {
+  fileprivate func alsoFailing(_ names: [String]) -> [String] {
+    names.isEmpty ? [] : wrapped("Also failing: \(names.joined(conjunction: "and")).", indent: 0)
+  }
+}
+
+extension [ChapterScoreboard] {
+  /// Returns the next step's chapter in full, and an overview of every other chapter.
   ///
   /// - Parameter height: The terminal's height in rows, or nil if there's no terminal.
-  package func lines(style: TextStyle, height: Int? = nil) -> [String] {
-    guard let current else { return flatMap(\.overview) + [""] + doneAdvice(style: style) }
-    var advice: [String] = self[current].nextSteps
-    let otherFailures: [String] = self[..<current].flatMap(\.brokenParts)
-    if !otherFailures.isEmpty {
-      let list: String = otherFailures.joined(conjunction: "and")
-      advice += style.wrapped("Also failing: \(list).", indent: 0)
+  package func lines(at position: LearnerPosition, style: TextStyle, height: Int? = nil) -> [String]
+  {
+    guard let active = firstIndex(where: { $0.chapter.number == position.active?.number }) else {
+      return flatMap(\.overview) + [""] + doneAdvice(style: style)
     }
-    return self[current].report(
-      height: height, above: self[..<current].flatMap(\.overview),
-      below: self[(current + 1)...].flatMap(\.overview), advice: advice)
+    var scoreboard: ChapterScoreboard = self[active]
+    if scoreboard.chapter.number == position.reported.number {
+      scoreboard.following = position.following
+    }
+    let earlier: ArraySlice<ChapterScoreboard> = self[..<active]
+    let later: ArraySlice<ChapterScoreboard> = self[(active + 1)...]
+    return scoreboard.report(
+      height: height, above: earlier.flatMap(\.overview), below: later.flatMap(\.overview),
+      advice: scoreboard.nextSteps + style.alsoFailing((earlier + later).flatMap(\.brokenParts)))
   }
 
   private func doneAdvice(style: TextStyle) -> [String] {

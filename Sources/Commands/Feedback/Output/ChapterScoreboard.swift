@@ -10,16 +10,16 @@ package struct ChapterScoreboard {
   package var isSingleStep: Bool
   /// Whether consecutive passed or unimplemented steps share a row.
   package var isCompact: Bool
-  /// Whether the work includes the next chapter, which a file sent to a mentor doesn't.
-  package var hasNextChapter: Bool = true
-  /// Whether the first failure is shown in full, and not on one line like the others.
+  /// The chapter to go on with once this one is finished. See `LearnerPosition`.
+  package var following: ChapterState?
+  /// Whether the next step's failure is shown in full, and not on one line like the others.
   var explainsFailure: Bool = true
   let carriedFiles: [CarriedFile]
   private let legacyNames: LegacyNames?
 
   package init(
     chapter: Chapter, result: ChapterResult, style: TextStyle, isSingleStep: Bool = false,
-    isCompact: Bool = false, carriedFiles: [CarriedFile] = [],
+    isCompact: Bool = false, following: ChapterState? = nil, carriedFiles: [CarriedFile] = [],
     legacyNames: LegacyNames? = nil
   ) {
     self.chapter = chapter
@@ -27,6 +27,7 @@ package struct ChapterScoreboard {
     self.style = style
     self.isSingleStep = isSingleStep
     self.isCompact = isCompact
+    self.following = following
     self.carriedFiles = carriedFiles
     self.legacyNames = legacyNames
   }
@@ -35,16 +36,9 @@ package struct ChapterScoreboard {
 
   package var failures: [StepResult] { stepResults.filter(\.isFailure) }
 
-  package var isDone: Bool {
-    guard case .graded = result else { return false }
-    return stepResults.allSatisfy { isSingleStep ? $0.status == .passed : $0.isComplete }
-  }
+  package var next: NextStep? { NextStep(in: result, isSelection: isSingleStep) }
 
-  /// Whether the learner has implemented a step or broken the build.
-  package var isStarted: Bool {
-    guard case .graded = result else { return true }
-    return !stepResults.allSatisfy { $0.status == .todo }
-  }
+  package var isDone: Bool { next == nil }
 
   /// The optional steps that are still unimplemented. Steps that the short track skips don't count.
   var remainingOptionalSteps: [Step] {
@@ -52,7 +46,7 @@ package struct ChapterScoreboard {
       .filter { Curriculum.step($0.number)?.step.isOptional == true }
   }
 
-  /// The heading and the steps' rows. Only the first failure is shown in full.
+  /// The heading and the steps' rows. Only the next step's failure is shown in full.
   package var lines: [String] {
     if case .problem(let problem) = result {
       let lines = [heading(progress: nil)] + problem.lines(for: chapter, style: style)
@@ -66,7 +60,7 @@ package struct ChapterScoreboard {
   }
 
   private func rows(for stepResult: StepResult) -> [String] {
-    if explainsFailure, stepResult == failures.first {
+    if explainsFailure, next == .fix(stepResult) {
       return explanation(of: stepResult)
     }
     return briefRows(for: stepResult).flatMap(style.fitted)
@@ -118,9 +112,10 @@ package struct ChapterScoreboard {
   /// A note on how to see a passing step's output, which the scoreboard omits.
   private var outputNotice: [String] {
     let step = stepResults.first { $0.status == .passed && !$0.printedLines.isEmpty }?.step
-    guard !isSingleStep, let step, let line = style.commandLine(for: "check \(step.number)")
-    else { return [] }
-    return style.wrapped("`\(line)` shows what your code printed.", indent: 2, hanging: 4)
+    guard !isSingleStep, let step else { return [] }
+    let check = Suggestion("check \(step.number)", "see what your code printed")
+    let text: String = style.text("", suggesting: check).trimmed
+    return text.isEmpty ? [] : style.wrapped(text, indent: 2, hanging: 4)
   }
 
   package var summary: String { heading(progress: progress) }

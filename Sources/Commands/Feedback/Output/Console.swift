@@ -54,13 +54,14 @@ package final class Console: Sendable {
   /// Returns a console whose suggested commands run some code, and whose locations open it.
   package func describing(
     _ code: CodeSelection, at actualPaths: [String: String] = [:],
-    using program: WorkbookCommand.Program? = nil
+    using program: WorkbookCommand.Program? = nil, watching: Watching? = nil
   ) -> Console {
     func adjusted(_ original: TextStyle) -> TextStyle {
       var style: TextStyle = original
       style.code = code
       style.actualPaths = actualPaths
       style.program = program ?? original.program
+      style.watching = watching
       return style
     }
     return Console(

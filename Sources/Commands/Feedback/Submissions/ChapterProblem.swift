@@ -116,6 +116,11 @@ package enum ChapterProblem: Error, Hashable, Sendable {
     }
   }
 
+  /// The step whose function holds the first compile error, if there is one.
+  package var step: Step? {
+    if case .doesNotCompile(let errors) = self { errors.first?.step } else { nil }
+  }
+
   package func path(in chapter: Chapter) -> String {
     switch self {
     case .missing(let path), .empty(let path), .renamed(let path), .notDownloaded(let path): path
@@ -160,7 +165,9 @@ package enum ChapterProblem: Error, Hashable, Sendable {
     case .doesNotCompile(let errors): action = errors.first?.remedy ?? "make \(path) compile."
     case .malformed: action = "make \(path) compile."
     }
-    return style.advice("Next: \(action.escapingControlCharacters)", commands: [])
+    let sentence: String = "Next: \(action.escapingControlCharacters)"
+    guard let step else { return style.advice(sentence, commands: []) }
+    return style.advice("\(sentence) The error is in \(step.heading).", workingOn: step.id)
   }
 
   private static func isInSubfolder(_ path: String) -> Bool { path.count { $0 == "/" } > 2 }

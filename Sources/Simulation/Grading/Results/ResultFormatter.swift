@@ -100,12 +100,9 @@ public enum ResultFormatter {
   private static func details(
     of violation: RuleViolation, for result: StepResult, style: TextStyle
   ) -> [String] {
-    // After a crash or hang, the rule is shown only for context. It wasn't necessarily violated.
-    let prefix = result.status == .failed ? "" : "The grader was checking this rule: "
     var lines = style.wrapped(violation.summary, indent: 9)
-    lines += style.wrapped(
-      "\(prefix)\(violation.rule.statement) (\(violation.rule.section))", indent: 9)
-    lines += facts(of: violation, style: style)
+    lines += rule(of: violation, for: result, style: style)
+    lines += facts(of: violation, style: style).joined()
     if !violation.trace.isEmpty {
       let table = TraceTable(
         violation.trace, width: style.width - 11, maxRows: rowLimit(for: violation.trace),
@@ -119,19 +116,28 @@ public enum ResultFormatter {
     return lines
   }
 
+  static func rule(of violation: RuleViolation, for result: StepResult, style: TextStyle)
+    -> [String]
+  {
+    // After a crash or hang, the rule is shown only for context. It wasn't necessarily violated.
+    let prefix = result.status == .failed ? "" : "The grader was checking this rule: "
+    return style.wrapped(
+      "\(prefix)\(violation.rule.statement) (\(violation.rule.section))", indent: 9)
+  }
+
   /// Returns how many events to show. Long ones wrap, and would push the location off the screen.
   private static func rowLimit(for trace: [TaskEvent]) -> Int {
     trace.suffix(24).count { $0.text.count > 100 } > 4 ? 4 : 24
   }
 
-  /// Returns the facts and the expected and actual values, in aligned columns.
-  private static func facts(of violation: RuleViolation, style: TextStyle) -> [String] {
+  /// Returns the lines of each fact and of the expected and actual values, in aligned columns.
+  static func facts(of violation: RuleViolation, style: TextStyle) -> [[String]] {
     var facts = violation.facts
     if let mismatch = violation.mismatch {
       facts += [Fact("expected", mismatch.expected), Fact("actual", mismatch.actual)]
     }
     let width = facts.map(\.label.count).max() ?? 0
-    return facts.flatMap { fact in
+    return facts.map { fact in
       let label = fact.label.padded(to: width)
       return style.wrapped("\(label)   \(fact.value)", indent: 11, hanging: 11 + width + 3)
     }
@@ -175,6 +181,11 @@ public enum ResultFormatter {
   }
 
   private static func positionAndHint(for result: StepResult, style: TextStyle) -> [String] {
+    // The footer of `watch` names the key for a hint.
+    guard style.watching == nil else {
+      return result.position.map { ["         " + style.location($0).escapingControlCharacters] }
+        ?? []
+    }
     let hint: String = style.line("hint \(result.blamedStepNumber)")
     guard let position = result.position else { return ["         \(hint)"] }
     let location: String = "         " + style.location(position).escapingControlCharacters

@@ -52,7 +52,10 @@ extension StepResult {
   }
 
   /// The step to write or fix next.
-  package var nextStepID: StepID { unfinishedStep?.id ?? stepToFix.id }
+  package var nextStepID: StepID {
+    if case .bugInSharedFunction = diagnosis, let owner = location?.owner { return owner.id }
+    return unfinishedStep?.id ?? stepToFix.id
+  }
 
   /// Whether another step has to be implemented or fixed before this one can be graded.
   public var isBlockedByAnotherStep: Bool { status == .todo && nextStepID != step.id }

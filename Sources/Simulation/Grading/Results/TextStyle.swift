@@ -12,6 +12,8 @@ public struct TextStyle: Hashable, Sendable {
   package var program: WorkbookCommand.Program = .swiftRun
   /// The form of `swift test` to suggest in place of `check`, if any.
   package var testCommand: TestCommand?
+  /// Nil unless the output is a screen of `watch`.
+  package var watching: Watching?
 
   /// Anything narrower is unreadable.
   private static let minWidth: Int = 40

@@ -12,13 +12,18 @@ extension TextStyle {
   /// Returns a line such as "Replay: swift run workbook search 4", or no lines.
   package func lines(_ label: String, command: WorkbookCommand?, indent: Int = 0) -> [String] {
     guard let command, let line = commandLine(for: command) else { return [] }
-    return [String(repeating: " ", count: indent) + "\(label): \(line)"]
+    let opening: String = watching == nil ? "\(label):" : "\(label) (quit first):"
+    let margin = String(repeating: " ", count: indent)
+    let whole: String = "\(margin)\(opening) \(line)"
+    guard watching != nil, whole.displayWidth > width else { return [whole] }
+    return [margin + opening, "\(margin)  \(line)"]
   }
 
   /// Returns the text, followed by a sentence that makes the suggestion.
   package func text(_ text: String, suggesting suggestion: Suggestion?) -> String {
     guard let suggestion, let line = commandLine(for: suggestion) else { return text }
-    return "\(text) Run `\(line)` to \(suggestion.purpose)."
+    let verb: String = watching == nil ? "Run" : "Quit and run"
+    return "\(text) \(verb) `\(line)` to \(suggestion.purpose)."
   }
 
   /// Returns a sentence, followed by a table of commands and their purposes.
@@ -30,6 +35,7 @@ extension TextStyle {
     let column: Int = rows.map(\.line.displayWidth).max() ?? 0
     let fitsInColumns: Bool = rows.allSatisfy { 2 + column + 3 + $0.purpose.count <= width }
     var lines: [String] = wrapped(sentence, indent: 0)
+    if watching != nil, !rows.isEmpty { lines.append("Quit first, and then you can run:") }
     for (line, purpose) in rows {
       if fitsInColumns {
         lines.append("  \(line.padded(to: column))   \(dim(purpose))")

@@ -13,6 +13,13 @@ public enum FileStamp {
     status(ofFile: path).map { .seconds($0.modified.tv_sec) + .nanoseconds($0.modified.tv_nsec) }
   }
 
+  /// Returns when a file was last saved. One that's dated in the future counts from its arrival.
+  package static func saveTime(ofFile path: String) -> Duration? {
+    guard let info = status(ofFile: path) else { return nil }
+    return [info.modified, info.changed].map { .seconds($0.tv_sec) + .nanoseconds($0.tv_nsec) }
+      .min()
+  }
+
   /// Returns a file's size in bytes, or nil if there is no regular file.
   package static func size(ofFile path: String) -> Int? {
     status(ofFile: path).map { Int($0.st_size) }

@@ -5,25 +5,31 @@ public import Foundation
 /// It polls twenty times a second. Polling works on every platform and file system, whether the
 /// editor writes in place or replaces the file.
 public struct FileWatcher: Sendable {
+  /// Listing folders costs far more than checking known files, so it's done once a second.
+  private static let pollsPerListing: Int = 20
+
   private let files: @Sendable () -> [URL]
 
-  /// - Parameter files: Lists the files to watch. It's called for every poll.
+  /// - Parameter files: Lists the files to watch. It's called again to find new ones.
   public init(listing files: @escaping @Sendable () -> [URL]) { self.files = files }
 
   /// A stream with one element per save. Saves in quick succession are coalesced.
   public var changes: AsyncStream<Void> {
     let (changes, continuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-    var previous = stamps
+    var known: [String] = paths
+    var previous: [String] = stamps(of: known)
     let poller = Task {
-      while true {
+      for poll in 1... {
         try await Task.sleep(for: .milliseconds(50))
-        var current = stamps
+        if poll.isMultiple(of: Self.pollsPerListing) { known = paths }
+        var current: [String] = stamps(of: known)
         guard current != previous else { continue }
         // A save can take several writes, so wait until the file stops changing.
         repeat {
           previous = current
           try await Task.sleep(for: .milliseconds(40))
-          current = stamps
+          known = paths
+          current = stamps(of: known)
         } while current != previous
         continuation.yield()
       }
@@ -33,5 +39,11 @@ public struct FileWatcher: Sendable {
   }
 
   /// A value that changes with every save, even one that leaves the text as it was.
-  package var stamps: [String] { files().map { FileStamp.stamp(forFile: $0.path) ?? $0.path } }
+  package var stamps: [String] { stamps(of: paths) }
+
+  private var paths: [String] { files().map(\.path) }
+
+  private func stamps(of paths: [String]) -> [String] {
+    paths.map { FileStamp.stamp(forFile: $0) ?? $0 }
+  }
 }

@@ -35,11 +35,21 @@ import Testing
         #expect(
           mismatch.message.contains(", in `\(name)`")
             || mismatch.message.contains("ends `\(name)`"))
-        #expect(mismatch.line >= index)
+        #expect(mismatch.line >= index && mismatch.isInFunction)
         removedCount += 1
       }
     }
     #expect(removedCount > 0)
+  }
+
+  @Test(arguments: Curriculum.chapters.map(\.number), ["{", "{{", "extension State {", "if x {"])
+  func `a brace that's opened after the last function isn't in it`(number: Int, ending: String)
+    throws
+  {
+    let text: String = try solution(Curriculum.chapters[number - 1].solutionPath)
+    let mismatch = try #require(BraceMismatch(source: text + ending, reference: text))
+    #expect(mismatch.message == "The `{` on line \(SourceFile(text).lines.count) is never closed.")
+    #expect(!mismatch.isInFunction)
   }
 
   /// Returns the error output for chapter 1 or 3, with `code` in place of a `todo`.

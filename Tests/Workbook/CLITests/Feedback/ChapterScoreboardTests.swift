@@ -22,6 +22,10 @@ import Testing
     }
   }
 
+  private func chapter(after finished: Chapter) -> ChapterState? {
+    Curriculum.chapter(finished.number + 1).map { ChapterState($0, result: .unwritten($0)) }
+  }
+
   @Test func `the first failure is shown in full, and the others on one line each`() {
     let result = ChapterResult.graded(stepResults([.todo, .failed, .crashed, .passed]))
     let scoreboard = ChapterScoreboard(chapter: tasks, result: result, style: .plain)
@@ -115,7 +119,7 @@ import Testing
     func next(_ statuses: [StepResult.Status], isSingleStep: Bool = false) -> [String] {
       let scoreboard = ChapterScoreboard(
         chapter: tasks, result: .graded(stepResults(statuses)), style: .plain,
-        isSingleStep: isSingleStep)
+        isSingleStep: isSingleStep, following: chapter(after: tasks))
       return scoreboard.nextSteps
     }
     #expect(
@@ -142,7 +146,7 @@ import Testing
           + "Continue with",
         "Chapters/02-Counter/README.md.",
         "  swift run workbook simulate 1   \(tasks.suggestions[0].purpose)",
-        "  swift run workbook check 2      start the next chapter: Counter",
+        "  swift run workbook check 2      start chapter 2: Counter",
       ])
     #expect(
       next([.passed], isSingleStep: true) == [
@@ -156,7 +160,9 @@ import Testing
   func `a finished chapter suggests what comes next`(number: Int, command: String) throws {
     let chapter = try #require(Curriculum.chapter(number))
     let results = chapter.steps.map { StepResult(step: $0, status: .passed) }
-    let board = ChapterScoreboard(chapter: chapter, result: .graded(results), style: .plain)
+    let board = ChapterScoreboard(
+      chapter: chapter, result: .graded(results), style: .plain,
+      following: self.chapter(after: chapter))
     #expect(board.nextSteps.contains { $0.hasPrefix("  swift run workbook \(command)") })
   }
 
@@ -275,7 +281,7 @@ import Testing
     #expect(lines(isSingleStep: true).last == "           reading a")
     #expect(
       lines(isSingleStep: false).last
-        == "  `swift run workbook check 1.1` shows what your code printed.")
+        == "  Run `swift run workbook check 1.1` to see what your code printed.")
   }
 
   @Test func `a long line is wrapped`() {

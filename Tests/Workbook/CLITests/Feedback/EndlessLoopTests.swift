@@ -70,7 +70,8 @@ import Testing
     let screen = WatchScreen(
       try ChapterSelection("1"),
       context: CommandContext(root: TestWorkbook.repositoryRoot, console: console))
-    screen.show(.result(.graded([StepResult(step: tasks.steps[0], status: .passed)])))
+    let result = ChapterResult.graded([StepResult(step: tasks.steps[0], status: .passed)])
+    screen.show(.result(LearnerPosition([ChapterState(tasks, result: result)])))
     screen.show(hangNotice: "Step 1.1 hung.")
     #expect(output.text.components(separatedBy: "\u{1B}[H").last == "Step 1.1 hung.\n\n")
   }

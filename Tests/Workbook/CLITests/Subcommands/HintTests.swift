@@ -1,7 +1,12 @@
+import Curriculum
 import Foundation
+import Grading
+import Platform
 import Testing
 
+@testable import CLI
 @testable import CommandSupport
+@testable import Feedback
 
 @Suite(.concurrent) struct HintTests {
   private static let hintsFile = """
@@ -82,6 +87,31 @@ import Testing
     #expect(try workbook.read(".workbook/hints.json") == "{\"1.1\":3}\n")
   }
 
+  @Test(arguments: Curriculum.chapters.map(\.number))
+  func `every hint fits in 80 columns without a broken word`(number: Int) throws {
+    let chapter: Chapter = Curriculum.chapters[number - 1]
+    let context = CommandContext(root: TestWorkbook.repositoryRoot, console: .silent)
+    let sections = StepSections(try context.read(chapter.hintsPath))
+    func words(in lines: [String]) -> [Substring] {
+      lines.filter { !$0.hasPrefix("```") }.flatMap { $0.split(separator: " ") }
+        .filter { $0 != "//" }
+    }
+    for markdown in chapter.steps.flatMap({ sections[$0] }) {
+      let lines: [String] = TextStyle(width: 80, usesColor: false).markdown(markdown, indent: 2)
+      #expect(lines.filter { $0.displayWidth > 80 } == [])
+      #expect(words(in: lines) == words(in: markdown))
+    }
+  }
+
+  @Test func `a comment that's wrapped stays a comment`() {
+    let code: [String] = [
+      "```swift", "  call(first) // The reason takes more than one line.", "```",
+    ]
+    #expect(
+      TextStyle(width: 40, usesColor: false).markdown(code, indent: 2)
+        == ["      call(first) // The reason takes", "      // more than one line."])
+  }
+
   @Test func `a specific level can be requested`() async throws {
     let workbook = try makeWorkbook()
     defer { workbook.remove() }
@@ -108,7 +138,8 @@ import Testing
     #expect(await workbook.run("hint 1") == 0)
     #expect(
       workbook.output.text == """
-        You've started every step of chapter 1, so name the step that you need a hint for.
+        Nothing is failing and no required step is left, so there's no hint. To get one anyway, name its
+        step.
           swift run workbook check 1   see where the chapter stands
 
         """)

@@ -16,11 +16,17 @@ import Testing
     return WatchScreen(try ChapterSelection("1"), context: context)
   }
 
+  private func content(_ result: ChapterResult, started: Set<StepID> = []) -> WatchScreen.Content {
+    var state = ChapterState(tasks, result: result)
+    state.startedSteps = started
+    return .result(LearnerPosition([state]))
+  }
+
   private func lines(_ result: ChapterResult, rows: Int, columns: Int = 100) throws -> [String] {
     let output = OutputRecorder()
     let console = Console(
       style: .plain, width: { columns }, height: { rows }, output: output.add, errors: output.add)
-    try screen(on: console).show(.result(result))
+    try screen(on: console).show(content(result))
     return output.text.components(separatedBy: "\n").dropLast()
   }
 
@@ -36,19 +42,15 @@ import Testing
     }
   }
 
-  @Test func `everything is shown if there's room`() throws {
-    let lines: [String] = try lines(.graded(stepResults(facts: 3)), rows: 24)
-    #expect(lines.contains("  ○ 1.2 to 1.10: not implemented yet"))
-    #expect(lines.contains { $0.hasPrefix("Next: ") })
-    #expect(lines.last?.hasPrefix("Watching ") == true)
-  }
-
-  @Test(arguments: [24, 8, 3], [100, 45])
-  func `the first failure stays visible in a small window`(_ rows: Int, _ columns: Int) throws {
+  @Test(arguments: [24, 16, 12, 8], [100, 45])
+  func `a failure keeps its values in any window`(_ rows: Int, _ columns: Int) throws {
     let lines: [String] = try lines(.graded(stepResults(facts: 30)), rows: rows, columns: columns)
     #expect(lines.map { ($0.count + columns - 1) / columns }.reduce(0, +) < rows)
-    #expect(lines.prefix(2) == ["  ✗ 1.1  Sequential awaits", "         It happened."])
-    #expect(lines.contains("  … `swift run workbook check 1` shows the rest.") == (rows > 3))
+    let text: String = lines.joined(separator: "\n").collapsingWhitespace
+    for essential in ["✗ 1.1 Sequential awaits It happened.", "expected right actual wrong"] {
+      #expect(text.contains(essential))
+    }
+    #expect(!text.contains(" 0 value"))
   }
 
   @Test func `advice is dropped before a compile error's explanation`() throws {
@@ -61,7 +63,7 @@ import Testing
     }
   }
 
-  @Test func `a hint stays on the screen until its step passes`() throws {
+  @Test func `a hint stays on the screen until its step passes or is reset`() throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     let console = Console(
@@ -76,7 +78,7 @@ import Testing
       return texts.allSatisfy { visible.contains($0) }
     }
     screen.showNextHint()
-    screen.show(.result(.graded(stepResults(facts: 30))))
+    screen.show(content(.graded(stepResults(facts: 30))))
     #expect(shows("hint 1 of 3", "It happened.", "h for a hint, q to quit"))
     screen.showNextHint()
     screen.clear()
@@ -86,6 +88,13 @@ import Testing
     #expect(shows("hint 2 of 3", "It happened.", "Step 1.5 hung.", "still being graded"))
     screen.show(.partial(StepResult(step: tasks.steps[0], status: .passed)))
     #expect(shows("✓ 1.1") && !shows("hint 2 of 3"))
+    // The key waits until it's known which step is next.
+    screen.showNextHint()
+    #expect(!shows("hint 3 of 3"))
+    screen.show(content(.graded(stepResults(facts: 0)), started: ["1.1"]))
+    #expect(shows("hint 3 of 3"))
+    screen.show(content(.unwritten(tasks)))
+    #expect(shows("Next: implement 1.1") && !shows("hint 3 of 3"))
   }
 
   @Test func `resizing the window redraws the result`() async throws {
@@ -95,7 +104,7 @@ import Testing
       style: .plain, isInteractive: true, width: { columns.value }, output: output.add,
       errors: output.add)
     let screen: WatchScreen = try screen(on: console)
-    screen.show(.result(.graded(stepResults(facts: 0))))
+    screen.show(content(.graded(stepResults(facts: 0))))
     try #require(output.text.contains("or press Ctrl-C to stop."))
     let following: Task<Void, any Error> = Task { try await screen.followWindow() }
     defer { following.cancel() }

@@ -1,0 +1,22 @@
+internal import Feedback
+internal import Grading
+internal import SwiftSource
+
+extension Submission {
+  /// Returns the step whose function has a line, even if the file's braces are unbalanced.
+  func step(holding position: SourcePosition, context: CommandContext) -> Step? {
+    guard !chapter.paths.dropFirst().contains(position.file),
+      let file = renamed.text(at: position.file).map(SourceFile.init),
+      let solution = try? context.solution(of: chapter)
+    else { return nil }
+    // A function that's never closed seems to contain those below it, so take the innermost.
+    for function in file.functions.reversed()
+    where function.line <= position.line && position.line <= function.closeBraceLine {
+      let region: ReferenceSolution.Region? = solution.regions.first {
+        $0.declaration.function?.signature == function.signature
+      }
+      if let region { return chapter.steps.first { $0.number == region.step } }
+    }
+    return nil
+  }
+}
