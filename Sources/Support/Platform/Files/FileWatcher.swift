@@ -2,11 +2,11 @@ public import Foundation
 
 /// Reports when any of a set of files is saved, added, removed, or renamed.
 ///
-/// It polls twenty times a second. Polling works on every platform and file system, whether the
+/// It polls ten times a second. Polling works on every platform and file system, whether the
 /// editor writes in place or replaces the file.
 public struct FileWatcher: Sendable {
   /// Listing folders costs far more than checking known files, so it's done once a second.
-  private static let pollsPerListing: Int = 20
+  private static let pollsPerListing: Int = 10
 
   private let files: @Sendable () -> [URL]
 
@@ -20,7 +20,7 @@ public struct FileWatcher: Sendable {
     var previous: [String] = stamps(of: known)
     let poller = Task {
       for poll in 1... {
-        try await Task.sleep(for: .milliseconds(50))
+        try await Task.sleep(for: .milliseconds(100))
         if poll.isMultiple(of: Self.pollsPerListing) { known = paths }
         var current: [String] = stamps(of: known)
         guard current != previous else { continue }
