@@ -15,6 +15,8 @@ struct Leadership {
   var nonVoter: ServerID?
   /// The highest index that S1 has had reason to commit.
   var maxCommitIndex: Int = 0
+  /// Whether S1 has appended an entry that no client asked for.
+  var hasNoOp: Bool = false
 }
 
 /// A peer's reply to one of S1's requests.
@@ -79,6 +81,7 @@ extension ServerHistory {
       leadership.stored[peer] = rng.pick(
         oldLog.count, max(0, oldLog.count - 1), rng.int(in: 0...oldLog.count))
     }
+    leadership.hasNoOp = log.count > oldLog.count
     try expectOnlyAppended(to: oldLog)
   }
 

@@ -36,8 +36,10 @@ extension ServerHistory {
   /// Has the leader send a round of heartbeats, which is when some leaders append their no-op.
   func loseHeartbeats() async throws {
     history.record("S1 sends a round of heartbeats, which are lost")
+    let oldCount: Int = log.count
     history.simulation.spawn { [server] in await server.heartbeatIntervalElapsed() }
     try await observe()
+    if log.count > oldCount { leadership.hasNoOp = true }
   }
 
   /// Brings the peers that are furthest behind up to some index, often the last inherited one.
@@ -67,7 +69,8 @@ extension ServerHistory {
       term == report.currentTerm, .currentTermOnly,
       "S1 committed entry \(commitIndex), from term \(term), before a quorum had any entry from "
         + "term \(report.currentTerm).",
-      [Fact("S1's log", log.shortDescription)],
+      [Fact("S1's log", log.shortDescription)]
+        + (leadership.hasNoOp ? [CommitRule.noOpCaveat] : []),
       expected: "commitIndex \(leadership.maxCommitIndex)", actual: "commitIndex \(commitIndex)")
   }
 }

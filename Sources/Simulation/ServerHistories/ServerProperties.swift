@@ -50,7 +50,7 @@ extension RandomHistory.Property {
   static let commitRule: Self = Self(
     "A leader commits the last entry from its own term that a quorum has stored.",
     section: "§5.4.2", in: "advanceCommitIndex")
-  static let currentTermOnly: Self = Self(
+  package static let currentTermOnly: Self = Self(
     CommitRule.statement, section: "§5.4.2, Figure 8", ids: ["4.6.current-term-only"],
     in: "advanceCommitIndex")
   static let applying: Self = Self(

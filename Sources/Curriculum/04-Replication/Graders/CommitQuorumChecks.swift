@@ -33,8 +33,7 @@ extension ReplicationChecks {
 
     Check(
       "4.6.stale-acks",
-      "A reelected leader counts only acknowledgments of entries from its new term. "
-        + CommitRule.noOpCaveat
+      "A reelected leader counts only acknowledgments of entries from its new term."
     ) { check in
       try check.runOnce { simulation in
         let harness = await makeReelectedLeader(simulation)

@@ -32,10 +32,14 @@ extension ReplicationChecks {
     }.asEngine()
   }
 
+  static var latestEntriesStatement: String {
+    "A request carries the entry at nextIndex, however new or large that entry is."
+  }
+
   /// Follows a log to its end, because a leader's no-op can make up the whole of its first batch.
   static var everyBatchCheck: Check {
     Check(
-      "4.3.latest-entries", "A request carries the entry at nextIndex, however large it is.",
+      "4.3.latest-entries", latestEntriesStatement,
       section: "§5.3", call: "makeAppendEntries(for: peer)"
     ) { check in
       for commands in unevenCommands {

@@ -309,6 +309,12 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     harness.peers.isEmpty && clients.commandCount == commandsBeforeElection
   }
 
+  /// Whether S1 has more entries from its term than clients have asked for.
+  var hasAppendedNoOp: Bool {
+    let ownCount: Int = log.entries.count { $0.term == report.currentTerm }
+    return ownCount > clients.commandCount - commandsBeforeElection
+  }
+
   /// The last index of S1's log that a quorum has stored, whether or not S1 knows it.
   var storedIndex: LogIndex { quorumIndex(storedIndex(on:)) }
 
