@@ -20,11 +20,32 @@ extension CounterChecks {
             let requests = (1...simulation.rng.int(in: 1...maxConcurrent)).map { _ in
               randomTransfer(among: ids, ledger: ledger)
             }
-            try await checkTransfers(requests, state: state, ledger: ledger, check)
+            let summary: String =
+              requests.count == 1
+              ? "The last transfer gave the wrong result."
+              : "No order of the last \(requests.count) transfers explains their results."
+            try await checkTransfers(
+              requests, state: state, ledger: ledger, check, summary: summary)
           }
         }
       }
+      try check.runSeeds(20) { try await checkSeparateTransfers($0, check) }
     }.asEngine()
+  }
+
+  /// Runs two transfers that share no lock, so that each can interrupt the other at any `await`.
+  private static func checkSeparateTransfers(_ simulation: Simulation, _ check: CheckContext)
+    async throws
+  {
+    let ledger = Ledger(simulation, balances: [1: 10, 2: 20, 3: 30, 4: 40])
+    let ids: [Int] = [1, 2, 3, 4].shuffled(using: &simulation.rng)
+    let requests: [TransferRequest] = [
+      TransferRequest(simulation.rng.pick(1, 15), from: ids[0], to: ids[1]),
+      TransferRequest(simulation.rng.pick(2, 25), from: ids[2], to: ids[3]),
+    ]
+    try await checkTransfers(
+      requests, state: makeState(), ledger: ledger, check,
+      summary: "Two transfers had no account in common, but one changed the other's result.")
   }
 
   private static func randomTransfer(among ids: [Int], ledger: Ledger) -> TransferRequest {
@@ -36,7 +57,8 @@ extension CounterChecks {
   }
 
   private static func checkTransfers(
-    _ requests: [TransferRequest], state: State, ledger: Ledger, _ check: CheckContext
+    _ requests: [TransferRequest], state: State, ledger: Ledger, _ check: CheckContext,
+    summary: String
   ) async throws {
     let before: [Int: Int] = ledger.balances
     let results = TaskResults<TransferResult>()
@@ -52,18 +74,15 @@ extension CounterChecks {
       results: Dictionary(uniqueKeysWithValues: zip(0..., results.inOrder)),
       balances: ledger.balances)
     let possible = SerialOutcome(results: [:], balances: before).completions(of: requests)
-    func summary(of outcome: SerialOutcome) -> String {
+    func description(of outcome: SerialOutcome) -> String {
       "\(describe(requests.indices.compactMap { outcome.results[$0] })), leaving "
         + describe(outcome.balances)
     }
     try check.expect(
-      possible.contains(actual),
-      requests.count == 1
-        ? "The last transfer gave the wrong result."
-        : "No order of the last \(requests.count) transfers explains their results.",
+      possible.contains(actual), summary,
       [Fact("before", describe(before))],
-      expected: (Set(possible).count > 1 ? "for example, " : "") + summary(of: possible[0]),
-      actual: summary(of: actual))
+      expected: (Set(possible).count > 1 ? "for example, " : "") + description(of: possible[0]),
+      actual: description(of: actual))
   }
 }
 

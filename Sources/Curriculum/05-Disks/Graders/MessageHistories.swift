@@ -7,23 +7,29 @@ internal import Simulator
 /// Step 5.7: requests and elections that overlap at random, while the disk is slow or fails.
 extension DisksChecks {
   static var messageHistories: [Check] {
-    func histories(count: Int, canFail: Bool = false, checksRequests: Bool = false) -> Check {
+    func histories(
+      count: Int, canFail: Bool = false, isSlow: Bool = false, checksRequests: Bool = false
+    ) -> Check {
       .randomHistories(
         step: "5.7", "However messages overlap, none leaves before the disk backs its promise.",
         call: Check.wholeServer, count: count, length: 14,
         properties: [.durableReply, .handlersReply, .durableCandidacy, .silentAfterFailure]
           + (checksRequests ? [.durableVoteRequest] : [])
       ) {
-        try await MessageHistory<State>($0, checksRequests: checksRequests).run(canFail: canFail)
+        try await MessageHistory<State>($0, isSlow: isSlow, checksRequests: checksRequests)
+          .run(canFail: canFail)
       }
+    }
+    let requestHistories: [Check] = [false, true].map { isSlow in
+      histories(count: 10, isSlow: isSlow, checksRequests: true).asNote(
+        ifLegacy: State.self,
+        "your candidate asks for votes before its term is durable. That's safe only because "
+          + "it waits for the disk before it counts them.")
     }
     return [
       histories(count: 120), histories(count: 30, canFail: true),
-      histories(count: 10, checksRequests: true).asNote(
-        ifLegacy: State.self,
-        "your candidate asks for votes before its term is durable. That's safe only because "
-          + "it waits for the disk before it counts them."),
-    ]
+      histories(count: 20, isSlow: true),
+    ] + requestHistories
   }
 }
 
@@ -44,6 +50,8 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
   }
 
   private let history: RandomHistory
+  /// Whether an fsync outlasts the election timeout, so that one election overlaps the next.
+  private let isSlow: Bool
   /// Whether S1's own requests must wait for the disk, and not just its victory.
   private let checksRequests: Bool
   private lazy var harness: DiskHarness<State> = DiskHarness(history.simulation) {
@@ -59,8 +67,19 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
   private var departures: [Departure] = []
   private var arePeersReachable: Bool = false
 
-  init(_ history: RandomHistory, checksRequests: Bool) {
-    (self.history, self.checksRequests) = (history, checksRequests)
+  private var slowdown: Int { isSlow ? 20 : 1 }
+  private var overlapNote: String {
+    isSlow ? " Its second timeout had raised its term during the first one's fsync." : ""
+  }
+
+  init(_ history: RandomHistory, isSlow: Bool, checksRequests: Bool) {
+    self.history = history
+    self.isSlow = isSlow
+    self.checksRequests = checksRequests
+    if isSlow {
+      harness.folder.syncLatency = 200_000...300_000
+      history.recordSetup("disk", "each fsync takes 200 to 300 ms")
+    }
     harness.folder.onSync = {}
     harness.folder.onFault = { _ in history.record("the disk reports an error") }
     harness.folder.onOperation = { operation, isDone in
@@ -71,7 +90,8 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
   func run(canFail: Bool) async throws {
     var setup = history.setup
     var model = EvolvingState(history, maxBatch: 8, canShrink: false, isNarrated: false)
-    let events = setup.weighted(Event.allCases, by: 0, 1, 2) + [.request, .request, .wait]
+    var events = setup.weighted(Event.allCases, by: 0, 1, 2) + [.request, .request, .wait]
+    if isSlow { events += [.election, .election] }
     if canFail { harness.folder.faults[setup.int(in: 1...4)] = .ioError }
     var requests: [any RaftRequest] = []
     for var rng in history.events {
@@ -90,10 +110,10 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
             term: earlier.currentTerm, leaderID: 2, prevLogIndex: earlier.log.lastIndex,
             prevLogTerm: earlier.log.lastTerm))
       case .election: await startElection()
-      default: await harness.base.wait(for: .milliseconds(rng.pick(1, 4, 10)))
+      default: await harness.base.wait(for: .milliseconds(rng.pick(1, 4, 10)) * slowdown)
       }
     }
-    await harness.base.wait(for: .seconds(1))
+    await harness.base.wait(for: .seconds(1) * slowdown)
     for departure in departures { try await check(departure) }
     try await winElection()
   }
@@ -101,10 +121,15 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
   /// Runs an election in which the peers are much faster than the disk.
   private func winElection() async throws {
     (arePeersReachable, departures) = (true, [])
-    harness.folder.syncLatency = 20_000...30_000
+    if isSlow {
+      await startElection()
+      await harness.base.wait(for: .milliseconds(160))
+    } else {
+      harness.folder.syncLatency = 20_000...30_000
+    }
     await startElection()
     for _ in 1...100 where harness.base.sentAppendEntries.isEmpty {
-      await harness.base.run(for: .milliseconds(3))
+      await harness.base.run(for: .milliseconds(3) * slowdown)
       let report = await harness.server.report
       guard report.role == .leader else { continue }
       let reading = await harness.recoverState(from: harness.folder.contents)
@@ -112,7 +137,7 @@ private final class MessageHistory<State: DisksContract>: @unchecked Sendable {
       try history.expect(
         state?.currentTerm == report.currentTerm && state?.votedFor == 1,
         harness.folder.hasFailed ? .silentAfterFailure : .durableCandidacy,
-        "S1 won an election before its own vote was durable.",
+        "S1 won an election before its own vote was durable." + overlapNote,
         expected: "term \(report.currentTerm), votedFor S1 on disk", actual: reading.diskDescription
       )
     }
