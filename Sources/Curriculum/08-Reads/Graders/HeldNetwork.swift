@@ -16,6 +16,8 @@ final class HeldNetwork: Network, @unchecked Sendable {
     let round: Int? = HeldNetwork.round.get()
     /// The peer's reply, once it has received the request.
     var reply: AnyMessage?
+    /// Whether the sender has been told that the peer stored its entries or snapshot.
+    fileprivate(set) var hasSucceeded: Bool = false
     fileprivate var continuation: UnsafeContinuation<AnyMessage?, Never>?
 
     fileprivate init(_ request: AnyMessage, to peer: ServerID, number: Int, time: Duration) {
@@ -27,8 +29,10 @@ final class HeldNetwork: Network, @unchecked Sendable {
   static let round: TaskLocal<Int?> = TaskLocal(wrappedValue: nil)
 
   private let simulation: Simulation
-  private(set) var sentCount: Int = 0
+  private(set) var sent: [RPC] = []
   var inFlight: [RPC] = []
+
+  var sentCount: Int { sent.count }
 
   init(_ simulation: Simulation) { self.simulation = simulation }
 
@@ -36,7 +40,7 @@ final class HeldNetwork: Network, @unchecked Sendable {
     guard let request = request as? any RaftRequest else { throw RPCTimeout(peer) }
     try Task.checkCancellation()
     let rpc = RPC(AnyMessage(request), to: peer, number: sentCount, time: simulation.now)
-    sentCount += 1
+    sent.append(rpc)
     inFlight.append(rpc)
     let reply = await withTaskCancellationHandler {
       await withUnsafeContinuation { rpc.continuation = $0 }
@@ -51,6 +55,8 @@ final class HeldNetwork: Network, @unchecked Sendable {
   /// Resumes the sender, whose call throws if `reply` is nil.
   func finish(_ rpc: RPC, with reply: AnyMessage?) {
     inFlight.removeAll { $0 === rpc }
+    let isRejection: Bool = (reply?.base as? AppendEntries.Reply)?.success == false
+    if rpc.isAcknowledged(by: reply), !isRejection { rpc.hasSucceeded = true }
     rpc.continuation.take()?.resume(returning: reply)
   }
 }

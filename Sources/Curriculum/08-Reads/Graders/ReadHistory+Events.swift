@@ -41,6 +41,10 @@ extension ReadHistory {
     let final = rng
     for event in history.events {
       rng = event
+      if stage == .overtaking {
+        try await overtakeCall()
+        continue
+      }
       if try await perform(rng.pick(from: events)) { try await settle() }
       guard rng.oneIn(callOdds) else { continue }
       try await startCall()
@@ -50,6 +54,16 @@ extension ReadHistory {
     // One more call shows what state the history has left S1 in.
     if calls.isEmpty { try await startCall() }
     try await recover()
+  }
+
+  /// Starts a call, and holds back its replies until something has changed and another has begun.
+  private func overtakeCall() async throws {
+    let change: [ReadEvent] = rng.pick(
+      [.write, .heartbeat], [.rivalElection], [.rivalElection, .rivalEntries],
+      [.rivalElection, .rivalEntries], [.rivalElection, .election], [.reelection, .heartbeat])
+    for event in [.write, .read, .heartbeat, .delay] + change + [.read, .replies, .replies] {
+      if try await perform(event) { try await settle() }
+    }
   }
 
   /// Returns the events to draw from. An event that appears more often is more likely.

@@ -1,6 +1,7 @@
 internal import Contracts
 internal import Grading
 internal import Raft
+internal import RaftChecks
 internal import RaftTesting
 internal import Simulator
 internal import Tracing
@@ -24,11 +25,14 @@ enum ReadStage: Comparable {
   case longOutage
   /// Leaders change before they can get much done.
   case turnover
+  /// A call's replies are delayed until another call has begun, often in a new term or role.
+  case overtaking
   case anything
 
   /// The number of events in the longest history.
   var length: Int {
     switch self {
+    case .overtaking: 4
     case .longTerm, .backlog, .longOutage: 6
     case .turnover: 12
     case .follower, .anything: 48
@@ -87,6 +91,7 @@ extension ReadHistory {
     observe(server)
     if step >= 6, !isLeader { try expectValidFollower() }
     guard step >= 2, isLeader else { return }
+    if step == 3, stage >= .overtaking { try expectOriginalRequests() }
     let index = server.readIndex()
     func expect(
       _ condition: Bool, _ property: RandomHistory.Property, _ problem: String,
@@ -104,6 +109,16 @@ extension ReadHistory {
       "at least \(report.commitIndex)")
     try expect(
       index <= log.lastIndex, .withinLog, "is past the end of its log", "at most \(log.lastIndex)")
+  }
+
+  private func expectOriginalRequests() throws {
+    for peer in peers {
+      let requests: [RoundRequest] = network.sent.filter { $0.peer == peer }.map { rpc in
+        RoundRequest(rpc.request, round: rpc.round ?? round, isAcknowledged: rpc.hasSucceeded)
+      }
+      try history.expectOriginalRequests(
+        requests, to: peer, matchIndex: report.matchIndex[peer] ?? 0, term: report.currentTerm)
+    }
   }
 
   /// Checks that follower reads send valid requests, and don't commit anything.

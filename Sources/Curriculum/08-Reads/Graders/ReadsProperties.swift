@@ -1,4 +1,5 @@
 internal import Grading
+internal import RaftChecks
 
 /// The rules of steps 8.1 and 8.2.
 extension RandomHistory.Property {
@@ -156,5 +157,5 @@ extension RandomHistory.Property {
   static let all: [Self] =
     [.noOp, .harmlessNoOp, .commitsAlone, .coversEarlierTerms, .coversCommitted, .withinLog]
     + CallRule.allCases.map { $0.property(for: .confirmLeadership) }
-    + [.staysLeader, .keepsState, .keepsTimer, .adoptsTerm, .repliesWithTerm]
+    + [.staysLeader, .keepsState, .keepsTimer, .adoptsTerm, .repliesWithTerm, .originalRequest]
 }
