@@ -90,6 +90,7 @@ extension MembershipHistory {
     }
     await harness.wait(for: .milliseconds(2))
     if !isTimeout { try checkRequests(after: count) }
+    let asked: [ServerID] = peers
     var (expected, interruption) = (before, nil as RandomHistory.Property?)
     if poll.winTime != 0, await server.report.currentTerm == before.currentTerm {
       // Let the model know whatever S1 has persisted.
@@ -104,7 +105,10 @@ extension MembershipHistory {
     if !isTimeout, interruption == nil, poll.ahead == nil || poll.winTime == nil {
       try checkResult(result[1], of: poll, isFirst: count == 0)
     }
-    if let term = poll.ahead?.term, term > expected.currentTerm {
+    // A new configuration can decide the result, and later replies may then be ignored.
+    let isDecided: Bool = latest.isQuorum([1]) || !latest.isQuorum([1] + asked)
+    let didIgnoreReply: Bool = isDecided && report.currentTerm == expected.currentTerm
+    if let term = poll.ahead?.term, term > expected.currentTerm, !didIgnoreReply {
       try history.expect(
         !isTimeout ? .higherTerm : poll.winTime == nil ? .stays : .abandons,
         "S1's state is wrong after a pre-vote reply with term \(term).",
