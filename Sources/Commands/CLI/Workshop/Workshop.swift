@@ -77,6 +77,7 @@ final class Workshop: Sendable {
         name: folder, results: results, actualPaths: context.console.style.actualPaths,
         rivals: context.learnerWork?.rivals ?? [:],
         ignoredPaths: context.learnerWork?.ignoredPaths ?? [],
+        adviceOnUnusedWork: context.learnerWork?.adviceOnUnusedWork,
         hasUngradedWork: context.learnerWork?.hasUngradedWork == true
           || runErrors.withLock { $0[folder] != nil })
     }

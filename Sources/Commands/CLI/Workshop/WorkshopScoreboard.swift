@@ -13,6 +13,8 @@ struct LearnerProgress: Sendable {
   var rivals: [Int: [String]] = [:]
   /// The paths of work that was sent but isn't used.
   var ignoredPaths: [String] = []
+  /// What to do about that work, if it may be newer than what's graded.
+  var adviceOnUnusedWork: String?
   /// Whether the results may be for older work than the learner has sent.
   var hasUngradedWork: Bool = false
 
@@ -24,7 +26,8 @@ struct LearnerProgress: Sendable {
   /// A sentence that names the work that isn't used, if there's any.
   fileprivate var ignoredNotice: String? {
     guard !ignoredPaths.isEmpty else { return nil }
-    return "Ignoring \(list(ignoredPaths))\(hasUngradedWork ? ", which may be newer" : "")."
+    guard let adviceOnUnusedWork else { return "Ignoring \(list(ignoredPaths))." }
+    return "Ignoring \(list(ignoredPaths)), which may be newer. \(adviceOnUnusedWork)"
   }
 
   /// Returns a sentence for each set of rival answers to any of these chapters.

@@ -61,12 +61,31 @@ extension LearnerWork {
     }
   }
 
-  /// Returns whether an unused file may be newer than the answer that's graded instead.
-  func mayBeNewer(_ unused: SentItem) -> Bool {
-    if unused.isArchive { return true }
-    let chapter: Chapter? = unused.parent.chapterByName ?? unused.chapterByContract
-    let chapters: [Chapter] = chapter.map { [$0] } ?? Curriculum.chapters
-    return chapters.contains { unused.isAsNew(as: url($0.statePath)) }
+  /// Returns what a mentor should do if some unused files may hold newer work, or else nil.
+  func advice(about unused: [SentItem]) -> String? {
+    let graded: [SentItem] = usedFiles.map { SentItem(path: $0.path, url: $0) }
+    let hasOtherVersion: Bool = unused.contains { isOtherVersion($0, of: graded) }
+    let archiveCount: Int = unused.count(where: \.isArchive)
+    var sentences: [String] = []
+    if archiveCount == 1 {
+      sentences.append("Unpack the archive if it's the newest work, and then remove it.")
+    } else if archiveCount > 1 {
+      sentences.append("Unpack the archive that has the newest work, and then remove them all.")
+    }
+    if hasOtherVersion {
+      sentences.append("Keep the newest version of a file, and remove the rest.")
+    }
+    return sentences.isEmpty ? nil : sentences.joined(separator: " ")
+  }
+
+  /// Returns whether a file could take the place of a graded one, and differs from all of those.
+  private func isOtherVersion(_ file: SentItem, of graded: [SentItem]) -> Bool {
+    guard !file.isArchive else { return false }
+    let isAnswer: Bool = file.isAnswer || file.declaresState
+    guard isAnswer || graded.contains(where: { $0.originalFileName == file.originalFileName })
+    else { return false }
+    guard let contents = file.data else { return true }
+    return !graded.contains { $0.data == contents }
   }
 
   /// Returns the paths of unused files. A folder stands for several if nothing in it is used.

@@ -25,8 +25,8 @@ package struct LearnerWork: Sendable {
   package private(set) var isUnidentified: Bool = false
   /// The paths of any other work that was sent along with this, and may be newer.
   package private(set) var ignoredPaths: [String] = []
-  /// Whether the results may be out of date, because of a rival answer or a newer, unused file.
-  package private(set) var hasUngradedWork: Bool = false
+  /// What to do about the unused files, if their contents may be newer than what's graded.
+  package private(set) var adviceOnUnusedWork: String?
   /// A sentence for each file that says why it can't be used, if no chapter's result would.
   package private(set) var fileProblems: [String] = []
   /// Whether there were too many files to look at all of them.
@@ -34,6 +34,9 @@ package struct LearnerWork: Sendable {
 
   /// The folder with the learner's `Chapters` and `.workbook`, or else whatever they sent.
   package var root: URL { item.url.realPath }
+
+  /// Whether the results may be out of date, because of a rival answer or an unused file.
+  package var hasUngradedWork: Bool { !rivals.isEmpty || adviceOnUnusedWork != nil }
 
   /// False if every chapter that was sent has more than one answer.
   package var hasUsableChapter: Bool { !usedPaths.isEmpty }
@@ -70,7 +73,7 @@ package struct LearnerWork: Sendable {
     let unused: [SentItem] = unusedFiles(among: sent)
     fileProblems = (isUnidentified ? [sent.start] + sent.files : unused).compactMap(\.problem)
     if hasUsableChapter { ignoredPaths = paths(of: unused.filter { $0.problem == nil }, in: sent) }
-    hasUngradedWork = !rivals.isEmpty || unused.contains(where: mayBeNewer)
+    adviceOnUnusedWork = advice(about: unused)
     isSearchIncomplete = sent.isTruncated
   }
 

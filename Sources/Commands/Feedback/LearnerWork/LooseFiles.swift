@@ -69,5 +69,5 @@ struct LooseFiles {
 }
 
 extension SentItem {
-  fileprivate var originalFileName: String { LearnerWork.originalName(of: name) + ".swift" }
+  var originalFileName: String { LearnerWork.originalName(of: name) + ".swift" }
 }

@@ -52,7 +52,7 @@ package struct SentFiles: Equatable, Sendable {
           }
         } else if item.hasSourceName || item.isArchive {
           files.append(item)
-        } else if item.name.hasSuffix(".txt") {
+        } else if item.isText {
           textFiles.append(item)
         }
       }
@@ -67,8 +67,12 @@ package struct SentFiles: Equatable, Sendable {
     var skipped: Set<String> = alwaysSkipped
     if names.contains("Chapters") { skipped.formUnion(workbookFolders) }
     if names.contains("Examples"), folder.hasChapters { skipped.insert("Examples") }
-    let bundles: [String] = [".playground", ".xcodeproj", ".xcworkspace"]
-    for name in names where bundles.contains(where: name.hasSuffix) { skipped.insert(name) }
-    return names.filter { !$0.hasPrefix(".") && !skipped.contains($0) }.sorted().map(folder.child)
+    return names.filter { !isHiddenOrBundle($0) && !skipped.contains($0) }.sorted().map(
+      folder.child)
+  }
+
+  static func isHiddenOrBundle(_ name: String) -> Bool {
+    name.hasPrefix(".")
+      || [".playground", ".xcodeproj", ".xcworkspace"].contains(where: name.hasSuffix)
   }
 }

@@ -7,6 +7,10 @@ internal import SwiftSource
 /// A file or folder at or below a path that a mentor gave.
 struct SentItem: Hashable, Sendable {
   private static let maxFileSize: Int = 1_000_000
+  private static let archiveExtensions: Set<String> = [
+    "7z", "aar", "bz2", "gz", "lz", "lzma", "rar", "tar", "tbz", "tbz2", "tgz", "txz", "tzst", "xz",
+    "zip", "zipx", "zst",
+  ]
 
   /// The path as the mentor would type it.
   let path: String
@@ -34,17 +38,9 @@ struct SentItem: Hashable, Sendable {
     url.path == "/" || (file.path + "/").hasPrefix(url.path + "/")
   }
 
-  var isArchive: Bool {
-    [".zip", ".tar", ".gz", ".tgz"].contains(where: name.lowercased().hasSuffix)
-  }
+  var isArchive: Bool { Self.archiveExtensions.contains(url.pathExtension.lowercased()) }
 
-  /// Returns whether this item reached this machine, or last changed, no earlier than a file did.
-  func isAsNew(as file: URL) -> Bool {
-    guard let own = FileStamp.changeTime(ofItem: url.path),
-      let other = FileStamp.changeTime(ofItem: file.path)
-    else { return false }
-    return own >= other
-  }
+  var isText: Bool { name.hasSuffix(".txt") }
 
   var isUnreadable: Bool { url.exists && !FileManager.default.isReadableFile(atPath: url.path) }
 
@@ -113,7 +109,8 @@ struct SentItem: Hashable, Sendable {
   /// The file's contents, or an empty string if it can't be an answer.
   private var text: String { String(decoding: data ?? Data(), as: UTF8.self) }
 
-  private var data: Data? {
+  /// The file's contents, or nil if it can't be read or is too large to be an answer.
+  var data: Data? {
     // Reading a named pipe or a device could block forever.
     guard let size = FileStamp.size(ofFile: url.path), size <= Self.maxFileSize else { return nil }
     return try? Data(contentsOf: url)

@@ -10,37 +10,77 @@ struct ZipListing {
     let checksum: UInt32
   }
 
+  /// The last bytes of a file.
+  private struct Tail {
+    let bytes: [UInt8]
+    /// The offset of the first of them in the file.
+    let start: Int
+
+    /// Reads a little-endian number.
+    func number(at offset: Int, size: Int) -> Int {
+      bytes[offset..<offset + size].reversed().reduce(0) { $0 << 8 | Int($1) }
+    }
+  }
+
   private static let endSignature: Int = 0x0605_4B50
   private static let entrySignature: Int = 0x0201_4B50
+  private static let zip64LocatorSignature: Int = 0x0706_4B50
+  private static let zip64EndSignature: Int = 0x0606_4B50
   private static let endLength: Int = 22
+  private static let zip64LocatorLength: Int = 20
+  private static let zip64EndLength: Int = 56
   private static let entryLength: Int = 46
   /// The directory is at the end of the file. This is enough for several thousand entries.
   private static let maxTailLength: Int = 1_000_000
 
   private(set) var entries: [Entry] = []
 
-  /// Returns nil unless the file is a complete zip file whose directory is within the limit.
+  /// Returns nil unless the file is a complete, unencrypted zip file whose directory is within the
+  /// limit.
   init?(contentsOf file: URL) {
-    guard let bytes = Self.tail(of: file), bytes.count >= Self.endLength else { return nil }
-    func number(at offset: Int, size: Int) -> Int {
-      bytes[offset..<offset + size].reversed().reduce(0) { $0 << 8 | Int($1) }
+    guard let tail = Self.tail(of: file), let directory = Self.directory(in: tail) else {
+      return nil
     }
-    // Only a comment of at most 65,535 bytes can follow the end record.
-    let positions: [Int] = (0...bytes.count - Self.endLength).suffix(65_536).reversed()
-    guard let end = positions.first(where: { number(at: $0, size: 4) == Self.endSignature })
-    else { return nil }
-    var offset: Int = end - number(at: end + 12, size: 4)
-    while offset < end {
+    var offset: Int = directory.lowerBound
+    while offset < directory.upperBound {
       let pathStart: Int = offset + Self.entryLength
-      guard offset >= 0, pathStart <= end, number(at: offset, size: 4) == Self.entrySignature
+      guard pathStart <= directory.upperBound,
+        tail.number(at: offset, size: 4) == Self.entrySignature
       else { return nil }
-      let pathEnd: Int = pathStart + number(at: offset + 28, size: 2)
-      guard pathEnd <= end else { return nil }
-      let path: String = String(decoding: bytes[pathStart..<pathEnd], as: UTF8.self)
-      entries.append(Entry(path: path, checksum: UInt32(number(at: offset + 16, size: 4))))
+      let pathEnd: Int = pathStart + tail.number(at: offset + 28, size: 2)
+      // An encrypted entry may not record its checksum.
+      let isEncrypted: Bool = tail.number(at: offset + 8, size: 2) & 1 == 1
+      guard pathEnd <= directory.upperBound, !isEncrypted else { return nil }
+      let path = String(decoding: tail.bytes[pathStart..<pathEnd], as: UTF8.self)
+      entries.append(Entry(path: path, checksum: UInt32(tail.number(at: offset + 16, size: 4))))
       // An extra field and a comment follow the path.
-      offset = pathEnd + number(at: offset + 30, size: 2) + number(at: offset + 32, size: 2)
+      offset =
+        pathEnd + tail.number(at: offset + 30, size: 2) + tail.number(at: offset + 32, size: 2)
     }
+    guard offset == directory.upperBound else { return nil }
+  }
+
+  /// Returns where the central directory is within the tail, if all of it is there.
+  private static func directory(in tail: Tail) -> Range<Int>? {
+    guard tail.bytes.count >= endLength else { return nil }
+    // Only a comment of at most 65,535 bytes can follow the end record.
+    let positions: [Int] = (0...tail.bytes.count - endLength).suffix(65_536).reversed()
+    guard var end = positions.first(where: { tail.number(at: $0, size: 4) == endSignature })
+    else { return nil }
+    var size: Int = tail.number(at: end + 12, size: 4)
+    // Zip64 puts another end record, and a pointer to it, between the directory and the usual one.
+    let locator: Int = end - zip64LocatorLength
+    if locator >= 0, tail.number(at: locator, size: 4) == zip64LocatorSignature {
+      let position: Int = tail.number(at: locator + 8, size: 8)
+      guard position >= tail.start, position - tail.start <= locator - zip64EndLength else {
+        return nil
+      }
+      end = position - tail.start
+      guard tail.number(at: end, size: 4) == zip64EndSignature else { return nil }
+      size = tail.number(at: end + 40, size: 8)
+    }
+    guard (0...end).contains(size) else { return nil }
+    return end - size..<end
   }
 
   /// Returns the CRC-32 that a zip file would record for these contents.
@@ -56,15 +96,18 @@ struct ZipListing {
     return crc
   }
 
-  private static func tail(of file: URL) -> [UInt8]? {
+  private static func tail(of file: URL) -> Tail? {
     // Opening a named pipe could block forever.
     guard let size = FileStamp.size(ofFile: file.path),
       let handle = try? FileHandle(forReadingFrom: file)
     else { return nil }
     defer { try? handle.close() }
     do {
-      try handle.seek(toOffset: UInt64(max(0, size - maxTailLength)))
-      return try handle.read(upToCount: maxTailLength).map { [UInt8]($0) }
+      let start: Int = max(0, size - maxTailLength)
+      try handle.seek(toOffset: UInt64(start))
+      return try handle.read(upToCount: maxTailLength).map {
+        Tail(bytes: [UInt8]($0), start: start)
+      }
     } catch {
       return nil
     }

@@ -25,15 +25,6 @@ public enum FileStamp {
     status(ofFile: path).map { Int($0.st_size) }
   }
 
-  /// Returns when a file or folder was last created, moved or changed on this machine.
-  ///
-  /// Unlike the modification time, copying or unpacking doesn't preserve this one.
-  package static func changeTime(ofItem path: String) -> Duration? {
-    var info: stat = stat()
-    guard stat(path, &info) == 0 else { return nil }
-    return .seconds(info.changed.tv_sec) + .nanoseconds(info.changed.tv_nsec)
-  }
-
   private static func status(ofFile path: String) -> stat? {
     var info: stat = stat()
     return stat(path, &info) == 0 && info.st_mode & S_IFMT == S_IFREG ? info : nil

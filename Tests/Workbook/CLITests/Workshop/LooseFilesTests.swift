@@ -155,26 +155,44 @@ import Testing
     }
   }
 
-  @Test(arguments: ["Chapters (3).zip", "ada.zip", "work.tar.gz"])
-  func `newer work marks a learner's row, until it's unpacked`(_ name: String) async throws {
+  @Test(arguments: [
+    "Chapters (3).zip", "work.tar.gz", "work.7z", "State.swift", "old/State (1).swift",
+    "message.txt",
+  ])
+  func `other work marks a learner's row, until the notice is followed`(_ name: String) async throws
+  {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     let state: String = Curriculum.chapters[3].statePath
     func view(after files: [String: String]) async throws -> String {
-      try await workbook.awaitNewFileTime()
       _ = try send(files, to: workbook)
       let workshop = Workshop(
         folders: [workbook.url.path + "/ada"], chapters: [], context: workbook.context)
       try await workshop.refresh()
-      return workshop.scoreboard.projectorView(of: []).joined(separator: "\n")
+      return workshop.scoreboard.projectorView(of: []).joined(separator: "\n").collapsingWhitespace
     }
+    try workbook.write(answer(to: 4) + "\n// Another try", to: "ada/\(name)")
+    // The graded answer is saved last, which proves nothing.
     var screen: String = try await view(after: [state: answer(to: 4)])
-    screen = try await view(after: [name: ""])
-    #expect(screen.contains("ada! ") && screen.contains("ada: Ignoring `\(name)`"))
-    screen = try await view(after: [state: answer(to: 4)])
-    #expect(!screen.contains("!") && !screen.contains(name))
-    screen = try await view(after: ["State.swift": answer(to: 4)])
-    #expect(screen.contains("ada! ") && screen.contains("`State.swift`, which may be newer"))
+    #expect(screen.contains("ada! ") && screen.contains("Ignoring `\(name)`, which may be newer."))
+    let isArchive: Bool = !name.contains("State") && !name.hasSuffix(".txt")
+    #expect(screen.contains(isArchive ? "and then remove it." : "and remove the rest."))
+    screen = try await view(after: [name: answer(to: 4)])
+    #expect(screen.contains("ada! ") == isArchive)
+    try FileManager.default.removeItem(at: workbook.url.appending(path: "ada/\(name)"))
+    screen = try await view(after: [:])
+    #expect(!screen.contains("!") && !screen.contains("Ignoring"))
+  }
+
+  @Test(arguments: [("Elections (1).swift", true), ("Notes/Scratch.swift", false)])
+  func `only another version of a graded file marks the row`(name: String, marks: Bool) throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let folder: String = "Chapters/\(Curriculum.chapters[3].folder)"
+    let files: [String: String] = [
+      "\(folder)/State.swift": answer(to: 4), "\(folder)/Elections.swift": "// One", name: "// Two",
+    ]
+    #expect(try send(files, to: workbook).learnerWork?.hasUngradedWork == marks)
   }
 
   @Test func `an answer that misspells its contract is placed by its functions`() throws {
@@ -184,16 +202,5 @@ import Testing
     let context = try send(["State.swift": typo, "State (1).swift": answer(to: 2)], to: workbook)
     #expect(sources(of: 1, in: context) == ["State.swift": typo])
     #expect(sources(of: 2, in: context) == ["State.swift": answer(to: 2)])
-  }
-
-  @Test func `an archive is named only until it's unpacked`() async throws {
-    let workbook = try TestWorkbook()
-    defer { workbook.remove() }
-    let folder: String = "\(workbook.url.path)/ada"
-    for name in ["work.zip", "newer.zip"] { try workbook.write("", to: "ada/\(name)") }
-    try await workbook.awaitNewFileTime()
-    try workbook.write(answer(to: 4), to: "ada/work/State.swift")
-    let work: LearnerWork? = try workbook.context.forLearner(in: folder).learnerWork
-    #expect(work?.ignoredPaths == ["\(folder)/newer.zip"])
   }
 }

@@ -2,6 +2,7 @@ import Curriculum
 import Foundation
 import Grading
 import Platform
+import Simulator
 import Testing
 
 @testable import CommandSupport
@@ -9,7 +10,16 @@ import Testing
 
 /// Zip files in a learner's folder, whatever the order in which they arrive and are unpacked.
 @Suite(.concurrent) struct SentArchiveTests {
-  enum Event { case oldArrives, newArrives, oldIsUnpacked, newIsUnpacked, mentorEdits }
+  private enum Version: String, CaseIterable {
+    case old = "Chapters.zip"
+    case new = "Chapters (1).zip"
+  }
+
+  private enum Event {
+    case arrive(Version)
+    case unpack(Version)
+    case remove(Version)
+  }
 
   private static let state: String = Curriculum.chapters[3].statePath
   private static let carried: String = "Chapters/04-Replication/Elections.swift"
@@ -21,64 +31,102 @@ import Testing
   /// Only a carried file has changed.
   private static let new: [String: String] = old.merging([carried: "// New"]) { $1 }
 
-  @Test(arguments: [
-    ([Event.oldIsUnpacked, .newArrives], ["Chapters (1).zip"]),
-    ([.oldArrives, .oldIsUnpacked], []),
-    ([.oldIsUnpacked, .oldArrives], []),
-    ([.oldArrives, .oldIsUnpacked, .mentorEdits], []),
-    ([.oldArrives, .oldIsUnpacked, .newArrives], ["Chapters (1).zip"]),
-    ([.oldArrives, .newArrives, .oldIsUnpacked], ["Chapters (1).zip"]),
-    ([.oldArrives, .newArrives, .newIsUnpacked], []),
-    ([.oldArrives, .newArrives, .newIsUnpacked, .oldIsUnpacked], ["Chapters (1).zip"]),
-    ([.oldArrives, .oldIsUnpacked, .newArrives, .newIsUnpacked, .mentorEdits], []),
-  ])
-  func `a zip file is named until its code is on disk`(events: [Event], ignored: [String])
-    async throws
-  {
+  @Test(arguments: [false, true])
+  func `a zip file is named unless its code is on disk`(isZip64: Bool) async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    func write(_ files: [String: String]) throws {
-      for (path, text) in files { try workbook.write(text, to: "ada/\(path)") }
+    let versions: [Version: [String: String]] = [.old: Self.old, .new: Self.new]
+    var archives: [Version: Data] = [:]
+    for (version, files) in versions {
+      let plain: Data = try await zip(files, in: workbook)
+      archives[version] = isZip64 ? Self.zip64(plain) : plain
     }
-    try workbook.write("", to: "ada/.keep")
-    for event in events {
-      try await workbook.awaitNewFileTime()
-      switch event {
-      case .oldArrives: try await zip(Self.old, as: "ada/Chapters.zip", in: workbook)
-      case .newArrives: try await zip(Self.new, as: "ada/Chapters (1).zip", in: workbook)
-      case .oldIsUnpacked: try write(Self.old)
-      case .newIsUnpacked: try write(Self.new)
-      case .mentorEdits: try write([Self.state: "actor State: ReplicationContract { let a = 1 }"])
+    let events: [Event] = Version.allCases.flatMap { [.arrive($0), .unpack($0), .remove($0)] }
+    var rng = SeededGenerator(seed: 1)
+    for run in 1...20 {
+      let folder: URL = workbook.url.appending(path: "\(run)")
+      var present: Set<Version> = []
+      var onDisk: Version = .old
+      for event in [.unpack(.old)] + events.shuffled(using: &rng) {
+        switch event {
+        case .arrive(let version):
+          try archives[version]?.write(to: folder.appending(path: version.rawValue))
+          present.insert(version)
+        case .unpack(let version):
+          for (path, text) in versions[version] ?? [:] {
+            try workbook.write(text, to: "\(run)/\(path)")
+          }
+          onDisk = version
+        case .remove(let version) where present.remove(version) != nil:
+          try FileManager.default.removeItem(at: folder.appending(path: version.rawValue))
+        case .remove: break
+        }
+        let work = try #require(workbook.context.forLearner(in: folder.path).learnerWork)
+        let ignored: [String] = present.subtracting([onDisk]).map {
+          "\(folder.path)/\($0.rawValue)"
+        }
+        #expect(work.ignoredPaths == ignored)
+        #expect(work.hasUngradedWork == !ignored.isEmpty)
       }
     }
-    let folder: String = workbook.url.path + "/ada"
-    let work: LearnerWork = try #require(workbook.context.forLearner(in: folder).learnerWork)
-    #expect(work.ignoredPaths == ignored.map { "\(folder)/\($0)" })
-    #expect(work.hasUngradedWork == !ignored.isEmpty)
   }
 
-  @Test func `a truncated or corrupted zip file is read safely`() async throws {
+  @Test(arguments: ["Chapters/more.zip", "message.txt", "Chapters\\State (1).swift.txt"])
+  func `a zip file counts if it holds anything else that could be work`(path: String) async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    try await zip(["State.swift": "123456789"], as: "one.zip", in: workbook)
-    let file: URL = workbook.url.appending(path: "one.zip")
-    let whole: Data = try Data(contentsOf: file)
+    for (path, text) in Self.old { try workbook.write(text, to: "ada/\(path)") }
+    try await zip(Self.old.merging([path: "More"]) { $1 }, in: workbook)
+      .write(to: workbook.url.appending(path: "ada/work.zip"))
+    let work = try workbook.context.forLearner(in: workbook.url.path + "/ada").learnerWork
+    #expect(work?.hasUngradedWork == true)
+  }
+
+  @Test(arguments: [false, true])
+  func `a truncated or corrupted zip file is read safely`(isZip64: Bool) async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let plain: Data = try await zip(["State.swift": "123456789"], in: workbook)
+    let whole: Data = isZip64 ? Self.zip64(plain) : plain
+    func checksums(of data: Data) throws -> [UInt32]? {
+      let file: URL = workbook.url.appending(path: "one.zip")
+      try data.write(to: file)
+      return ZipListing(contentsOf: file)?.entries.map(\.checksum)
+    }
     // This is the standard check value of CRC-32.
-    #expect(ZipListing(contentsOf: file)?.entries.map(\.checksum) == [0xCBF4_3926])
+    let expected: [UInt32] = [0xCBF4_3926]
+    #expect(try checksums(of: whole) == expected)
+    var misreadCount: Int = 0
     for position in whole.indices {
-      try whole.prefix(position).write(to: file)
-      #expect(ZipListing(contentsOf: file) == nil)
+      #expect(try checksums(of: whole.prefix(position)) == nil)
       var corrupted: Data = whole
       corrupted[position] = 0xFF
-      try corrupted.write(to: file)
-      #expect(ZipListing(contentsOf: file)?.entries.count ?? 0 <= 1)
+      if let actual = try checksums(of: corrupted), actual != expected { misreadCount += 1 }
     }
+    // Only the checksum's own four bytes can change without making the file unreadable.
+    #expect(misreadCount == 4)
+  }
+
+  /// Adds the Zip64 records to a zip file that has no comment, as `zip -fz` would.
+  private static func zip64(_ plain: Data) -> Data {
+    func bytes(_ value: Int, _ count: Int) -> Data {
+      Data((0..<count).map { UInt8(truncatingIfNeeded: value >> (8 * $0)) })
+    }
+    let end: Int = plain.count - 22
+    func widened(_ offset: Int, _ count: Int) -> Data {
+      plain[end + offset..<end + offset + count] + Data(count: 8 - count)
+    }
+    let record: [Data] = [
+      bytes(0x0606_4B50, 4), bytes(44, 8), bytes(45, 2), bytes(45, 2), Data(count: 8),
+      widened(8, 2),
+      widened(10, 2), widened(12, 4), widened(16, 4),
+    ]
+    let locator: [Data] = [bytes(0x0706_4B50, 4), Data(count: 4), bytes(end, 8), bytes(1, 4)]
+    return Data(([plain.prefix(end)] + record + locator + [plain.suffix(22)]).joined())
   }
 
   /// Has Git write the archive, so that the tests need no other tool.
-  private func zip(_ files: [String: String], as path: String, in workbook: TestWorkbook)
-    async throws
-  {
+  private func zip(_ files: [String: String], in workbook: TestWorkbook) async throws -> Data {
     for (name, text) in files { try workbook.write(text, to: "sender/\(name)") }
     @discardableResult func git(_ arguments: String...) async throws -> String {
       let output = try await workbook.context.program("git", ["-C", "sender"] + arguments).output()
@@ -87,18 +135,7 @@ import Testing
     }
     try await git("init", "-q")
     try await git("add", "--force", ".")
-    try await git("archive", "--output", "../\(path)", git("write-tree"))
-  }
-}
-
-extension TestWorkbook {
-  /// Waits for the file system's clock to tick, since two writes in a row can get the same time.
-  func awaitNewFileTime() async throws {
-    func now() -> Duration? {
-      try? write("", to: "clock")
-      return FileStamp.changeTime(ofItem: url.path + "/clock")
-    }
-    let start: Duration? = now()
-    try await waitUntil { now() != start }
+    try await git("archive", "--output", "../sent.zip", git("write-tree"))
+    return try Data(contentsOf: workbook.url.appending(path: "sent.zip"))
   }
 }
