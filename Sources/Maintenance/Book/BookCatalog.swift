@@ -85,26 +85,32 @@ struct BookCatalog {
   func addingChildren(to entries: [[String: Any]]) throws -> [[String: Any]] {
     try entries.map { entry in
       guard let path = entry["path"] as? String else { return entry }
-      let children: [[String: String]] = try links(inPageAt: path).map {
-        ["title": $0.title, "type": "article", "path": path + $0.fragment]
-      }
-      return children.isEmpty ? entry : entry.merging(["children": children]) { $1 }
+      return Self.entry(entry, at: path, with: try headings(ofPageAt: path))
     }
   }
 
-  private func links(inPageAt path: String) throws -> [(title: String, fragment: String)] {
+  private static func entry(
+    _ entry: [String: Any], at path: String, with headings: [BookPage.Heading]
+  ) -> [String: Any] {
+    guard !headings.isEmpty else { return entry }
+    var parent: [String: Any] = entry
+    parent["children"] = headings.map { heading in
+      let link = ["title": heading.title, "type": "article", "path": path + heading.fragment]
+      return Self.entry(link, at: path, with: heading.subheadings)
+    }
+    return parent
+  }
+
+  private func headings(ofPageAt path: String) throws -> [BookPage.Heading] {
     let name: Substring = path.trimmingPrefix("/documentation/workbook/")
     if let title = (["Setup"] + Self.guides).first(where: { $0.lowercased() == name }) {
+      let outline: [BookPage.Heading] = try guide(named: title).outline
       // The glossary's main headings are only letters.
-      return try guide(named: title).headingLinks(levels: title == "Glossary" ? 3...3 : 2...3)
+      return title == "Glossary" ? outline.flatMap(\.subheadings) : outline
     }
-    if name == "introduction" {
-      return try page("Chapters/00-Introduction/README.md", named: "").headingLinks(levels: 2...3)
-    }
-    guard
-      let chapter = Curriculum.chapters.first(where: { $0.folder.pageName.lowercased() == name })
-    else { return [] }
-    return try page("Chapters/\(chapter.folder)/README.md", named: "").stepLinks
+    let folders: [String] = ["00-Introduction"] + Curriculum.chapters.map(\.folder)
+    guard let folder = folders.first(where: { $0.pageName.lowercased() == name }) else { return [] }
+    return try page("Chapters/\(folder)/README.md", named: "").outline
   }
 
   /// Fills in the links to the book in a chapter's run or, if `chapter` is nil, in the tour.

@@ -3,6 +3,13 @@ internal import Platform
 
 /// A Markdown page of the book, which is written for GitHub and translated for DocC.
 struct BookPage {
+  struct Heading {
+    let title: String
+    /// The fragment that DocC gives the heading, with its "#".
+    let fragment: String
+    var subheadings: [Heading] = []
+  }
+
   /// The path relative to the workbook's root.
   let path: String
   /// The name of the DocC article, which is also the last part of its URL.
@@ -70,16 +77,19 @@ struct BookPage {
     text.matches(of: /\n###? ((\d+\.\d+) [^\n]+)/).map { ($0.2, $0.1) }
   }
 
-  /// The title of each step, with the fragment that DocC gives its heading.
-  var stepLinks: [(title: String, fragment: String)] {
-    steps.map { ($0.heading.filter { $0 != "`" }, Self.fragment(forHeading: String($0.heading))) }
-  }
-
-  /// Returns the title of each heading at some levels, with the fragment that DocC gives it.
-  func headingLinks(levels: ClosedRange<Int>) -> [(title: String, fragment: String)] {
-    text.matches(of: /\n(#+) ([^\n]+)/).filter { levels.contains($0.1.count) }.map { match in
-      (match.2.filter { $0 != "`" }, Self.fragment(forHeading: String(match.2)))
+  /// The page's sections, each with its subsections.
+  var outline: [Heading] {
+    var sections: [Heading] = []
+    for match in text.matches(of: /\n(###?) ([^\n]+)/) {
+      let heading = Heading(
+        title: match.2.filter { $0 != "`" }, fragment: Self.fragment(forHeading: String(match.2)))
+      if match.1 == "###", !sections.isEmpty {
+        sections[sections.count - 1].subheadings.append(heading)
+      } else {
+        sections.append(heading)
+      }
     }
+    return sections
   }
 
   /// Gives each of the glossary's terms a heading, because only a heading can be linked to.

@@ -105,16 +105,22 @@ struct SiteBuilder {
     let index = try JSONSerialization.data(
       withJSONObject: ["interfaceLanguages": ["swift": [book]]], options: .sortedKeys)
     site[Self.indexPath] = String(decoding: index, as: UTF8.self)
-    let css: String = try context.read("Sources/Maintenance/Book/Resources/book.css")
+    let css: String = try resource("book.css")
+    let additions: String = "<style>\(css)</style><script>\(try resource("book.js"))</script>"
     for (path, text) in site where path.hasSuffix(".html") {
       site[path] = text.replacingOccurrences(of: "favicon.ico", with: "favicon.svg")
-        .replacingOccurrences(of: "</head>", with: "<style>\(css)</style></head>")
+        .replacingOccurrences(of: "</head>", with: additions + "</head>")
     }
-    site["theme-settings.json"] = "{}"
+    // DocC's quick navigation can't preview a section or open the tour, but the filter finds both.
+    site["theme-settings.json"] = try resource("theme-settings.json")
     // Without this file, GitHub Pages skips operators' pages, whose names start with "_".
     site[".nojekyll"] = ""
-    site["index.html"] = try context.read("Sources/Maintenance/Book/Resources/book-index.html")
+    site["index.html"] = try resource("book-index.html")
     return site
+  }
+
+  private func resource(_ name: String) throws -> String {
+    try context.read("Sources/Maintenance/Book/Resources/\(name)")
   }
 
   /// Returns the page that `simulate` writes for a run of the chapter's reference solution.
