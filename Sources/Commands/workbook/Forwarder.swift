@@ -1,3 +1,4 @@
+internal import BuildAdvice
 internal import Foundation
 internal import Platform
 

@@ -1,3 +1,4 @@
+internal import BuildAdvice
 internal import Curriculum
 package import Feedback
 internal import Grading

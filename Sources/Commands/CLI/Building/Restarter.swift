@@ -42,10 +42,7 @@ struct Restarter: Sendable {
     let (lines, status) = try await withoutCancellation { [forwarder] in
       try await context.program(forwarder.path, ["--help"]).output()
     }
-    guard status == .exited(0) else {
-      // This leaves room for the longest list of changed files.
-      throw WorkbookError(lines.suffix(70).joined(separator: "\n"))
-    }
+    guard status == .exited(0) else { throw WorkbookError(lines.joined(separator: "\n")) }
     progress.end()
     Keyboard.stop()
     ChildRegistry.terminateAll()

@@ -1,3 +1,4 @@
+import BuildAdvice
 import Foundation
 import Platform
 import Testing
@@ -33,6 +34,7 @@ import Testing
     let advice: String = try #require(await files.restoringAdvice())
     let quoted: [String] = advice.components(separatedBy: "\n").filter { $0.hasPrefix("  ") }
     #expect(quoted.dropLast().map(\.trimmed) == own)
+    #expect(advice.contains("It discards all of your changes to these files"))
     #expect(try own.map(workbook.read) == ["new", "new"])
     try await run(try #require(quoted.last))
     #expect(try (own + learners).map(workbook.read) == ["old", "old", "new", "new"])

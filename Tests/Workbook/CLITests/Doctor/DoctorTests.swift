@@ -124,9 +124,8 @@ import Testing
     #expect(try context.read(String(advice.2)).contains("# \(advice.1)\n\n| Symptom |"))
   }
 
-  @Test(arguments: ["error: link command failed", "/w/Solutions/a.swift:1:1: error: expected '}'"])
-  func `a build error outside the chapters ends with that advice`(line: String) async {
-    let log: BuildLog = BuildLog(lines: [line], root: URL(fileURLWithPath: "/w"))
+  @Test func `a build error outside the chapters ends with that advice`() async {
+    let log = BuildLog(lines: ["error: link command failed"], root: URL(fileURLWithPath: "/w"))
     let context = CommandContext(root: URL(fileURLWithPath: "/w"), console: .silent)
     #expect(await log.workbookError(in: context).description.hasSuffix(PackageBuilder.advice))
   }

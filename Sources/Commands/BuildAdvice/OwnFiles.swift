@@ -1,4 +1,5 @@
 package import Foundation
+internal import Platform
 
 /// The workbook's own code, which an editor's Rename Symbol or Replace All can change by accident.
 ///
@@ -55,9 +56,10 @@ package struct OwnFiles: Sendable {
     let lines: [String] =
       ["These files belong to the workbook, and they've been changed:"]
       + listed.map { "  \($0)" } + [
-        "An editor's Rename Symbol or Replace All can do that. If you typed an answer into one of "
-          + "them, move it to Chapters first. Then run this in \(root.path) to restore them. It "
-          + "doesn't touch Chapters or Tests/Experiments.",
+        "An editor's Rename Symbol or Replace All can do that. To restore them, run this in "
+          + "\(root.path). It discards all of your changes to these files, so first copy any that "
+          + "you want to keep, such as an answer or a test. It doesn't touch Chapters or "
+          + "Tests/Experiments.",
         "  \(changes.command) \(targets.map(\.shellQuoted).joined(separator: " "))",
         "If you renamed something, change it back in Chapters too.",
         "Still failing? \(PackageBuilder.advice)",
