@@ -7,7 +7,7 @@ internal import SwiftSource
 
 /// Times the workbook's commands in a fresh clone and compares them with a baseline.
 ///
-/// The targets are regression limits. They leave room for noise above the recorded results.
+/// Each target is 1.4 times the median of three runs, so noise passes and a doubling fails.
 struct FeedbackLoop {
   /// The grader that's edited before `certify 4.5` is timed.
   static let graderPath =
@@ -60,23 +60,23 @@ struct FeedbackLoop {
       Metric(
         "first `CHAPTER=3 swift test`",
         .ratio(firstTest / coldStart, to: "first result", digits: 2), .seconds(firstTest),
-        target: .atMost(2), table: "Task"),
+        target: .atMost(1.12), table: "Task"),
       Metric(
         "first `simulate 4 --solution`",
         .ratio(firstSimulation / coldStart, to: "first result", digits: 2),
-        .seconds(firstSimulation), target: .atMost(2), table: "Task"),
-      try await compare("`CHAPTER=3 swift test`", rounds: 5, target: 30, timeChapterTest),
-      try await compare("`swift run workbook check 1.1`", rounds: 5, target: 9) {
+        .seconds(firstSimulation), target: .atMost(0.39), table: "Task"),
+      try await compare("`CHAPTER=3 swift test`", rounds: 5, target: 32, timeChapterTest),
+      try await compare("`swift run workbook check 1.1`", rounds: 5, target: 12.5) {
         try edit(step: "1.1", chapter: tasks)
         return try await timeWorkbook("check", "1.1")
       },
-      try await measureWatch(step: "1.1", chapter: tasks, target: 3.5),
-      try await measureWatch(step: "4.4", chapter: replication, target: 8),
+      try await measureWatch(step: "1.1", chapter: tasks, target: 4.5),
+      try await measureWatch(step: "4.4", chapter: replication, target: 7),
       try await WatchBenchmark(bench: bench, clone: clone).firstResult(),
-      try await measureCheck("4.4", of: replication, editing: "4.4", target: 9),
-      try await measureCheck("4", of: replication, editing: "4.4", target: 40),
+      try await measureCheck("4.4", of: replication, editing: "4.4", target: 7.8),
+      try await measureCheck("4", of: replication, editing: "4.4", target: 33),
       // Chapter 10 is the slowest to grade.
-      try await measureCheck("10", of: Curriculum.chapters[9], editing: "10.3", target: 55),
+      try await measureCheck("10", of: Curriculum.chapters[9], editing: "10.3", target: 69),
       try await measure(.wrongAnswer),
       try await measure(.awaitingLoop),
       try await measure(.printing),
@@ -104,18 +104,18 @@ struct FeedbackLoop {
     let option: [String] = ["--build-system", "swiftbuild"]
     let replication: Chapter = Bench.replicationChapter
     // This comes first, because it makes `executable` start Swift Build's programs.
-    let run = try await compare("`swift run workbook check 4.4`", rounds: 3, target: 40) {
+    let run = try await compare("`swift run workbook check 4.4`", rounds: 3, target: 31) {
       try edit(step: "4.4", chapter: replication)
       return try await time(
         "swift", ["run"] + option + ["workbook", "check", "4.4"], in: clone.root)
     }
     return [
       run,
-      try await measureCheck("4.4", of: replication, editing: "4.4", target: 9),
-      try await compare("`workbook hint 1.1`", rounds: 5, target: 1.2) {
+      try await measureCheck("4.4", of: replication, editing: "4.4", target: 7.1),
+      try await compare("`workbook hint 1.1`", rounds: 5, target: 0.84) {
         try await time(executable, ["hint", "1.1"], in: clone.root)
       },
-      try await compare("`CHAPTER=1 swift test`", rounds: 3, target: 55) {
+      try await compare("`CHAPTER=1 swift test`", rounds: 3, target: 44) {
         try edit(step: "1.1", chapter: Curriculum.chapters[0])
         return try await time("env", ["CHAPTER=1", "swift", "test"] + option, in: clone.root)
       },
@@ -131,7 +131,7 @@ struct FeedbackLoop {
     let time = try await time("env", swift + ["test", "--skip-build"], in: clone.root)
     return Metric(
       "own tests, once built", .ratio(time / coldStart, to: "first result"), .seconds(time),
-      target: .atMost(5.5), table: "Task")
+      target: .atMost(6.9), table: "Task")
   }
 
   /// Warms up, then alternates between the baseline and `measure` and compares their medians.
@@ -218,8 +218,8 @@ struct FeedbackLoop {
     try clone.write(grader + "\nfunc edit\(number)() -> Int { \(number) }\n", to: Self.graderPath)
     let time = try await timeWorkbook("certify", "4.5")
     return Metric(
-      "grader edit to result: `certify 4.5` vs. `check 4 --solution`", .ratio(time / checkTime),
-      .seconds(time), target: .atMost(15))
+      "`certify 4.5`", .ratio(time / checkTime, to: "`check 4 --solution`"), .seconds(time),
+      target: .atMost(15), table: "Grader edit to result")
   }
 
   // MARK: - Edits

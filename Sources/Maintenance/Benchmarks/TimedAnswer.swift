@@ -10,16 +10,16 @@ struct TimedAnswer: Sendable {
   static let wrongAnswer = TimedAnswer(
     summary: "a wrong answer", chapter: Bench.replicationChapter, step: "4.6",
     insertions: ["4.2": "", "4.5": "", "4.6": "commitIndex = log.lastIndex"], status: .failed,
-    target: 20)
+    target: 10.9)
 
   static let awaitingLoop = TimedAnswer(
     summary: "a loop that awaits", chapter: Curriculum.chapters[0], step: "1.1",
     insertions: ["1.1": "while let name = names.first { _ = try await files.read(name) }"],
-    status: .timeout, target: 20)
+    status: .timeout, target: 9)
 
   static let printing = TimedAnswer(
     summary: "an answer that prints", chapter: Bench.replicationChapter, step: "4.10",
-    insertions: ["4.4": "print(request)"], status: .passed, target: 40)
+    insertions: ["4.4": "print(request)"], status: .passed, target: 33)
 
   let summary: String
   let chapter: Chapter
