@@ -59,7 +59,8 @@ extension ReadHistory {
   /// Starts a call, and holds back its replies until something has changed and another has begun.
   private func overtakeCall() async throws {
     let change: [ReadEvent] = rng.pick(
-      [.write, .heartbeat], [.rivalElection], [.rivalElection, .rivalEntries],
+      [.write, .heartbeat], [.loss, .write, .heartbeat], [.rivalElection],
+      [.rivalElection, .rivalEntries],
       [.rivalElection, .rivalEntries], [.rivalElection, .election], [.reelection, .heartbeat])
     for event in [.write, .read, .heartbeat, .delay] + change + [.read, .replies, .replies] {
       if try await perform(event) { try await settle() }

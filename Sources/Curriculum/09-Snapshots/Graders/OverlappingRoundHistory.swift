@@ -7,14 +7,20 @@ internal import Simulator
 
 /// Step 9.7: S2's replies outlast the heartbeat interval, while S1's log, snapshot and term change.
 struct OverlappingRoundHistory<State: SnapshotsContract> {
+  /// What happens to a request to S2, and after how many milliseconds.
+  private enum Outcome: Sendable {
+    case reply(Int)
+    case failure(Int)
+  }
+
   private let history: RandomHistory
   /// Whether S2 starts out so far behind that it needs the snapshot.
   private let isBehind: Bool
   /// Whether the grader sends the requests, instead of `heartbeatIntervalElapsed`.
   private let isControl: Bool
   private let harness: ServerHarness<State>
-  /// How long S2 takes to answer the current round, in milliseconds, or nil if it's lost.
-  private let delay: SharedVariable<Int?>
+  /// The outcome for the current round.
+  private let outcome: SharedVariable<Outcome>
   private var roundStarts: [Duration] = []
 
   static func check(isBehind: Bool, count: Int) -> Check {
@@ -34,16 +40,18 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
   }
 
   private init(_ history: RandomHistory, isBehind: Bool, isControl: Bool) {
-    let delay = SharedVariable<Int?>(nil)
+    let outcome = SharedVariable<Outcome>(.failure(10))
     let folder = SimulatedFolder(simulation: history.simulation)
     folder.syncLatency = 50...100
     self.history = history
     self.isBehind = isBehind
     self.isControl = isControl
-    self.delay = delay
+    self.outcome = outcome
     harness = ServerHarness(history.simulation, servers: 3, folder: folder) { _, peer in
-      guard let time = peer == 2 ? delay.value : 2 else { return .unreachable() }
-      return .heartbeat(success: true, after: .milliseconds(time))
+      switch peer == 2 ? outcome.value : .reply(2) {
+      case .reply(let delay): .heartbeat(success: true, after: .milliseconds(delay))
+      case .failure(let delay): .unreachable(after: .milliseconds(delay))
+      }
     }
   }
 
@@ -63,7 +71,8 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
         await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
         try await harness.server.persist()
       }
-      await startRound(delay: rng.pick(70, 130, 130, 300, nil, nil))
+      await startRound(
+        rng.pick(.reply(70), .reply(130), .reply(130), .reply(300), .failure(10), .failure(500)))
       try await checkMatchIndex(for: 50)
     }
     try await checkMatchIndex(for: 300)
@@ -77,11 +86,15 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
     record("S1 wins term \(term)" + (isBehind ? ", and learns that S2 needs its snapshot" : ""))
   }
 
-  private mutating func startRound(delay milliseconds: Int?) async {
+  private mutating func startRound(_ next: Outcome) async {
     roundStarts.append(harness.simulation.now)
-    delay.value = milliseconds
-    let outcome: String = milliseconds.map { "S2 replies after \($0) ms" } ?? "S2's request is lost"
-    record("round \(roundStarts.count) begins, and \(outcome)")
+    outcome.value = next
+    let ending: String =
+      switch next {
+      case .reply(let delay): "S2 replies after \(delay) ms"
+      case .failure(let delay): "the request to S2 fails after \(delay) ms"
+      }
+    record("round \(roundStarts.count) begins, and \(ending)")
     guard isControl else { return harness.fireHeartbeatTimer() }
     for peer in harness.peers {
       if let request = await harness.server.makeInstallSnapshot(for: peer) {

@@ -38,12 +38,15 @@ extension RandomHistory {
     _ requests: [RoundRequest], to peer: ServerID, matchIndex: LogIndex, term: Term
   ) throws {
     let acknowledged: [RoundRequest] = requests.filter(\.isAcknowledged)
-    let limit: LogIndex =
-      acknowledged.filter { $0.message.term == term }.map(\.lastIndex).max() ?? 0
-    guard matchIndex > limit else { return }
+    let earned: [LogIndex] = acknowledged.filter { $0.message.term == term }.map(\.lastIndex)
+    if matchIndex == 0 || earned.contains(matchIndex) { return }
+    let limit: LogIndex = earned.max() ?? 0
+    let credited: RoundRequest? = requests.last { $0.lastIndex == matchIndex && !$0.isAcknowledged }
+    // A lower index is safe, so it counts only if it shows that the reply went to an older request.
+    if matchIndex < limit, credited?.message.term != term { return }
+
     var summary: String = "S1's matchIndex covers entries that \(peer) hasn't acknowledged."
     var facts: [Fact] = acknowledged.suffix(1).map(\.fact)
-    let credited: RoundRequest? = requests.last { $0.lastIndex == matchIndex && !$0.isAcknowledged }
     if let answered = acknowledged.last, let credited {
       summary =
         "S1 treated \(peer)'s reply to round \(answered.round) as a reply to round "
@@ -51,7 +54,7 @@ extension RandomHistory {
       facts = [answered, credited].sorted { $0.round < $1.round }.map(\.fact)
     }
     try expect(
-      false, .originalRequest, summary, facts, expected: "matchIndex[\(peer)] at most \(limit)",
+      false, .originalRequest, summary, facts, expected: "matchIndex[\(peer)] \(limit)",
       actual: "matchIndex[\(peer)] \(matchIndex)")
   }
 }
