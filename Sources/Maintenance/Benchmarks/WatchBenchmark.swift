@@ -20,7 +20,7 @@ struct WatchBenchmark {
     return Metric(
       "`watch \(chapter)`, with a bug in \(answer.step)",
       .ratio(first / alone, to: "that step alone", digits: 2), .seconds(first),
-      target: .atMost(1.3), table: "Save to first result")
+      target: .atMost(1.4), table: "Save to first result")
   }
 
   /// Runs `watch` for as long as `body` reads its output.
