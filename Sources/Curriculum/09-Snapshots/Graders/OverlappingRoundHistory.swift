@@ -26,7 +26,7 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
   static func check(isBehind: Bool, count: Int) -> Check {
     .randomHistories(
       step: "9.7", "However rounds of heartbeats overlap, each reply counts for its own request.",
-      call: "heartbeatIntervalElapsed()", count: count, length: 10, properties: [.originalRequest]
+      call: Check.wholeServer, count: count, length: 10, properties: [.originalRequest]
     ) { history in
       do {
         var run = Self(history, isBehind: isBehind, isControl: false)
