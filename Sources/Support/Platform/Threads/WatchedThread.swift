@@ -9,7 +9,7 @@ internal import Synchronization
 ///
 /// The handle is immutable. `Sendable` is unchecked only because `pthread_t` is a pointer on macOS.
 public struct WatchedThread: @unchecked Sendable {
-  private let thread: pthread_t = pthread_self()
+  let handle: pthread_t = pthread_self()
 
   private static let trapFlag: Atomic<Bool> = Atomic(false)
 
@@ -22,6 +22,14 @@ public struct WatchedThread: @unchecked Sendable {
     /// The thread's folder, relative to `/proc`.
     private let folder: String? =
       try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/thread-self")
+
+    /// The kernel's ID for the thread, which is its folder's name.
+    var kernelID: pid_t? { folder?.split(separator: "/").last.flatMap { pid_t($0) } }
+
+    var cpuClock: clockid_t? {
+      var clock = clockid_t()
+      return pthread_getcpuclockid(handle, &clock) == 0 ? clock : nil
+    }
   #else
     private var info: thread_basic_info? {
       var info = thread_basic_info()
@@ -29,7 +37,7 @@ public struct WatchedThread: @unchecked Sendable {
         MemoryLayout<thread_basic_info>.size / MemoryLayout<integer_t>.size)
       let result = withUnsafeMutablePointer(to: &info) {
         $0.withMemoryRebound(to: integer_t.self, capacity: Int(size)) {
-          thread_info(pthread_mach_thread_np(thread), thread_flavor_t(THREAD_BASIC_INFO), $0, &size)
+          thread_info(pthread_mach_thread_np(handle), thread_flavor_t(THREAD_BASIC_INFO), $0, &size)
         }
       }
       return result == KERN_SUCCESS ? info : nil
@@ -39,10 +47,8 @@ public struct WatchedThread: @unchecked Sendable {
   /// The thread's CPU time in seconds. Unlike wall-clock time, it's unaffected by load or sleep.
   public var cpuSeconds: Double {
     #if os(Linux)
-      var clock = clockid_t()
-      guard pthread_getcpuclockid(thread, &clock) == 0 else { return 0 }
       var time = timespec()
-      guard clock_gettime(clock, &time) == 0 else { return 0 }
+      guard let cpuClock, clock_gettime(cpuClock, &time) == 0 else { return 0 }
       return Double(time.tv_sec) + Double(time.tv_nsec) / 1e9
     #else
       guard let info else { return 0 }
@@ -75,7 +81,7 @@ public struct WatchedThread: @unchecked Sendable {
     Self.trapFlag.store(true, ordering: .releasing)
     ProcessGuard.makeRoomForCrashReport()
     Terminal.standardError.write(message + "\n")
-    TrapSignal.send(to: thread) { isBlocked }
+    TrapSignal.send(to: self)
     let initialCPUSeconds = cpuSeconds
     var blockedCount = 0
     while cpuSeconds - initialCPUSeconds < 0.15, blockedCount < 30 {
