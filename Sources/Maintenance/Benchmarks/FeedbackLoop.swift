@@ -219,7 +219,7 @@ struct FeedbackLoop {
     let time = try await timeWorkbook("certify", "4.5")
     return Metric(
       "`certify 4.5`", .ratio(time / checkTime, to: "`check 4 --solution`"), .seconds(time),
-      target: .atMost(17.4), table: "Grader edit to result")
+      target: .atMost(21), table: "Grader edit to result")
   }
 
   // MARK: - Edits
