@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import os
 import signal
+import time
 from pathlib import Path
 
 from pseudo_terminal import PROMPT, Terminal
@@ -73,6 +74,20 @@ def restores_the_terminal_after_signals(terminal: Terminal) -> None:
     expect_exit(terminal, 130)
 
 
+def leaves_the_next_command_to_the_shell(terminal: Terminal) -> None:
+    for key in ["\x03", "\x1a"]:
+        terminal.type("workbook watch\n", FOOTER)
+        terminal.type(key)
+        # After `q`, typing at this pace would count as the rest of a word.
+        for letter in "echo $((6 * 7))nd\n":
+            time.sleep(0.25)
+            os.write(terminal.descriptor, letter.encode())
+        terminal.expect("42nd")
+    terminal.type("fg\n", FOOTER)
+    terminal.type("q")
+    expect_exit(terminal, 0)
+
+
 def leaves_the_keys_to_others(terminal: Terminal) -> None:
     for command in ["workbook watch | cat", "workbook watch </dev/null"]:
         terminal.type(command + "\n", PLAIN_FOOTER)
@@ -108,6 +123,7 @@ def main() -> None:
         reports_the_last_step_first,
         ignores_pasted_text,
         restores_the_terminal_after_signals,
+        leaves_the_next_command_to_the_shell,
         leaves_the_keys_to_others,
         follows_saves_after_a_restart,
     ]:

@@ -15,12 +15,16 @@ struct KeyFilter {
   /// How long the input must be quiet before `pause()`, or nil if nothing is waiting for that.
   var pauseInMilliseconds: Int32? {
     switch count {
-    case 0: nil
+    // A terminal can lose the marker that ends a paste.
+    case 0: isInPaste ? 3000 : nil
     case 1: 40
     // A slow connection delivers a paste in pieces, and one of them can be a single letter.
     default: 250
     }
   }
+
+  /// Whether a paste or a word is arriving, so that more of it may follow.
+  var isInText: Bool { isInPaste || count > 1 }
 
   mutating func add(_ bytes: [UInt8]) {
     count += bytes.count
@@ -35,6 +39,7 @@ struct KeyFilter {
   /// Returns the key that was pressed since the last pause, in lowercase, if there was one.
   mutating func pause() -> Character? {
     defer { count = 0 }
+    if count == 0 { isInPaste = false }
     guard count == 1, !isInPaste, let byte = recent.last else { return nil }
     return Character(Unicode.Scalar(byte)).lowercased().first
   }

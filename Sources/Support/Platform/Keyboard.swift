@@ -50,12 +50,15 @@ package enum Keyboard {
     }.start()
   }
 
-  /// Stops reading, discards any input that's left, and restores the terminal's settings.
-  package static func stop() {
+  /// Stops reading, and restores the terminal's settings.
+  ///
+  /// - Parameter afterKey: Whether a key asked for this. It may be the start of a word, such as
+  ///   "quit", so the input is discarded until the typing stops.
+  package static func stop(afterKey: Bool = false) {
     state.withLock { state in
       guard state.isStarted else { return }
       state.isStarted = false
-      restore(&state)
+      restore(&state, afterKey: afterKey)
       signal(SIGTSTP, SIG_DFL)
     }
   }
@@ -82,13 +85,15 @@ package enum Keyboard {
     }
   }
 
-  private static func restore(_ state: inout State) {
+  private static func restore(_ state: inout State, afterKey: Bool = false) {
     guard var original = state.original.take(), isInForeground else { return }
-    // The shell would run the rest of a paste, or of a word that's being typed, such as "quit".
-    let deadline: ContinuousClock.Instant = .now + .seconds(5)
-    while .now < deadline, hasInput(within: 300), !readInput().isEmpty {}
+    // The shell would run the rest of a paste or a word. Anything later is the next command.
+    if afterKey || state.filter.isInText || hasInput(within: 10) {
+      let deadline: ContinuousClock.Instant = .now + .seconds(5)
+      while .now < deadline, hasInput(within: 300), !readInput().isEmpty {}
+      tcflush(STDIN_FILENO, TCIFLUSH)
+    }
     if state.marksPastes { Terminal.standardOutput.write("\u{1B}[?2004l") }
-    tcflush(STDIN_FILENO, TCIFLUSH)
     tcsetattr(STDIN_FILENO, TCSANOW, &original)
   }
 

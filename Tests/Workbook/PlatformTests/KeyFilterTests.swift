@@ -24,4 +24,15 @@ import Testing
     }
     #expect(pressed == keys)
   }
+
+  @Test func `a paste whose end is lost ends after three seconds of silence`() {
+    var filter = KeyFilter()
+    filter.add(Array("\u{1B}[200~let total = 0".utf8))
+    #expect(filter.pause() == nil)
+    #expect(filter.isInText && filter.pauseInMilliseconds == 3000)
+    #expect(filter.pause() == nil)
+    #expect(!filter.isInText && filter.pauseInMilliseconds == nil)
+    filter.add(Array("q".utf8))
+    #expect(filter.pause() == "q")
+  }
 }

@@ -32,7 +32,10 @@ extension Subcommand {
     defer { resizing.cancel() }
     Keyboard.start(marksPastes: context.console.isInteractive) { key in
       if key == "h" { screen.showNextHint() }
-      if key == "q" { Interrupts.exit(code: 0, cleanup: context.console.endProgress) }
+      if key == "q" {
+        Keyboard.stop(afterKey: true)
+        Interrupts.exit(code: 0, cleanup: context.console.endProgress)
+      }
     } onForeground: {
       screen.redraw()
     }
