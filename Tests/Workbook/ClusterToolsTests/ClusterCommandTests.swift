@@ -1,4 +1,5 @@
 import Contracts
+import Feedback
 import Foundation
 import Grading
 import Platform
@@ -105,9 +106,22 @@ import Testing
   }
 
   @Test func `every example in the help is a valid command`() throws {
-    for line in ClusterCommand.helpLines {
-      #expect(try ClusterCommand(line.term, servers: 1...5) != nil, "\(line.term)")
+    for example in ClusterCommand.helpLines.flatMap(\.examples) {
+      #expect(try ClusterCommand(example, servers: 1...5) != nil, "\(example)")
     }
+  }
+
+  @Test func `the help fits below the table of five servers in 24 rows`() async throws {
+    let helper = LocalClusterTests()
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    let plan = try helper.plan(1)
+    let style = TextStyle(width: 80, usesColor: false)
+    let session = ClusterSession(
+      cluster: try LocalCluster(plan, answers: [.solution(of: plan.chapter)]), style: style)
+    let table: [String] = (1...5).map { ServerView(server: $0, state: "killed") }
+      .table(style: style)
+    let screen: [String] = table + [""] + (try await session.run(.help))
+    #expect(screen.fits(columns: 80, rows: 24))
   }
 
   @Test func `a whole script is validated before any server starts`() {

@@ -128,12 +128,12 @@ package struct ClusterSession: Sendable {
   }
 
   private var helpText: [String] {
-    let redisNote =
-      "Other programs can use the servers as a Redis cluster, through a client library or "
-      + "`redis-cli -c -p \(cluster.clientPorts[0])`. The supported commands are GET, SET (with NX "
-      + "or IFEQ), DEL and EXISTS. A command with several keys handles them one at a time."
-    let entries = ClusterCommand.helpLines.map { Subcommand.HelpEntry($0.term, $0.description) }
-    return style.table(entries) + style.wrapped(redisNote, indent: 2)
+    let redisNote: String =
+      "Redis clients can use GET, SET, DEL and EXISTS: `redis-cli -c -p \(cluster.clientPorts[0])`"
+    let entries: [Subcommand.HelpEntry] = ClusterCommand.helpLines.map { line in
+      Subcommand.HelpEntry(line.examples.joined(separator: ", "), line.description)
+    }
+    return style.wrapped(redisNote, indent: 2) + style.table(entries)
   }
 
   private func names(_ ids: [Int]) -> String { ids.map { "S\($0)" }.joined(separator: ", ") }

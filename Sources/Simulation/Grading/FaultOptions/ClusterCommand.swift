@@ -36,33 +36,30 @@ package enum ClusterCommand: Hashable, Sendable {
     }
   }
 
-  package static let helpLines: [(term: String, description: String)] = [
-    ("kill 3", "kill a server, like `kill -9` (also `kill 3,4` and `kill leader`)"),
-    ("restart 3", "restart a server from its persistent state"),
-    ("pause 3", "freeze a server; it won't notice that time has passed"),
-    ("resume 3", "resume a paused server"),
-    ("partition 1,2 | 3,4,5", "split the network (`partition leader` isolates the leader)"),
-    ("slow 3 200", "delay a server's messages by 200 ms (0 removes the delay)"),
-    ("elect 3", "fire a server's election timer now"),
-    ("heal", "remove all partitions and delays (killed servers stay down)"),
-    ("add", "start a server with an empty disk and add it to the cluster (chapter 10)"),
-    ("remove 2", "remove a server from the cluster and shut it down (chapter 10)"),
-    (
-      "put color dark blue",
-      "write a key (also `set`); the rest of the line is the value, quotes included"
-    ),
-    ("get color", "read a key's latest value (reads are never stale)"),
-    ("delete color", "delete a key (also `del`)"),
-    ("cas color blue red", "compare-and-set: write red if the value is blue (`nil` for no value)"),
-    ("submit book 7 ann", "pass the rest of the line to your state machine as a raw command"),
-    ("log 3", "show the last entries in a server's log"),
-    ("status", "show the state of every server"),
-    ("wait leader", "wait up to 10 s for a leader that a quorum recognizes"),
-    ("help", "show this list"),
-    ("quit", "stop all servers and exit (also `exit`)"),
+  /// The rows of `help`, which must fit below the table of five servers in an 80 by 24 terminal.
+  ///
+  /// The faults come last, so that they stay visible below a taller table.
+  package static let helpLines: [(examples: [String], description: String)] = [
+    (["help", "quit"], "show this list, or stop all servers (also `exit`)"),
+    (["put color dark blue"], "write the rest of the line to a key (also `set`)"),
+    (["get color", "delete color"], "read a key's latest value, or delete it (also `del`)"),
+    (["cas color blue red"], "write red if the value is blue (`nil` for no value)"),
+    (["submit book 7 ann"], "pass a raw command to your state machine"),
+    (["status", "log 3"], "show every server's state, or the end of S3's log"),
+    (["wait leader"], "wait up to 10 s for a leader that has a quorum"),
+    (["add", "remove 2"], "add a new server, or remove one (chapter 10)"),
+    (["elect 3"], "fire a server's election timer now"),
+    (["slow 3 200"], "delay a server's messages by 200 ms (0 for no delay)"),
+    (["pause 3", "resume 3"], "freeze a server, or let it continue"),
+    (["kill 3"], "crash a server (also `kill 3,4` and `kill leader`)"),
+    (["restart 3"], "restart a server from its persistent state"),
+    (["partition 1,2 | 3,4,5"], "split the network (also `partition leader`)"),
+    (["heal"], "remove all partitions and delays, but restart nobody"),
   ]
 
-  private static let commandNames = helpLines.map { String($0.term.prefix { $0 != " " }) }
+  private static let commandNames: [String] = helpLines.flatMap(\.examples).map { example in
+    String(example.prefix { $0 != " " })
+  }
 
   /// What `redis-cli` calls the same commands.
   private static let redisNames: [String: String] = ["set": "put", "del": "delete", "exit": "quit"]
