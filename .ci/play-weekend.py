@@ -1,8 +1,9 @@
-"""Plays a learner's actions in an 80 by 24 terminal, and compares each screen with its transcript.
+"""Plays a learner's actions in a terminal, and compares each screen with its transcript.
 
 Run it from the root of a built clone. In a transcript, `----` ends a group of actions, and the rows
 of the screen follow, each after a `|`. The edits in a group are saved together.
 
+    window COLUMNS ROWS        Open a terminal of this size. The first one is 80 by 24.
     write STEP...              Write the solution's code for these steps.
     replace CHAPTER OLD NEW    Replace text that occurs once in the chapter's State.swift.
     type COMMAND               Enter a command at the shell's prompt.
@@ -50,7 +51,10 @@ class Learner:
 
     def act(self, line: str) -> None:
         action, *arguments = shlex.split(line)
-        if action == "write":
+        if action == "window":
+            os.close(self.terminal.descriptor)
+            self.terminal = Terminal(*map(int, arguments))
+        elif action == "write":
             for step in arguments:
                 self.draft(step.split(".")[0])
                 subprocess.run([sys.executable, TAKE_STEP, step], cwd=self.drafts, check=True)

@@ -1,4 +1,4 @@
-"""A shell in an 80 by 24 pseudo-terminal, with the clone's `workbook` on its PATH.
+"""A shell in a pseudo-terminal, with the clone's `workbook` on its PATH.
 
 The shell is dash, because bash would repair the terminal's settings if `watch` didn't.
 """
@@ -17,8 +17,6 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-COLUMNS = 80
-ROWS = 24
 PROMPT = "ready> "
 TOKEN = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]|.", re.DOTALL)
 UNFINISHED_ESCAPE = re.compile(r"\x1b(\[[0-9;?]*)?\Z")
@@ -27,7 +25,9 @@ UNFINISHED_ESCAPE = re.compile(r"\x1b(\[[0-9;?]*)?\Z")
 class Screen:
     """The text in a terminal. It knows only the control sequences that the workbook prints."""
 
-    def __init__(self) -> None:
+    def __init__(self, width: int, height: int) -> None:
+        self.width = width
+        self.height = height
         self.rows = [""]
         self.column = 0
         self.marks_pastes = False
@@ -59,25 +59,25 @@ class Screen:
         elif token == "\n":
             self.start_row()
         elif len(token) == 1:
-            if self.column == COLUMNS:
+            if self.column == self.width:
                 self.start_row()
             row = self.rows[-1].ljust(self.column)
             self.rows[-1] = row[: self.column] + token + row[self.column + 1 :]
             self.column += 1
 
     def start_row(self) -> None:
-        self.rows = (self.rows + [""])[-ROWS:]
+        self.rows = (self.rows + [""])[-self.height :]
         self.column = 0
 
 
 class Terminal:
-    def __init__(self) -> None:
+    def __init__(self, width: int = 80, height: int = 24) -> None:
         pid, self.descriptor = pty.fork()
         if pid == 0:
             path = f"{Path.cwd()}/.build/bin:{os.environ['PATH']}"
             os.execvpe("dash", ["dash", "-i"], {**os.environ, "PATH": path, "PS1": PROMPT, "TERM": "xterm"})
-        fcntl.ioctl(self.descriptor, termios.TIOCSWINSZ, struct.pack("4H", ROWS, COLUMNS, 0, 0))
-        self.screen = Screen()
+        fcntl.ioctl(self.descriptor, termios.TIOCSWINSZ, struct.pack("4H", height, width, 0, 0))
+        self.screen = Screen(width, height)
         self.decoder = codecs.getincrementaldecoder("utf-8")(errors="replace")
         #: What has been printed since `forget`.
         self.output = ""

@@ -6,10 +6,11 @@ internal import Platform
 /// Git knows the originals. A copy of the workbook without Git keeps them in an archive, where an
 /// editor can't reach them.
 package struct OwnFiles: Sendable {
-  private struct Changes {
-    let paths: [String]
-    /// The command that restores the paths that follow it.
-    let command: String
+  package struct Changes: Sendable {
+    /// The files that have been edited or deleted.
+    package let paths: [String]
+    /// The command that restores the paths that follow it, when it's run in the workbook's folder.
+    package let command: String
   }
 
   /// Nothing that a learner writes belongs in these.
@@ -40,9 +41,14 @@ package struct OwnFiles: Sendable {
       at: root.appending(path: partial), to: root.appending(path: Self.archive))
   }
 
+  /// Returns the changes in some folders or files, or nil if the originals aren't known.
+  package func changes(in locations: [String]) async -> Changes? {
+    hasGit ? await changesInGit(in: locations) : await changesSinceArchive(in: locations)
+  }
+
   /// Returns how to undo the changes that may have broken a build, or nil if none are known.
   package func restoringAdvice() async -> String? {
-    guard let changes = hasGit ? await changesInGit() : await changesSinceArchive(),
+    guard let changes = await changes(in: Self.locations),
       changes.paths.contains(where: { $0.hasSuffix(".swift") })
     else { return nil }
     var listed: [String] = Array(changes.paths.prefix(Self.maxListedPaths))
@@ -67,20 +73,25 @@ package struct OwnFiles: Sendable {
     return lines.map(\.escapingControlCharacters).joined(separator: "\n")
   }
 
-  private func changesInGit() async -> Changes? {
+  private func changesInGit(in locations: [String]) async -> Changes? {
+    // Copying a clone to another file system can change the permissions of every file.
     let options: [String] = [
-      "diff", "--name-only", "--no-renames", "--diff-filter=DM", "HEAD", "--",
+      "-c", "core.fileMode=false", "diff", "--name-only", "--no-renames", "--diff-filter=DM",
+      "HEAD", "--",
     ]
-    guard let lines = await run("git", options + Self.locations) else { return nil }
+    guard let lines = await run("git", options + locations) else { return nil }
     // Git's warnings are mixed in with its output.
-    let paths: [String] = lines.filter { Self.locations.contains(where: $0.hasPrefix) }
+    let paths: [String] = lines.filter { locations.contains(where: $0.hasPrefix) }
     return Changes(paths: paths, command: "git checkout HEAD --")
   }
 
-  private func changesSinceArchive() async -> Changes? {
+  private func changesSinceArchive(in locations: [String]) async -> Changes? {
     guard exists(Self.archive) else { return nil }
+    // tar fails if it's asked for a location that wasn't there to be archived.
+    let members: [String] = locations == Self.locations ? [] : locations
     return try? await withTemporaryFolder { folder in
-      guard await run("tar", ["-xf", Self.archive, "-C", folder.path]) != nil else { return nil }
+      guard await run("tar", ["-xf", Self.archive, "-C", folder.path] + members) != nil
+      else { return nil }
       var paths: [String] = []
       for original in FileStamp.paths(inDirectory: folder.path) {
         let path = String(original.dropFirst(folder.path.count + 1))

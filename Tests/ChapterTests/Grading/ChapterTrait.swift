@@ -9,7 +9,9 @@ struct ChapterTrait: SuiteTrait, TestScoping {
     for test: Test, testCase: Test.Case?, performing body: @Sendable () async throws -> Void
   ) async throws {
     try await body()
-    if ChildRun.current == nil { try await Gradebook.shared.finish(chapter: number) }
+    guard ChildRun.current == nil else { return }
+    try await Gradebook.shared.finish(chapter: number)
+    await Gradebook.shared.warnAboutSolutions()
   }
 
   /// Sets up a report that stands until a step is graded. This runs even if no test is selected.

@@ -36,6 +36,7 @@ actor Gradebook {
   private var selected = SelectedSteps(
     hasOneChapter: TestSelection.current.chapter != nil, hasFilter: TestSelection.current.hasFilter)
   private var gradings: [Int: ChapterGrading] = [:]
+  private var gradedStates: [Int: ChapterState] = [:]
   private var report: StepReport = StepReport()
   private var reportedFailures: Set<StepID> = []
   /// What the chapters' files show, before any of them is graded.
@@ -182,18 +183,32 @@ actor Gradebook {
     let isLearner = Self.target == .learner
     let isSelection: Bool = !selected.includesAll(of: chapter)
     var state = ChapterState(chapter, result: result, isSelection: isSelection)
-    var following: ChapterState?
-    if isLearner, selected.ids.allSatisfy({ $0.chapter == chapter.number }) {
-      following = try? context.position(at: state).following
-    } else if isLearner {
+    // The time of a save matters only if there are several chapters to choose from.
+    if isLearner, TestSelection.current.chapter == nil,
+      selected.ids.contains(where: { $0.chapter != chapter.number })
+    {
       state.savedAt = states.first { $0.number == chapter.number }?.savedAt
     }
-    report.states[chapter.number] = state
+    gradedStates[chapter.number] = state
+    if isLearner {
+      let graded: [ChapterState] = gradedStates.values.sorted { $0.number < $1.number }
+      report.position = LearnerPosition(graded: graded) { states }
+    }
     report.scoreboards[chapter.number] = ChapterScoreboard(
       chapter: chapter, result: result, style: context.console.style, isSingleStep: isSelection,
-      following: following,
       carriedFiles: isLearner ? context.carriedFiles(of: chapter, skipsUntouched: true) : [],
       legacyNames: isLearner ? LegacyNames(chapter, context: context) : nil)
+    report.publish(for: selected)
+  }
+
+  /// Adds any edits to the solutions of the chapters that haven't passed to the report.
+  func warnAboutSolutions() async {
+    guard Self.target == .learner else { return }
+    let unfinished: [Chapter] = report.unfinishedChapters
+    let warning: [String] = await context.solutionWarning(for: unfinished)
+    // If another chapter has failed in the meantime, its suite will call this again.
+    guard !warning.isEmpty, unfinished == report.unfinishedChapters else { return }
+    report.solutionWarning = warning
     report.publish(for: selected)
   }
 }

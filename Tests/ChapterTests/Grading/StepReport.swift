@@ -21,12 +21,18 @@ struct StepReport {
   private static let height: Int = (Terminal.standardError.height ?? 24) - 3
 
   var scoreboards: [Int: ChapterScoreboard] = [:]
-  /// The states of the same chapters.
-  var states: [Int: ChapterState] = [:]
+  /// Where those chapters leave the learner, or nil if none has been graded.
+  var position: LearnerPosition?
   /// The errors that kept steps from getting any verdict.
   var errors: [String] = []
+  var solutionWarning: [String] = []
+
+  var unfinishedChapters: [Chapter] {
+    scoreboards.sorted { $0.key < $1.key }.map(\.value).filter { !$0.isDone }.map(\.chapter)
+  }
 
   private var style: TextStyle { Self.style }
+  private var height: Int { Self.height - solutionWarning.count }
 
   /// Makes this the report that the run ends with.
   func publish(for selected: SelectedSteps) {
@@ -38,7 +44,7 @@ struct StepReport {
       Gradebook.target == .solution
       ? solutionLines(of: all) : learnerLines(of: all, selected: selected)
     let ending: [String] = notes.flatMap { [""] + style.wrapped($0, indent: 0) }
-    ClosingReport.setStepReport([""] + lines + ending, showsBug: showsBug)
+    ClosingReport.setStepReport([""] + lines + ending + solutionWarning, showsBug: showsBug)
   }
 
   private func solutionLines(of all: [ChapterScoreboard]) -> [String] {
@@ -49,12 +55,15 @@ struct StepReport {
   }
 
   private func learnerLines(of all: [ChapterScoreboard], selected: SelectedSteps) -> [String] {
-    guard all.count > 1 else { return all.first?.report(height: Self.height) ?? [] }
-    let position = LearnerPosition(states.values.sorted { $0.number < $1.number })
-    if position.nextStep == nil, !selected.includesWholeWorkbook || !errors.isEmpty {
+    guard let position, var first = all.first else { return [] }
+    guard all.count > 1 else {
+      first.following = position.following
+      return first.report(height: height)
+    }
+    if position.active == nil, !selected.includesWholeWorkbook || !errors.isEmpty {
       return all.flatMap(\.overview) + ["", "Every step that was graded is done."]
     }
-    return all.lines(at: position, style: style, height: Self.height)
+    return all.lines(at: position, style: style, height: height)
   }
 
   /// Returns the report of a run whose filters select no step, with the command that was meant.

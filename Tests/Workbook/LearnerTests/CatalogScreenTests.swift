@@ -31,8 +31,29 @@ import Testing
       for (path, text) in job.files { try workbook.write(text, to: path) }
       let result: ChapterResult = try await GradingPipeline(context).grade(
         chapter, step: mutant.step)
-      try expectEssentials(of: #require(result.stepResults.first), in: chapter, name: mutant.name)
+      let failure: StepResult = try #require(result.stepResults.first)
+      try expectEssentials(of: failure, in: chapter, name: mutant.name)
+      try expectEssentialsInPanel(of: failure, in: chapter, name: mutant.name)
     }
+  }
+
+  /// Checks `watch` in the 81 by 13 panel of VS Code on a small laptop.
+  private func expectEssentialsInPanel(of failure: StepResult, in chapter: Chapter, name: String)
+    throws
+  {
+    let output = OutputRecorder()
+    let console = Console(
+      style: .plain, width: { 81 }, height: { 13 }, output: output.add, errors: output.add)
+    let context = CommandContext(root: .repositoryRoot, console: console)
+    WatchScreen(nil, context: context, readsKeys: { true })
+      .show(.result(LearnerPosition([ChapterState(chapter, result: .graded([failure]))])))
+    let violation: RuleViolation = try #require(failure.violation)
+    var essentials: [String] = ["✗ \(failure.step.heading)", violation.rule.statement]
+    if violation.mismatch != nil { essentials += ["expected", "actual"] }
+    if let position = failure.position { essentials.append(console.style.location(position)) }
+    let screen: String = output.text.components(separatedBy: "\n").suffix(13).joined()
+    let missing: [String] = essentials.filter { !screen.collapsingWhitespace.contains($0) }
+    #expect(missing == [], "\(name):\n\(output.text)")
   }
 
   private func expectEssentials(of failure: StepResult, in chapter: Chapter, name: String) throws {

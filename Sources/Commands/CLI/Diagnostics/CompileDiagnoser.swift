@@ -34,7 +34,7 @@ struct CompileDiagnoser {
       return .doesNotCompile(explained)
     }
     cause.diagnostic = errors.first { $0.position == cause.position } ?? explained[0].diagnostic
-    cause.step = code.step(holding: cause.position, context: context)
+    cause.steps = code.steps(holding: cause.position, context: context)
     let rest: [CompileError] = explained.filter { $0.position != cause.position }
     return .doesNotCompile([cause.addingOthers(from: errors)] + rest)
   }

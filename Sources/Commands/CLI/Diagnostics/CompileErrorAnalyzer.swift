@@ -37,7 +37,7 @@ struct CompileErrorAnalyzer {
     var seen: Set<SourcePosition> = []
     let found =
       braceErrors(diagnostics)
-      + addingStep(explained(syntaxErrors) + mismatchedRequirements + explained(otherErrors))
+      + addingSteps(explained(syntaxErrors) + mismatchedRequirements + explained(otherErrors))
       + missingRequirements + explained(symptoms).map(blamingState)
     // Each line gets one entry, which carries the line's other errors.
     let distinct = found.filter { error in
@@ -48,10 +48,10 @@ struct CompileErrorAnalyzer {
 
   private var code: Submission { Submission(chapter: chapter, context: context) }
 
-  /// Adds the step to the first error, which is the only one that can be shown.
-  private func addingStep(_ errors: [CompileError]) -> [CompileError] {
+  /// Adds the steps to the first error, which is the only one that can be shown.
+  private func addingSteps(_ errors: [CompileError]) -> [CompileError] {
     guard var first = errors.first else { return [] }
-    first.step = code.step(holding: first.position, context: context)
+    first.steps = code.steps(holding: first.position, context: context)
     return [first] + errors.dropFirst()
   }
 
@@ -106,7 +106,7 @@ struct CompileErrorAnalyzer {
         error.message.hasPrefix("unterminated ")
           || isSyntaxError(error) && (mismatch.functionLine..<mismatch.line).contains(error.line)
       }
-      if let cause { return addingStep([explained(cause, among: errors)]) }
+      if let cause { return addingSteps([explained(cause, among: errors)]) }
       let position = SourcePosition(file: path, line: mismatch.line)
       let line = line(at: position)
       let indent = line.prefix(while: \.isWhitespace).utf8.count
@@ -117,7 +117,7 @@ struct CompileErrorAnalyzer {
       // The mismatch becomes apparent only below the function that has it.
       if mismatch.isInFunction {
         let start = SourcePosition(file: path, line: mismatch.functionLine)
-        error.step = code.step(holding: start, context: context)
+        error.steps = code.steps(holding: start, context: context)
       }
       return [error]
     }

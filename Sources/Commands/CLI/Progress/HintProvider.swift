@@ -43,10 +43,18 @@ struct HintProvider {
   }
 
   /// Explains why there's no hint, for a next step that has no ID, or if there's nothing to do.
-  static func reasonForNoHint(at next: NextStep?) -> String {
-    next == nil
-      ? "Nothing is failing and no required step is left, so there's no hint."
-      : "Fix the error first. It isn't in a step's function, so there's no hint."
+  ///
+  /// - Parameter named: The chapter or step that the learner asked about, if any.
+  static func reasonForNoHint(at next: NextStep?, in named: ChapterSelection?) -> String {
+    if case .repair(let problem) = next {
+      let numbers: String = problem.steps.map(\.number).joined(conjunction: "and")
+      return problem.steps.isEmpty
+        ? "Fix the error first. It isn't in a step's function, so there's no hint."
+        : "Fix the error first. Steps \(numbers) share its function, so there's no hint yet."
+    }
+    if let step = named?.step { return "Step \(step.number) passes, so there's no hint." }
+    let place: String = named.map { " in chapter \($0.chapter.number)" } ?? ""
+    return "Nothing is failing and no required step is left\(place), so there's no hint."
   }
 
   /// The level of the last hint that the learner has seen, or 0.

@@ -64,10 +64,14 @@ extension Subcommand {
       guard let step = selection.step else {
         throw UsageError("Debugging needs a rule, such as 4.4.stale-term, or a step, such as 4.4.")
       }
-      return try await RuleChecker(
+      let code: Int32 = try await RuleChecker(
         chapter: selection.chapter, step: step, action: action, target: arguments.gradingTarget,
         extraRuns: runs, context: context
       ).check(rule)
+      if code != 0, arguments.gradingTarget == .learner {
+        await context.warnAboutSolutions(of: [selection.chapter])
+      }
+      return code
     }
     let check = ChapterCheck(
       selection: selection, states: states, target: arguments.gradingTarget, context: context)
@@ -97,11 +101,14 @@ private struct ChapterCheck {
       chapter: chapter, result: result, style: console.style, isSingleStep: selection.step != nil,
       carriedFiles: await carried,
       legacyNames: target == .learner ? LegacyNames(chapter, context: context) : nil)
+    let unfinished: [Chapter] = target == .learner && !scoreboard.isDone ? [chapter] : []
     if writesJSON {
       console.write(try GradeReport(chapter: chapter, result: result).json)
+      await context.warnAboutSolutions(of: unfinished)
     } else {
       scoreboard.following = try await position(after: result).following
-      console.write(scoreboard.report(height: console.height()))
+      let ending: [String] = await context.solutionWarning(for: unfinished)
+      console.write(scoreboard.report(height: console.height().map { $0 - ending.count }) + ending)
     }
     return scoreboard.isDone ? 0 : 1
   }
@@ -112,7 +119,9 @@ private struct ChapterCheck {
       let later: [Chapter] = context.chapters.filter { $0.number > chapter.number }
       return LearnerPosition([state] + later.map { ChapterState($0, result: .unwritten($0)) })
     }
-    guard let states else { return try context.position(at: state) }
+    guard let states else {
+      return try LearnerPosition(graded: [state], among: context.chapterStates)
+    }
     return await GradingPipeline(context).position(among: states.with(result, for: chapter))
   }
 }

@@ -45,6 +45,7 @@ extension Subcommand {
     diff.notSent = context.learnerWork?.suppliedFiles(of: chapter) ?? []
     guard !arguments.has("--json") else {
       console.write(try diff.report(for: selection.step).json)
+      await context.warnAboutSolutions(of: [chapter])
       return 0
     }
     let code = Submission(chapter: chapter, context: context)
@@ -78,6 +79,7 @@ extension Subcommand {
       console.write(
         style.advice(advice, commands: [Suggestion("check \(selection.number)", "grade it")]))
     }
+    console.write(await context.solutionWarning(for: [chapter]))
     return 0
   }
 

@@ -33,6 +33,9 @@ extension Subcommand {
       console.write(report.lines(for: diagnosis, style: console.style))
     }
     for diagnosis in await SystemInfo.collect(in: context).diagnoses { record(diagnosis) }
+    if let edits = await EditedSolutions(of: context.chapters, context: context) {
+      record(Diagnosis("solutions", .warning, edits.problem, remedy: edits.remedy))
+    }
     if report.isReady {
       // The self-test needs a compiler and a writable folder.
       do {

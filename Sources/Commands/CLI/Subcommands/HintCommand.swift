@@ -35,7 +35,7 @@ extension Subcommand {
     if named == nil, let active = position.active {
       context.console.write(active.chapter.announcement)
     }
-    context.console.write(try page.lines(at: position))
+    context.console.write(try page.lines(at: position, in: named))
     return 0
   }
 }
@@ -47,14 +47,15 @@ private struct HintPage {
 
   private var style: TextStyle { context.console.style }
 
-  func lines(at position: LearnerPosition) throws -> [String] {
+  func lines(at position: LearnerPosition, in named: ChapterSelection?) throws -> [String] {
     if let step = position.nextStep?.id { return try lines(for: step) }
     let chapter: Chapter = (position.active ?? position.reported).chapter
     if case .repair(let problem) = position.nextStep, !context.fileExists(chapter.statePath) {
       throw WorkbookError(problem.message(for: chapter, style: style))
     }
+    let reason: String = HintProvider.reasonForNoHint(at: position.nextStep, in: named)
     return style.advice(
-      "\(HintProvider.reasonForNoHint(at: position.nextStep)) To get one anyway, name its step.",
+      "\(reason) To get one anyway, name its step.",
       commands: [Suggestion("check \(chapter.number)", "see where the chapter stands")])
   }
 

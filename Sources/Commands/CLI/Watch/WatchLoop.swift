@@ -96,9 +96,12 @@ struct WatchLoop: Sendable {
     do {
       let result: ChapterResult = try await GradingPipeline(context, options: options)
         .grade(chapter, step: named?.step)
-      return .result(
-        try await position(after: result, of: chapter, among: states), carriedFiles: await carried,
-        legacyNames: LegacyNames(chapter, context: context))
+      var notes = WatchScreen.Notes(
+        carriedFiles: await carried, legacyNames: LegacyNames(chapter, context: context))
+      if NextStep(in: result, isSelection: named?.step != nil) != nil {
+        notes.editedSolutions = await EditedSolutions(of: [chapter], context: context)
+      }
+      return .result(try await position(after: result, of: chapter, among: states), notes)
     } catch let failure as CompilerFailure {
       try await restarter.restartIfToolchainChanged()
       throw failure
@@ -112,6 +115,6 @@ struct WatchLoop: Sendable {
       return await GradingPipeline(context).position(among: states.with(result, for: chapter))
     }
     let state: ChapterState = states[0].with(result, isSelection: named.step != nil)
-    return try context.position(at: state)
+    return try LearnerPosition(graded: [state], among: context.chapterStates)
   }
 }

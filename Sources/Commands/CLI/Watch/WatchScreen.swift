@@ -6,16 +6,23 @@ internal import Synchronization
 /// What `watch` shows: the latest result, and a hint if the learner has asked for one.
 final class WatchScreen: Sendable {
   enum Content: Sendable {
-    case result(LearnerPosition, carriedFiles: [CarriedFile] = [], legacyNames: LegacyNames? = nil)
+    case result(LearnerPosition, Notes = Notes())
     /// What's known while the other steps are still being graded.
     case partial(StepResult?, hangNotice: String? = nil)
     /// The position is all that's known without grading.
     case error(String, LearnerPosition)
 
     var isGraded: Bool {
-      guard case .result(let position, _, _) = self else { return false }
+      guard case .result(let position, _) = self else { return false }
       return !position.reported.result.stepResults.isEmpty
     }
+  }
+
+  /// What's known about the reported chapter's files, apart from its result.
+  struct Notes: Sendable {
+    var carriedFiles: [CarriedFile] = []
+    var legacyNames: LegacyNames?
+    var editedSolutions: EditedSolutions?
   }
 
   private struct ShownHint {
@@ -32,6 +39,8 @@ final class WatchScreen: Sendable {
     var hint: ShownHint?
     /// Whether the learner has asked for a hint before it's known which step needs one.
     var wantsHint: Bool = false
+    /// Whether the learner has asked for a hint since the last save.
+    var isHintNew: Bool = false
     /// Why there's no hint.
     var hintProblem: String?
     var drawnSize: [Int?] = []
@@ -63,7 +72,7 @@ final class WatchScreen: Sendable {
       state.content = content
       state.hintProblem = nil
       if isHintObsolete(after: content, in: state) { state.hint = nil }
-      guard case .result(let position, _, _) = content else { return }
+      guard case .result(let position, _) = content else { return }
       state.startedSteps = position.reported.startedSteps
       if content.isGraded { state.lastGraded = position }
     }
@@ -81,7 +90,12 @@ final class WatchScreen: Sendable {
   func showNextHint() { update { $0.wantsHint = true } }
 
   /// Removes a result that's out of date.
-  func clear() { update { $0.content = nil } }
+  func clear() {
+    update { state in
+      state.content = nil
+      state.isHintNew = false
+    }
+  }
 
   func redraw() { state.withLock { if $0.content != nil { draw(&$0) } } }
 
@@ -107,7 +121,7 @@ final class WatchScreen: Sendable {
     switch content {
     case .partial(let result, _): return result?.step.id == step && result?.status == .passed
     case .error: return false
-    case .result(let position, _, _):
+    case .result(let position, _):
       guard content.isGraded else { return false }
       let wasReset: Bool =
         state.startedSteps.contains(step) && position.active?.startedSteps.contains(step) == false
@@ -119,15 +133,16 @@ final class WatchScreen: Sendable {
   private func answerHintRequest(in state: inout State) {
     let next: NextStep?
     switch state.content {
-    case .result(let position, _, _), .error(_, let position):
+    case .result(let position, _), .error(_, let position):
       // A hint for the next chapter would lead the learner to saves that aren't watched.
       next = named == nil ? position.nextStep : position.reported.nextStep
     case .partial(let result?, _) where result.isFailure: next = .fix(result)
     case .partial, nil: return
     }
     state.wantsHint = false
+    state.isHintNew = true
     guard let step = next?.id else {
-      state.hintProblem = HintProvider.reasonForNoHint(at: next)
+      state.hintProblem = HintProvider.reasonForNoHint(at: next, in: named)
       return
     }
     do {
@@ -150,28 +165,34 @@ final class WatchScreen: Sendable {
     state.drawnSize = size
     var style: TextStyle = console.style
     style.watching = Watching(readsKeys: readsKeys(), followsSaves: named == nil)
-    var hint: [String] = []
-    if let problem = state.hintProblem {
-      hint = style.wrapped(problem, indent: 0) + [""]
-    } else if let shown = state.hint {
-      hint = shown.hint.lines(style: style) + shown.legacyNames + [""]
-    }
-    let layout = WatchLayout(hint: hint, style: style, console: console)
+    let layout = WatchLayout(top: top(of: state, style: style), style: style, console: console)
     console.clear()
     switch state.content {
-    case nil: console.write(hint)
+    case nil: console.write(layout.linesWithoutResult)
     case .partial(let result, let hangNotice):
       console.write(layout.lines(ofPartial: result, hangNotice: hangNotice))
     case .error(let message, let position):
-      console.write(hint)
+      console.write(layout.top.lines)
       console.writeError(message)
-      console.write([""] + layout.footer(for: position.reported.chapter))
-    case .result(let position, let carriedFiles, let legacyNames):
+      console.write(layout.lines(belowError: message, in: position.reported.chapter))
+    case .result(let position, let notes):
       let scoreboard = ChapterScoreboard(
         chapter: position.reported.chapter, result: position.reported.result, style: style,
         isSingleStep: named?.step != nil, isCompact: true, following: position.following,
-        carriedFiles: carriedFiles, legacyNames: legacyNames)
-      console.write(layout.lines(of: scoreboard))
+        carriedFiles: notes.carriedFiles, legacyNames: notes.legacyNames)
+      let warning: [String] = notes.editedSolutions?.lines(style: style) ?? []
+      console.write(layout.lines(of: scoreboard, warning: warning))
     }
+  }
+
+  private func top(of state: State, style: TextStyle) -> WatchLayout.Top {
+    if let problem = state.hintProblem {
+      return WatchLayout.Top(lines: style.wrapped(problem, indent: 0) + [""], isNew: true)
+    }
+    guard let shown = state.hint else { return WatchLayout.Top() }
+    return WatchLayout.Top(
+      lines: shown.hint.lines(style: style) + shown.legacyNames + [""],
+      name: "all of hint \(shown.hint.level) for step \(shown.hint.step.number)",
+      isNew: state.isHintNew)
   }
 }

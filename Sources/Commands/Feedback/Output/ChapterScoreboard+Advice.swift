@@ -1,19 +1,29 @@
 internal import Curriculum
-internal import Grading
+package import Grading
 internal import Platform
 
 extension ChapterScoreboard {
   /// Advice on what to do next, with the commands to run.
   package var nextSteps: [String] {
-    let notice: [String] = carriedFiles.outdatedNotice(
-      for: chapter, includesGuesses: !failures.isEmpty, style: style)
     switch next {
     case .repair(let problem): return problem.nextSteps(for: chapter, style: style)
     case .fix(let failure) where passesRequiredSteps:
-      return notice + advice(for: failure) + chapterDoneAdvice
-    case .fix(let stepResult), .write(let stepResult): return notice + advice(for: stepResult)
-    case nil: return notice + (isSingleStep ? stepDoneAdvice : chapterDoneAdvice)
+      return outdatedNotice + advice(for: failure) + chapterDoneAdvice
+    case .fix(let stepResult), .write(let stepResult):
+      return outdatedNotice + advice(for: stepResult)
+    case nil: return outdatedNotice + (isSingleStep ? stepDoneAdvice : chapterDoneAdvice)
     }
+  }
+
+  /// Returns the advice for a failure, except for a "Next" that only repeats the failure's step.
+  package func briefAdvice(for failure: StepResult) -> [String] {
+    let isRepeat: Bool = failure.diagnosis == nil
+    return outdatedNotice + (isRepeat ? [] : advice(for: failure))
+      + (passesRequiredSteps ? briefDoneAdvice : [])
+  }
+
+  private var outdatedNotice: [String] {
+    carriedFiles.outdatedNotice(for: chapter, includesGuesses: !failures.isEmpty, style: style)
   }
 
   private func advice(for stepResult: StepResult) -> [String] {
@@ -55,10 +65,7 @@ extension ChapterScoreboard {
       return style.advice(
         "Next: fix `\(name.escapingControlCharacters)`, which steps \(numbers) share. "
           + "\(found) in it.", workingOn: next,
-        commands: [check]
-          + steps.map {
-            Suggestion("hint \($0.number)", "if you're stuck on step \($0.number)'s part")
-          })
+        commands: [check] + steps.hintsForSharedFunction)
     case .sameCause, nil:
       var commands: [Suggestion] = [check, hint(for: step.id)]
       let other: StepResult? = stepResults.first {
@@ -104,6 +111,13 @@ extension ChapterScoreboard {
 
   private func hint(for step: StepID) -> Suggestion {
     Suggestion("hint \(step)", "if you're stuck")
+  }
+}
+
+extension [Step] {
+  /// A hint for each of the steps that share a function.
+  var hintsForSharedFunction: [Suggestion] {
+    map { Suggestion("hint \($0.number)", "if you're stuck on step \($0.number)'s part") }
   }
 }
 

@@ -1,35 +1,69 @@
+internal import Curriculum
 internal import Grading
 internal import Platform
 
 /// The advice for a chapter or a step that's done.
 extension ChapterScoreboard {
-  var chapterDoneAdvice: [String] {
-    var sentences: [String] = [
-      "Chapter \(chapter.number) is done.",
-      "Solutions/\(chapter.folder)/Commentary.md explains the reference solution.",
-    ]
-    var commands: [Suggestion] =
-      chapter.suggestions
-      + remainingOptionalSteps.map { Suggestion("hint \($0.number)", "optional: \($0.title)") }
-    if let following {
-      let next: Chapter = following.chapter
-      let verb: String = next.number > chapter.number ? "Continue with" : "Go back to"
-      sentences.append("\(verb) Chapters/\(next.folder)/README.md.")
-      if next.predecessor != nil, !following.isStarted {
-        commands.append(
-          Suggestion("carry \(next.number)", "copy your own code into chapter \(next.number)"))
-      }
-      if style.watching?.followsSaves == true {
-        sentences.append("Saving your work there moves this screen to chapter \(next.number).")
-      } else {
-        let action: String = following.isStarted ? "resume" : "start"
-        commands.append(
-          Suggestion(grade("\(next.number)"), "\(action) chapter \(next.number): \(next.title)"))
-      }
-    } else {
-      commands.append(Suggestion("", "see your overall progress"))
+  var chapterDoneAdvice: [String] { chapterDoneAdvice(keeping: .max) }
+
+  var briefDoneAdvice: [String] { chapterDoneAdvice(keeping: onwardCommands.count) }
+
+  /// The advice for a finished chapter, with fewer commands each time, and at last with none.
+  package var shorterDoneAdvice: [[String]] {
+    (0...rankedCommands.count).reversed().map(chapterDoneAdvice(keeping:))
+  }
+
+  package var doneSentence: String { "Chapter \(chapter.number) is done." }
+
+  private func chapterDoneAdvice(keeping count: Int) -> [String] {
+    let sentences: [String] =
+      [doneSentence, "Solutions/\(chapter.folder)/Commentary.md explains the reference solution."]
+      + directions
+    let kept: [WorkbookCommand] = rankedCommands.prefix(count).map(\.command)
+    let commands: [Suggestion] = chapter.suggestions + optionalHints + onwardCommands
+    return style.advice(
+      sentences.joined(separator: " "), commands: commands.filter { kept.contains($0.command) })
+  }
+
+  private var rankedCommands: [Suggestion] { onwardCommands + chapter.suggestions + optionalHints }
+
+  private var optionalHints: [Suggestion] {
+    remainingOptionalSteps.map { Suggestion("hint \($0.number)", "optional: \($0.title)") }
+  }
+
+  /// Whether all that's left is an earlier chapter, which may well be done too.
+  private var mayBeLast: Bool {
+    guard let following else { return true }
+    return following.number < chapter.number && following.awaitsVerdict
+  }
+
+  private var directions: [String] {
+    guard let next = following?.chapter else { return [] }
+    if mayBeLast { return ["Chapter \(next.number) is written too, but this run didn't grade it."] }
+    let verb: String = next.number > chapter.number ? "Continue with" : "Go back to"
+    var sentences: [String] = ["\(verb) Chapters/\(next.folder)/README.md."]
+    if style.watching?.followsSaves == true {
+      sentences.append("Saving your work there moves this screen to chapter \(next.number).")
     }
-    return style.advice(sentences.joined(separator: " "), commands: commands)
+    return sentences
+  }
+
+  private var onwardCommands: [Suggestion] {
+    // The chapter after this one may be started, or even done, and still have an older copy.
+    var targets: [Chapter] = Curriculum.chapters.filter { $0.number == chapter.number + 1 }
+    if let following, !following.isStarted { targets.append(following.chapter) }
+    let numbers: [Int] = targets.filter { $0.predecessor != nil }.map(\.number).unique
+    var commands: [Suggestion] = numbers.map { number in
+      Suggestion("carry \(number)", "copy your own code into chapter \(number)")
+    }
+    if let following, style.watching?.followsSaves != true {
+      var action: String = following.isStarted ? "resume" : "start"
+      if following.awaitsVerdict { action = "grade" }
+      let purpose: String = "\(action) chapter \(following.number): \(following.chapter.title)"
+      commands.append(Suggestion(grade("\(following.number)"), purpose))
+    }
+    if mayBeLast { commands.append(Suggestion("", "see your overall progress")) }
+    return commands
   }
 
   var stepDoneAdvice: [String] {

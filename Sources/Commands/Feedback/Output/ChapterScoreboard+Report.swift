@@ -47,9 +47,15 @@ extension ChapterScoreboard {
     return failures.map(\.failureLabel)
   }
 
-  /// A line that names the failures other than the next step's, if there are any.
-  package var otherFailures: [String] {
-    style.alsoFailing(failures.filter { next != .fix($0) }.map(\.failureLabel))
+  /// Returns a line that names the failures other than the next step's, if there are any.
+  ///
+  /// - Parameter includesSameCause: Whether to name the steps that fail because of another's bug.
+  package func otherFailures(includesSameCause: Bool) -> [String] {
+    let others: [StepResult] = failures.filter { failure in
+      if case .sameCause = failure.diagnosis, !includesSameCause { return false }
+      return next != .fix(failure)
+    }
+    return style.alsoFailing(others.map(\.failureLabel))
   }
 
   fileprivate var isBroken: Bool { !brokenParts.isEmpty }
@@ -71,8 +77,9 @@ extension [ChapterScoreboard] {
   /// - Parameter height: The terminal's height in rows, or nil if there's no terminal.
   package func lines(at position: LearnerPosition, style: TextStyle, height: Int? = nil) -> [String]
   {
-    guard let active = firstIndex(where: { $0.chapter.number == position.active?.number }) else {
-      return flatMap(\.overview) + [""] + doneAdvice(style: style)
+    let active: Int? = firstIndex { $0.chapter.number == position.active?.number && !$0.isDone }
+    guard let active else {
+      return flatMap(\.overview) + [""] + doneAdvice(at: position, style: style)
     }
     var scoreboard: ChapterScoreboard = self[active]
     if scoreboard.chapter.number == position.reported.number {
@@ -85,7 +92,14 @@ extension [ChapterScoreboard] {
       advice: scoreboard.nextSteps + style.alsoFailing((earlier + later).flatMap(\.brokenParts)))
   }
 
-  private func doneAdvice(style: TextStyle) -> [String] {
+  private func doneAdvice(at position: LearnerPosition, style: TextStyle) -> [String] {
+    // A run of only some chapters can lead to one that it hasn't graded.
+    if let following = position.following,
+      var reported = first(where: { $0.chapter.number == position.reported.number })
+    {
+      reported.following = following
+      return reported.nextSteps + style.alsoFailing(flatMap(\.brokenParts))
+    }
     let optionalSteps: [Step] = flatMap(\.remainingOptionalSteps)
     return style.advice(
       optionalSteps.isEmpty ? "Every step of every chapter passes." : "Every chapter is done.",

@@ -14,14 +14,19 @@ package struct ChapterState: Sendable {
   /// Whether `result` only assumes that every written step passes.
   package private(set) var needsGrading: Bool = false
   /// Whether `result` has only the steps that the learner picked.
-  fileprivate var isSelection: Bool
+  private(set) var isSelection: Bool
 
   package var number: Int { chapter.number }
   package var isStarted: Bool { savedAt != nil }
   package var nextStep: NextStep? { NextStep(in: result, isSelection: isSelection) }
 
-  /// Whether nothing is left to do, except perhaps to fix an optional step.
-  package var isFinished: Bool { isSelection ? nextStep == nil : result.passesRequiredSteps }
+  /// Whether it's known that nothing is left to do, except perhaps to fix an optional step.
+  package var isFinished: Bool {
+    !needsGrading && (isSelection ? nextStep == nil : result.passesRequiredSteps)
+  }
+
+  /// Whether every required step is written, but may be failing.
+  var awaitsVerdict: Bool { needsGrading && result.passesRequiredSteps }
 
   /// Creates the state that a result shows by itself, which has no time.
   package init(_ chapter: Chapter, result: ChapterResult, isSelection: Bool = false) {
@@ -87,19 +92,9 @@ extension [ChapterState] {
 
 extension CommandContext {
   /// Reads the state of every chapter, or of those that someone has sent.
-  package func chapterStates(except known: Chapter? = nil) throws -> [ChapterState] {
+  package func chapterStates() throws -> [ChapterState] {
     let sent: [Chapter] = chapters.filter { learnerWork?.includes($0) == true }
-    return try (sent.isEmpty ? chapters : sent).filter { $0.number != known?.number }
-      .map { try ChapterState(reading: $0, context: self) }
-  }
-
-  /// Returns the position in a chapter that the learner has named, without grading any other.
-  package func position(at state: ChapterState) throws -> LearnerPosition {
-    // The other chapters take a moment to read, and matter only once this one is finished.
-    guard state.isFinished, !state.isSelection else { return LearnerPosition([state]) }
-    let others: [ChapterState] = try chapterStates(except: state.chapter)
-    let all: [ChapterState] = (others + [state]).sorted { $0.number < $1.number }
-    return LearnerPosition(all, named: state.chapter)
+    return try (sent.isEmpty ? chapters : sent).map { try ChapterState(reading: $0, context: self) }
   }
 
   fileprivate func lastSave(of chapter: Chapter) -> Duration {

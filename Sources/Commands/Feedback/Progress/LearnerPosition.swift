@@ -34,6 +34,21 @@ package struct LearnerPosition: Sendable {
     consulted = [reported] + route.prefix(finished.count + 1)
   }
 
+  /// Creates the position after a run that has graded only some of the chapters.
+  ///
+  /// It reports one of those. The way on stops at any other chapter that may be failing.
+  ///
+  /// - Parameter all: Reads every chapter's state. That takes a moment, so it's called only if the
+  ///   reported chapter is finished.
+  package init(graded: [ChapterState], among all: () throws -> [ChapterState]) rethrows {
+    self.init(graded)
+    guard reported.isFinished, !reported.isSelection else { return }
+    // A few steps that pass say nothing about the rest of their chapter.
+    let known: [ChapterState] = graded.filter { !($0.isSelection && $0.isFinished) }
+    let others: [ChapterState] = try all().filter { !known.map(\.number).contains($0.number) }
+    self.init((known + others).sorted { $0.number < $1.number }, named: reported.chapter)
+  }
+
   /// The chapter that has the next step, or nil if nothing is left to do.
   package var active: ChapterState? { reported.nextStep == nil ? following : reported }
 
@@ -83,10 +98,10 @@ package enum NextStep: Equatable, Sendable {
     }
   }
 
-  /// The step to work on, or nil for a problem that's outside every step's functions.
+  /// The step to work on, or nil for a problem that doesn't belong to exactly one step.
   package var id: StepID? {
     switch self {
-    case .repair(let problem): problem.step?.id
+    case .repair(let problem): problem.steps.count == 1 ? problem.steps[0].id : nil
     case .fix(let result), .write(let result): result.nextStepID
     }
   }

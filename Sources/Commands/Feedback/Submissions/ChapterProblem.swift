@@ -116,9 +116,9 @@ package enum ChapterProblem: Error, Hashable, Sendable {
     }
   }
 
-  /// The step whose function holds the first compile error, if there is one.
-  package var step: Step? {
-    if case .doesNotCompile(let errors) = self { errors.first?.step } else { nil }
+  /// The steps that write or revisit the function that holds the first compile error.
+  package var steps: [Step] {
+    if case .doesNotCompile(let errors) = self { errors.first?.steps ?? [] } else { [] }
   }
 
   package func path(in chapter: Chapter) -> String {
@@ -166,8 +166,15 @@ package enum ChapterProblem: Error, Hashable, Sendable {
     case .malformed: action = "make \(path) compile."
     }
     let sentence: String = "Next: \(action.escapingControlCharacters)"
-    guard let step else { return style.advice(sentence, commands: []) }
-    return style.advice("\(sentence) The error is in \(step.heading).", workingOn: step.id)
+    guard let step = steps.first else { return style.advice(sentence, commands: []) }
+    guard steps.count > 1 else {
+      return style.advice("\(sentence) The error is in \(step.heading).", workingOn: step.id)
+    }
+    let numbers: String = steps.map(\.number).joined(conjunction: "and")
+    // Nobody should have to quit `watch` over a typo.
+    return style.advice(
+      "\(sentence) The error is in a function that steps \(numbers) share.",
+      commands: style.watching == nil ? steps.hintsForSharedFunction : [])
   }
 
   private static func isInSubfolder(_ path: String) -> Bool { path.count { $0 == "/" } > 2 }

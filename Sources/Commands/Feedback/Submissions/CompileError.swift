@@ -17,8 +17,8 @@ package struct CompileError: Hashable, Sendable {
   package var fileToFix: String?
   /// What to do next, if it isn't to edit a file until it compiles.
   package var remedy: String?
-  /// The step whose function holds the error, if there is one.
-  package var step: Step?
+  /// The steps that write or revisit the function that holds the error.
+  package var steps: [Step] = []
 
   package init(
     position: SourcePosition, message: String, excerpt: SourceExcerpt? = nil,

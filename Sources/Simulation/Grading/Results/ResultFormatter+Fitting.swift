@@ -7,16 +7,15 @@ extension ResultFormatter {
   /// The history goes first, starting with its oldest events. The step, the start of what happened,
   /// and the expected and actual values stay, even if that doesn't fit.
   ///
-  /// - Parameter pointer: The sentence that says where to find whatever is left out.
+  /// - Parameter pointer: The sentence that says where to find whatever is left out, unless the
+  ///   caller says that itself.
   package static func lines(
-    for failure: StepResult, style: TextStyle, pointer: String, fitting fits: ([String]) -> Bool
+    for failure: StepResult, style: TextStyle, pointer: String?, fitting fits: ([String]) -> Bool
   ) -> [String] {
     let whole: [String] = lines(for: failure, style: style)
     if fits(whole) { return whole }
-    var failure: StepResult = failure
-    failure.violation?.trace = []
-    failure.violation?.diagram = nil
-    let ending: [String] = style.wrapped(pointer, indent: 9).map(style.dim)
+    var failure: StepResult = failure.withoutTrace
+    let ending: [String] = pointer.map { style.wrapped($0, indent: 9).map(style.dim) } ?? []
     let withoutTrace: [String] = lines(for: failure, style: style) + ending
     if fits(withoutTrace) { return withoutTrace }
 
@@ -32,6 +31,23 @@ extension ResultFormatter {
     var essentials = Essentials(of: failure, style: style, ending: ending)
     while !fits(essentials.lines), essentials.shorten() {}
     return essentials.lines
+  }
+
+  /// Returns a failure's step, what happened, the rule, the values and the place.
+  package static func essentials(of failure: StepResult, style: TextStyle) -> [String] {
+    var failure: StepResult = failure
+    failure.violation?.facts = []
+    return Essentials(of: failure, style: style, ending: []).lines
+  }
+}
+
+extension StepResult {
+  /// This result without its table of events or its diagram.
+  package var withoutTrace: StepResult {
+    var result: StepResult = self
+    result.violation?.trace = []
+    result.violation?.diagram = nil
+    return result
   }
 }
 
@@ -65,14 +81,15 @@ private struct Essentials {
   /// Removes the least important part, and returns false if there's nothing left to remove.
   mutating func shorten() -> Bool {
     if shortenValue(longerThan: Self.usualValueLength) { return true }
-    if !rule.isEmpty {
+    // The rule is worth more than the end of a sentence that the values mostly repeat.
+    if summary.count > 1 {
+      summary = withoutLastLine(summary)
+    } else if !rule.isEmpty {
       rule = []
     } else if !ending.isEmpty {
       ending = []
     } else if !place.isEmpty {
       place = []
-    } else if summary.count > 1 {
-      summary = withoutLastLine(summary)
     } else {
       return false
     }

@@ -57,7 +57,7 @@ import Testing
       guard compiles else {
         var error = CompileError(
           position: SourcePosition(file: chapter.statePath, line: 1), message: "error: a typo")
-        error.step = secondRequired
+        error.steps = [secondRequired]
         return .problem(.doesNotCompile([error]))
       }
       return .graded(

@@ -96,8 +96,24 @@ import Testing
     #expect(workbook.exists(HintProvider.progressPath) == text.hasPrefix("1.1"))
   }
 
+  @Test func `a named chapter leads to the first that may be failing`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try workbook.withProducts()
+    for number in [2, 1] {
+      let chapter: Chapter = try workbook.chapter(number)
+      try workbook.write(TestWorkbook.solution(of: chapter), to: chapter.statePath)
+    }
+    for command in ["check 1", "check 2", "check 1"] {
+      #expect(await workbook.run(command, in: context) == 0)
+    }
+    let text: String = workbook.output.text.collapsingWhitespace
+    // Chapter 2 is passed over only once it's known to pass.
+    #expect(text.matches(of: /Continue with Chapters\/(\d+)/).map(\.1) == ["02", "03", "03"])
+  }
+
   @Test(arguments: Curriculum.chapters.map(\.number))
-  func `every line of a step's function belongs to that step`(number: Int) throws {
+  func `every line of a step's function belongs to the steps that work on it`(number: Int) throws {
     let chapter: Chapter = Curriculum.chapters[number - 1]
     let solution = try SolutionSet.current.reference(for: chapter)
     let code = Submission([chapter.statePath: solution.text], chapter: chapter)
@@ -105,8 +121,8 @@ import Testing
     for region in solution.regions {
       for line in [region.body.lowerBound, region.body.upperBound] {
         let position = SourcePosition(file: chapter.statePath, line: line)
-        let step: Step? = code.step(holding: position, context: context)
-        #expect(step?.number == region.step, "\(region.function)")
+        let steps: [Step] = code.steps(holding: position, context: context)
+        #expect(steps.map(\.number) == region.steps, "\(region.function)")
       }
     }
   }

@@ -138,8 +138,8 @@ import Testing
     #expect(await workbook.run("hint 1") == 0)
     #expect(
       workbook.output.text == """
-        Nothing is failing and no required step is left, so there's no hint. To get one anyway, name its
-        step.
+        Nothing is failing and no required step is left in chapter 1, so there's no hint. To get one anyway,
+        name its step.
           swift run workbook check 1   see where the chapter stands
 
         """)

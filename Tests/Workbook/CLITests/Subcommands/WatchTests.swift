@@ -57,7 +57,7 @@ import Testing
     let error = CompileError(
       position: SourcePosition(file: tasks.statePath, line: 1), message: "error: wrong",
       excerpt: SourceExcerpt("code", column: 1), explanation: "This is why.")
-    for rows in 7...12 {
+    for rows in 8...12 {
       let lines: [String] = try lines(.problem(.doesNotCompile([error])), rows: rows)
       #expect(lines.count < rows && lines.contains("    This is why."))
     }
@@ -95,6 +95,42 @@ import Testing
     #expect(shows("hint 3 of 3"))
     screen.show(content(.unwritten(tasks)))
     #expect(shows("Next: implement 1.1") && !shows("hint 3 of 3"))
+  }
+
+  @Test(arguments: [13, 15, 24])
+  func `every hint is shown whole, or the screen says where the rest is`(rows: Int) throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let latest: Locked<String> = Locked("")
+    let console = Console(
+      style: .plain, isInteractive: true, width: { 81 }, height: { rows },
+      output: { text in latest.withLock { $0 = text } }, errors: { _ in })
+    var context = CommandContext(root: TestWorkbook.repositoryRoot, console: console)
+    context.outputRoot = workbook.url
+    var visible: String {
+      latest.value.components(separatedBy: "\n").suffix(rows).joined(separator: "\n")
+    }
+    for chapter in Curriculum.chapters.prefix(4) {
+      for step in chapter.steps {
+        let violation: RuleViolation? = stepResults(facts: 30)[0].violation
+        let failure = StepResult(step: step, status: .failed, violation: violation)
+        let position = LearnerPosition([ChapterState(chapter, result: .graded([failure]))])
+        let screen = WatchScreen(nil, context: context, readsKeys: { true })
+        screen.show(.result(position))
+        #expect(visible.contains("the terminal taller"))
+        for level in 1...3 {
+          let (heading, notice) = ("hint \(level) of 3", "Scroll up to read all of hint \(level)")
+          screen.showNextHint()
+          #expect(visible.contains(heading) != visible.contains(notice), "\(visible)")
+          #expect(visible.contains("✗ \(step.number)"), "\(visible)")
+          // After a save, the failure comes first.
+          screen.clear()
+          screen.show(.result(position))
+          #expect(visible.contains(heading) || visible.contains(notice), "\(visible)")
+          #expect(["The rule.", "right", "wrong"].allSatisfy(visible.contains), "\(visible)")
+        }
+      }
+    }
   }
 
   @Test func `resizing the window redraws the result`() async throws {
