@@ -47,6 +47,7 @@ struct WatchLayout {
   let console: Console
 
   private var readsKeys: Bool { style.watching?.readsKeys == true }
+  private var isShort: Bool { console.height().map { $0 < Self.usualHeight } ?? false }
 
   /// The screen while there's no result yet.
   var linesWithoutResult: [String] { top.lines + scrollNotice(below: top.lines) }
@@ -124,7 +125,7 @@ struct WatchLayout {
     var choices: [(frame: Frame, least: [String])] = [
       (full, whole), (slim, whole), (full, withoutTrace), (slim, withoutTrace),
     ]
-    if top.lines.isEmpty { choices.append((full, essentials)) }
+    if top.lines.isEmpty, !isShort { choices.append((full, essentials)) }
     choices += [slim, Frame(below: note + advice), Frame(below: note)].map { ($0, essentials) }
     return Body(
       whole: spaced(scoreboard), essentials: essentials,
@@ -179,7 +180,7 @@ struct WatchLayout {
   }
 
   private func cutNotice(offering command: WorkbookCommand?) -> [String] {
-    guard let command, let height = console.height(), height >= Self.usualHeight else {
+    guard let command, !isShort else {
       return dimmed("… Make the terminal taller to see the rest.")
     }
     return dimmed(

@@ -43,6 +43,8 @@ package struct LearnerPosition: Sendable {
   package init(graded: [ChapterState], among all: () throws -> [ChapterState]) rethrows {
     self.init(graded)
     guard reported.isFinished, !reported.isSelection else { return }
+    // An unfinished earlier chapter that was asked about may be why the run fails.
+    if let following, following.number < reported.number { return }
     // A few steps that pass say nothing about the rest of their chapter.
     let known: [ChapterState] = graded.filter { !($0.isSelection && $0.isFinished) }
     let others: [ChapterState] = try all().filter { !known.map(\.number).contains($0.number) }
