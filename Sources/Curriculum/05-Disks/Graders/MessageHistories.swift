@@ -240,7 +240,8 @@ extension RandomHistory.Property {
     "A server doesn't reply until the state that its reply depends on is durable, even if the "
       + "request is a duplicate.", section: "Figure 2", ids: ["5.7.reply"], in: "handleRequest")
   fileprivate static let handlersReply: Self = Self(
-    "A server must send the reply that its handler returned for the request.",
+    "Requests reach their handlers in the order in which they arrive, and each gets the reply that "
+      + "its handler returned.",
     section: "§5.1, §5.2",
     ids: ["5.7.same-reply"], in: "handleRequest")
   fileprivate static let durableCandidacy: Self = Self(

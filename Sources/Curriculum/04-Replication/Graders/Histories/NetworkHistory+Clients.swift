@@ -52,12 +52,15 @@ extension NetworkHistory {
     var commands = (0..<count).map { _ in clients.makeCommand(isAlone: count == 1, using: &rng) }
     var property: RandomHistory.Property =
       count > 1 || !clients.pending.isEmpty ? .ownAnswer : .answers
+    var isUnusual: Bool = false
     if count == 1, kind != .calm, let last = clients.lastCommand, rng.oneIn(4) {
       (commands, property) = ([last], .sameCommand)
+      isUnusual = true
     } else if count == 1, kind != .calm, rng.oneIn(5) {
       (commands, property) = (
         [rng.pick("", "", "no-op", "put a", "get a b", "put %zz 1")], .anyCommand
       )
+      isUnusual = true
     }
     if harness.peers.isEmpty { property = .singleServer }
     if kind == .large { property = .manyClients }
@@ -85,14 +88,18 @@ extension NetworkHistory {
       history.simulation.spawn { [harness] in await harness.deliver(request) }
     }
     await observe()
-    try register(newClients, before: before, oldLog: oldLog)
+    // Only ordinary commands can show whether S1 holds back this command, or every one.
+    if isUnusual, isLeader, log.lastIndex == oldLog.lastIndex, newClients[0].outcome.value == nil {
+      try await submit(count: 2, using: &rng)
+    }
+    try register(newClients, before: before, oldLog: oldLog, areUnusual: isUnusual)
     try await checkClients()
   }
 
   /// Finds each new client's entry, or verifies that the client was turned away.
-  private func register(_ newClients: [SubmittedCommands.Client], before: ServerReport, oldLog: Log)
-    throws
-  {
+  private func register(
+    _ newClients: [SubmittedCommands.Client], before: ServerReport, oldLog: Log, areUnusual: Bool
+  ) throws {
     let added = zip(log.suffix(from: oldLog.lastIndex.next), oldLog.lastIndex.next.number...)
     let indexes = Dictionary(added.map { ($0.command, LogIndex($1)) }) { $1 }
     for var client in newClients {
@@ -111,8 +118,10 @@ extension NetworkHistory {
         clients.pending.append(client)
         clients.claims[index] = client.term
       } else if isLeader {
+        let isHeldBack: Bool =
+          outcome == nil && !clients.pending.isEmpty && !areUnusual && kind != .large
         try history.expect(
-          false, client.property,
+          false, isHeldBack ? .appendsAtOnce : client.property,
           "S1 is the leader, but didn't append a client's command.",
           [Fact("outcome", outcome.description)],
           expected: "a new entry with \(client.command.quoted)",
