@@ -96,11 +96,14 @@ extension SnapshotsChecks {
             await harness.persistentState, await harness.server.makeAppendEntries(for: 2)
           )
           harness.simulation.spawn { try? await harness.server.persist() }
-          for _ in 1...500 where await harness.server.report.commitIndex == 6 {
+          let deadline: Duration = harness.simulation.now + .seconds(1)
+          while await harness.server.report.commitIndex == 6, harness.simulation.now < deadline {
             await harness.wait(until: harness.simulation.now + .microseconds(100))
             await harness.server.receive(
               AppendEntries.Reply(term: request.term, success: true), from: 2, to: request)
           }
+          let didCommit: Bool = await harness.server.report.commitIndex > 6
+          guard Situation.isReached("S1 commits its entry", if: didCommit) else { return }
           let isSaved = await harness.isDurable(state)
           try check.expect(
             isSaved,
