@@ -26,10 +26,15 @@ extension ReadsChecks {
           await harness.run(for: .milliseconds(1))
         }
         await harness.run(for: .milliseconds(120))
+        let promptCount: Int = probes.count { $0.result == true }
+        // Calls that take turns need a round each, which is slow but correct.
+        for _ in probes where probes.contains(where: { $0.result == nil }) {
+          await harness.run(for: .milliseconds(100))
+        }
         let confirmedCount = probes.count { $0.result == true }
         try check.expect(
           confirmedCount == 200,
-          "Some leadership checks still hadn't succeeded 120 ms after the last check started.",
+          "Some leadership checks never succeeded, although both peers kept replying.",
           [Fact("history", "two calls per millisecond for 100 ms; peers reply in 20 ms")],
           expected: "200 confirmed", actual: "\(confirmedCount) confirmed")
         // A server that doesn't batch is still correct, so report the step as not implemented.
@@ -37,6 +42,11 @@ extension ReadsChecks {
         if heartbeats > 30 {
           throw IncompleteStep(
             "For 200 reads in 100 ms, S1 sent S2 \(heartbeats) heartbeats. This step allows 30.")
+        }
+        if promptCount < probes.count {
+          throw IncompleteStep(
+            "Of 200 reads, \(probes.count - promptCount) were still waiting 120 ms after the last "
+              + "one began, so they didn't all share the next round.")
         }
         if !startsRoundImmediately {
           throw IncompleteStep(

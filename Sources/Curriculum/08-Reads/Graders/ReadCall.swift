@@ -43,6 +43,8 @@ final class ReadCall: @unchecked Sendable {
   var mayFail: Bool = false
   /// Whether the call began behind another call or round, so that it may wait for a later batch.
   var isQueued: Bool = false
+  /// Whether another call was pending when this one began, so that it may wait for its turn.
+  var hasPredecessor: Bool = false
   /// Whether a rejection or an out-of-order reply has arrived during the call.
   var hasUnusualReply: Bool = false
   /// Whether another call, or a steady stream of writes, began during the call.
@@ -64,6 +66,11 @@ final class ReadCall: @unchecked Sendable {
   }
 
   var isFollowerRead: Bool { if case .followerRead = kind { true } else { false } }
+
+  /// Whether the call may wait for earlier ones before it does anything.
+  ///
+  /// A leadership check may not, since step 8.3 says when it returns.
+  var mayTakeTurns: Bool { if case .confirmLeadership = kind { false } else { hasPredecessor } }
 
   var succeeded: Bool {
     switch result {

@@ -14,6 +14,7 @@ extension ReadHistory {
       drawCall(), report: report, start: (now, round, network.sentCount, stores.count - 1))
     callCount += 1
     (call.number, call.isUnrecorded) = (callCount, isQuiet)
+    call.hasPredecessor = !calls.isEmpty
     call.isQueued = !calls.isEmpty || confirmedRound < round
     for other in calls { other.hasCompetition = true }
     for rpc in acknowledged.values { call.note(rpc.reply, to: rpc, lease: lease) }
@@ -21,7 +22,6 @@ extension ReadHistory {
       // The sender was in its term after its own read began. A stale request may be rejected.
       if request.term == report.currentTerm { call.witnesses.insert(request.followerID) }
       call.mayFail = request.term != report.currentTerm
-      highestTerm = max(highestTerm, request.term)
       for other in calls { other.precedesRequest = true }
       record(
         "\(request.followerID)'s ReadIndex request for term \(request.term) reaches S1 "
@@ -104,8 +104,8 @@ extension ReadHistory {
         "succeeded without a read index that S1 requested after the call.", expected: "refused")
     } else {
       try expect(
-        call.report.role == .leader, .leaderOnly, call, "succeeded, although S1 wasn't the leader.",
-        expected: "failure")
+        call.report.role == .leader || call.mayTakeTurns && before.role == .leader, .leaderOnly,
+        call, "succeeded, although S1 wasn't the leader.", expected: "failure")
     }
     let isConfirmed = quorum.isReached(by: call.witnesses.count + 1)
     var needsSameTerm = !isConfirmed
@@ -182,6 +182,8 @@ extension ReadHistory {
   func expectReasonToWait(for call: ReadCall) throws {
     // A solution may send requests of its own for a call, and wait for their outcomes.
     guard network.inFlight.allSatisfy({ $0.round != nil }) else { return }
+    // The earlier call has to have a reason of its own.
+    if call.mayTakeTurns, call !== calls.first { return }
     switch call.kind {
     case .followerRead where !isLeader:
       let indexes = call.indexes.filter { $0.term == report.currentTerm }

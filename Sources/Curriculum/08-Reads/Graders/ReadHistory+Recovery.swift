@@ -86,28 +86,40 @@ extension ReadHistory {
     isQuiet = true
     var isRoundPostponed = false
     // A leader may need one round trip per entry to find where a peer's log diverges.
-    for _ in 0..<(log.lastIndex.number + 10) * (lag + 1)
-    where isLeader && newest.isOrFollows(calls.first) {
+    let maxRounds: Int = (log.lastIndex.number + 10) * (lag + 1)
+    let initialCount: Int = calls.count
+    // Calls may take turns, so the limit applies to each one from when it becomes the oldest.
+    var roundsWaited: Int = 0
+    while isLeader, let oldest = calls.first, newest.isOrFollows(oldest), roundsWaited < maxRounds {
       if !isRoundPostponed { try await sendRound() }
       if isBusy {
-        write()
-        try await runTasks()
-        let sentCount = network.sentCount
-        try await startCall()
-        // Reads arrive more often than the timer fires, so restarting it keeps it from firing.
-        isRoundPostponed =
-          heartbeatEffect == .restarted && network.sentCount == sentCount && !peers.isEmpty
-        if network.sentCount > sentCount, isLeader {
-          // A call's own requests replicate the last write, so it takes another to keep S1 busy.
-          write()
-          try await runTasks()
-        }
+        // A server that takes turns can't keep up, so let its queue grow only while it's stuck.
+        isRoundPostponed = try await addLoad(withRead: calls.count <= initialCount + roundsWaited)
       }
       try await deliverRequests(to: reachable, lag: lag)
+      roundsWaited = calls.first === oldest ? roundsWaited + 1 : 0
     }
     if isLeader, let call = calls.first, newest.isOrFollows(call) {
       try expectFinished(call, nil, "a quorum kept acknowledging S1's heartbeats")
     }
+  }
+
+  /// Sends the leader a write and perhaps a read, and returns whether that postpones a round.
+  private func addLoad(withRead: Bool) async throws -> Bool {
+    write()
+    try await runTasks()
+    guard withRead else { return false }
+    let sentCount = network.sentCount
+    try await startCall()
+    // Reads arrive more often than the timer fires, so restarting it keeps it from firing.
+    let isPostponed: Bool =
+      heartbeatEffect == .restarted && network.sentCount == sentCount && !peers.isEmpty
+    if network.sentCount > sentCount, isLeader {
+      // A call's own requests replicate the last write, so it takes another to keep S1 busy.
+      write()
+      try await runTasks()
+    }
+    return isPostponed
   }
 
   /// Delivers the requests that are at least `lag` rounds old in any order, and drops any that are
@@ -144,7 +156,8 @@ extension ReadHistory {
       }
       try await deliverRequests(to: isIsolated ? [] : peers[...])
     }
-    for call in calls where !isLeader && (isBusy ? isFollowing : call.indexes.isEmpty) {
+    // Any later call may be waiting behind the oldest.
+    if let call = calls.first, !isLeader, isBusy ? isFollowing : call.indexes.isEmpty {
       try expectFinished(
         call, isBusy ? .noStarvation : .followerFinishes,
         isBusy ? "S1 kept receiving the leader's entries" : "S1 can't get a read index")

@@ -22,6 +22,11 @@ extension ReadHistory {
 
   /// Checks S1's term once its tasks have run, since they may read replies in any order.
   func expectAdoptedTerms(before: ServerReport) throws {
+    // A request that's waiting behind another call is as good as still in the network.
+    let oldest: ReadCall? = calls.first { $0.result == nil }
+    for call in calls where call.result != nil || call === oldest {
+      if case .readIndex(let request) = call.kind { highestTerm = max(highestTerm, request.term) }
+    }
     try history.expect(
       report.currentTerm >= highestTerm, .adoptsTerm, "S1 ignored a higher term in a message.",
       expected: "term \(highestTerm)", actual: "term \(report.currentTerm)")

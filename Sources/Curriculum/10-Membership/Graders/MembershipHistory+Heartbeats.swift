@@ -118,6 +118,8 @@ extension MembershipHistory {
     history.record(
       "a client reads, and S1 sends heartbeats; replies: "
         + (replies.isEmpty ? "none" : replies.joined(separator: ", ")))
+    reads.removeAll { $0[1] != nil }
+    reads.append(outcome)
     harness.simulation.spawn { [server] in outcome[1] = await server.serve("get x") }
     await harness.wait(for: .microseconds(1))
     await startRound(delays)
@@ -129,6 +131,10 @@ extension MembershipHistory {
     }
     let (meanwhile, voters) = (latest, [1] + delays.keys)
     try await finishRounds(after: count)
+    // Reads may take turns, and then each of the earlier ones needs a round of its own.
+    for _ in reads.dropLast() where outcome[1] == nil && isLeader && latest.isQuorum(voters) {
+      try await sendHeartbeats(delays, mayReject: false)
+    }
     guard isLeader else { return }
     if latest.isQuorum([1]) { try await sendHeartbeats([:], mayReject: false) }
     let isAnswered = if case .applied = outcome[1] { true } else { false }

@@ -44,15 +44,20 @@ private struct Overlap {
   let firstTerm: Term
   let secondTerm: Term
   let firstConfiguration: Configuration
-  /// Whether the second call sent any requests.
-  let didAskAgain: Bool
+  /// Whether the second call sent requests without waiting for the first.
+  let didAskAtOnce: Bool
+  /// The peers that S1 has asked since the second call began, by the term in which it asked.
+  let asked: [Term: Set<ServerID>]
   /// What the second call of `requestPreVotes` returned, if the history called it directly.
   let result: Bool?
 
   var facts: [Fact] {
-    [
+    let grants: Set<ServerID> = second.peers(answering: .grant)
+    let outcome: String =
+      asked[secondTerm] == nil ? "sent no requests in that term" : "granted by \(grants.listed)"
+    return [
       Fact("call 1", "in term \(firstTerm), granted by \(first.peers(answering: .grant).listed)"),
-      Fact("call 2", "in term \(secondTerm), granted by \(second.peers(answering: .grant).listed)"),
+      Fact("call 2", "in term \(secondTerm), \(outcome)"),
     ]
   }
 }
@@ -84,12 +89,18 @@ extension MembershipHistory {
     let secondTerm: Term = report.currentTerm
     let sentCount: Int = harness.network.sentRPCs.count
     let result: SharedVariable<Bool?> = await start(second, number: 2, isTimeout: isTimeout)
-    let didAskAgain: Bool = harness.network.sentRPCs.count > sentCount
-    await harness.wait(for: .seconds(1))
+    let didAskAtOnce: Bool = harness.network.sentRPCs.count > sentCount
+    // That's long enough for the calls to take turns, even if each one waits out an election.
+    await harness.wait(for: .seconds(3))
     report = await server.report
+    var asked: [Term: Set<ServerID>] = [:]
+    for rpc in harness.network.sentRPCs.dropFirst(sentCount) where rpc.message.base is PreVote {
+      asked[rpc.message.term, default: []].insert(rpc.peer)
+    }
     let overlap = Overlap(
       first: first, second: second, firstTerm: firstTerm, secondTerm: secondTerm,
-      firstConfiguration: firstConfiguration, didAskAgain: didAskAgain, result: result.value)
+      firstConfiguration: firstConfiguration, didAskAtOnce: didAskAtOnce, asked: asked,
+      result: result.value)
     if isTimeout { try checkElection(after: overlap) } else { try await checkResult(of: overlap) }
   }
 
@@ -135,9 +146,9 @@ extension MembershipHistory {
   private func checkResult(of overlap: Overlap) async throws {
     let wins: Bool = latest.isQuorum(overlap.second.peers(answering: .grant).union([1]))
     guard overlap.result != wins else { return }
-    if overlap.didAskAgain, await keepsPreVotesApart() { return }
+    if overlap.didAskAtOnce, await keepsPreVotesApart() { return }
     let problem: String =
-      if !overlap.didAskAgain {
+      if overlap.asked.isEmpty {
         "sent no requests of its own"
       } else if wins {
         "should have succeeded, because a quorum granted its own requests"
@@ -151,8 +162,8 @@ extension MembershipHistory {
       actual: overlap.result.map { "call 2 returned \($0)" } ?? "still waiting")
   }
 
-  /// Returns whether a second timeout skips its pre-vote or cancels the first, so that
-  /// `requestPreVotes` never has two calls in flight in a real server.
+  /// Returns whether a second timeout skips its pre-vote, waits for the first or cancels it, so
+  /// that `requestPreVotes` never has two calls in flight in a real server.
   private func keepsPreVotesApart() async -> Bool {
     let other = ServerHarness<State>(
       history.simulation, servers: 3, folder: SimulatedFolder(simulation: history.simulation)
@@ -175,25 +186,37 @@ extension MembershipHistory {
     let isFirstValid: Bool =
       overlap.firstTerm == overlap.secondTerm
       && (latest.isQuorum(firstGrants) || overlap.firstConfiguration.isQuorum(firstGrants))
-    let mustStart: Bool = overlap.didAskAgain && latest.isQuorum(secondGrants.union([1]))
-    let didStart: Bool = report.currentTerm > overlap.secondTerm
-    let starts: Bool = mustStart || isFirstValid && didStart
+    // The second call may have waited for the first, so what counts is whether it asked at all.
+    func winsPreVote(in term: Term) -> Bool {
+      guard let asked = overlap.asked[term] else { return false }
+      return latest.isQuorum(secondGrants.intersection(asked).union([1]))
+    }
+    // A retry by the first call goes only to some of the peers.
+    let didAsk: Bool = overlap.didAskAtOnce || overlap.asked[overlap.secondTerm] == Set(peers)
+    let mustStart: Bool = didAsk && latest.isQuorum(secondGrants.union([1]))
+    let mayStart: Bool = isFirstValid || winsPreVote(in: overlap.secondTerm)
+    let starts: Bool = mustStart || mayStart && report.currentTerm > overlap.secondTerm
+    var term: Term = starts ? overlap.secondTerm.next : overlap.secondTerm
+    // If its turn came after the first call's election, it's like a timeout during that election.
+    let asksAsCandidate: Bool = starts && !overlap.didAskAtOnce && overlap.asked[term] != nil
+    if asksAsCandidate, winsPreVote(in: term), report.currentTerm > term { term = term.next }
 
     var problem: String = "S1 should have started exactly one election"
     if !starts {
-      problem =
-        overlap.firstTerm == overlap.secondTerm
-        ? "S1 started an election, although neither call had a quorum"
-        : "S1 started an election, although call 1 was from an old term and call 2 had no quorum"
+      let reason: String =
+        if overlap.firstTerm == overlap.secondTerm {
+          "neither call had a quorum"
+        } else {
+          "call 1 was from an old term and call 2 had no quorum"
+        }
+      problem = "S1 started an election, although \(reason)"
     }
     let summary: String = "Call 2 of `electionTimeoutElapsed()` began while call 1 was waiting."
     try history.expect(
       .overlappingTimeouts, "\(summary) \(problem).", [facts[0]] + overlap.facts,
-      equal: ComparedValue(
-        "currentTerm", expected: starts ? overlap.secondTerm.next : overlap.secondTerm,
-        actual: report.currentTerm))
+      equal: ComparedValue("currentTerm", expected: term, actual: report.currentTerm))
     try history.expect(
-      !starts || report.role == .candidate, .overlappingTimeouts,
+      !starts || asksAsCandidate || report.role == .candidate, .overlappingTimeouts,
       "\(summary) One of them started an election, which the other then undid.", overlap.facts,
       expected: "candidate", actual: report.role.rawValue)
     try expectRunningTimer()

@@ -107,7 +107,11 @@ extension MembershipHistory {
     }
     // A new configuration can decide the result, and later replies may then be ignored.
     let isDecided: Bool = latest.isQuorum([1]) || !latest.isQuorum([1] + asked)
-    let didIgnoreReply: Bool = isDecided && report.currentTerm == expected.currentTerm
+    // A timeout may abandon a stale pre-vote, and a canceled request has no reply.
+    let isAbandoned: Bool =
+      interruption != nil && (isTimeout || didCancelRequest(to: poll.ahead?.peer, after: count))
+    let didIgnoreReply: Bool =
+      (isDecided || isAbandoned) && report.currentTerm == expected.currentTerm
     if let term = poll.ahead?.term, term > expected.currentTerm, !didIgnoreReply {
       try history.expect(
         !isTimeout ? .higherTerm : poll.winTime == nil ? .stays : .abandons,
@@ -126,6 +130,12 @@ extension MembershipHistory {
       try expectState(before, .preVoteQuorum, "Running a pre-vote changed S1's state.")
     }
     try await save()
+  }
+
+  private func didCancelRequest(to peer: ServerID?, after count: Int) -> Bool {
+    harness.network.sentRPCs.dropFirst(count).contains {
+      $0.peer == peer && $0.cancellationTime != nil
+    }
   }
 
   /// Makes the pre-vote in flight out of date, or doesn't and returns nil.

@@ -77,6 +77,8 @@ final class MembershipHistory<State: MembershipContract>: @unchecked Sendable {
   var contact: (leader: ServerID, term: Term, time: Duration?)?
   var candidacy: RequestVote?
   var leadership: MembershipLeaderModel = MembershipLeaderModel()
+  /// The outcomes of the reads that may still be waiting, oldest first.
+  var reads: [TaskResults<Contracts.Outcome>] = []
   /// How many more times an event may add over a thousand entries.
   var longBursts: Int
 
