@@ -71,6 +71,13 @@ package struct CommandDispatcher {
       } catch let required as ExecutableRequired {
         let executable: URL = try await ProgramBuilder(context).executable(required)
         try CurrentProcess.exec(executable, arguments.words)
+      } catch let error as WorkbookError {
+        // An edit that leaves a solution's steps unreadable stops a command before its report.
+        let unreadable: [Chapter] = context.chapters.filter {
+          (try? context.solution(of: $0)) == nil
+        }
+        await context.warnAboutSolutions(of: unreadable)
+        throw error
       }
     } catch let error as UsageError {
       let help: String = console.style.line("help \(topic)")

@@ -49,6 +49,8 @@ import Testing
     try workbook.write(original, to: workbook.chapter(1).statePath)
     #expect(await !report(of: "check 1.1").text.contains("was edited"))
 
+    // After this edit, `diff` can't even find the solution's steps.
+    try workbook.write(original.replacing("readSequentially", with: "readAll"), to: path)
     let advice: String = await report(of: "diff 1").text
     let command = try #require(advice.firstMatch(of: /To restore it, run `(.+?)`/)).1
     try await shell(String(command), in: workbook)
