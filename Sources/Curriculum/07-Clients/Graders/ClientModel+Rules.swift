@@ -87,9 +87,14 @@ extension ClientModel {
     {
       retryProperty = property
     }
+    var summary: String = "The result of \(call.name) doesn't match what the servers sent."
+    if call.response == nil {
+      summary += " No server had answered its own request"
+      summary += call.overlapping.isEmpty ? "." : ", so the result may be another call's."
+    }
     try history.expect(
-      result == expected, call.response == nil ? retryProperty : resultProperty,
-      "The result of \(call.name) doesn't match what the servers sent.", facts(about: call),
+      result == expected, call.response == nil ? retryProperty : resultProperty, summary,
+      facts(about: call),
       expected: expected?.shortDescription ?? "nil", actual: result?.shortDescription ?? "nil")
     let isExcused =
       numbersCommands && call.command.map { expiredSessions.contains($0.clientID) } ?? hasSetback
