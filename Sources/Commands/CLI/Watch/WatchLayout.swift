@@ -96,17 +96,19 @@ struct WatchLayout {
       return top.lines + whole + footer
     }
     let ending: [String] = cutNotice(offering: body.command) + footer
+    var lines: [String]
     if top.isNew || top.lines.isEmpty || fits(top.lines + body.essentials + ending) {
-      var lines: [String] = body.shortened { fits(top.lines + $0 + ending) }
+      lines = body.shortened { fits(top.lines + $0 + ending) }
       if top.isNew, !fits(top.lines + lines + ending) { lines = body.headline }
-      if fits(top.lines + lines + ending) { return top.lines + lines + ending }
-      return top.lines + lines + scrollNotice + footer
+    } else {
+      // The hint scrolls, but as little as possible.
+      lines = body.shortened {
+        $0.count <= body.essentials.count && fits($0 + scrollNotice + footer)
+      }
     }
-    // As much of the hint as possible stays visible.
-    let lines: [String] = body.shortened { lines in
-      lines.count <= body.essentials.count && fits(lines + scrollNotice + footer)
-    }
-    return top.lines + lines + scrollNotice + footer
+    let notices: [[String]] = [cutNotice(offering: body.command), cutNotice(offering: nil)]
+    let notice: [String] = notices.first { fits(top.lines + lines + $0 + footer) } ?? scrollNotice
+    return top.lines + lines + notice + footer
   }
 
   // MARK: - Results
