@@ -174,7 +174,8 @@ package struct ClusterSession: Sendable {
 
   private func run(_ operation: KeyValue.Operation) async throws -> String {
     let index = (cluster.leader?.server ?? cluster.runningServers.first ?? 1) - 1
-    return try await describeResponse { [ports = cluster.clientPorts] in
+    let isRead: Bool = operation == .get(key: operation.key)
+    return try await describeResponse(isRead: isRead) { [ports = cluster.clientPorts] in
       StoreClient(ports: ports, firstServerIndex: index).run(operation, timeout: Self.storeTimeout)
     }
   }
@@ -185,14 +186,14 @@ package struct ClusterSession: Sendable {
       throw WorkbookError("Use `add` and `remove` to change the configuration.")
     }
     let index = try await leader().server - 1
-    return try await describeResponse { [ports = cluster.clientPorts] in
+    return try await describeResponse(isRead: false) { [ports = cluster.clientPorts] in
       StoreClient(ports: ports, firstServerIndex: index).submit(command, timeout: Self.storeTimeout)
     }
   }
 
-  private func describeResponse(to request: @escaping @Sendable () -> StoreClient.Response)
-    async throws -> String
-  {
+  private func describeResponse(
+    isRead: Bool, to request: @escaping @Sendable () -> StoreClient.Response
+  ) async throws -> String {
     // The client blocks while it waits for a leader, so give each request its own thread.
     let response: StoreClient.Response = await withCheckedContinuation { continuation in
       Thread { continuation.resume(returning: request()) }.start()
@@ -208,6 +209,8 @@ package struct ClusterSession: Sendable {
     case .retryable(let reason):
       throw WorkbookError("No server accepted the command, so it had no effect. \(reason)")
     case .rejected(let reason), .mismatched(let reason): throw WorkbookError(reason)
+    case .unknown(let reason) where isRead:
+      throw WorkbookError("The read got no answer. \(reason) Use `status` to see the servers.")
     case .unknown(let reason):
       throw WorkbookError("The outcome is unknown; use `get` to check. \(reason)")
     }
