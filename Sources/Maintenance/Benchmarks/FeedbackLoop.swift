@@ -7,7 +7,7 @@ internal import SwiftSource
 
 /// Times the workbook's commands in a fresh clone and compares them with a baseline.
 ///
-/// Each target is 1.4 times the median of three runs, so noise passes and a doubling fails.
+/// Most targets are 1.4 times the median of three runs, so noise passes and a doubling fails.
 struct FeedbackLoop {
   /// The grader that's edited before `certify 4.5` is timed.
   static let graderPath =
@@ -56,7 +56,7 @@ struct FeedbackLoop {
       Metric("baseline: `\(Self.baselineCommand)`", .seconds(baseline, digits: 3), table: "Task"),
       Metric(
         "clone to first result", .ratio(coldStart / baseline, to: "baseline", digits: 0),
-        .seconds(coldStart), table: "Task"),
+        .seconds(coldStart), target: .atMost(493), table: "Task"),
       Metric(
         "first `CHAPTER=3 swift test`",
         .ratio(firstTest / coldStart, to: "first result", digits: 2), .seconds(firstTest),
