@@ -29,6 +29,9 @@ package final class ClientPort: @unchecked Sendable {
   private var clients: [ObjectIdentifier: any AcceptedClient] = [:]
   private var lastRedisClientID = 0
 
+  /// Called when one of a Redis client's commands is held.
+  var onHold: ((RedisClient) -> Void)?
+
   var clientCount: Int { clients.count }
 
   package init(
@@ -38,7 +41,7 @@ package final class ClientPort: @unchecked Sendable {
     self.listener = listener
     self.limits = limits
     redisHandler = redis
-    limiter = AdmissionLimiter(maxCount: limits.maxCommandsInFlight)
+    limiter = AdmissionLimiter(limits)
     self.handler = handler
   }
 
@@ -64,6 +67,7 @@ package final class ClientPort: @unchecked Sendable {
         client?.onEnd?()
         lastRedisClientID += 1
         let client = RedisClient(connection, id: lastRedisClientID, limits, limiter, redisHandler)
+        client.onHold = onHold
         add(client)
         bytes.withUnsafeBytes { client.read($0) }
       }

@@ -9,6 +9,7 @@ extension RaftNode {
 
   func handle(_ request: HTTPRequest, then respond: @escaping Responder) {
     do throws(HTTPResponse) {
+      try checkHost(of: request)
       try checkOrigin(of: request)
       if request.path == "/status" {
         try handleStatus(request, respond)
@@ -40,11 +41,24 @@ extension RaftNode {
       throw .error(.badRequest, "A command must be text in UTF-8.")
     }
     pendingCommandCount += 1
-    host.submit(Command(text), bypassingLog: false) { [self] outcome in
+    host.submit(Command(text), bypassingLog: false, behind: nil) { [self] outcome in
       pendingCommandCount -= 1
       let json = String(decoding: (try? JSONEncoder().encode(outcome)) ?? Data(), as: UTF8.self)
       respond(HTTPResponse(.ok, .text(json, type: "application/json")))
     }
+  }
+
+  /// Rejects a request for any name but this server's.
+  ///
+  /// A website can point its own name at this machine (DNS rebinding), and a browser then sends no
+  /// `Origin`. That takes a name, so a server that's open to other machines accepts any IP address.
+  private func checkHost(of request: HTTPRequest) throws(HTTPResponse) {
+    guard let host = request.headers["host"] else { return }
+    if let address = Self.address(host: host) {
+      if address.isLoopback || (settings.allowsRemoteAccess && address.isNumeric) { return }
+      if settings.ownHosts.contains(address.host) { return }
+    }
+    throw .error(.forbidden, "Use localhost, 127.0.0.1, or this server's own name.")
   }
 
   /// Rejects requests from websites that happen to be open in a local browser.
@@ -56,7 +70,9 @@ extension RaftNode {
   }
 
   /// Returns whether a host, with or without a port, is a loopback address.
-  static func isLoopback(host: String) -> Bool {
-    (SocketAddress(host) ?? SocketAddress(host + ":80"))?.isLoopback ?? false
+  static func isLoopback(host: String) -> Bool { address(host: host)?.isLoopback ?? false }
+
+  private static func address(host: String) -> SocketAddress? {
+    SocketAddress(host.lowercased()) ?? SocketAddress(host.lowercased() + ":80")
   }
 }

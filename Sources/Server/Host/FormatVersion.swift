@@ -1,7 +1,4 @@
-/// The version of a server's write-ahead log and of its peer protocol.
-///
-/// The two change together, because both carry log entries, and servers that interpret an entry
-/// differently must never share it. All versions have the same layout.
+/// The version of a server's write-ahead log. All versions have the same layout.
 enum FormatVersion: Int, CaseIterable, Sendable {
   case original = 3
   /// Chapter 7's `sessions v2` entry changes which client IDs are assigned after it. Release 0.8
@@ -10,6 +7,15 @@ enum FormatVersion: Int, CaseIterable, Sendable {
 
   /// Creates the version that a chapter's servers write.
   init(chapter: Int) { self = chapter == 7 ? .sessionMarker : .original }
+
+  /// The version of the peer protocol. It changes with the log's, because servers that interpret an
+  /// entry differently must never share it. Protocols 3 and 4 had no `FolderIDs`.
+  var protocolVersion: Int {
+    switch self {
+    case .original: 5
+    case .sessionMarker: 6
+    }
+  }
 
   /// The versions of the logs that a server of this version can open.
   var readableVersions: [FormatVersion] { Self.allCases.filter { $0.rawValue <= rawValue } }

@@ -9,6 +9,7 @@ package final class HostEnvironment: Sendable {
   let limits: NodeLimits
   let loop: EventLoop
   let storage: NodeStorage
+  let registry: FolderRegistry
   let keyComparison: KeyComparison
   let formatVersion: FormatVersion
   let outbox: Outbox
@@ -35,9 +36,14 @@ package final class HostEnvironment: Sendable {
     (self.settings, self.loop, self.log) = (settings, loop, log)
     self.limits = limits.allowing(electionTimeout: settings.electionTimeout.upperBound)
     formatVersion = FormatVersion(chapter: chapter)
+    var rng: any RandomNumberGenerator & Sendable = rng
+    do { registry = try FolderRegistry(settings, newID: rng.next(), onFailure: onFailure) } catch {
+      throw StorageError(error)
+    }
     keyComparison = try KeyComparison.load(for: settings)
     storage = try NodeStorage.open(
       settings, chapter, managesOwnFiles: managesOwnFiles, onRepair: log, onFailure: onFailure)
+    do { try registry.claimFolder() } catch { throw StorageError(error) }
     tracer = try NodeTracer(settings, chapter: chapter, log: log)
     outbox = Outbox(loop, storage, tracer, onFailure: onFailure)
     traffic = TrafficRecorder(

@@ -70,6 +70,21 @@ final class HostTimer: RestartableTimer {
     onExpiry(self, generation)
   }
 
+  /// Makes a running timer expire in a millisecond, which leaves time to handle a reply first.
+  func hurry() {
+    let delay: Int64 = 1_000_000
+    let due: Int64 = MonotonicClock.nanoseconds + delay
+    let isHurried: Bool = state.withLock { state in
+      guard let deadline = state.deadline, deadline > due else { return false }
+      state.deadline = due
+      state.nextCheck = due
+      return true
+    }
+    guard isHurried else { return }
+    environment.tracer?.recordTimer(.timerSet, kind, dueIn: delay)
+    scheduleCheck(at: due)
+  }
+
   /// Expires the timer without calling `onExpiry`, and returns whether it was running.
   func expireEarly() -> Bool {
     let wasRunning = state.withLock { state in

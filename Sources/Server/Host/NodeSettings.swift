@@ -51,6 +51,12 @@ public struct NodeSettings: Sendable {
     servers[id]?.client ?? (id == self.id ? clientListenAddress : nil)
   }
 
+  /// The names and IP addresses that this server has been given, in lowercase.
+  var ownHosts: [String] {
+    let addresses: [SocketAddress?] = [clientListenAddress, servers[id]?.peer, servers[id]?.client]
+    return addresses.compactMap { $0?.host.lowercased() }
+  }
+
   var peers: [ServerID] { servers.keys.filter { $0 != id }.sorted() }
 
   /// Returns where a peer's folder would be if it's beside this one and named alike.
@@ -103,8 +109,10 @@ package struct NodeLimits: Sendable {
   var isolatedResponseTimeout: Int64 = 1_400_000_000
   /// How long a peer must be disconnected or silent to count as unreachable.
   var unreachableTimeout: Int64 = 1_000_000_000
-  /// How long a rejected command waits for a new leader.
+  /// How long a held command waits for a new leader.
   var leaderWaitTimeout: Int64 = 1_500_000_000
+  /// How long a client must be silent for its next command to count as a new pipeline.
+  var pipelineGap: Int64 = 300_000_000
   /// The rate limit for blind redirects, which point to a server that might not know the leader.
   var maxBlindRedirectsPerSecond = 100
   /// The time limit for a client to finish sending a request.
@@ -117,6 +125,10 @@ package struct NodeLimits: Sendable {
   var maxPipelineDepth = 256
   /// The maximum number of in-flight commands across all clients.
   var maxCommandsInFlight = 2_048
+  /// The maximum size of all the commands that have been read ahead of their turn.
+  var maxBufferedBytes: Int = 64 << 20
+  /// How long a client can go without reading before commands past that limit are dropped.
+  var readerPatience: Int64 = 1_000_000_000
   package var maxBodySize = HTTPParser.maxBodySize
 
   package init() {}

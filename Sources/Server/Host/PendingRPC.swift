@@ -52,6 +52,8 @@ struct PeerNetwork: Network {
   let dispatch: @Sendable (PendingRPC) async -> Void
   /// Called just before `send` returns the reply or throws.
   let onEnd: @Sendable () -> Void
+  /// Called with the peer and `prevLogIndex` when a peer's log fails the consistency check.
+  let onMismatch: @Sendable (ServerID, LogIndex) -> Void
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     try Task.checkCancellation()
@@ -60,6 +62,11 @@ struct PeerNetwork: Network {
     await dispatch(rpc)
     defer { onEnd() }
     guard let reply = try await rpc.reply().base as? R.Reply else { throw RPCTimeout(peer) }
+    if let reply = reply as? AppendEntries.Reply, !reply.success,
+      let request = request as? AppendEntries, reply.term == request.term
+    {
+      onMismatch(peer, request.prevLogIndex)
+    }
     return reply
   }
 }

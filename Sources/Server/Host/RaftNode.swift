@@ -19,12 +19,11 @@ package final class RaftNode: @unchecked Sendable {
   /// Nil once the server has stopped.
   private(set) var clientPort: ClientPort?
   var pendingCommandCount = 0
-  /// Rejected commands, oldest first, held until there's a leader to redirect their clients to.
-  var rejectedCommands: [RejectedCommand] = []
+  /// The clients whose commands are held until there's a leader, by ID.
+  var waitingClients: [Int: RedisClient] = [:]
   var isPollingForLeader = false
   /// The start of the current rate-limiting window, and the number of blind redirects since then.
   var blindRedirects: (since: Int64, count: Int) = (0, 0)
-  var selfRedirects = SelfRedirectWindow()
   var configurationTracker: ConfigurationTracker
   /// When this server last knew of a leader. Updated only if membership changes are supported.
   private(set) var lastLeaderSeenTime = MonotonicClock.nanoseconds
@@ -63,6 +62,7 @@ package final class RaftNode: @unchecked Sendable {
     } handler: { [self] in
       handle($0, then: $1)
     }
+    clientPort?.onHold = { [weak self] in self?.awaitLeader(for: $0) }
     host.start { [self] in
       guard let clientPort else { return }
       peers.start(host: host)
@@ -84,7 +84,7 @@ package final class RaftNode: @unchecked Sendable {
 
   private func updateMembership(_ report: ServerReport) {
     environment.loop.assertInLoop()
-    peers.members = servers(in: report)
+    environment.registry.members = servers(in: report)
     if reachableLeader(in: report) != nil { lastLeaderSeenTime = MonotonicClock.nanoseconds }
   }
 

@@ -26,9 +26,12 @@ protocol AnyServerHost: AnyObject, Sendable {
   var supportsMembershipChanges: Bool { get }
   /// Submits a command and calls `completion` once its outcome is durable.
   ///
-  /// - Parameter bypassingLog: Whether the command is allowed to execute without a log entry.
+  /// - Parameters:
+  ///   - bypassingLog: Whether the command is allowed to execute without a log entry.
+  ///   - barrier: The barrier of the client's connection, which a refusal raises.
   func submit(
-    _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void)
+    _ command: Command, bypassingLog: Bool, behind barrier: CommandBarrier?,
+    then completion: @escaping @Sendable (Outcome) -> Void)
   var electionTimer: HostTimer { get }
   func stop()
 }
@@ -51,6 +54,8 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
   private let sendRPC: @Sendable (PendingRPC) -> Void
   private let selfReference: Locked<ServerHost?>
   private let tracer: NodeTracer?
+  /// The index at which each peer's log last failed the consistency check.
+  private let mismatches: Locked<[ServerID: LogIndex]> = Locked([:])
   private var isTraceUpdateScheduled = false
   private lazy var backpressure: DiskBackpressure = DiskBackpressure { [weak self] in
     self?.saveForBackpressure()
@@ -79,6 +84,8 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
       await host.dispatch(rpc)
     } onEnd: {
       host.value?.scheduleTraceUpdate()
+    } onMismatch: { peer, index in
+      host.value?.hurryHeartbeat(for: peer, afterMismatchAt: index)
     }
     let settings = environment.settings
     server = Server(
@@ -159,6 +166,15 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
     }
   }
 
+  /// Brings the next heartbeat forward while a leader is searching for the end of a peer's log.
+  ///
+  /// A leader that backs up one entry per heartbeat is correct, but after a few hundred missed
+  /// writes it would stall the cluster for half a minute. A search that's stuck isn't hurried.
+  private func hurryHeartbeat(for peer: ServerID, afterMismatchAt index: LogIndex) {
+    let previous: LogIndex? = mismatches.withLock { $0.updateValue(index, forKey: peer) }
+    if previous != index { heartbeatTimer.hurry() }
+  }
+
   func triggerElection(then completion: @escaping @Sendable (Bool) -> Void) {
     Task(executorPreference: loop) { [self] in
       await server.timerFired(.election) { server in
@@ -189,14 +205,15 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
   }
 
   func submit(
-    _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void
+    _ command: Command, bypassingLog: Bool, behind barrier: CommandBarrier?,
+    then completion: @escaping @Sendable (Outcome) -> Void
   ) {
     guard persistence != nil, !bypassingLog else {
-      return execute(command, bypassingLog: bypassingLog, then: completion)
+      return execute(command, bypassingLog: bypassingLog, behind: barrier, then: completion)
     }
     loop.assertInLoop()
     backpressure.admit { [weak self] in
-      self?.execute(command, bypassingLog: false, then: completion)
+      self?.execute(command, bypassingLog: false, behind: barrier, then: completion)
     }
   }
 
@@ -209,12 +226,15 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
   }
 
   private func execute(
-    _ command: Command, bypassingLog: Bool, then completion: @escaping @Sendable (Outcome) -> Void
+    _ command: Command, bypassingLog: Bool, behind barrier: CommandBarrier?,
+    then completion: @escaping @Sendable (Outcome) -> Void
   ) {
     guard let execute = bypassingLog ? commands?.serve : commands?.submit else { return }
     // Nothing else can run on the actor between the command's outcome and the reading of the state.
     @Sendable func run(on server: isolated Server, client: Int?) async {
-      let outcome = await execute(server, command)
+      let isBarred: Bool = barrier?.isRaised ?? false
+      let outcome: Outcome = isBarred ? .refused(leader: nil) : await execute(server, command)
+      if case .refused = outcome { barrier?.raise() }
       if let tracer, let client {
         tracer.observe(server.report)
         tracer.recordOutcome(command, outcome, client: client)

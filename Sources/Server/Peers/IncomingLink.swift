@@ -40,7 +40,7 @@ final class IncomingLink: @unchecked Sendable {
   func accept(_ peer: ServerID) {
     self.peer = peer
     reader.limit = PeerMessage.maxSize
-    connection.send(PeerMessage.welcome.frame ?? [])
+    connection.send(PeerMessage.welcome(environment.registry.folderIDs).frame ?? [])
   }
 
   func reject(_ reason: String) {
@@ -111,6 +111,10 @@ final class IncomingLink: @unchecked Sendable {
   private func handle(_ message: PeerMessage, size: Int) {
     switch message {
     case .hello(let hello) where peer == nil: onHello?(hello)
+    case .hello(let hello) where hello.from == peer:
+      if let reason = environment.registry.admit(hello.from, knowing: hello.folderIDs) {
+        reject(reason)
+      }
     case .raft(let requestID, let request) where peer != nil && !request.kind.isReply:
       guard let peer, request.sender == peer else {
         return close(reason: "received a message that claims to be from \(request.sender ?? 0)")

@@ -172,15 +172,11 @@ extension OutgoingLink {
     self.connection = connection
     queue = SendQueue(connection, environment)
     reader = FrameReader(limit: PeerMessage.maxHelloSize)
-    let settings = environment.settings
-    connection.onOpen = { [weak self, unowned connection] in
+    connection.onOpen = { [weak self] in
       guard let self else { return }
       isDown = false
       limitSilence()
-      let hello = Hello(
-        version: environment.formatVersion.rawValue, from: settings.id, to: peer,
-        serverCount: settings.servers.count)
-      connection.send(PeerMessage.hello(hello).frame ?? [])
+      sendHello()
     }
     connection.onBytes = { [weak self] in self?.read($0) }
     connection.onEnd = { [weak self] error in
@@ -188,6 +184,15 @@ extension OutgoingLink {
       if isEstablished, error?.isConnectionReset ?? true { isDown = true }
       handleDisconnect(error)
     }
+  }
+
+  /// Introduces this server, or brings the peer's knowledge of the folders up to date.
+  func sendHello() {
+    let settings: NodeSettings = environment.settings
+    let hello = Hello(
+      version: environment.formatVersion.protocolVersion, from: settings.id, to: peer,
+      serverCount: settings.servers.count, folderIDs: environment.registry.folderIDs)
+    connection?.send(PeerMessage.hello(hello).frame ?? [])
   }
 
   /// Linux also counts a full receive buffer as silence, and a snapshot can fill a busy peer's.
@@ -255,7 +260,11 @@ extension OutgoingLink {
   /// Handles a message from the peer, and returns whether the connection can continue.
   private func handle(_ message: PeerMessage) -> Bool {
     switch message {
-    case .welcome where !isEstablished:
+    case .welcome(let folderIDs) where !isEstablished:
+      if let reason = environment.registry.admit(peer, knowing: folderIDs) {
+        log("was rejected: \(reason)", topic: "rejected")
+        return false
+      }
       isEstablished = true
       unreachableSince = nil
       reader.limit = PeerMessage.maxSize

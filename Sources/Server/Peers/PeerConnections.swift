@@ -9,13 +9,11 @@ final class PeerConnections: @unchecked Sendable {
   private let outgoingLinks: [ServerID: OutgoingLink]
   private var incomingLinks: [ObjectIdentifier: IncomingLink] = [:]
   private var lackedQuorumAtLastSweep = false
-  /// The servers that count toward a quorum, as far as this server knows.
-  var members: [ServerID]
+  private var members: [ServerID] { environment.registry.members }
 
   init(_ listener: Listener, _ environment: HostEnvironment) {
     self.listener = listener
     self.environment = environment
-    members = environment.settings.initialConfiguration
     let peers = environment.settings.servers.filter { $0.key != environment.settings.id }
     outgoingLinks = peers.reduce(into: [:]) { links, server in
       links[server.key] = OutgoingLink(
@@ -37,12 +35,20 @@ final class PeerConnections: @unchecked Sendable {
   func start(host: any AnyServerHost) {
     listener.onConnection = { [weak self] in self?.accept($0, host: host) }
     listener.start()
+    environment.registry.onChange = { [weak self] in self?.announceFolders() }
     for link in outgoingLinks.values { link.connect() }
   }
 
   func sendRPC(_ rpc: PendingRPC) { outgoingLinks[rpc.peer]?.sendRPC(rpc) }
 
   func isConnected(to peer: ServerID) -> Bool { outgoingLinks[peer]?.state == .connected }
+
+  /// Returns whether a peer is connected, and isn't leaving requests unanswered as a paused one does.
+  func isResponding(_ peer: ServerID) -> Bool {
+    guard let link = outgoingLinks[peer], link.state == .connected else { return false }
+    let timeout: Int64 = environment.limits.unreachableTimeout
+    return !link.isUnreachable(for: timeout, now: MonotonicClock.nanoseconds)
+  }
 
   /// The peers to redirect clients to when this server doesn't know the leader.
   ///
@@ -95,6 +101,11 @@ final class PeerConnections: @unchecked Sendable {
     for link in outgoingLinks.values { link.stop() }
   }
 
+  /// Tells the peers of a new folder before they get any entry that its server has acknowledged.
+  private func announceFolders() {
+    for link in outgoingLinks.values { link.sendHello() }
+  }
+
   private func accept(_ connection: Connection, host: any AnyServerHost) {
     let pendingCount = incomingLinks.values.count { $0.peer == nil }
     guard pendingCount < environment.limits.maxPendingHandshakes else { return connection.close() }
@@ -115,6 +126,9 @@ final class PeerConnections: @unchecked Sendable {
     if let reason = rejectionReason(for: hello) { return link.reject(reason) }
     // During a partition, act as if the network lost the hello.
     guard outgoingLinks[hello.from]?.isPartitioned != true else { return link.close() }
+    if let reason = environment.registry.admit(hello.from, knowing: hello.folderIDs) {
+      return link.reject(reason)
+    }
     // A peer that reconnects has lost its old connection, even if this side hasn't noticed yet.
     for other in incomingLinks.values where other.peer == hello.from { other.close() }
     link.accept(hello.from)
@@ -124,7 +138,7 @@ final class PeerConnections: @unchecked Sendable {
 
   private func rejectionReason(for hello: Hello) -> String? {
     let settings = environment.settings
-    let version: Int = environment.formatVersion.rawValue
+    let version: Int = environment.formatVersion.protocolVersion
     if hello.version != version {
       return "the receiver uses protocol version \(version), not \(hello.version)."
     }

@@ -15,7 +15,17 @@ final class AdmissionLimiter {
   private var waitingClients: [RedisClient] = []
   private var isAdmitting = false
 
-  init(maxCount: Int) { self.maxCount = maxCount }
+  /// The limit on `bufferedByteCount`, past which the server stops reading ahead.
+  let maxBufferedBytes: Int
+  /// The total size of the commands that have been read, but haven't started.
+  var bufferedByteCount: Int = 0
+
+  init(_ limits: NodeLimits) {
+    maxCount = limits.maxCommandsInFlight
+    maxBufferedBytes = limits.maxBufferedBytes
+  }
+
+  var isBufferFull: Bool { bufferedByteCount >= maxBufferedBytes }
 
   /// Whether there's capacity for another client, and admitting it wouldn't skip a waiting client.
   var canAdmit: Bool {

@@ -2,31 +2,6 @@ internal import Networking
 internal import Platform
 internal import Raft
 
-/// A command that's safe to retry on the leader. Its client is waiting to be redirected there.
-struct RejectedCommand {
-  let call: RedisCommand.Call
-  /// When to give up and tell the client that there's no leader.
-  let deadline: Int64
-}
-
-/// Decides whether a server that rejected a command and now leads may redirect the client to
-/// itself.
-///
-/// That's right just after an election. Later, it means that the server wrongly claims to be the
-/// leader, and its clients would be redirected forever.
-struct SelfRedirectWindow {
-  private static let duration: Int64 = 1_000_000_000
-
-  /// The last term in which this server was seen to lead, and when that was first seen.
-  private var leadership: (term: Term, since: Int64)?
-
-  mutating func isOpen(inTerm term: Term, now: Int64) -> Bool {
-    if let leadership, leadership.term == term { return now - leadership.since < Self.duration }
-    leadership = (term, now)
-    return true
-  }
-}
-
 extension RaftNode {
   /// Returns `report.leader`, or nil if that value might be stale.
   ///
@@ -38,33 +13,69 @@ extension RaftNode {
     return isReachable ? leader : nil
   }
 
-  /// Redirects the client to the leader. The command must be safe to retry there.
+  /// Holds a command that had no effect, until this server can run it or redirect its client.
   ///
   /// If there's no leader, the response is delayed until one is elected. Most clients retry only a
   /// few times in quick succession and would give up before an election finishes.
-  func redirect(_ call: RedisCommand.Call) {
-    guard rejectedCommands.count < limits.maxPendingCommands else { return call.respond(.noLeader) }
-    let deadline = MonotonicClock.nanoseconds + limits.leaderWaitTimeout
-    rejectedCommands.append(RejectedCommand(call: call, deadline: deadline))
+  ///
+  /// - Parameter retry: Submits the command again, in case this server wins the election.
+  func hold(_ call: RedisCommand.Call, retry: @escaping () -> Void) {
+    let key: [UInt8] = call.arguments.count > 1 ? call.arguments[1] : []
+    call.client.hold(call.sequence, key: key, retry: retry)
+  }
+
+  /// Keeps looking for a leader until the client has no more held commands.
+  func awaitLeader(for client: RedisClient) {
+    waitingClients[client.id] = client
     if !isPollingForLeader { pollForLeader() }
   }
 
   private func pollForLeader() {
     isPollingForLeader = true
     host.fetchReport { [self] report in
-      let leader = reachableLeader(in: report) ?? blindRedirectTarget
-      let (term, now) = (report.persistent.currentTerm, MonotonicClock.nanoseconds)
-      let isFalseLeader = leader == settings.id && !selfRedirects.isOpen(inTerm: term, now: now)
-      for command in exchange(&rejectedCommands, with: []) {
-        if let response = isFalseLeader ? .noLeader : response(to: command, leader: leader) {
-          command.call.respond(response)
-        } else {
-          rejectedCommands.append(command)
-        }
+      let leader: ServerID? = reachableLeader(in: report) ?? blindRedirectTarget
+      var hasRefused: Bool = false
+      for (id, client) in waitingClients.sorted(by: { $0.key < $1.key }) {
+        if resolveHeldCommands(of: client, leader: leader) { hasRefused = true }
+        if !client.hasHeldCommands { waitingClients[id] = nil }
       }
-      isPollingForLeader = !rejectedCommands.isEmpty
-      if isPollingForLeader { environment.loop.after(20_000_000) { self.pollForLeader() } }
+      // A refusal makes room for the next part of a long pipeline, which shouldn't have to wait.
+      // Otherwise, pause even if nothing is held now, because a retried command may come back.
+      environment.loop.after(hasRefused ? 0 : 20_000_000) { [self] in
+        isPollingForLeader = false
+        if !waitingClients.isEmpty { pollForLeader() }
+      }
     }
+  }
+
+  /// Retries a client's held commands, refuses them, or lets them wait.
+  ///
+  /// - Returns: Whether they were refused.
+  private func resolveHeldCommands(of client: RedisClient, leader: ServerID?) -> Bool {
+    guard let held = client.settleHeldCommands() else { return false }
+    let isOverdue: Bool = MonotonicClock.nanoseconds - held.since >= limits.leaderWaitTimeout
+    switch leader {
+    case nil:
+      guard peers.hasLostQuorum || isOverdue else { return false }
+      client.refuseHeldCommands { _ in .noLeader }
+    case let leader? where leader != settings.id:
+      client.refuseHeldCommands { redirect(slot: $0, to: leader) }
+    case _ where held.hasTimedOut:
+      client.refuseHeldCommands { _ in .timedOut }
+    case _ where client.wasRefused:
+      // These would overtake a refused command. Answer once the pipeline has ended, so that the
+      // client's next attempt can run. If it never pauses, it has to use a new connection.
+      guard client.isQuiet || isOverdue else { return false }
+      if !client.isQuiet { client.closeWhenDrained() }
+      client.refuseHeldCommands { redirect(slot: $0, to: settings.id) }
+    case _ where isOverdue:
+      // This server claims to be the leader, but keeps refusing the commands.
+      client.refuseHeldCommands { _ in .noLeader }
+    default:
+      client.retryHeldCommands()
+      return false
+    }
+    return true
   }
 
   /// Where to send clients if this server is in a minority or might have been removed.
@@ -88,17 +99,10 @@ extension RaftNode {
     return candidates.isEmpty ? nil : candidates[second % candidates.count]
   }
 
-  /// Returns the response to a rejected command, or nil if it should keep waiting.
-  private func response(to command: RejectedCommand, leader: ServerID?) -> RedisValue? {
-    guard let leader else {
-      let isOverdue = MonotonicClock.nanoseconds >= command.deadline
-      return peers.hasLostQuorum || isOverdue ? .noLeader : nil
-    }
+  private func redirect(slot: Int, to leader: ServerID) -> RedisValue {
     guard let address = settings.clientAddress(of: leader) else {
       return .error("CLUSTERDOWN \(leader) is the leader, but its client address is unknown.")
     }
-    let arguments = command.call.arguments
-    let slot = HashSlot.slot(forKey: arguments.count > 1 ? arguments[1] : [])
     return .error("MOVED \(slot) \(address)")
   }
 }

@@ -10,37 +10,33 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   package typealias Handler = ([[UInt8]], RedisClient, @escaping ResponseHandler) -> Void
   package typealias ResponseHandler = @Sendable (RedisValue) -> Void
 
-  private struct PendingCommand {
-    var startTime: Int64
-    var version: Int
-    /// The total size of the arguments in bytes.
-    let size: Int
-    /// Whether the command might modify the store. If not, it's safe to retry on any server.
-    var mayWrite = false
-    /// The command's arguments. A retry clears them, so that the command is retried only once.
-    var arguments: [[UInt8]]
-    var response: RedisValue?
-  }
-
   var onEnd: (() -> Void)?
+  /// Called when a command is held, so that the server decides whether to retry or refuse it.
+  var onHold: ((RedisClient) -> Void)?
   /// An ID that's unique among this server's clients.
   let id: Int
   /// The protocol version: 2, unless the client has asked for 3.
   var protocolVersion = 2
+  let limits: NodeLimits
+  var pipeline: Pipeline = Pipeline()
+  var barrier: CommandBarrier = CommandBarrier()
+  /// Whether a command has been refused, and the client may still be sending the same pipeline.
+  var wasRefused: Bool = false
+  /// When input last arrived, or when the server last resumed reading it.
+  private(set) var lastActivity = MonotonicClock.nanoseconds
   private let connection: Connection
-  private let limits: NodeLimits
   private let limiter: AdmissionLimiter
   private let handler: Handler
   private var reader = RedisReader()
-  private var pipeline: [PendingCommand] = []
-  /// The number of commands at the front of `pipeline` whose responses have been sent.
-  private var respondedCount = 0
-  /// The sequence number of the first command in `pipeline`.
-  private var firstSequence = 0
-  private var lastActivity = MonotonicClock.nanoseconds
+  private var transaction: TransactionFilter = TransactionFilter()
+  /// How much of the limiter's count of buffered bytes is this client's.
+  private var reportedByteCount: Int = 0
+  /// The number of commands that were dropped to save memory, and have yet to get their error.
+  private var droppedCount: Int = 0
   private var isProcessing = false
   private var isAwaitingAdmission = false
-  private var hasLogFreeReadInFlight = false
+  /// The command that must be answered before another one starts.
+  private var awaitedSequence: Int?
   private var isHalfClosed = false
   /// Whether to close the connection once the pipeline has drained.
   private var isClosing = false
@@ -69,14 +65,27 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   private func notifyClosed() {
     guard let callback = onEnd.take() else { return }
     callback()
-    let unanswered = pipeline[respondedCount...].filter { $0.response == nil }
-    limiter.release(commands: unanswered.count, bytes: unanswered.reduce(0) { $0 + $1.size })
+    let sizes: [Int] = pipeline.unansweredSizes
+    // A held command refers to this client.
+    pipeline.removeAll()
+    reader = RedisReader()
+    reportBufferedBytes()
+    limiter.release(commands: sizes.count, bytes: sizes.reduce(0, +))
   }
 
   func read(_ bytes: UnsafeRawBufferPointer) {
+    if wasRefused, isQuiet, pipeline.isEmpty, reader.isBetweenCommands {
+      wasRefused = false
+      barrier = CommandBarrier()
+    }
     lastActivity = MonotonicClock.nanoseconds
     reader.add(bytes)
     processCommands()
+  }
+
+  /// Whether the client has been silent for so long that it must have sent its whole pipeline.
+  var isQuiet: Bool {
+    connection.isReading && MonotonicClock.nanoseconds - lastActivity >= limits.pipelineGap
   }
 
   /// Handles the end of input. A client that has only half-closed may still await responses.
@@ -86,9 +95,6 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     processCommands()
   }
 
-  /// Marks the command being dispatched as one that might modify the store.
-  func markAsWrite() { pipeline[pipeline.count - 1].mayWrite = true }
-
   func closeWhenDrained() { isClosing = true }
 
   /// Returns whether the current read can bypass the Raft log. If so, later commands wait for it.
@@ -96,14 +102,13 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   /// The log is what keeps a client's commands in order, so a read can bypass the log only if the
   /// client has no other command in flight.
   func beginLogFreeRead() -> Bool {
-    hasLogFreeReadInFlight = pipeline.count - respondedCount == 1
-    return hasLogFreeReadInFlight
+    guard pipeline.count == 1 else { return false }
+    makeLaterCommandsWait()
+    return true
   }
 
-  private var hasCapacity: Bool {
-    !hasLogFreeReadInFlight && pipeline.count - respondedCount < limits.maxPipelineDepth
-      && connection.unsentByteCount < limits.maxUnsentBytes
-  }
+  /// Starts no more commands until the current one has been answered.
+  func makeLaterCommandsWait() { awaitedSequence = pipeline.endIndex - 1 }
 
   /// Resumes processing when the limiter admits this client.
   func admit() {
@@ -111,7 +116,28 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     processCommands()
   }
 
-  private func processCommands() {
+  func sweep(_ now: Int64, responseTimeout: Int64) {
+    let silence: Int64 = now - lastActivity
+    let isStalled: Bool = connection.isStalled(timeout: limits.stallTimeout, now: now)
+    if isStalled, silence > limits.stallTimeout { return close() }
+    if pipeline.isEmpty, silence > limits.idleTimeout { return close() }
+    expireCommands(startedBefore: now - responseTimeout)
+    processCommands()
+  }
+}
+
+// MARK: - Running commands
+
+extension RedisClient {
+  /// Whether so many responses are waiting for the client that no more should be produced.
+  private var isBackedUp: Bool { connection.unsentByteCount >= limits.maxUnsentBytes }
+
+  private var hasCapacity: Bool {
+    awaitedSequence == nil && pipeline.count < limits.maxPipelineDepth && !isBackedUp
+  }
+
+  /// Starts as many commands as there's room for, and decides whether to read more.
+  func processCommands() {
     // An immediate response reenters this method. If so, let the outer call's loop continue.
     guard !isProcessing, onEnd != nil else { return }
     isProcessing = true
@@ -119,99 +145,131 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
     do {
       let isAdmitted = limiter.canAdmit
       // Dispatch everything that's buffered, because batched responses are cheaper to send.
-      while isAdmitted, !limiter.isAtByteLimit, hasCapacity, !isClosing,
-        let arguments = try reader.nextCommand()
-      {
-        dispatch(arguments, to: handler)
-      }
-      if !isAdmitted || limiter.isAtByteLimit, !isAwaitingAdmission, reader.bufferedByteCount > 0 {
+      while isAdmitted, !limiter.isAtByteLimit, hasCapacity, !isClosing, try startNextCommand() {}
+      let hasInput: Bool = reader.bufferedByteCount > 0 || droppedCount > 0
+      if !isAdmitted || limiter.isAtByteLimit, !isAwaitingAdmission, hasInput {
         isAwaitingAdmission = true
         limiter.enqueue(self)
       }
       if isHalfClosed, hasCapacity, !isAwaitingAdmission { isClosing = true }
+      reportBufferedBytes()
+      if isBackedUp { try dropExcessCommands() }
     } catch {
       isClosing = true
-      dispatch([]) { $2(.error("ERR Protocol error: \(error)")) }
+      reader = RedisReader()
+      answerAtOnce(.error("ERR Protocol error: \(error)"))
     }
-    // Let further commands accumulate in the socket so they can be read as one batch.
-    connection.isReading = hasCapacity && !isAwaitingAdmission && respondedCount == pipeline.count
-    if isClosing, respondedCount == pipeline.count {
+    let wasReading: Bool = connection.isReading
+    connection.isReading = shouldRead
+    if connection.isReading, !wasReading { lastActivity = MonotonicClock.nanoseconds }
+    if isClosing, pipeline.isEmpty {
       connection.closeAfterSending()
       notifyClosed()
     }
   }
 
+  /// Keeps new commands from starting until `body` has returned.
+  func withoutStartingCommands(_ body: () -> Void) {
+    let wasProcessing: Bool = exchange(&isProcessing, with: true)
+    body()
+    isProcessing = wasProcessing
+    processCommands()
+  }
+
+  /// Starts the next command, or returns false if it hasn't arrived.
+  private func startNextCommand() throws -> Bool {
+    guard droppedCount == 0 else {
+      droppedCount -= 1
+      answerAtOnce(.pipelineIsTooLong(limit: limiter.maxBufferedBytes))
+      return true
+    }
+    switch try reader.nextCommand() {
+    case nil: return false
+    case .oversized(let reason): answerAtOnce(.error("ERR \(reason)"))
+    case .command(let arguments):
+      if let response = transaction.response(to: arguments) {
+        answerAtOnce(response)
+      } else {
+        dispatch(arguments, to: handler)
+      }
+    }
+    return true
+  }
+
+  private func answerAtOnce(_ value: RedisValue) {
+    dispatch([]) { _, _, respond in respond(value) }
+  }
+
   private func dispatch(_ arguments: [[UInt8]], to handler: Handler) {
-    let sequence = firstSequence + pipeline.count
-    let size = arguments.reduce(0) { $0 + $1.count }
-    pipeline.append(
-      PendingCommand(
-        startTime: MonotonicClock.nanoseconds, version: protocolVersion, size: size,
-        arguments: arguments))
-    limiter.acquire(bytes: size)
+    let sequence: Int = pipeline.endIndex
+    let version: Int = protocolVersion
+    limiter.acquire(bytes: pipeline.append(arguments, version: version))
     handler(arguments, self) { [weak self] in self?.respond(to: sequence, with: $0) }
     // The response to HELLO uses the version that HELLO asked for.
-    if sequence >= firstSequence { pipeline[sequence - firstSequence].version = protocolVersion }
+    if protocolVersion != version, sequence >= pipeline.startIndex {
+      pipeline[sequence].version = protocolVersion
+    }
   }
 
-  private func respond(to sequence: Int, with value: RedisValue) {
+  func respond(to sequence: Int, with value: RedisValue) {
     connection.loop.assertInLoop()
-    let offset = sequence - firstSequence
-    guard onEnd != nil, offset >= respondedCount, pipeline[offset].response == nil else { return }
-    hasLogFreeReadInFlight = false
-    pipeline[offset].response = value
-    let size = pipeline[offset].size
-    defer { limiter.release(commands: 1, bytes: size) }
-    guard offset == respondedCount else { return }
-    var bytes: [UInt8] = []
-    while respondedCount < pipeline.count, let response = pipeline[respondedCount].response {
-      response.write(to: &bytes, version: pipeline[respondedCount].version)
-      pipeline[respondedCount].response = nil
-      pipeline[respondedCount].arguments = []
-      respondedCount += 1
-    }
-    connection.send(bytes)
-    if respondedCount == pipeline.count || respondedCount > limits.maxPipelineDepth {
-      pipeline.removeFirst(respondedCount)
-      firstSequence += respondedCount
-      respondedCount = 0
-    }
-    processCommands()
+    guard let size = pipeline.answer(sequence, with: value) else { return }
+    if sequence == awaitedSequence { awaitedSequence = nil }
+    if sequence == pipeline.startIndex { sendResponses() }
+    limiter.release(commands: 1, bytes: size)
   }
 
-  func sweep(_ now: Int64, responseTimeout: Int64) {
-    if connection.isStalled(timeout: limits.stallTimeout, now: now) { return close() }
-    if respondedCount == pipeline.count, now - lastActivity > limits.idleTimeout { return close() }
-    expireCommands(startedBefore: now - responseTimeout)
-    // The client may have read its backlog of responses, which makes room for more commands.
+  /// Sends the responses that are ready, but encodes only as many as the connection has room for.
+  private func sendResponses() {
+    let room: Int = limits.maxUnsentBytes - connection.unsentByteCount
+    connection.send(pipeline.removeResponses(byteLimit: room))
+    if isBackedUp { connection.onDrain = { [weak self] in self?.sendResponses() } }
     processCommands()
   }
+}
 
-  /// Times out overdue writes. An overdue read is retried once before it fails.
-  private func expireCommands(startedBefore time: Int64) {
-    let sequences = firstSequence + respondedCount..<firstSequence + pipeline.count
-    for sequence in sequences {
-      // Responding can shift the pipeline, so recompute the offset each time.
-      let offset = sequence - firstSequence
-      guard offset >= respondedCount, offset < pipeline.count, pipeline[offset].startTime < time
-      else { break }
-      guard pipeline[offset].response == nil else { continue }
-      let (arguments, reason) = (pipeline[offset].arguments, "The request timed out")
-      if pipeline[offset].mayWrite {
-        respond(to: sequence, with: .unknown(reason))
-      } else if arguments.isEmpty {
-        respond(to: sequence, with: .error("CLUSTERDOWN \(reason). Try again."))
-      } else {
-        // Retry, since this server may now have found the leader or noticed that it has no quorum.
-        pipeline[offset].arguments = []
-        pipeline[offset].startTime = MonotonicClock.nanoseconds
-        handler(arguments, self) { [weak self] in self?.respond(to: sequence, with: $0) }
-      }
+// MARK: - Reading ahead
+
+extension RedisClient {
+  private var shouldRead: Bool {
+    guard !isClosing else { return false }
+    // Some clients read nothing until they've sent their whole pipeline, so waiting would deadlock.
+    if isBackedUp { return !limiter.isBufferFull || hasStoppedReading }
+    // Only reading can show where the pipeline ends.
+    if barrier.isRaised, !limiter.isBufferFull { return true }
+    // Let further commands accumulate in the socket so they can be read as one batch.
+    return pipeline.isEmpty && !isAwaitingAdmission
+  }
+
+  /// Whether the client has stopped reading its responses, as opposed to reading them slowly.
+  private var hasStoppedReading: Bool {
+    connection.isStalled(timeout: limits.readerPatience, now: MonotonicClock.nanoseconds)
+  }
+
+  private func reportBufferedBytes() {
+    limiter.bufferedByteCount += reader.bufferedByteCount - reportedByteCount
+    reportedByteCount = reader.bufferedByteCount
+  }
+
+  /// Frees memory by dropping the oldest commands that haven't started. Each gets an error later.
+  private func dropExcessCommands() throws {
+    guard limiter.isBufferFull, hasStoppedReading, !isClosing else { return }
+    while limiter.isBufferFull, let request = try reader.nextCommand() {
+      // A dropped MULTI must still keep the commands after it from running.
+      if case .command(let arguments) = request { _ = transaction.response(to: arguments) }
+      droppedCount += 1
+      reportBufferedBytes()
     }
   }
 }
 
 extension RedisValue {
+  fileprivate static func pipelineIsTooLong(limit: Int) -> RedisValue {
+    .error(
+      "ERR The command wasn't run, because \(limit >> 20) MB of commands were waiting for their "
+        + "clients to read earlier replies. Send shorter pipelines.")
+  }
+
   /// Returns the error for a write whose outcome is unknown.
   ///
   /// The error code is nonstandard because clients retry on standard codes and could write twice.
@@ -220,8 +278,4 @@ extension RedisValue {
   }
 
   static let steppedDown = unknown("The leader stepped down before confirming the commit")
-
-  var isUnknown: Bool {
-    if case .error(let text) = self { text.hasPrefix("UNKNOWN ") } else { false }
-  }
 }

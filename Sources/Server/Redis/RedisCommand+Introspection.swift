@@ -11,7 +11,7 @@ extension RedisCommand {
 
   static let groups: [Group] = [
     Group(
-      name: "store", summary: "Reads and writes keys. Each key is a separate atomic operation.",
+      name: "store", summary: "Reads and writes keys. Each command takes one key, and is atomic.",
       commands: storeCommands),
     Group(
       name: "sessions", summary: "Makes retries safe. See chapter 7.", commands: sessionCommands),
@@ -51,8 +51,7 @@ extension RedisCommand {
       throw .error("ERR Invalid number of arguments specified for command")
     }
     guard command.keyIndex > 0 else { throw .error("ERR The command has no key arguments") }
-    let rest = arguments[command.keyIndex...]
-    return command.acceptsMultipleKeys ? rest : rest.prefix(1)
+    return arguments[command.keyIndex...].prefix(1)
   }
 
   /// The ten-element description that Redis 7 returns from `COMMAND INFO`.
@@ -64,8 +63,8 @@ extension RedisCommand {
     return .array([
       .text(name.lowercased()), .integer(isVariadic ? -arity : arity),
       .array(flags.map(RedisValue.simpleString)),
-      // The first key, the last key (negative counts from the end), and the step between keys.
-      .integer(keyIndex), .integer(acceptsMultipleKeys ? -1 : keyIndex), .integer(min(keyIndex, 1)),
+      // The first key, the last key, and the step between keys.
+      .integer(keyIndex), .integer(keyIndex), .integer(min(keyIndex, 1)),
       .array((categories + [isFast ? "@fast" : "@slow"]).map(RedisValue.simpleString)),
       // Tips, key specifications, and subcommands.
       .array([]), .array(keyIndex > 0 ? [keySpecification] : []), .array([]),
@@ -83,7 +82,7 @@ extension RedisCommand {
       .text("flags"), .array([.simpleString(flags.contains("write") ? "RW" : "RO")]),
       .text("begin_search"), search("index", [("index", keyIndex)]),
       .text("find_keys"),
-      search("range", [("lastkey", acceptsMultipleKeys ? -1 : 0), ("keystep", 1), ("limit", 0)]),
+      search("range", [("lastkey", 0), ("keystep", 1), ("limit", 0)]),
     ])
   }
 

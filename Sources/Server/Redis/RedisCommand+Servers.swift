@@ -22,7 +22,8 @@ extension RedisCommand {
       guard Set(servers).count == servers.count else {
         throw .error("ERR SERVERS can't list a server twice.")
       }
-      try node.changeConfiguration(to: servers, call)
+      call.client.makeLaterCommandsWait()
+      node.changeConfiguration(to: servers, call)
     }
   ]
 }
@@ -35,35 +36,52 @@ extension RaftNode {
     return configurationTracker.servers
   }
 
-  func changeConfiguration(to servers: [ServerID], _ call: RedisCommand.Call) throws(RedisValue) {
-    try checkCapacity()
-    call.client.markAsWrite()
-    submit(Command(configuration: servers), for: call, answering: .ok) { [self] in
-      host.fetchReport { [self] report in
-        guard Set(self.servers(in: report)) == Set(servers) else {
-          return call.respond(.changeIsPremature)
-        }
+  fileprivate func changeConfiguration(to servers: [ServerID], _ call: RedisCommand.Call) {
+    guard hasCapacity(for: call) else { return }
+    host.fetchReport { [self] report in
+      guard call.client.pipeline.isRunning(call.sequence) else { return }
+      guard reachableLeader(in: report) == settings.id, !call.client.barrier.isRaised else {
+        return hold(call) { [self] in changeConfiguration(to: servers, call) }
+      }
+      let current: [ServerID] = self.servers(in: report)
+      if Set(current) == Set(servers) {
         // The client may be retrying a change whose outcome it never learned. Committing a later
         // entry proves that the change is committed, and that this server is still the leader.
-        submit("no-op", for: call, answering: .configurationIsInEffect) {
-          call.respond(.changeIsPremature)
-        }
+        submit("no-op", changingTo: servers, call, answering: .configurationIsInEffect)
+      } else if let error = quorumError(for: current) ?? quorumError(for: servers) {
+        call.respond(error)
+      } else {
+        submit(Command(configuration: servers), changingTo: servers, call, answering: .ok)
       }
     }
   }
 
-  /// Submits a command, and responds unless this server is the leader and rejects it.
+  /// Returns an error if too few of these servers are responding to form a quorum.
+  ///
+  /// Raft allows a change to such a configuration, but the cluster would stop until one came back.
+  private func quorumError(for servers: [ServerID]) -> RedisValue? {
+    let missing: [ServerID] = servers.filter { $0 != settings.id && !peers.isResponding($0) }
+    guard !Quorum(of: servers.count).isReached(by: servers.count - missing.count) else {
+      return nil
+    }
+    let names: String = missing.sorted().map(\.description).joined(separator: ", ")
+    return .error(
+      "TRYAGAIN The cluster needs a quorum before and after the change, and too few servers are "
+        + "responding. Nothing was changed. Bring back \(names) first.")
+  }
+
   private func submit(
-    _ command: Command, for call: RedisCommand.Call, answering answer: RedisValue,
-    onRejection: @escaping @Sendable () -> Void
+    _ command: Command, changingTo servers: [ServerID], _ call: RedisCommand.Call,
+    answering answer: RedisValue
   ) {
+    call.client.pipeline.markAsWrite(call.sequence)
     pendingCommandCount += 1
-    host.submit(command, bypassingLog: false) { [self] outcome in
+    host.submit(command, bypassingLog: false, behind: nil) { [self] outcome in
       pendingCommandCount -= 1
       switch outcome {
       case .applied: call.respond(answer)
-      case .refused(let leader?) where leader == settings.id: onRejection()
-      case .refused: redirect(call)
+      case .refused(let leader?) where leader == settings.id: call.respond(.changeIsPremature)
+      case .refused: hold(call) { [self] in changeConfiguration(to: servers, call) }
       case .unknown: call.respond(.steppedDown)
       }
     }

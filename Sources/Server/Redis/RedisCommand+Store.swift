@@ -2,7 +2,7 @@ internal import Contracts
 internal import Raft
 
 extension RedisCommand {
-  /// The key-value commands. The operation on each key is a single log entry, so it's atomic.
+  /// The key-value commands. Each is a single log entry, so it's atomic.
   static let storeCommands = [
     RedisCommand("GET key", "readonly", "fast") { node, call throws(RedisValue) in
       try node.submit(.get(key: node.parseKey(call.arguments[1])), call)
@@ -10,11 +10,11 @@ extension RedisCommand {
     RedisCommand("SET key value [NX | IFEQ value]", "write") { node, call throws(RedisValue) in
       try node.submit(try node.parseSet(call), call)
     },
-    RedisCommand("DEL key [key ...]", "write") { node, call throws(RedisValue) in
-      try node.submitForEachKey(call) { .delete(key: $0) }
+    RedisCommand("DEL key", "write") { node, call throws(RedisValue) in
+      try node.submit(.delete(key: node.parseKey(call.arguments[1])), call)
     },
-    RedisCommand("EXISTS key [key ...]", "readonly", "fast") { node, call throws(RedisValue) in
-      try node.submitForEachKey(call) { .get(key: $0) }
+    RedisCommand("EXISTS key", "readonly", "fast") { node, call throws(RedisValue) in
+      try node.submit(.get(key: node.parseKey(call.arguments[1])), call, checksExistenceOnly: true)
     },
   ]
 }
@@ -22,7 +22,7 @@ extension RedisCommand {
 extension RaftNode {
   private static let maxKeySize = 4 << 10
 
-  func parseKey(_ bytes: [UInt8]) throws(RedisValue) -> String {
+  fileprivate func parseKey(_ bytes: [UInt8]) throws(RedisValue) -> String {
     guard bytes.count <= Self.maxKeySize else {
       throw .error("ERR A key can't exceed \(Self.maxKeySize) bytes.")
     }
@@ -73,27 +73,39 @@ extension RaftNode {
       throw .error(
         "ERR Chapter \(chapter) servers only elect a leader. The store is added in chapter 4.")
     }
-    try checkCapacity()
+    enqueue(command, isRead: isRead, call, makeResponse)
+  }
+
+  private func enqueue(
+    _ command: Command, isRead: Bool, _ call: RedisCommand.Call,
+    _ makeResponse: @escaping @Sendable (KeyValue.Response) -> RedisValue
+  ) {
+    let client: RedisClient = call.client
+    guard hasCapacity(for: call) else { return }
     // Without a quorum, a new entry won't commit any time soon and might be overwritten.
-    guard !peers.hasLostQuorum else { return redirect(call) }
-    if !isRead { call.client.markAsWrite() }
+    guard !client.barrier.isRaised, !peers.hasLostQuorum else {
+      return hold(call) { [self] in enqueue(command, isRead: isRead, call, makeResponse) }
+    }
+    if !isRead { client.pipeline.markAsWrite(call.sequence) }
     pendingCommandCount += 1
-    let bypassesLog = isRead && host.supportsLogFreeReads && call.client.beginLogFreeRead()
-    host.submit(command, bypassingLog: bypassesLog) { [self] outcome in
+    let bypassesLog = isRead && host.supportsLogFreeReads && client.beginLogFreeRead()
+    host.submit(command, bypassingLog: bypassesLog, behind: client.barrier) { [self] outcome in
       pendingCommandCount -= 1
       switch outcome {
       case .applied(let answer): call.respond(makeResponse(answer))
-      case .refused: redirect(call)
-      case .unknown where isRead: redirect(call)
-      case .unknown: call.respond(.steppedDown)
+      case .unknown where !isRead: call.respond(.steppedDown)
+      case .refused, .unknown:
+        hold(call) { [self] in enqueue(command, isRead: isRead, call, makeResponse) }
       }
     }
   }
 
-  func checkCapacity() throws(RedisValue) {
-    guard pendingCommandCount < limits.maxPendingCommands else {
-      throw .error("TRYAGAIN \(pendingCommandCount) commands are already pending.")
-    }
+  /// Returns whether another command may be pending, and refuses the call if not.
+  func hasCapacity(for call: RedisCommand.Call) -> Bool {
+    if pendingCommandCount < limits.maxPendingCommands { return true }
+    call.client.refuse(
+      call.sequence, with: .error("TRYAGAIN \(pendingCommandCount) commands are already pending."))
+    return false
   }
 
   private static func redisValue(
@@ -106,7 +118,7 @@ extension RaftNode {
     case (.value(let value), .get):
       checksExistenceOnly
         ? .integer(value == nil ? 0 : 1)
-        : value.map { .bytes(BinarySafeString.decode($0)) } ?? .null
+        : value.map(RedisValue.stored) ?? .null
     default: errorResponse(for: answer)
     }
   }

@@ -6,14 +6,18 @@ struct RedisCommand: Sendable {
   struct Call: Sendable {
     var arguments: [[UInt8]]
     let client: RedisClient
-    var respond: RedisClient.ResponseHandler
+    /// The command's position in its client's pipeline.
+    let sequence: Int
+    let respond: RedisClient.ResponseHandler
     /// Adds the session numbers from `ONCE` to an operation. Nil outside of `ONCE`.
     var attachSession: (@Sendable (KeyValue.Operation) -> SessionCommand)?
 
-    /// Returns an argument in uppercase, for matching against command and option names.
-    func keyword(at index: Int) -> String {
-      String(decoding: arguments[index].prefix(64), as: UTF8.self).uppercased()
-    }
+    func keyword(at index: Int) -> String { RedisCommand.keyword(arguments[index]) }
+  }
+
+  /// Returns an argument in uppercase, for matching against command and option names.
+  static func keyword(_ argument: [UInt8]) -> String {
+    String(decoding: argument.prefix(64), as: UTF8.self).uppercased()
   }
 
   /// The command's syntax, such as "GET key".
@@ -24,7 +28,6 @@ struct RedisCommand: Sendable {
   let isVariadic: Bool
   /// The index of the first key among the arguments, or 0 if the command takes no key.
   let keyIndex: Int
-  let acceptsMultipleKeys: Bool
   let flags: [String]
   /// Responds to a call, immediately or later, or throws an error response.
   let run: @Sendable (RaftNode, Call) throws(RedisValue) -> Void
@@ -43,16 +46,18 @@ struct RedisCommand: Sendable {
     arity = required.count
     isVariadic = required.count < words.count
     keyIndex = required.firstIndex(of: "key") ?? 0
-    acceptsMultipleKeys = words.contains("[key")
   }
 
   func accepts(argumentCount count: Int) -> Bool { count == arity || (isVariadic && count > arity) }
 
   func checkArity(_ call: Call) throws(RedisValue) {
-    guard accepts(argumentCount: call.arguments.count) else {
-      throw .error(
-        "ERR wrong number of arguments for '\(name.lowercased())' command: expected \(usage)")
+    guard !accepts(argumentCount: call.arguments.count) else { return }
+    var message: String =
+      "ERR wrong number of arguments for '\(name.lowercased())' command: expected \(usage)"
+    if keyIndex > 0, call.arguments.count > arity {
+      message += ". A command with several keys can't be atomic here, so send one for each key."
     }
+    throw .error(message)
   }
 
   static let all: [RedisCommand] = groups.flatMap(\.commands)
@@ -72,7 +77,9 @@ extension RaftNode {
     _ arguments: [[UInt8]], for client: RedisClient,
     then respond: @escaping RedisClient.ResponseHandler
   ) {
-    let call = RedisCommand.Call(arguments: arguments, client: client, respond: respond)
+    let call = RedisCommand.Call(
+      arguments: arguments, client: client, sequence: client.pipeline.endIndex - 1, respond: respond
+    )
     do throws(RedisValue) {
       guard let command = RedisCommand.named(arguments[0]) else {
         let supportedNames = RedisCommand.all.map(\.name).joined(separator: ", ")

@@ -8,6 +8,9 @@ package enum RedisValue: Error, Hashable {
   case error(String)
   case integer(Int)
   case bytes([UInt8])
+  /// A value as the store holds it. It's converted to bytes only when it's sent, so that a response
+  /// that has to wait shares the store's copy.
+  case stored(String)
   case array([RedisValue])
   /// Alternating keys and values.
   case map([RedisValue])
@@ -44,6 +47,8 @@ package enum RedisValue: Error, Hashable {
       put("$", "\(bytes.count)")
       output += bytes
       output += [13, 10]
+    case .stored(let text):
+      RedisValue.bytes(BinarySafeString.decode(text)).write(to: &output, version: version)
     case .array(let values):
       put("*", "\(values.count)")
       for value in values { value.write(to: &output, version: version) }

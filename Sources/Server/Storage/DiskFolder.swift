@@ -5,10 +5,10 @@ internal import Synchronization
 
 /// A `DataDirectory` on a real disk, for a server that manages its own files.
 ///
-/// A single worker thread performs the operations in call order. Only that thread accesses `files`
-/// and `journal`. After a failure, the disk's contents are unknown, so every later operation fails
-/// too. The worker's queue needs no limit of its own: each caller awaits its operation, and the
-/// host limits the number of callers.
+/// A single worker thread performs the operations in call order. Only that thread accesses `files`,
+/// `journal` and `hasSyncedData`. After a failure, the disk's contents are unknown, so every later
+/// operation fails too. The worker's queue needs no limit of its own: each caller awaits its
+/// operation, and the host limits the number of callers.
 final class DiskFolder: DataDirectory, @unchecked Sendable {
   /// The maximum number of files. All of them are kept open.
   static let maxFileCount = 64
@@ -27,6 +27,7 @@ final class DiskFolder: DataDirectory, @unchecked Sendable {
   private let lock: FileLock
   private let worker = BlockingWorker("raft files")
   private var files: [String: DurableFile] = [:]
+  private var hasSyncedData: Bool = false
   /// Nil unless power failures are simulated.
   private let journal: UnsyncedWriteJournal?
   private let state = Mutex(State())
@@ -140,6 +141,10 @@ final class DiskFolder: DataDirectory, @unchecked Sendable {
       let start = MonotonicClock.nanoseconds
       try file.sync()
       try journal?.didSync(file)
+      if !hasSyncedData, try file.size > 0 {
+        try FolderIdentity.markAsHavingData(folder)
+        hasSyncedData = true
+      }
       let duration = MonotonicClock.nanoseconds - start
       state.withLock { $0.statistics.recordSync(duration, batchSize: 1) }
     }

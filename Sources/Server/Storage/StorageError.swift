@@ -11,6 +11,12 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   case unknownVersion(file: String, version: UInt32)
   /// The log or folder belongs to another server, or to another chapter.
   case wrongOwner(path: String, owner: String, opener: String)
+  /// The server has run before, but not with this folder, or the folder has since been emptied.
+  case lostFolder(path: String, server: String)
+  /// The folder was created for a cluster that began with other servers.
+  case otherConfiguration(path: String, recorded: [Int], given: [Int])
+  /// So many peers reject the folder that the server could never be part of a quorum.
+  case otherCluster(path: String, peers: [Int])
   /// The data at `offset` is invalid, and a torn write doesn't explain it.
   case corrupt(file: String, offset: Int, reason: String)
   /// A file or folder has lost data, for a reason that has no offset.
@@ -41,8 +47,19 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
   private static let dataLossAdvice: String =
     "The server won't start, because it may have acknowledged data that it can no longer read. "
     + "Don't delete its files or restore older copies, because it would forget entries and votes. "
-    + "Leave it down while the others carry on. In chapter 10, replace it with a server that has a "
-    + "new ID: at the `cluster` prompt, `remove` it and then `add`."
+    + "Leave it down while the others carry on. \(replacementAdvice)"
+
+  private static let replacementAdvice: String =
+    "In chapter 10, replace it with a server that has a new ID: at the `cluster` prompt, `remove` it "
+    + "and then `add`."
+
+  private static let freshStartAdvice: String =
+    "To start over with no data, run `cluster` without --keep, or delete every container's volume "
+    + "with Compose's `down --volumes`."
+
+  private static func names(_ servers: [Int]) -> String {
+    servers.map { "S\($0)" }.joined(separator: ", ")
+  }
 
   package init(_ error: any Error) {
     if let error = error as? SystemError, [ENOSPC, EDQUOT].contains(error.code) {
@@ -62,6 +79,19 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
         + "another chapter, or to a newer release of the workbook."
     case .wrongOwner(let path, let owner, let opener):
       "\(path) belongs to \(owner), but this server is \(opener). \(Self.folderAdvice)"
+    case .lostFolder(let path, let server):
+      "\(server) has run before, but \(path) doesn't hold its data. It won't start, because it has "
+        + "forgotten its votes and entries, and could lose an acknowledged write. Put its folder "
+        + "back, with the hidden files, or leave it down. \(Self.replacementAdvice) "
+        + Self.freshStartAdvice
+    case .otherConfiguration(let path, let recorded, let given):
+      "\(path) belongs to a cluster that began with \(Self.names(recorded)), but this one begins "
+        + "with \(Self.names(given)). Its quorums would differ, so it could lose an acknowledged "
+        + "write. To use this data, go back to the earlier servers, as with `compose "
+        + "\(recorded.count)`. \(Self.freshStartAdvice)"
+    case .otherCluster(let path, let peers):
+      "\(path) doesn't belong to the same cluster as \(Self.names(peers)), so the server won't "
+        + "start. Give each server the folder that it used before. \(Self.freshStartAdvice)"
     case .corrupt(let file, let offset, let reason):
       "\(file) is corrupt at byte \(offset): \(reason). A torn write can't explain this. "
         + Self.dataLossAdvice

@@ -15,8 +15,9 @@ extension PeerMessage {
 
   /// The size of the largest message that's sent or accepted. A snapshot must fit in one message.
   static let maxSize = 256 << 20
-  /// The size limit that applies until the other side has identified itself.
-  static let maxHelloSize = 256
+  /// The size limit that applies until the other side has identified itself. It has room for the
+  /// folder IDs of 99 servers.
+  static let maxHelloSize = 2 << 10
   static let lengthSize = 4
 
   private static let magic = Array("raft".utf8)
@@ -40,7 +41,10 @@ extension PeerMessage {
       for number in [hello.version, hello.from.number, hello.to.number, hello.serverCount] {
         writer.put(number)
       }
-    case .welcome: writer.put(byte: Kind.welcome.rawValue)
+      hello.folderIDs.write(to: &writer)
+    case .welcome(let folderIDs):
+      writer.put(byte: Kind.welcome.rawValue)
+      folderIDs.write(to: &writer)
     case .rejection(let reason):
       writer.put(byte: Kind.rejection.rawValue)
       writer.put(reason)
@@ -62,14 +66,16 @@ extension PeerMessage {
       }
       let version = try reader.readInt()
       // Another protocol version might lay out the remaining fields differently.
-      guard FormatVersion(rawValue: version) != nil else {
+      guard FormatVersion.allCases.contains(where: { $0.protocolVersion == version }) else {
         self = .hello(Hello(version: version, from: 0, to: 0, serverCount: 0))
         return
       }
       let from = ServerID(try reader.readInt())
       let to = ServerID(try reader.readInt())
-      self = .hello(Hello(version: version, from: from, to: to, serverCount: try reader.readInt()))
-    case .welcome: self = .welcome
+      var hello = Hello(version: version, from: from, to: to, serverCount: try reader.readInt())
+      hello.folderIDs = try FolderIDs(from: &reader)
+      self = .hello(hello)
+    case .welcome: self = .welcome(try FolderIDs(from: &reader))
     case .rejection: self = .rejection(try reader.readString())
     case nil:
       let index = Int(kind) - Self.firstRaftKind
@@ -81,5 +87,24 @@ extension PeerMessage {
       self = .raft(requestID: requestID, AnyMessage(message))
     }
     try reader.expectEnd()
+  }
+}
+
+extension FolderIDs {
+  fileprivate func write(to writer: inout ByteWriter) {
+    writer.put(unsigned: UInt64(ids.count))
+    for (server, id) in ids.sorted(by: { $0.key < $1.key }) {
+      writer.put(server.number)
+      writer.put(unsigned: id)
+    }
+  }
+
+  fileprivate init(from reader: inout ByteReader) throws(MalformedDataError) {
+    var ids: [ServerID: UInt64] = [:]
+    for _ in 0..<(try reader.readCount(minElementSize: 2)) {
+      let server = ServerID(try reader.readInt())
+      ids[server] = try reader.readUnsigned()
+    }
+    self.init(ids: ids)
   }
 }

@@ -18,6 +18,8 @@ public final class Connection: Pollable, @unchecked Sendable {
   /// The error is nil if the peer has finished sending. The peer may still be reading, so the
   /// connection stays open until you call `closeAfterSending()` or `close()`.
   public var onEnd: ((SystemError?) -> Void)?
+  /// Called once, the next time that all the buffered bytes have been written.
+  public var onDrain: (() -> Void)?
 
   let descriptor: Int32
   var pollIndex: Int?
@@ -119,7 +121,7 @@ public final class Connection: Pollable, @unchecked Sendable {
     phase = .closed
     loop.unregister(self)
     Foundation.close(descriptor)
-    (onOpen, onBytes, onEnd) = (nil, nil, nil)
+    (onOpen, onBytes, onEnd, onDrain) = (nil, nil, nil, nil)
     (outputBuffer, writeOffset) = ([], 0)
   }
 
@@ -199,5 +201,6 @@ extension Connection {
       writeOffset = 0
     }
     if isBlocked != wasBlocked { loop.update(self) }
+    if !isBlocked { onDrain.take()?() }
   }
 }

@@ -32,6 +32,9 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
       || (parts.count == 4 && parts[0] == "127" && parts.allSatisfy { UInt8($0) != nil })
   }
 
+  /// Whether the host is an IP address instead of a name.
+  public var isNumeric: Bool { (try? resolved(allowingDNS: false)) != nil }
+
   public var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 
   /// Returns the address in the form that socket calls need.
@@ -56,7 +59,7 @@ public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
   ///
   /// That's every interface, unless the host is an IP address or a name for a loopback address.
   public func followingAddressChanges() throws(SystemError) -> SocketAddress {
-    guard (try? resolved(allowingDNS: false)) == nil else { return self }
+    guard !isNumeric else { return self }
     let current: Resolved = try resolved(allowingDNS: true)
     guard !current.isLoopback else { return self }
     return SocketAddress("\(current.family == AF_INET6 ? "[::]" : "0.0.0.0"):\(port)") ?? self

@@ -48,11 +48,22 @@ import Testing
   }
 
   @Test(arguments: ["\n", "\r\n", "\r"])
-  func `a script may have any line endings`(_ ending: String) {
+  func `a script may have any line endings, and a byte order mark`(_ ending: String) throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
     let lines = ["# a comment", "", "get a"]
-    #expect(
-      ClusterScript(name: "play", text: "\u{FEFF}" + lines.joined(separator: ending)).lines == lines
-    )
+    try workbook.write("\u{FEFF}" + lines.joined(separator: ending), to: "play")
+    #expect(try ClusterScript(file: workbook.url.path + "/play").lines == lines)
+  }
+
+  @Test(arguments: [String.Encoding.utf16, .isoLatin1])
+  func `a script that isn't in UTF-8 is named`(_ encoding: String.Encoding) throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let path: String = workbook.url.path + "/play"
+    try "put a é\n".write(toFile: path, atomically: false, encoding: encoding)
+    let message = "Can't read \(path). It may be missing, or it may not be a text file in UTF-8."
+    #expect(throws: WorkbookError(message)) { try ClusterScript(file: path) }
   }
 
   @Test(arguments: ["", "   ", "# a comment", "  # another"])

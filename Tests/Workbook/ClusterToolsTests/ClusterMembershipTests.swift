@@ -95,6 +95,25 @@ import Testing
     }
   }
 
+  @Test func `SERVERS won't give up the quorum either`() async throws {
+    try await run(3) { cluster in
+      let down: Int = try await helper.leader(of: cluster).server
+      try await cluster.kill(down)
+      let leader: Int = try await helper.leader(of: cluster).server
+      let refusal: RedisValue = .error(
+        "TRYAGAIN The cluster needs a quorum before and after the change, and too few servers are "
+          + "responding. Nothing was changed. Bring back S\(down) first.")
+      func change() throws -> RedisValue {
+        let server: Int = cluster.leader?.server ?? leader
+        return try send("SERVERS", "\(leader)", "\(down)", to: server, in: cluster)
+      }
+      try await waitUntil { try change() == refusal }
+      #expect(try await helper.leader(of: cluster).servers == [1, 2, 3])
+      try await cluster.restart(down)
+      try await waitUntil { [.ok, .configurationIsInEffect].contains(try change()) }
+    }
+  }
+
   @Test func `an isolated server still reports a Redis master after the initial member leaves`()
     async throws
   {

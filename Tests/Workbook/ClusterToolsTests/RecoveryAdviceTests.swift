@@ -50,7 +50,10 @@ import Testing
   }
 
   private func follow(_ advice: String, in session: ClusterSession) async throws {
-    for command in try advice.captures(of: "`([^`]+)`") where command != "cluster" {
+    for command in try advice.captures(of: "`([^`]+)`")
+    where command == "remove" || command == "add"
+      || command.hasPrefix("restart")
+    {
       try await session.enter(command == "remove" ? "remove 2" : command)
     }
   }
@@ -96,17 +99,52 @@ import Testing
     }
   }
 
-  @Test(arguments: [4, 10])
-  func `a server that comes back empty gets a warning`(_ chapter: Int) async throws {
+  enum Loss: CaseIterable {
+    case wholeFolder, visibleFiles
+    /// The folder is deleted while the cluster is as release 1.2.1 left it.
+    case beforeIdentities
+  }
+
+  private func apply(_ loss: Loss) throws {
+    let manager: FileManager = .default
+    for name in try manager.contentsOfDirectory(atPath: file("").path) where !name.hasPrefix(".") {
+      try manager.removeItem(at: file(name))
+    }
+    if loss != .visibleFiles { try manager.removeItem(at: file("")) }
+    guard loss == .beforeIdentities else { return }
+    for path in ["S1/.identity", "S3/.identity"] {
+      try manager.removeItem(at: helper.folder.appending(path: path))
+    }
+  }
+
+  @Test(arguments: [4, 10], Loss.allCases)
+  func `a server that comes back empty stays down`(_ chapter: Int, _ loss: Loss) async throws {
     defer { try? FileManager.default.removeItem(at: helper.folder) }
     try await run(chapter: chapter) { try await fill($0.cluster) }
-    try await run(chapter: chapter) { _ in #expect(notices.value == []) }
-    try FileManager.default.removeItem(at: helper.folder.appending(path: "S2"))
+    try apply(loss)
     try await run(chapter: chapter) { session in
-      #expect(notices.value.count == 1)
-      try await follow(try #require(notices.value.first), in: session)
+      let message: String = try await eventually("the error") { notices.value.first }
+      #expect(message.hasPrefix("S2 exited: S2 has run before"))
+      await #expect(throws: WorkbookError(message)) { try await session.enter("restart 2") }
+      if chapter == 10 { try await follow(message, in: session) }
       try await expectHealthy(session, servers: chapter == 10 ? [1, 3, 4] : nil)
-      #expect(!session.cluster.runningServers.contains(2))
+    }
+  }
+
+  @Test func `a server with another cluster's folder doesn't start`() async throws {
+    let aside: URL = helper.folder.appendingPathExtension("aside")
+    defer { for url in [helper.folder, aside] { try? FileManager.default.removeItem(at: url) } }
+    try await run(chapter: 4) { try await fill($0.cluster) }
+    try FileManager.default.moveItem(at: helper.folder, to: aside)
+    try await run(chapter: 4) { session in
+      try await fill(session.cluster)
+      try await session.enter("kill 1,2,3")
+      try FileManager.default.removeItem(at: file(""))
+      try FileManager.default.moveItem(at: aside.appending(path: "S2"), to: file(""))
+      let error = await #expect(throws: WorkbookError.self) { try await session.enter("restart 2") }
+      #expect(error?.description.contains("doesn't belong to the same cluster as S1, S3") == true)
+      try await session.enter("restart 1,3")
+      try await expectHealthy(session)
     }
   }
 

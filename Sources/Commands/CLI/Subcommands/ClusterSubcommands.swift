@@ -16,7 +16,7 @@ extension Subcommand {
       .chapter(
         among: Curriculum.chapters(with: .cluster),
         note: " Chapter 3 supports only leader election."),
-      .init("--keep", "Keep the logs from the previous run instead of starting empty."),
+      .init("--keep", "Continue with the last run's data, instead of setting it aside."),
       .init(
         "--written-by <release>",
         "The release that wrote the kept logs, if the servers ask: 0.2 or 0.3, or its commit."),
@@ -35,7 +35,8 @@ extension Subcommand {
     notes: [
       "Once the servers are running, enter `help` to list the commands. The servers listen only on "
         + "127.0.0.1, and always stop when this command exits. Their data remains in "
-        + ".workbook/cluster, and what they print is in its output folder.",
+        + ".workbook/cluster, and what they print is in its output folder. The five runs before "
+        + "that are kept beside it.",
       "Each server's port accepts Redis clients, as in `redis-cli -c -p <port> set color blue`, "
         + "and serves /status to browsers.",
       "The trace is written when the script ends, after `quit`, or after Ctrl-C. Press Ctrl-C "

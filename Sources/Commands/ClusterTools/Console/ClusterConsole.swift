@@ -15,17 +15,14 @@ struct ClusterScript {
     lines = Self.lines(in: text)
   }
 
-  /// Splits text at the line endings of any system, and drops a byte order mark.
+  /// Splits text at the line endings of any system.
   static func lines(in text: String) -> [String] {
-    text.trimmingPrefix("\u{FEFF}")
-      .split(omittingEmptySubsequences: false) { ["\n", "\r\n", "\r"].contains($0) }
+    text.split(omittingEmptySubsequences: false) { ["\n", "\r\n", "\r"].contains($0) }
       .map(String.init)
   }
 
   init(file: String) throws {
-    guard let text = try? String(normalizingContentsOf: URL(fileURLWithPath: file)),
-      !text.utf8.contains(0)
-    else {
+    guard let text = try? String(contentsOfFile: file, encoding: .utf8) else {
       throw WorkbookError(
         "Can't read \(file). It may be missing, or it may not be a text file in UTF-8.")
     }
@@ -57,12 +54,9 @@ struct ClusterConsole: Sendable {
   private var cluster: LocalCluster { session.cluster }
 
   /// Shows the servers on the live page and at the top of the terminal while `body` runs.
-  ///
-  /// - Parameter port: The page's port, or nil for no page.
   func withLiveView(
-    port: Int?, showsPanel wantsPanel: Bool, _ body: () async throws -> Int32
+    page: LivePage?, showsPanel wantsPanel: Bool, _ body: () async throws -> Int32
   ) async throws -> Int32 {
-    let page = try port.map(session.servePage)
     let hasPanel = wantsPanel && console.isInteractive && !isJSON
     let monitor = ClusterMonitor(cluster, page: page) { [console] servers in
       if hasPanel { console.showPanel(servers.table(style: console.style) + [""]) }
@@ -70,7 +64,6 @@ struct ClusterConsole: Sendable {
     if hasPanel || page != nil { monitor.start() }
     defer {
       monitor.stop()
-      page?.stop()
       console.endPanel()
     }
     if let page, !isJSON { console.write("Watch the cluster and inject faults at \(page.address)") }
@@ -172,6 +165,7 @@ extension ClusterCommands {
     var plan = try LocalCluster.Plan(
       command: "cluster", arguments, chapters: chapters, context: context)
     plan.survivesExits = true
+    plan.keepsEarlierRuns = true
     let console = context.console
     let script = try arguments.values["--script"].map { try ClusterScript(file: $0) }
     try script?.validate(servers: 1...plan.serverCount + plan.spareCount)
@@ -185,8 +179,12 @@ extension ClusterCommands {
     }
     let session = ClusterSession(cluster: cluster, style: console.style)
     let clusterConsole = ClusterConsole(console: console, isJSON: isJSON, session: session)
+    defer { cluster.folder.release() }
+    // The page's port may be in use, so find that out before any server runs.
+    let page: LivePage? = try port.map(session.servePage)
+    defer { page?.stop() }
     return try await recorder.run(cluster, isQuiet: isJSON) {
-      try await clusterConsole.withLiveView(port: port, showsPanel: script == nil) {
+      try await clusterConsole.withLiveView(page: page, showsPanel: script == nil) {
         if let script { return try await clusterConsole.run(script) }
         return try await clusterConsole.runInteractively()
       }

@@ -176,6 +176,6 @@ extension LocalCluster {
   func stop() async {
     trace?.finish()
     await terminate(Array(servers))
-    folderLock.withLock { $0 = nil }
+    folder.release()
   }
 }

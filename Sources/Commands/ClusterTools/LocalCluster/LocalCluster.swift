@@ -33,6 +33,8 @@ package final class LocalCluster: Sendable {
     var code: CodeSelection
     /// Whether to carry on when a server exits, which ends a test run but not an interactive one.
     var survivesExits: Bool = false
+    /// Whether to set the last run aside. A test run's data is of no use later, so it's deleted.
+    var keepsEarlierRuns: Bool = false
 
     package init(
       chapter: Chapter, target: GradingTarget, serverCount: Int, folder: URL, root: URL,
@@ -69,8 +71,6 @@ package final class LocalCluster: Sendable {
   struct ServerProcess {
     var state = ProcessState.killed
     var isRemoved = false
-    /// Whether the server has ever been seen to have data on its disk.
-    var hadData: Bool = false
     var child: RunningChild?
     /// The last lines of the process's output.
     var outputLines: [String] = []
@@ -92,8 +92,7 @@ package final class LocalCluster: Sendable {
   let networkFaults = Mutex(NetworkFaults())
   let onNotice: @Sendable (String) -> Void
   let trace: LocalClusterTrace?
-  /// Reserves the folder until all the servers have exited.
-  let folderLock: Mutex<FileLock?>
+  let folder: ClusterFolder
 
   /// The ports of all servers, including spares.
   private let ports: [(peer: Int, client: Int)]
@@ -109,7 +108,8 @@ package final class LocalCluster: Sendable {
   ///
   /// - Parameters:
   ///   - keepingData: Whether to reuse the data that an earlier cluster left in the folder.
-  ///   - onNotice: Called with a message when a server exits unexpectedly, or has lost its data.
+  ///   - onNotice: Called with a message when a server exits unexpectedly, or when the last run has
+  ///     been set aside.
   /// - Throws: `WorkbookError` if another cluster is using the folder, or too few ports are free.
   init(
     _ plan: Plan, answers: [Answer], keepingData: Bool = false,
@@ -117,45 +117,22 @@ package final class LocalCluster: Sendable {
   ) throws {
     self.plan = plan
     self.onNotice = onNotice
-    folderLock = Mutex(try Self.prepareFolder(for: plan, keepingData: keepingData))
-    self.answers = try zip(1..., answers).map { try $1.copied(to: plan.folder, number: $0) }
-    trace = plan.isTraced ? try LocalClusterTrace(plan.folder.appending(path: "traces")) : nil
     var rng = SystemRandomNumberGenerator()
     let count = plan.serverCount + plan.spareCount
     guard let ports = LoopbackPort.allocate(2 * count, using: &rng) else {
       throw WorkbookError("Can't find \(2 * count) free ports between 20000 and 32000.")
     }
     self.ports = (0..<count).map { (peer: ports[2 * $0], client: ports[2 * $0 + 1]) }
-    processes = Mutex(plan.existingProcesses)
-  }
-
-  /// Locks the folder, and empties it unless `keepingData` is true.
-  private static func prepareFolder(for plan: Plan, keepingData: Bool) throws -> FileLock {
-    let manager = FileManager.default
-    let marker = plan.folder.appendingPathComponent("servers")
-    let text = "chapter \(plan.chapter.number), \(plan.serverCount) servers\n"
+    let folder = try ClusterFolder(plan, keepingData: keepingData)
+    self.folder = folder
     do {
-      try manager.createDirectory(at: plan.folder, withIntermediateDirectories: true)
-      guard let lock = try FileLock(plan.folder.appendingPathComponent("lock")) else {
-        throw WorkbookError("Another cluster is using \(plan.folder.path). Stop it first.")
-      }
-      let previousText = try? String(contentsOf: marker, encoding: .utf8)
-      if keepingData, let previousText, previousText != text {
-        throw WorkbookError(
-          "\(plan.folder.path) holds the logs for \(previousText.dropLast()). Reusing them in a "
-            + "different cluster could elect two leaders (§6). Use those settings, or omit "
-            + "--keep to delete the logs and start from scratch.")
-      }
-      if !keepingData {
-        for name in try manager.contentsOfDirectory(atPath: plan.folder.path) where name != "lock" {
-          try manager.removeItem(at: plan.folder.appendingPathComponent(name))
-        }
-      }
-      if !keepingData || previousText == nil { try Data(text.utf8).write(to: marker) }
-      return lock
-    } catch let error where !(error is WorkbookError) {
-      throw WorkbookError.cannotWrite(to: plan.folder)
+      self.answers = try zip(1..., answers).map { try $1.copied(to: plan.folder, number: $0) }
+      trace = plan.isTraced ? try LocalClusterTrace(plan.folder.appending(path: "traces")) : nil
+    } catch {
+      folder.release()
+      throw error
     }
+    processes = Mutex(plan.existingProcesses)
   }
 
   /// Starts the servers, and waits until they're all reachable.
@@ -174,6 +151,8 @@ package final class LocalCluster: Sendable {
         guard plan.survivesExits, hasQuorum else { throw failures[0] }
       }
     }
+    if let notice = folder.commit() { onNotice(notice) }
+    for failure in failures { onNotice(failure.description) }
   }
 
   func state(of server: Int) -> ProcessState { processes.withLock { $0[server - 1].state } }
@@ -185,7 +164,6 @@ package final class LocalCluster: Sendable {
   let unexpectedExits = Mutex<[ServerExit]>([])
 
   func launch(_ server: Int) {
-    checkForLostData(of: server)
     let child = answer(of: server).program.process(
       arguments(for: server), environment: Self.environment)
     processes.withLock { processes in
@@ -252,7 +230,7 @@ package final class LocalCluster: Sendable {
       status = .exited(1)
     }
     trace?.record(.crashed, server)
-    rememberData(of: server)
+    let wasStarting: Bool = state(of: server) == .starting
     let exit = processes.withLock { processes -> ServerExit? in
       processes[server - 1].child = nil
       guard processes[server - 1].state != .killed else { return nil }
@@ -264,6 +242,8 @@ package final class LocalCluster: Sendable {
     }
     guard let exit else { return }
     unexpectedExits.withLock { $0.append(exit) }
+    // Whoever is waiting for the server to start reports that it didn't.
+    guard !wasStarting else { return }
     let tip: Suggestion? = answer(of: server).owner?.check(
       plan.chapter.number, to: "look for a bug")
     onNotice(answer(of: server).style.text(namingOwners(in: exit.message), suggesting: tip))
@@ -280,7 +260,6 @@ package final class LocalCluster: Sendable {
   }
 
   private func markReady(_ server: Int) {
-    rememberData(of: server)
     processes.withLock { processes in
       if processes[server - 1].state == .starting { processes[server - 1].state = .running }
     }

@@ -1,4 +1,5 @@
 import Foundation
+import Networking
 import Raft
 import Testing
 
@@ -40,6 +41,28 @@ import Testing
     #expect(try await client.request("GET /status\r\nOrigin: http://127.0.0.1:9000").status == 200)
   }
 
+  @Test(arguments: [false, true])
+  func `the status is served only under the server's own names`(_ isOpen: Bool) async throws {
+    let cluster = try TestCluster.replication(1)
+    let own: NodeSettings = try #require(cluster.settings[1])
+    var addresses: NodeSettings.Addresses = try #require(own.servers[1])
+    addresses.client = SocketAddress("node1:8100")
+    cluster.settings[1] = NodeSettings(
+      id: 1, servers: [1: addresses], client: own.clientListenAddress, folder: own.folder)
+    cluster.settings[1]?.allowsRemoteAccess = isOpen
+    try cluster.start()
+    let hosts: [String: Bool] = [
+      "127.0.0.1:80": true, "LOCALHOST": true, "[::1]:1": true, "Node1:8100": true,
+      "192.0.2.1:8100": isOpen, "site.example": false, "127.0.0.1.site.example:80": false,
+      "localhost.site.example": false, "node1.site.example": false, "node1@site.example": false,
+    ]
+    for (host, isAllowed) in hosts {
+      let client = try await RawClient(cluster.address(1))
+      client.send("GET /status HTTP/1.1\r\nHost: \(host)\r\n\r\n")
+      #expect(try await client.nextResponse().status == (isAllowed ? 200 : 403), "\(host)")
+    }
+  }
+
   private static let malformedRequests: [(String, Int)] = [
     ("NONSENSE HTTP/1.1\r\n\r\n", 400), ("GET /status HTTP/2.0\r\nHost: a\r\n\r\n", 505),
     ("GET /status HTTP/1.1\r\n\r\n", 400), ("GET /%zz HTTP/1.1\r\nHost: a\r\n\r\n", 400),
@@ -65,7 +88,9 @@ import Testing
   @Test func `pipelined requests are answered in order`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    let requests = ["/status?entries=0", "/nothing"].map { "GET \($0) HTTP/1.1\r\nHost: a\r\n\r\n" }
+    let requests = ["/status?entries=0", "/nothing"].map {
+      "GET \($0) HTTP/1.1\r\nHost: localhost\r\n\r\n"
+    }
     client.send(String(repeating: requests.joined(), count: 200))
     for _ in 1...200 {
       #expect(try await client.nextResponse().status == 200)
@@ -76,7 +101,7 @@ import Testing
   @Test func `a request that asks to close the connection still gets a response`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    client.send("GET /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
+    client.send("GET /status HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
     #expect(try await client.nextResponse().jsonObject["lastIndex"] as? Int == 1)
     #expect(await client.readToEnd().isEmpty)
   }
@@ -84,12 +109,12 @@ import Testing
   @Test func `HEAD returns only headers, and OPTIONS is rejected`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    client.send("HEAD /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
+    client.send("HEAD /status HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
     let head = String(decoding: await client.readToEnd(), as: UTF8.self)
     #expect(head.hasPrefix("HTTP/1.1 200 ") && head.hasSuffix("\r\n\r\n"))
     #expect(head.contains("\r\nContent-Length: ") && !head.contains("\r\nContent-Length: 0\r\n"))
     let optionsClient = try await RawClient(cluster.address(1))
-    optionsClient.send("OPTIONS /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
+    optionsClient.send("OPTIONS /status HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
     let response = String(decoding: await optionsClient.readToEnd(), as: UTF8.self)
     #expect(response.hasPrefix("HTTP/1.1 405 ") && response.contains("\r\nAllow: GET, HEAD\r\n"))
   }
@@ -99,7 +124,7 @@ import Testing
     limits.requestTimeout = 300_000_000
     let cluster = try await singleServerCluster(limits)
     let slowClient = try await RawClient(cluster.address(1))
-    slowClient.send("PUT /status HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\nabc")
+    slowClient.send("PUT /status HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\nabc")
     #expect(try await slowClient.nextResponse().status == 408)
     #expect(await slowClient.readToEnd().isEmpty)
     #expect(try await cluster.get("x") == "1")

@@ -58,13 +58,6 @@ import Testing
     try await waitUntil { try await clusterState(cluster, reportedBy: 1) == "cluster_state:ok" }
   }
 
-  @Test func `a server redirects clients to itself only for a second after each election`() {
-    var window = SelfRedirectWindow()
-    let polls: [(term: Term, seconds: Double)] = [(2, 5), (2, 5.9), (2, 6), (2, 60), (3, 61)]
-    let results = polls.map { window.isOpen(inTerm: $0.term, now: Int64($0.seconds * 1e9)) }
-    #expect(results == [true, true, false, false, true])
-  }
-
   @Test func `a server regains its quorum as soon as its peers reconnect`() async throws {
     let cluster = try await TestCluster.withStableLeader(3, Self.fastDetectionLimits)
     try await cluster.partition(1, from: [2, 3])
@@ -144,9 +137,8 @@ import Testing
       clients.append(client)
     }
     #expect(try await cluster.elect(2).status == 200)
-    let moved = RedisValue.error("MOVED 9502 \(cluster.address(2))")
-    for client in clients { #expect(try await client.nextValue() == moved) }
-    #expect(try await clients[0].execute("SET", "colour", "1") == .ok)
+    #expect(try await clients[0].nextValue() == .ok)
+    #expect(try await clients[1].nextValue() == .error("MOVED 9502 \(cluster.address(2))"))
     #expect(try await masterPort(cluster, reportedBy: 3) == .integer(cluster.address(2).port))
   }
 }

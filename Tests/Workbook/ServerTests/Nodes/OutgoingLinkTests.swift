@@ -109,7 +109,7 @@ private final class SlowPeer: @unchecked Sendable {
     if case .raft(let requestID, let request) = message {
       return requests.withLock { $0.append((requestID, request)) }
     }
-    connection?.send(PeerMessage.welcome.frame ?? [])
+    connection?.send(PeerMessage.welcome(FolderIDs()).frame ?? [])
     isEstablished.withLock { $0 = true }
   }
 

@@ -59,6 +59,18 @@ final class RawClient: @unchecked Sendable {
 
   func stopReading() { Self.loop.execute { [connection] in connection.isReading = false } }
 
+  func resumeReading() { Self.loop.execute { [connection] in connection.isReading = true } }
+
+  var unsentByteCount: Int {
+    get async {
+      await withCheckedContinuation { continuation in
+        Self.loop.execute { [connection] in
+          continuation.resume(returning: connection.unsentByteCount)
+        }
+      }
+    }
+  }
+
   /// Reads until the connection closes.
   func readToEnd() async -> [UInt8] {
     var bytes: [UInt8] = []
@@ -96,6 +108,12 @@ final class RawClient: @unchecked Sendable {
     throw TestFailure(description: "\(address) closed the connection")
   }
 
+  func nextValues(_ count: Int) async throws -> [RedisValue] {
+    var values: [RedisValue] = []
+    while values.count < count { values.append(try await nextValue()) }
+    return values
+  }
+
   /// Sends a Redis command and returns its response.
   func execute(_ arguments: String...) async throws -> RedisValue {
     send(RedisValue.command(arguments.map { Array($0.utf8) }).bytes)
@@ -112,5 +130,11 @@ final class RawClient: @unchecked Sendable {
       if messages.count >= count { break }
     }
     return messages
+  }
+}
+
+extension PeerMessage {
+  var isWelcome: Bool {
+    if case .welcome = self { true } else { false }
   }
 }

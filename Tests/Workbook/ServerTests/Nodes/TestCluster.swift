@@ -4,7 +4,6 @@ import Networking
 import Platform
 import Raft
 import RaftTesting
-import Simulator
 import Testing
 
 @testable import Server
@@ -31,17 +30,20 @@ final class TestCluster {
   let scratch: ScratchFolder
   var limits: NodeLimits
   let ids: [ServerID]
-  private(set) var settings: [ServerID: NodeSettings] = [:]
+  var settings: [ServerID: NodeSettings] = [:]
   /// The messages that the servers have logged.
   let logMessages = Locked<[String]>([])
   private var runningNodes: [ServerID: (node: RaftNode, loop: EventLoop)] = [:]
   private let chapter: Int
 
   /// Creates a cluster of chapter 4 servers, which use the formats of `chapter`.
-  static func replication(_ servers: Int, _ limits: NodeLimits = .relaxed, chapter: Int = 4) throws
-    -> TestCluster
-  {
-    try TestCluster(servers, limits, chapter: chapter)
+  ///
+  /// - Parameter hasSeparateDisks: Whether each server's folder is out of its peers' sight.
+  static func replication(
+    _ servers: Int, _ limits: NodeLimits = .relaxed, chapter: Int = 4,
+    hasSeparateDisks: Bool = false
+  ) throws -> TestCluster {
+    try TestCluster(servers, limits, chapter: chapter, hasSeparateDisks: hasSeparateDisks)
   }
 
   /// Starts a chapter 4 cluster and elects S1. The election timeout outlasts any test, so the
@@ -69,7 +71,9 @@ final class TestCluster {
     try TestCluster(servers, .relaxed, chapter: 3)
   }
 
-  private init(_ servers: Int, _ limits: NodeLimits, chapter: Int) throws {
+  private init(_ servers: Int, _ limits: NodeLimits, chapter: Int, hasSeparateDisks: Bool = false)
+    throws
+  {
     scratch = try ScratchFolder()
     self.limits = limits
     self.chapter = chapter
@@ -84,7 +88,7 @@ final class TestCluster {
     for id in ids {
       var nodeSettings = NodeSettings(
         id: id, servers: addresses, client: addresses[id]!.client!,
-        folder: scratch.folder.appendingPathComponent("\(id)"))
+        folder: scratch.folder.appendingPathComponent(hasSeparateDisks ? "\(id)/data" : "\(id)"))
       nodeSettings.heartbeatInterval = 30
       // A single server can't be deposed, so there's no reason to wait for its election.
       if servers == 1 { nodeSettings.electionTimeout = 40...50 }
@@ -123,7 +127,7 @@ final class TestCluster {
       }
       let environment = try HostEnvironment(
         settings[id]!, limits, loop: loop, chapter: chapter,
-        rng: SeededGenerator(seed: UInt64(id.number)),
+        rng: SystemRandomNumberGenerator(),
         log: log, onFailure: { log("\($0)") })
       let commands: CommandHooks<ModelNode>? = chapter > 3 ? CommandHooks() : nil
       let node = try RaftNode(
@@ -211,6 +215,24 @@ final class TestCluster {
     try await request(id, "POST /faults/elect\r\nX-Workbook: cut")
   }
 
+  /// Fires a server's election timer until it leads.
+  func makeLeader(_ id: ServerID, among ids: [ServerID]? = nil) async throws {
+    try await waitUntil {
+      guard try await status(id)["role"] as? String != "leader" else { return true }
+      // A candidate whose log is behind can't win until another leader has brought it up to date.
+      for candidate in (ids ?? self.ids).filter({ $0 != id }) + [id] {
+        _ = try await elect(candidate)
+        try await Task.sleep(for: .milliseconds(100))
+      }
+      return false
+    }
+    _ = try await leader(among: ids)
+  }
+
+  func linkState(from id: ServerID, to peer: ServerID) async throws -> String? {
+    (try await status(id)["peers"] as? [String: String])?["\(peer.number)"]
+  }
+
   /// Partitions `id` from `peers` in both directions, or heals the partition if `peers` is empty.
   func partition(_ id: ServerID, from peers: [ServerID]) async throws {
     let body = peers.isEmpty ? "" : #"{"peers":\#(peers.map(\.number))}"#
@@ -226,9 +248,16 @@ extension RedisValue {
     if case .bytes(let bytes) = self { String(decoding: bytes, as: UTF8.self) } else { nil }
   }
 
+  var errorText: String? {
+    if case .error(let text) = self { text } else { nil }
+  }
+
   /// The error code if this is an error, or nil otherwise.
-  var errorCode: String? {
-    if case .error(let text) = self { String(text.prefix { $0 != " " }) } else { nil }
+  var errorCode: String? { errorText.map { String($0.prefix { $0 != " " }) } }
+
+  /// Encodes a command whose arguments are separated by spaces.
+  static func command(words: String) -> [UInt8] {
+    command(words.utf8.split(separator: 32).map(Array.init)).bytes
   }
 }
 

@@ -10,7 +10,7 @@ import Testing
   @Test func `other clients wait while a large value is in flight`() async throws {
     let loop = try EventLoop()
     let listener = try Listener(address: #require(SocketAddress("127.0.0.1:0")), loop: loop)
-    let limiter = AdmissionLimiter(maxCount: 1_000)
+    let limiter = AdmissionLimiter(.relaxed)
     let acceptedClients = Locked<[(Connection, RedisClient)]>([])
     let pendingResponses = Locked<[RedisClient.ResponseHandler]>([])
     listener.onConnection = { connection in

@@ -16,6 +16,9 @@ import Testing
   }
 
   private static let longKey = String(repeating: "k", count: 4_097)
+  private static let longValue: String = String(repeating: "v", count: 1 << 20 + 1)
+  private static let noTransactions: String =
+    "This store has no transactions, so nothing after MULTI is run. Send the commands without it."
 
   /// Commands to run in order, starting from a store in which "x" is "1".
   private static let storeCommands: [(String, RedisValue)] = [
@@ -26,11 +29,15 @@ import Testing
     ("SET x 5 EX 10", .error("ERR syntax error: expected SET key value [NX | IFEQ value]")),
     ("SET x 5 XX", .error("ERR syntax error: expected SET key value [NX | IFEQ value]")),
     ("SET x", arityError("set", "SET key value [NX | IFEQ value]")),
-    ("GET", arityError("get", "GET key")), ("DEL", arityError("del", "DEL key [key ...]")),
-    ("SET {t}a 1", .ok), ("SET {t}b 1", .ok), ("EXISTS {t}a {t}b {t}c {t}a", .integer(3)),
-    ("DEL {t}a {t}b {t}c {t}a", .integer(2)), ("EXISTS {t}a {t}b", .integer(0)),
-    ("DEL x y", .error("CROSSSLOT Keys in request don't hash to the same slot")),
-    ("DEL {k}x {k}\(longKey)", .error("ERR A key can't exceed 4096 bytes.")),
+    ("GET", arityError("get", "GET key")), ("DEL", arityError("del", "DEL key")),
+    ("DEL y x", severalKeysError("del")), ("EXISTS y x", severalKeysError("exists")),
+    ("DEL \(longKey)", .error("ERR A key can't exceed 4096 bytes.")), ("GET y", .text("3")),
+    ("SET y \(longValue)", .error("ERR A value can't exceed 1048576 bytes.")),
+    ("MULTI", .ok), ("DEL y", .error("ERR \(noTransactions)")), ("discard", .ok),
+    ("multi", .ok), ("MULTI", .error("ERR \(noTransactions)")),
+    ("SET y \(longValue)", .error("ERR A value can't exceed 1048576 bytes.")),
+    ("SET y 4", .error("ERR \(noTransactions)")), ("EXEC", .error("EXECABORT \(noTransactions)")),
+    ("EXEC", .error("ERR EXEC without MULTI")), ("GET y", .text("3")),
     ("GET \(longKey)", .error("ERR A key can't exceed 4096 bytes.")), ("GET x", .null),
   ]
 
@@ -38,14 +45,17 @@ import Testing
     .error("ERR wrong number of arguments for '\(name)' command: expected \(usage)")
   }
 
-  private static func bytes(_ line: String) -> [UInt8] {
-    RedisValue.command(line.split(separator: " ").map { Array($0.utf8) }).bytes
+  private static func severalKeysError(_ name: String) -> RedisValue {
+    arityError(
+      name,
+      "\(name.uppercased()) key. A command with several keys can't be atomic here, so send one for "
+        + "each key.")
   }
 
   @Test func `pipelined store commands get the expected responses`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    client.send(Self.storeCommands.flatMap { Self.bytes($0.0) })
+    client.send(Self.storeCommands.flatMap { RedisValue.command(words: $0.0) })
     for (line, response) in Self.storeCommands {
       #expect(try await client.nextValue() == response, "\(line.prefix(40))")
     }
@@ -73,7 +83,7 @@ import Testing
           + "lowest command number still awaiting a response.")
     ),
     ("ONCE 1 6 6 PING x", .error("ERR ONCE supports only GET, SET, DEL, EXISTS")),
-    ("ONCE 1 6 6 DEL x x", .error("ERR ONCE supports only one key per command.")),
+    ("ONCE 1 6 6 DEL x x", severalKeysError("del")),
     ("ONCE 1 6 6 SET x", arityError("set", "SET key value [NX | IFEQ value]")),
     ("ONCE 1 6 6 GET", arityError("once", "ONCE client seq first-awaited command key [arg ...]")),
   ]
@@ -84,7 +94,7 @@ import Testing
     try await node.waitUntilReady()
     _ = try await cluster.leader()
     let client = try await RawClient(cluster.address(1))
-    client.send(Self.sessionCommands.flatMap { Self.bytes($0.0) })
+    client.send(Self.sessionCommands.flatMap { RedisValue.command(words: $0.0) })
     for (line, response) in Self.sessionCommands {
       #expect(try await client.nextValue() == response, "\(line)")
     }
@@ -104,7 +114,10 @@ import Testing
   @Test func `pipelined commands enter the log in order`() async throws {
     let cluster = try await TestCluster.withStableLeader(3)
     let client = try await RawClient(cluster.address(1))
-    client.send((1...2_000).flatMap { Self.bytes("SET n \($0)") + Self.bytes("GET n") })
+    client.send(
+      (1...2_000).flatMap {
+        RedisValue.command(words: "SET n \($0)") + RedisValue.command(words: "GET n")
+      })
     for number in 1...2_000 {
       #expect(try await client.nextValue() == .ok)
       #expect(try await client.nextValue() == .text("\(number)"))
@@ -121,7 +134,10 @@ import Testing
         group.addTask {
           let client = try await RawClient(address)
           client.send(
-            (1...300).flatMap { Self.bytes("SET \(key) \($0)") + Self.bytes("GET \(key)") })
+            (1...300).flatMap {
+              RedisValue.command(words: "SET \(key) \($0)")
+                + RedisValue.command(words: "GET \(key)")
+            })
           // When a client disconnects, the limiter must release the capacity that the client held.
           if key % 4 == 0 { return client.close() }
           for number in 1...300 {
@@ -143,7 +159,10 @@ import Testing
     try await node.waitUntilReady()
     try await cluster.put("n", "0")
     let client = try await RawClient(cluster.address(1))
-    client.send((1...500).flatMap { Self.bytes("GET n") + Self.bytes("SET n \($0)") })
+    client.send(
+      (1...500).flatMap {
+        RedisValue.command(words: "GET n") + RedisValue.command(words: "SET n \($0)")
+      })
     for number in 1...500 {
       #expect(try await client.nextValue() == .text("\(number - 1)"))
       #expect(try await client.nextValue() == .ok)
@@ -174,37 +193,6 @@ import Testing
       }
     }
     for node in nodes { try await node.kill() }
-  }
-
-  @Test func `the server stops reading commands while responses are backed up`() async throws {
-    var limits = NodeLimits.relaxed
-    limits.maxUnsentBytes = 10_000
-    let loop = try EventLoop()
-    let listener = try Listener(address: #require(SocketAddress("127.0.0.1:0")), loop: loop)
-    let (clients, isReading) = (Locked<[RedisClient]>([]), Locked<Bool?>(nil))
-    listener.onConnection = { [limits] connection in
-      let client = RedisClient(connection, limits, AdmissionLimiter(maxCount: 1_000)) {
-        arguments, _, respond in
-        respond(.bytes(arguments[1]))
-        // This runs after the buffered commands are dispatched and before the responses are
-        // written.
-        loop.execute {
-          guard connection.unsentByteCount >= limits.maxUnsentBytes else { return }
-          isReading.withLock { $0 = $0 ?? connection.isReading }
-        }
-      }
-      clients.withLock { $0.append(client) }
-      client.onEnd = {}
-      client.start()
-    }
-    listener.start()
-    loop.start(threadName: "Redis port")
-    defer { loop.stop() }
-    let client = try await RawClient(listener.address)
-    let command = Self.bytes("ECHO " + String(repeating: "x", count: 1_000))
-    client.send((1...1_000).flatMap { _ in command })
-    let wasReading = try await eventually("the send buffer to fill") { isReading.withLock { $0 } }
-    #expect(!wasReading)
   }
 
   @Test func `binary keys and values survive a round trip and stay distinct`() async throws {
@@ -246,7 +234,9 @@ import Testing
   {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    client.send(Self.bytes("GET x") + Array("*1\r\n:5\r\n".utf8) + Self.bytes("GET x"))
+    client.send(
+      RedisValue.command(words: "GET x") + Array("*1\r\n:5\r\n".utf8)
+        + RedisValue.command(words: "GET x"))
     let output = String(decoding: await client.readToEnd(), as: UTF8.self)
     #expect(output == "$1\r\n1\r\n-ERR Protocol error: expected '$', got ':'\r\n")
   }
@@ -254,7 +244,9 @@ import Testing
   @Test func `QUIT closes the connection after earlier responses are sent`() async throws {
     let cluster = try await singleServerCluster()
     let client = try await RawClient(cluster.address(1))
-    client.send(Self.bytes("GET x") + Self.bytes("QUIT") + Self.bytes("GET x"))
+    client.send(
+      RedisValue.command(words: "GET x") + RedisValue.command(words: "QUIT")
+        + RedisValue.command(words: "GET x"))
     #expect(String(decoding: await client.readToEnd(), as: UTF8.self) == "$1\r\n1\r\n+OK\r\n")
   }
 

@@ -50,7 +50,9 @@ import Testing
     }
   }
 
-  @Test(arguments: [(7, 4, true), (7, 3, false), (4, 3, true), (4, 4, false)])
+  @Test(arguments: [
+    (7, 6, true), (7, 5, false), (7, 4, false), (4, 5, true), (4, 6, false), (4, 3, false),
+  ])
   func `a server accepts only peers of its own version`(
     chapter: Int, version: Int, isAccepted: Bool
   ) async throws {
@@ -59,10 +61,11 @@ import Testing
     let peer = try await RawClient(#require(cluster.settings[1]?.servers[1]?.peer))
     let hello = Hello(version: version, from: 2, to: 1, serverCount: 2)
     peer.send(try #require(PeerMessage.hello(hello).frame))
-    let own: Int = FormatVersion(chapter: chapter).rawValue
+    let own: Int = FormatVersion(chapter: chapter).protocolVersion
     let rejection: PeerMessage = .rejection(
       "the receiver uses protocol version \(own), not \(version).")
-    #expect(try await peer.messages(1) == [isAccepted ? .welcome : rejection])
+    let message: PeerMessage = try #require(try await peer.messages(1).first)
+    #expect(isAccepted ? message.isWelcome : message == rejection)
     withExtendedLifetime(cluster) {}
   }
 
