@@ -73,6 +73,7 @@ extension RedisClient {
 
   /// Times out overdue commands. A read is held first, in case there's now a leader to redirect to.
   func expireCommands(startedBefore time: Int64) {
+    guard !pipeline.isEmpty else { return }
     let overdue: [Int] = pipeline.indices.filter { pipeline[$0].startTime < time }
     if overdue.contains(where: { pipeline.hold(at: $0) != nil }) {
       failOvertakenReads()

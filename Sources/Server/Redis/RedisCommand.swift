@@ -23,6 +23,7 @@ struct RedisCommand: Sendable {
   /// The command's syntax, such as "GET key".
   let usage: String
   let name: String
+  private let nameBytes: [UInt8]
   /// The number of required arguments, including the name.
   let arity: Int
   let isVariadic: Bool
@@ -43,6 +44,7 @@ struct RedisCommand: Sendable {
     let words = usage.split(separator: " ")
     let required = words.prefix { !$0.hasPrefix("[") }
     name = String(words[0])
+    nameBytes = Array(name.utf8)
     arity = required.count
     isVariadic = required.count < words.count
     keyIndex = required.firstIndex(of: "key") ?? 0
@@ -62,11 +64,15 @@ struct RedisCommand: Sendable {
 
   static let all: [RedisCommand] = groups.flatMap(\.commands)
 
-  /// Matches the command's name case-insensitively. This is a hot path, so it works on bytes.
+  /// Matches the command's name case-insensitively.
+  ///
+  /// This is a hot path, and in a debug build, a plain loop is many times faster than `zip`.
   func isNamed(_ candidate: [UInt8]) -> Bool {
-    let name = name.utf8
+    guard candidate.count == nameBytes.count else { return false }
+    var index: Int = 0
     // Clearing bit 0x20 converts an ASCII letter to uppercase.
-    return candidate.count == name.count && zip(candidate, name).allSatisfy { $0 & 0xDF == $1 }
+    while index < candidate.count, candidate[index] & 0xDF == nameBytes[index] { index += 1 }
+    return index == candidate.count
   }
 
   static func named(_ candidate: [UInt8]) -> RedisCommand? { all.first { $0.isNamed(candidate) } }
