@@ -19,7 +19,7 @@ import Testing
     ("pause leader", .pause(.leader)),
     ("resume 1 2", .resume(.servers([1, 2]))),
     ("partition 1,2 | 3,4,5", .partition([.servers([1, 2]), .servers([3, 4, 5])])),
-    ("cut 1,2|3", .partition([.servers([1, 2]), .servers([3])])),
+    ("partition 1,2|3", .partition([.servers([1, 2]), .servers([3])])),
     ("partition leader", .partition([.leader])),
     ("heal", .heal),
     ("slow 3 200", .slow(.servers([3]), milliseconds: 200)),
