@@ -1,8 +1,8 @@
 /// A type that prints briefly, unless a learner has given it a `description` of their own.
 ///
 /// The conformance is to `CustomDebugStringConvertible`, because `print` prefers a description that
-/// a learner adds. It has to stay, since programs written against release 1.0 can rely on it. Swift
-/// ignores a second conformance, so `print` can't use a learner's own `debugDescription`.
+/// a learner adds. Swift ignores a second conformance, so `print` can't use a learner's own
+/// `debugDescription`.
 @_documentation(visibility: internal)
 public protocol BuiltInDescribable: CustomDebugStringConvertible {
   /// A description whose length and cost don't depend on the size of a log or a snapshot.

@@ -96,24 +96,18 @@ package struct CommandContext: Sendable {
 
   /// Returns the contents of one of the workbook's text files, which must be UTF-8.
   package func read(_ path: String) throws -> String {
-    do {
-      let text = try String(normalizingContentsOf: url(path))
-      // A UTF-16 file can decode as valid UTF-8, so detect it by its null bytes.
-      guard !text.contains(byte: 0) else { throw CocoaError(.fileReadInapplicableStringEncoding) }
-      return text
-    } catch {
+    guard let data = try? Data(contentsOf: url(path)) else {
       let name: String = console.style.path(path)
-      if let data = try? Data(contentsOf: url(path)) {
-        let index = SourceFile(String(decoding: data, as: UTF8.self)).lines
-          .firstIndex { $0.contains("\u{FFFD}") || $0.contains("\0") }
-        throw WorkbookError(
-          "\(name) isn't valid UTF-8 (see line \((index ?? 0) + 1)). Choose UTF-8 in your editor "
-            + "and save the file again.")
-      }
       guard fileExists(path) else { throw WorkbookError("\(name) is missing.") }
       throw WorkbookError(
         "Can't read \(name). Check that it's a text file and that you have permission.")
     }
+    if let text = String(normalizing: data) { return text }
+    let lines: [String] = SourceFile(String(decoding: data, as: UTF8.self)).lines
+    let index: Int = lines.firstIndex { $0.contains("\u{FFFD}") } ?? 0
+    throw WorkbookError(
+      "\(console.style.path(path)) isn't valid UTF-8 (see line \(index + 1)). Choose UTF-8 in your "
+        + "editor and save the file again.")
   }
 
   /// Writes a file atomically, so that readers never see a partial write.

@@ -80,12 +80,10 @@ extension SourceFile {
     var result = bytes
     for (function, body) in bodies.sorted(by: { $0.function.start > $1.function.start }) {
       guard let open = function.tokens.first, let close = function.tokens.last else { continue }
-      let ending = bytes[open.bytes.upperBound...].drop { $0 != 0x0A && $0 != 0x0D }
-      let newline = ending.starts(with: [0x0D, 0x0A]) ? "\r\n" : ending.first == 0x0D ? "\r" : "\n"
       let indent = String(lines[function.line - 1].prefix(while: \.isWhitespace))
       result.replaceSubrange(
         open.bytes.upperBound..<close.bytes.lowerBound,
-        with: ([""] + body + [indent]).joined(separator: newline).utf8)
+        with: ([""] + body + [indent]).joined(separator: "\n").utf8)
     }
     return String(decoding: result, as: UTF8.self)
   }

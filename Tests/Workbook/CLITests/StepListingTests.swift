@@ -26,7 +26,7 @@ import Testing
         earlierVersions(of: $0).dropFirst(index).first ?? Array(solution.lines[$0.body])
       }
       try workbook.write(text, to: chapter.statePath)
-      let files = chapter.paths.filter { $0 != chapter.compatibilityPath }.map(workbook.context.url)
+      let files = chapter.paths.map(workbook.context.url)
       let output = try await TestCompiler()
         .output(of: ["-typecheck", "-wmo"], files: files, module: "Chapter")
       #expect(output == [], "version \(index + 1)")

@@ -83,21 +83,6 @@ private struct VotesTwice: ModelVariant {
   }
 
   @Test(Browser.isAvailable)
-  func `a released trace has no outcomes, but gives the same tour`() async throws {
-    var trace: Trace = try await recordedTrace(chapter: 4, faults: "tour")
-    let script: String = """
-      tour.stops.forEach((stop, position) => {
-        goToStop(position);
-        note([textOf("explanation"), ...[...document.querySelectorAll(".client")].map((each) => each.textContent)].join());
-      });
-      """
-    let current: [String] = try await Browser.run(in: TracePage(trace: trace).html, script)
-    try #require(current.contains { $0.contains("done ✓") })
-    for index in trace.events.indices { trace.events[index].outcome = nil }
-    #expect(try await Browser.run(in: TracePage(trace: trace).html, script) == current)
-  }
-
-  @Test(Browser.isAvailable)
   func `the main part is short, and ends with a summary`() async throws {
     let notes = try await Browser.run(
       in: committedTour(),

@@ -10,8 +10,7 @@ extension FinishedProcess {
     prerequisites: [Step] = [], solution: ReferenceSolution? = nil
   ) -> StepResult {
     let locator = StepLocator(
-      files: [(file, source)] + otherFiles, inheritedPaths: inheritedPaths, solution: solution,
-      chapter: step.id.chapter)
+      files: [(file, source)] + otherFiles, inheritedPaths: inheritedPaths, solution: solution)
     return result(for: step, locator: locator, prerequisites: prerequisites)
   }
 }

@@ -31,7 +31,7 @@ import Testing
     let solution = try ReferenceSolution(
       "func one() {\n}\nfunc two() {\n}\n",
       steps: "## 3.1 One\n\n### `one`\n\nWrite it.\n\n## 3.2 Two\n\n### `two`\n\nWrite it.\n")
-    let locator = StepLocator(files: [(path, source)], solution: solution, chapter: 3)
+    let locator = StepLocator(files: [(path, source)], solution: solution)
     return FinishedProcess(report: lines, output: "", exitStatus: .exited(0))
       .result(for: step, locator: locator)
   }

@@ -157,7 +157,7 @@ import Testing
       try String(contentsOf: root.appendingPathComponent(chapter.solutionPath), encoding: .utf8))
     let line = try #require(source.line(of: function))
     let owningStep = try #require(chapter.steps.first { $0.number == step })
-    let locator = StepLocator(files: [(file, source)], chapter: chapter.number)
+    let locator = StepLocator(files: [(file, source)])
     #expect(locator.suspects(in: owningStep, calls: [function]).first?.position.line == line)
     #expect(locator.position(of: owningStep)?.line != line)
   }

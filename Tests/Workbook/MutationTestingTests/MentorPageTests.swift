@@ -12,7 +12,8 @@ import Testing
 @Suite(.concurrent) struct MentorPageTests {
   private func page(_ name: String) throws -> [String] {
     let text = try String(
-      normalizingContentsOf: TestWorkbook.repositoryRoot.appendingPathComponent("Solutions/\(name)")
+      contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent("Solutions/\(name)"),
+      encoding: .utf8
     )
     return text.split(separator: "\n").map(String.init)
   }
@@ -23,7 +24,7 @@ import Testing
     for chapter in Curriculum.chapters {
       let path = "Tests/Mutants/\(chapter.folder).md"
       let text = try String(
-        normalizingContentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(path))
+        contentsOf: TestWorkbook.repositoryRoot.appendingPathComponent(path), encoding: .utf8)
       for mutant in Catalog(text, file: path).mutants {
         // A heading's anchor is its text without punctuation.
         let rule = (mutant.brokenRule ?? mutant.step.number).replacing(".", with: "")

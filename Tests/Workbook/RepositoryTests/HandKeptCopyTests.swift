@@ -20,9 +20,7 @@ import Testing
 
   /// Returns the declarations that a chapter's solution has in files that aren't generated.
   private func handWritten(in chapter: Chapter) throws -> [(path: String, member: Declaration)] {
-    let provided = chapter.inheritedFiles.filter {
-      $0.chapter == nil && !$0.name.isCompatibilityFile
-    }
+    let provided = chapter.inheritedFiles.filter { $0.chapter == nil }
     return try ([chapter.solutionPath] + provided.map(chapter.solutionPath(of:))).flatMap { path in
       SourceFile(try Page(path).text).declarations.filter { !$0.isType && $0.keyword != "import" }
         .map { (path, $0) }
@@ -79,11 +77,5 @@ import Testing
       #expect(
         SourceFile(starter.lines.joined(separator: "\n")).code == expected, "\(region.heading)")
     }
-  }
-
-  @Test func `chapters 9 and 10 have the same StoreCompatibility file`() throws {
-    #expect(
-      try Page("Solutions/09-Snapshots/StoreCompatibility.swift").text
-        == Page("Solutions/10-Membership/StoreCompatibility.swift").text)
   }
 }

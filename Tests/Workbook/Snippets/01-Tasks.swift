@@ -4,9 +4,9 @@ import Contracts
 
 actor Examples {
   let clock: any Clock<Duration>
-  let threads: any Threads
+  let threads: any BlockingExecutor
 
-  init(clock: any Clock<Duration>, threads: any Threads) {
+  init(clock: any Clock<Duration>, threads: any BlockingExecutor) {
     self.clock = clock
     self.threads = threads
   }

@@ -86,38 +86,4 @@ import Testing
       }
     }
   }
-
-  @Test func `a release 0.2 answer preserves whole sessions by copying one row per client`() {
-    var store = Solution09.SessionStore()
-    for command in [register, register, put(1, 2, "a"), put(1, 1, "b")] { _ = store.apply(command) }
-    var restored = Solution09.SessionStore()
-    for (clientID, row) in store.last { restored.last[clientID] = row }
-    restored.clients = store.clients
-    restored.values = store.values
-    #expect(restored.last.mapValues(\.answer) == store.last.mapValues(\.answer))
-    #expect(restored.apply(put(1, 2, "a")) == store.apply(put(1, 2, "a")))
-    #expect(restored.serialize() == store.serialize())
-  }
-
-  @Test func `a current answer that restores no sessions isn't given any`() {
-    var restored = Solution09.SessionStore()
-    restored.machine.lastClientID = 2
-    #expect(restored.apply(put(1, 1, "a")) == .expired)
-  }
-
-  @Test func `a release 0.2 answer keeps the clients that have only registered`() {
-    var restored = Solution09.SessionStore()
-    restored.clients = 2
-    #expect(restored.apply(put(2, 1, "a")) == .done)
-    #expect(restored.apply(register) == .registered(3))
-  }
-
-  @Test func `generic code can use a store's released names`() throws {
-    func copy<Store: SnapshottableStateMachine>(_ store: Store) throws -> Store {
-      try Store(contents: store.contents)
-    }
-    var store = Solution09.SessionStore()
-    for command in [register, put(1, 1, "a")] { _ = store.apply(command) }
-    #expect(try copy(store).serialize() == store.serialize())
-  }
 }

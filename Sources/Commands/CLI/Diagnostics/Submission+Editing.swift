@@ -1,11 +1,12 @@
 internal import Feedback
-internal import Foundation
+internal import SwiftSource
 
 extension Submission {
-  /// Deletes some bytes of a file, and their line too if it has nothing else.
+  /// Deletes some bytes of a file's text, and their line too if it has nothing else.
   mutating func delete(_ range: Range<Int>, in path: String) {
-    var bytes: [UInt8] = Array(files[path] ?? Data())
-    let isBlank: (UInt8) -> Bool = { " \t\r".utf8.contains($0) }
+    guard let text = text(at: path) else { return }
+    var bytes: [UInt8] = Array(text.utf8)
+    let isBlank: (UInt8) -> Bool = { " \t".utf8.contains($0) }
     let start: Int =
       range.lowerBound - bytes[..<range.lowerBound].reversed().prefix(while: isBlank).count
     let end: Int = range.upperBound + bytes[range.upperBound...].prefix(while: isBlank).count
@@ -13,20 +14,13 @@ extension Submission {
     let startsLine: Bool = start == 0 || bytes[start - 1] == newline
     let endsLine: Bool = end < bytes.count && bytes[end] == newline
     bytes.removeSubrange(startsLine && endsLine ? start..<end + 1 : range)
-    files[path] = Data(bytes)
+    setText(String(decoding: bytes, as: UTF8.self), at: path)
   }
 
-  /// Inserts lines below a one-based line, with the same line ending as that one.
+  /// Inserts lines below a one-based line.
   mutating func insert(_ lines: [String], afterLine line: Int, in path: String) {
-    var bytes: [UInt8] = Array(files[path] ?? Data())
-    var end: Int = 0
-    var ending: ArraySlice<UInt8> = []
-    for _ in 0..<line {
-      guard let index = bytes[end...].firstIndex(where: "\r\n".utf8.contains) else { return }
-      end = index + (bytes[index...].starts(with: "\r\n".utf8) ? 2 : 1)
-      ending = bytes[index..<end]
-    }
-    bytes.insert(contentsOf: lines.flatMap { Array($0.utf8) + ending }, at: end)
-    files[path] = Data(bytes)
+    guard var all = text(at: path).map(SourceFile.init)?.lines, line < all.count else { return }
+    all.insert(contentsOf: lines, at: line)
+    setText(all.joined(separator: "\n"), at: path)
   }
 }

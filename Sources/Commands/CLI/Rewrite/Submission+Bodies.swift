@@ -1,5 +1,4 @@
 internal import Feedback
-internal import Foundation
 internal import SwiftSource
 
 extension Submission {
@@ -15,8 +14,7 @@ extension Submission {
     for (path, file) in sourceFiles {
       let own: [NewBody] = bodies.filter { $0.path == path }
       guard !own.isEmpty else { continue }
-      let text: String = file.replacingBodies(own.map { ($0.function, $0.lines) })
-      result.files[path] = Data(text.utf8)
+      result.setText(file.replacingBodies(own.map { ($0.function, $0.lines) }), at: path)
     }
     return result
   }

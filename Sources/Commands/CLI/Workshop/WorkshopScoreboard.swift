@@ -137,7 +137,8 @@ struct WorkshopScoreboard {
     }
     let sent: [(chapter: Chapter, result: ChapterResult)] = learner.results.filter(\.result.isSent)
     var problems: [String] = learner.rivalries(in: sent.map(\.chapter), shortName: name).flatMap {
-      lines("\($0) Remove all but one of them, or give that one's own path.", diffing: nil)
+      lines(
+        "\($0) Remove all but one of them, or give the path of the answer to use.", diffing: nil)
     }
     problems += sent.flatMap { chapter, result -> [String] in
       switch result {

@@ -33,15 +33,16 @@ struct LooseFiles {
   func version(of inherited: InheritedFile) -> SentItem? {
     let otherNames: [String] = otherChapters.flatMap(\.inheritedFiles).map(\.name)
     guard !otherNames.contains(inherited.name) else { return nil }
-    let versions: [SentItem] = files.filter { $0.originalFileName == inherited.name }
-    if versions.count == 1 { return versions[0] }
-    return versions.first { $0.name == inherited.name }
+    return files.first { $0.name == inherited.name }
+      ?? files.first { $0.originalFileName == inherited.name }
   }
 
   /// The files that aren't among this chapter's added files.
   var excluded: [SentItem] {
     let inheritedNames: [String] = (otherChapters + [chapter]).flatMap(\.inheritedFiles).map(\.name)
-    var added: [SentItem] = files.filter { !inheritedNames.contains($0.originalFileName) }
+    var added: [SentItem] = files.filter {
+      !inheritedNames.contains($0.originalFileName) && !$0.isRetired
+    }
     // A file that can't be read may well be another chapter's answer.
     added.removeAll { $0.problem != nil }
     if isShared { added = helpers(among: added) }
@@ -70,4 +71,6 @@ struct LooseFiles {
 
 extension SentItem {
   var originalFileName: String { LearnerWork.originalName(of: name) + ".swift" }
+
+  var isRetired: Bool { Chapter.retiredFileNames.contains(originalFileName) }
 }

@@ -7,9 +7,8 @@ internal import Platform
 package struct SentFiles: Equatable, Sendable {
   /// The files and folders that macOS and Windows leave behind.
   package static let clutter: Set<String> = ["__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini"]
-  static let alwaysSkipped: Set<String> = clutter.union(["Package.swift"])
   /// The folders beside `Chapters` that hold the workbook's own code.
-  static let workbookFolders: [String] = ["Solutions", "Sources", "Tests"]
+  private static let workbookFolders: [String] = ["Solutions", "Sources", "Tests"]
 
   /// The limit keeps a wrong path, such as a home folder, from starting a long search.
   static let maxCount: Int = 1_000
@@ -64,14 +63,14 @@ package struct SentFiles: Equatable, Sendable {
   private static func contents(of folder: SentItem) -> [SentItem] {
     let names: [String] =
       (try? FileManager.default.contentsOfDirectory(atPath: folder.url.path)) ?? []
-    var skipped: Set<String> = alwaysSkipped
+    var skipped: Set<String> = clutter.union(["Package.swift"])
     if names.contains("Chapters") { skipped.formUnion(workbookFolders) }
     if names.contains("Examples"), folder.hasChapters { skipped.insert("Examples") }
     return names.filter { !isHiddenOrBundle($0) && !skipped.contains($0) }.sorted().map(
       folder.child)
   }
 
-  static func isHiddenOrBundle(_ name: String) -> Bool {
+  private static func isHiddenOrBundle(_ name: String) -> Bool {
     name.hasPrefix(".")
       || [".playground", ".xcodeproj", ".xcworkspace"].contains(where: name.hasSuffix)
   }

@@ -51,8 +51,7 @@ package struct LastGrade: Codable {
 
   /// The version stands for the graders, and the required steps depend on the track.
   private static func digest(of code: Submission) -> String {
-    var inputs: [String] = [WorkbookVersion.current] + code.chapter.requiredSteps.map(\.number)
-    for (path, text) in code.sources.sorted(by: <) { inputs += [path, text] }
-    return ContentHash.digest(of: inputs)
+    let inputs: [String] = [WorkbookVersion.current] + code.chapter.requiredSteps.map(\.number)
+    return code.digest(context: inputs.joined(separator: " "))
   }
 }

@@ -7,10 +7,7 @@ struct ReadingComparison {
   private(set) var conflictTerm: Term?
   /// Whether the formats might cache different responses, or evict sessions in a different order.
   private(set) var affectsSessions: Bool = false
-  /// Whether format 2 evicts any session.
-  var evictsSessions: Bool { registeredCount > maxSessions }
 
-  private let maxSessions: Int
   private var registeredCount: Int
   /// Format 1's state: each client's highest sequence number.
   private var lastNumbers: [Int: Int]
@@ -18,12 +15,10 @@ struct ReadingComparison {
   private var sessions: [Int: SessionRow]
 
   /// Compares the readings of entries that follow a snapshot in format 1, or an empty store.
-  init<Store: StateMachine>(_ entries: [LogEntry], after store: Store, rows: [Int: SessionRow.Row])
-  {
-    maxSessions = LogTranslator<Store>.maxSessions
+  init(_ entries: [LogEntry], after store: some StateMachine, rows: [Int: SessionRow.Row]) {
     registeredCount = store.registeredCount
     lastNumbers = rows.mapValues(\.number)
-    sessions = SessionRow.sessions(in: rows, registered: registeredCount, most: maxSessions)
+    sessions = SessionRow.sessions(in: rows, registered: registeredCount)
     for (time, entry) in zip((registeredCount + 1)..., entries) {
       switch ClientRequest(entry.command) {
       case .register: register(at: time)
@@ -43,7 +38,7 @@ struct ReadingComparison {
   private mutating func register(at time: Int) {
     registeredCount += 1
     if lastNumbers[registeredCount] != nil { affectsSessions = true }
-    if evictsSessions,
+    if registeredCount > SessionRow.maxCount,
       let oldest = sessions.min(by: { $0.value.lastRequest < $1.value.lastRequest })
     {
       sessions[oldest.key] = nil

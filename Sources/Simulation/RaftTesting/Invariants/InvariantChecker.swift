@@ -6,10 +6,10 @@ internal import Raft
 /// Call `checkChange` for every state change, `recordSave` for every write to disk, `checkOutgoing`
 /// for every message, and `checkApplied` for every applied entry.
 package struct InvariantChecker {
-  package struct Invariant {
+  struct Invariant {
     /// The number by which graders and tests refer to the invariant.
     let number: Int
-    package let name: String
+    let name: String
 
     init(_ number: Int, _ name: String) {
       self.number = number
@@ -27,7 +27,7 @@ package struct InvariantChecker {
     static let committedOnQuorum = Self(8, "committed entries are on a quorum")
     static let commitsOwnTerm = Self(8, "only the leader's own term is committed by counting")
     static let accurateMatchIndex = Self(9, "matchIndex never overestimates")
-    package static let durableTermAndVote = Self(10, "terms and votes are persisted before sending")
+    static let durableTermAndVote = Self(10, "terms and votes are persisted before sending")
     static let durableEntries = Self(
       10, "entries are persisted before they're sent or acknowledged")
     static let acknowledgesOwnLog = Self(10, "only entries in the log are acknowledged")

@@ -11,13 +11,11 @@ package struct PathScript: Sendable {
 
   private static let linkName: String = ".forwarder"
 
-  /// After a visit to an old release, the link leads to that release's commands, which ignore the
-  /// variable. `--help` keeps them harmless, and their output isn't the reply.
   private static let text: String = """
     #!/bin/sh
     # Written by `swift run workbook`. See Chapters/Setup.md.
     bin=$(dirname "$(readlink -f "$0")")
-    { reply=$(\(probeVariable)=1 "$bin/\(linkName)" --help); } 2>/dev/null
+    { reply=$(\(probeVariable)=1 "$bin/\(linkName)"); } 2>/dev/null
     if [ "$reply" = \(probeReply) ]; then
       exec "$bin/\(linkName)" "$@"
     fi

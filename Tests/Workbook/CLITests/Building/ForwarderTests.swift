@@ -155,7 +155,6 @@ import Testing
     }
   }
 
-  /// The second program is like release 0.8's, which has the commands itself.
   @Test(arguments: ["exit 127", "echo USAGE"])
   func `a program that isn't a working forwarder is left to swift run`(script: String) async throws
   {

@@ -19,7 +19,7 @@ import Testing
   func `a missing closing brace is attributed to the enclosing function`(_ number: Int) throws {
     let chapter = try #require(Curriculum.chapter(number))
     var removedCount = 0
-    for path in chapter.solutionPaths where !path.isCompatibilityFile {
+    for path in chapter.solutionPaths {
       let text = try solution(path)
       #expect(BraceMismatch(source: text, reference: text) == nil)
       let source = SourceFile(text)

@@ -215,7 +215,7 @@ import Testing
       } throws: {
         "\($0)".hasPrefix(
           "Chapters/01-Tasks/\(name) isn't valid UTF-8 (see line "
-            + "\(encoding == .isoLatin1 ? 2 : 1))."
+            + "\(encoding == .utf16 ? 1 : 2))."
         )
       }
       try? workbook.write("// nothing yet", to: "Chapters/01-Tasks/State.swift")
@@ -254,34 +254,13 @@ import Testing
     #expect(excerpt.lines(width: 12) == ["… 任期, x)", "        ^"])
   }
 
-  @Test func `a conflict with a compatibility file comes with advice to delete it`() async throws {
-    let chapter = Curriculum.chapters[8]
+  @Test func `no provided file depends on the names inside a session`() async throws {
     let workbook = try makeWorkbook([
       ("Chapters/09-Snapshots/Sessions.swift", "lastUsed", "lastSeen")
     ])
     defer { workbook.remove() }
-    #expect(try await errorLines(chapter, workbook).contains { $0.hasSuffix("Delete that file.") })
-    let compatibility = workbook.url.appending(
-      path: "Chapters/09-Snapshots/StoreCompatibility.swift")
-    try FileManager.default.removeItem(at: compatibility)
     let files = workbook.context.swiftFiles(in: "Chapters/09-Snapshots").map(workbook.context.url)
     #expect(
       try await TestCompiler().output(of: ["-typecheck"], files: files, module: "Chapter") == [])
-  }
-
-  @Test func `a current name in a legacy file is explained with the old one`() async throws {
-    let chapter = Curriculum.chapters[1]
-    let workbook = try makeWorkbook([])
-    defer { workbook.remove() }
-    let legacy = TestWorkbook.repositoryRoot.appending(
-      path: "Tests/Mutants/Legacy/02-Counter/State.swift")
-    try workbook.write(
-      String(contentsOf: legacy, encoding: .utf8).replacing(
-        "tickets.withLock", with: "lastTicket.withLock"),
-      to: chapter.statePath)
-    #expect(
-      try await errorLines(chapter, workbook).contains(
-        "In your edition, `lastTicket` is `tickets`. Run `swift run workbook update 2` to give your files "
-          + "the current names."))
   }
 }

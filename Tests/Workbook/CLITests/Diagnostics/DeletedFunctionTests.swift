@@ -102,8 +102,8 @@ import Testing
     let chapter: Chapter = try workbook.chapter(number)
     let verifier = RewriteVerifier(try workbook.withProducts())
     let solution: ReferenceSolution = try verifier.context.solution(of: chapter)
-    // Each of these has a namesake: in a compatibility file, as a property, or with other labels.
-    let sample: [String] = ["appendEntries", "nextIndex", "init"]
+    // Each of these has a namesake: as a property, or with other labels.
+    let sample: [String] = ["nextIndex", "init"]
     for region in solution.regions
     where Sweep.isExhaustive || sample.contains(region.declaration.name) {
       try workbook.write(
@@ -127,16 +127,14 @@ import Testing
     #expect(workbook.output.text.contains("fnuc") && !workbook.output.text.contains("is missing"))
   }
 
-  @Test func `a stub gets the file's indentation and line endings`() async throws {
-    func converted(_ text: String) -> String {
-      text.replacing("  ", with: "\t").replacing("\n", with: "\r\n")
-    }
+  @Test func `a stub gets the file's indentation, whatever its line endings`() async throws {
+    func converted(_ text: String) -> String { text.replacing("  ", with: "\t") }
     let workbook: TestWorkbook = try makeWorkbook(deleting: "observe")
     defer { workbook.remove() }
     let original: String = try workbook.read(elections.statePath)
     #expect(await workbook.run("reset 3.1") == 0)
     let expected: String = converted(try workbook.read(elections.statePath))
-    try workbook.write(converted(original), to: elections.statePath)
+    try workbook.write(converted(original).replacing("\n", with: "\r\n"), to: elections.statePath)
     #expect(await workbook.run("reset 3.1") == 0)
     #expect(try workbook.read(elections.statePath) == expected)
   }

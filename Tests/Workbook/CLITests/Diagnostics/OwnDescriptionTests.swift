@@ -3,7 +3,7 @@ import Testing
 
 @testable import CommandSupport
 
-/// Release 1.0 added debug descriptions, which code written against 0.10 may declare for itself.
+/// Raft's types have built-in descriptions, but learners may declare their own.
 @Suite(.concurrent) struct OwnDescriptionTests {
   private let answer: String = """
     import Contracts

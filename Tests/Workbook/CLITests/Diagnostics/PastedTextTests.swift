@@ -65,7 +65,7 @@ import Testing
     ]
     let code = Submission([chapter.statePath: lines.joined(separator: newline)], chapter: chapter)
     let text = PastedText(in: code)
-    #expect(text.removed.sources[chapter.statePath] == "let a = 1\(newline)  + 2\(newline)")
+    #expect(text.removed.sources[chapter.statePath] == "let a = 1\n  + 2\n")
     #expect(
       text.description(style: .plain)
         == "the text on lines 1 and 6 to 7, and the Markdown fences on lines 2 and 5")

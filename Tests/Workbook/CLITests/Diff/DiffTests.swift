@@ -46,7 +46,7 @@ import Testing
     }
     let lines = Curriculum.chapters.flatMap { chapter in
       chapter.steps.map { "\($0.heading): same" }
-        + chapter.inheritedFiles.filter { !$0.name.isCompatibilityFile }.map { "\($0.name): same" }
+        + chapter.inheritedFiles.map { "\($0.name): same" }
         + [
           "Elsewhere: same", "",
           "Different doesn't mean wrong. To find out whether your code is correct:",

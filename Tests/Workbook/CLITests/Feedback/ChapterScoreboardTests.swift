@@ -221,15 +221,15 @@ import Testing
       try report.json == #"{"chapter":1,"steps":["#
         + #"{"extra":false,"file":null,"function":null,"isGuess":false,"#
         + #""line":null,"message":null,"notes":[],"picture":null,"#
-        + #""rule":null,"ruleID":null,"section":null,"#
+        + #""ruleID":null,"section":null,"#
         + #""status":"passed","step":"1.1","suspects":[],"title":"Sequential awaits"},"#
         + #"{"extra":false,"file":"Chapters/01-Tasks/State.swift","function":null,"#
         + #""isGuess":false,"line":32,"message":"It happened.","notes":[],"picture":null,"#
-        + #""rule":"1.2.rule","ruleID":"1.2.rule","section":"§1","#
+        + #""ruleID":"1.2.rule","section":"§1","#
         + #""status":"failed","step":"1.2","suspects":[],"title":"Concurrent reads"},"#
         + #"{"extra":false,"file":"Chapters/01-Tasks/State.swift","function":null,"#
         + #""isGuess":false,"line":32,"message":"not implemented yet","notes":[],"picture":null,"#
-        + #""rule":null,"ruleID":null,"section":null,"#
+        + #""ruleID":null,"section":null,"#
         + #""status":"todo","step":"1.3","suspects":[],"title":"Task groups"}]}"#
     )
     let broken = GradeReport(chapter: tasks, result: .problem(.missing(tasks.statePath)))

@@ -69,7 +69,7 @@ import Testing
   @Test func `the status screen shows every chapter's problem`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    try workbook.write("\0", to: "\(folder)/Binary.swift")
+    try Data([0xFF]).write(to: workbook.url.appending(path: "\(folder)/Binary.swift"))
     try workbook.write("", to: "Chapters/03-Elections/main.swift")
     #expect(await workbook.run("") == 0)
     #expect(workbook.output.text.contains("\(folder)/Binary.swift isn't valid UTF-8"))

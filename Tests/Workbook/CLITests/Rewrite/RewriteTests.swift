@@ -10,14 +10,14 @@ import Testing
 @Suite(.concurrent) struct RewriteTests {
   private let path: String = "Chapters/01-Tasks/State.swift"
 
-  @Test func `a reset keeps the link, the permissions, and every other byte`() async throws {
+  @Test func `a reset keeps the link, the permissions, and the rest of the text`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    let skeleton = try workbook.read(path).replacing("\n", with: "\r\n").replacing("  ", with: "\t")
-    let expected = "\u{FEFF}// A\u{2028}{ comment\n" + skeleton
+    let skeleton = try workbook.read(path).replacing("  ", with: "\t")
+    let expected = "// A\u{2028}{ comment\n" + skeleton
     let target = workbook.url.appending(path: "Mine.swift")
-    try Data(expected.replacing("todo(\"1.1 Sequential awaits\")", with: "[]").utf8).write(
-      to: target)
+    let answer: String = expected.replacing("todo(\"1.1 Sequential awaits\")", with: "[]")
+    try Data(("\u{FEFF}" + answer.replacing("\n", with: "\r\n")).utf8).write(to: target)
     try FileManager.default.setAttributes([.posixPermissions: 0o640], ofItemAtPath: target.path)
     try workbook.delete(path)
     try workbook.link(path, to: target.path)

@@ -18,6 +18,13 @@ import Testing
     return ChapterScoreboard(chapter: chapter, result: .graded(stepResults), style: .plain)
   }
 
+  @Test func `a track file from an earlier release selects the full track`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    try workbook.context.write("whole\n", to: Track.path)
+    #expect(workbook.context.track == .full)
+  }
+
   @Test func `the track is remembered until the learner switches tracks`() throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
@@ -76,11 +83,10 @@ import Testing
     #expect(
       workbook.output.text.hasPrefix("Reset \(chapter.statePath) to an empty skeleton.\n"))
     let backups = workbook.list(".workbook/backups/\(chapter.folder)")
-    #expect(backups.count == chapter.paths.count { !$0.isCompatibilityFile })
+    #expect(backups.count == chapter.paths.count)
     let backup = try #require(backups.first { $0.hasPrefix("State.") })
     #expect(try workbook.read(".workbook/backups/\(chapter.folder)/\(backup)") == before)
-    for (path, solution) in zip(chapter.paths, chapter.solutionPaths)
-    where !path.isCompatibilityFile {
+    for (path, solution) in zip(chapter.paths, chapter.solutionPaths) {
       let expected = try workbook.read(solution).components(separatedBy: "\n")
         .filter { $0.hasPrefix("  public ") }
       let lines = try workbook.read(path).components(separatedBy: "\n")

@@ -8,7 +8,7 @@ import Testing
 @testable import CommandSupport
 @testable import Feedback
 
-/// Steps are matched by number, so a file from an earlier edition works with every command, even
+/// Steps are matched by number, so a file from an earlier version works with every command, even
 /// though its step titles and comments are different.
 @Suite(.concurrent) struct OldStepTitleTests {
   private let tasks = Curriculum.chapters[0]

@@ -85,7 +85,7 @@ extension TestWorkbook {
     #expect(
       try await code.contains("unfinished")
         ? copies.updateWithCompiler() == 0 : copies.update() == 0)
-    let expected = "\u{FEFF}" + copies.started(code).replacing("\n", with: "\r\n")
+    let expected = copies.started(code)
     #expect(try Data(contentsOf: copies.new.context.url(path)) == Data(expected.utf8))
     #expect(try copies.new.read(helper) == "func help() -> Int { 1 }\n")
     #expect(
@@ -176,14 +176,14 @@ extension TestWorkbook {
   @Test(arguments: [
     ("Store.swift", "// Mine.", "the new version has its own Store.swift"),
     ("Mine.swift", "public struct KeyValueStore {}", "the merged code wouldn't compile"),
-    ("Mine.swift", "/\0/\0", "Mine.swift isn't valid UTF-8"),
+    ("Mine.swift", "// größer", "Mine.swift isn't valid UTF-8"),
   ])
   func `a chapter that can't be merged is copied as is`(
     _ name: String, _ text: String, _ reason: String
   ) async throws {
     let copies = try Copies()
     defer { copies.remove() }
-    // Make Store.swift new in this edition, by moving its code out of the older one's way.
+    // Make Store.swift new in this version, by moving its code out of the older one's way.
     let folder = "09-Snapshots"
     for root in ["Chapters", "Solutions"] {
       let store = "\(root)/\(folder)/Store.swift"
@@ -193,12 +193,15 @@ extension TestWorkbook {
         copies.old.read(given).replacing("KeyValueStore", with: "OldStore") + code, to: given)
       try FileManager.default.removeItem(at: copies.old.url.appending(path: store))
     }
-    try copies.old.write(text, to: "Chapters/\(folder)/\(name)")
+    try text.write(
+      to: copies.old.url.appending(path: "Chapters/\(folder)/\(name)"), atomically: true,
+      encoding: .isoLatin1)
     #expect(try await copies.updateWithCompiler() == 0)
     #expect(copies.output.contains("Chapter 9: copied as is, because \(reason)"))
-    #expect(
-      copies.new.contents(of: "Chapters/\(folder)") == copies.old.contents(of: "Chapters/\(folder)")
-    )
+    let copied: [String: Data] = copies.new.contents(of: "Chapters/\(folder)")
+    for (name, data) in copies.old.contents(of: "Chapters/\(folder)") {
+      #expect(copied[name] == data)
+    }
   }
 
   @Test func `a chapter that was copied as is can be merged by the next update`() async throws {
@@ -214,6 +217,35 @@ extension TestWorkbook {
     #expect(
       await newest.run("update --from \(copies.new.url.path)") == 0)
     #expect(try newest.read(path) == copies.started("_ = names"))
+  }
+
+  @Test(arguments: [true, false])
+  func `a chapter that was copied as is can be merged in place, unless a step would break`(
+    _ keepsPassing: Bool
+  ) async throws {
+    let copies = try Copies()
+    defer { copies.remove() }
+    try copies.start("if names.isEmpty {")
+    #expect(await copies.update() == 0)
+    let repaired: String = Copies.aged(copies.started("_ = names"))
+    try copies.new.write(repaired, to: path)
+    let evaluator = FakeEvaluator(passes: { keepsPassing || $1.contains("In turn") })
+    #expect(await copies.new.run("update 1", with: evaluator) == (keepsPassing ? 0 : 1))
+    guard keepsPassing else { return #expect(try copies.new.read(path) == repaired) }
+    #expect(try copies.new.read(path) == copies.started("_ = names"))
+    let backups: [String: Data] = copies.new.contents(of: ".workbook/backups/01-Tasks")
+    #expect(Array(backups.values) == [Data(repaired.utf8)])
+    #expect(await copies.new.run("update 1") == 0)
+    #expect(copies.output.hasSuffix("Chapter 1 is already up to date."))
+  }
+
+  @Test func `a spare copy of an answer in the old folder doesn't stop the update`() async throws {
+    let copies = try Copies()
+    defer { copies.remove() }
+    try copies.start("_ = names")
+    try copies.old.write(copies.skeleton, to: "Notes/State.swift")
+    #expect(await copies.update() == 0)
+    #expect(try copies.new.read(path) == copies.started("_ = names"))
   }
 
   @Test func `saved data is copied, but two clusters are never mixed`() async throws {

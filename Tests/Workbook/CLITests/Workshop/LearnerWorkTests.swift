@@ -61,14 +61,14 @@ import Testing
     let workbook: TestWorkbook = try TestWorkbook()
     defer { workbook.remove() }
     let folder: String = workbook.url.path + "/ada"
-    try workbook.write(answer, to: "ada/\(used)")
-    try workbook.write(answer + "\nlet secondTry = 1", to: "ada/\(ignored)")
+    try workbook.write(answer + "\n", to: "ada/\(used)")
+    // This is the same answer, as an editor on Windows would save it.
+    try workbook.write("\u{FEFF}" + answer + "\r\n", to: "ada/\(ignored)")
     for command in ["diff 4 --of", "board --chapters 1"] {
       #expect(await workbook.run("\(command) \(folder)") == 0)
     }
     let warning: String = "Using `\(folder)/\(used)`, and ignoring `\(folder)/\(ignored)`."
     #expect(workbook.errors.text.collapsingWhitespace.ranges(of: warning).count == 2)
-    #expect(!workbook.output.text.contains("secondTry"))
     #expect(await workbook.run("diff 4 --of \(folder)/\(used)") == 0)
     #expect(workbook.errors.text.collapsingWhitespace.ranges(of: "Warning: Using `").count == 2)
   }

@@ -81,7 +81,7 @@ import Testing
     let replication: [String: String] = sources(of: 4, in: context)
     #expect(
       replication.keys.sorted() == [
-        "Compatibility.swift", "Elections.swift", "Median.swift", "Middle.swift", "State.swift",
+        "Elections.swift", "Median.swift", "Middle.swift", "State.swift",
       ])
     #expect(replication["Elections.swift"] == "// Ada's")
     #expect(context.learnerWork?.ignoredPaths == [workbook.url.path + "/ada/Unused.swift"])
@@ -122,14 +122,16 @@ import Testing
 
   @Test(
     arguments: ["State.swift", "State (2).swift", "mine.swift"],
-    [("", "is empty"), ("a\0c\0t\0", "isn't valid UTF-8")])
+    [("", "is empty"), ("// größer", "isn't valid UTF-8")])
   func `a file that can't be read is named, and hides nothing else`(
     name: String, file: (text: String, problem: String)
   ) throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    let context: CommandContext = try send(
-      [name: file.text, "State (1).swift": answer(to: 2)], to: workbook)
+    try workbook.write("", to: "ada/\(name)")
+    try file.text.write(
+      to: workbook.url.appending(path: "ada/\(name)"), atomically: true, encoding: .isoLatin1)
+    let context: CommandContext = try send(["State (1).swift": answer(to: 2)], to: workbook)
     #expect(sources(of: 2, in: context) == ["State.swift": answer(to: 2)])
     #expect(
       context.learnerWork?.warnings == ["`\(workbook.url.path)/ada/\(name)` \(file.problem)."])
@@ -169,14 +171,18 @@ import Testing
       let workshop = Workshop(
         folders: [workbook.url.path + "/ada"], chapters: [], context: workbook.context)
       try await workshop.refresh()
-      return workshop.scoreboard.projectorView(of: []).joined(separator: "\n").collapsingWhitespace
+      return workshop.scoreboard.projectorView(of: [Curriculum.chapters[3]]).joined(separator: "\n")
+        .collapsingWhitespace
     }
     try workbook.write(answer(to: 4) + "\n// Another try", to: "ada/\(name)")
     // The graded answer is saved last, which proves nothing.
     var screen: String = try await view(after: [state: answer(to: 4)])
-    #expect(screen.contains("ada! ") && screen.contains("Ignoring `\(name)`, which may be newer."))
     let isArchive: Bool = !name.contains("State") && !name.hasSuffix(".txt")
-    #expect(screen.contains(isArchive ? "and then remove it." : "and remove the rest."))
+    let notice: String =
+      isArchive
+      ? "Ignoring `\(name)`, which may be newer. Unpack the archive if it's the newest work"
+      : "ada has more than one answer for chapter 4: `\(state)` and `\(name)`."
+    #expect(screen.contains("ada! ") && screen.contains(notice))
     screen = try await view(after: [name: answer(to: 4)])
     #expect(screen.contains("ada! ") == isArchive)
     try FileManager.default.removeItem(at: workbook.url.appending(path: "ada/\(name)"))
@@ -193,6 +199,15 @@ import Testing
       "\(folder)/State.swift": answer(to: 4), "\(folder)/Elections.swift": "// One", name: "// Two",
     ]
     #expect(try send(files, to: workbook).learnerWork?.hasUngradedWork == marks)
+  }
+
+  @Test func `an unused answer that names no chapter marks the row`() throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let files: [String: String] = ["State.swift": answer(to: 4), "State (1).swift": "let a = 1"]
+    let work: LearnerWork? = try send(files, to: workbook).learnerWork
+    #expect(work?.rivals == [:])
+    #expect(work?.adviceOnUnusedWork == "Keep the newest version of a file, and remove the rest.")
   }
 
   @Test func `an answer that misspells its contract is placed by its functions`() throws {
