@@ -18,8 +18,8 @@ final class FolderRegistry: @unchecked Sendable {
 
   /// Checks a server's folder without changing it.
   ///
-  /// If the peers' folders are beside it, they're consulted too, so that the answer doesn't depend on
-  /// which peers are running.
+  /// If the peers' folders are beside it, they're consulted too, so that the answer doesn't depend
+  /// on which peers are running.
   ///
   /// - Parameter onFailure: Called if this server later turns out to have the wrong folder.
   /// - Throws: `StorageError` if the server mustn't start.

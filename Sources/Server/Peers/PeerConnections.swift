@@ -43,7 +43,7 @@ final class PeerConnections: @unchecked Sendable {
 
   func isConnected(to peer: ServerID) -> Bool { outgoingLinks[peer]?.state == .connected }
 
-  /// Returns whether a peer is connected, and isn't leaving requests unanswered as a paused one does.
+  /// Returns whether a peer is connected and answering. A paused one stays connected.
   func isResponding(_ peer: ServerID) -> Bool {
     guard let link = outgoingLinks[peer], link.state == .connected else { return false }
     let timeout: Int64 = environment.limits.unreachableTimeout

@@ -3,10 +3,10 @@ internal import Platform
 /// Keeps a connection's commands in order when some of them can't run on this server.
 ///
 /// A client resends a **refused** command (one that got MOVED, CLUSTERDOWN or TRYAGAIN) once it has
-/// read the rest of its pipeline's responses. So if a later command had run, it would have overtaken
-/// that one. Instead, the first command that can't run raises the connection's barrier, and it's
-/// **held** along with all those after it. They're then either retried in order, or refused. After
-/// a refusal, the barrier stays up until the client has been silent for `NodeLimits.pipelineGap`.
+/// read the rest of its pipeline's responses, so a later command that ran would overtake it.
+/// Instead, the first command that can't run raises the connection's barrier, and it's **held**
+/// along with all those after it. They're then either retried in order, or refused. After a
+/// refusal, the barrier stays up until the client has been silent for `NodeLimits.pipelineGap`.
 extension RedisClient {
   /// What the server needs to know in order to decide about a client's held commands.
   struct HeldCommands {

@@ -18,8 +18,8 @@ package struct FolderIdentity: Equatable, Sendable {
   }
 
   private static let fileName: String = ".identity"
-  /// An empty file which shows that the server has saved data. `rm *` leaves hidden files behind, so
-  /// without it, an emptied folder would look like that of a server that had yet to save anything.
+  /// An empty file which shows that the server has saved data. `rm *` leaves hidden files behind,
+  /// and such a folder would otherwise look like that of a server that has yet to save anything.
   private static let dataMarkerName: String = ".has-data"
 
   let server: ServerID
@@ -83,8 +83,8 @@ package struct FolderIdentity: Equatable, Sendable {
   /// Returns why this server must stop, given the peers whose tables conflict with its own.
   ///
   /// A conflict doesn't show which side is wrong, and one stray server mustn't stop a healthy
-  /// cluster. So a server gives up only if no peer has ever accepted its folder, or if the peers that
-  /// reject it leave it without a quorum.
+  /// cluster. So a server gives up only if no peer has ever accepted its folder, or if the peers
+  /// that reject it leave it without a quorum.
   func error(conflictingPeers: Set<ServerID>, members: [ServerID], folder: URL) -> StorageError? {
     guard !conflictingPeers.isEmpty else { return nil }
     if folderIDs.ids.count == 1 { return .lostFolder(path: folder.path, server: "\(server)") }

@@ -50,8 +50,8 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
     + "Leave it down while the others carry on. \(replacementAdvice)"
 
   private static let replacementAdvice: String =
-    "In chapter 10, replace it with a server that has a new ID: at the `cluster` prompt, `remove` it "
-    + "and then `add`."
+    "In chapter 10, replace it with a server that has a new ID: at the `cluster` prompt, `remove` "
+    + "it and then `add`."
 
   private static let freshStartAdvice: String =
     "To start over with no data, run `cluster` without --keep, or delete every container's volume "

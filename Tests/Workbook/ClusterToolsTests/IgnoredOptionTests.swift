@@ -6,7 +6,7 @@ import Testing
 @testable import CommandSupport
 @testable import Feedback
 
-/// Release 0.6 accepted options that had no effect, so those get a warning instead of an error.
+/// An option that has no effect gets a warning instead of an error.
 @Suite(.concurrent) struct IgnoredOptionTests {
   /// Each row has a command line, and the part of it that has no effect.
   @Test(arguments: [
