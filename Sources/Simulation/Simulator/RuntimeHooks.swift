@@ -56,6 +56,15 @@ enum RuntimeHooks {
 extension Simulation: TaskHost {
   nonisolated(nonsending) public func yield() async {
     yieldStreak.recordYield(atStep: steps, time: nanoseconds)
+    if !pollers.isParking, !isShuttingDown { detectPolling(on: #isolation) }
+    if pollers.isParking { return await park() }
+    yieldStreak.suspendedCount += 1
+    await requeue()
+    yieldStreak.suspendedCount -= 1
+  }
+
+  /// Moves the calling task to the back of the ready queue.
+  nonisolated(nonsending) func requeue() async {
     await withUnsafeContinuation { continuation in
       _ = sleepers.add(due: nanoseconds) { _ in continuation.resume() }
     }
@@ -63,9 +72,18 @@ extension Simulation: TaskHost {
 
   /// Turns a sleep on a real clock into a virtual sleep, and records the leak.
   ///
-  /// The duration is rounded up to whole milliseconds, because the real clock has advanced by an
-  /// unpredictable amount since the sleep was requested.
+  /// A short sleep only paces a loop that polls, so it counts as a yield instead. A longer one is
+  /// rounded up to whole milliseconds, because the real clock may have advanced since its deadline
+  /// was computed.
   nonisolated(nonsending) public func sleep(for duration: Duration) async throws {
+    if duration <= Self.maxPollingSleep {
+      startParking()
+      // Even a canceled sleep lets other tasks run, since a loop may ignore its error.
+      await yield()
+      // The end of a run cancels every sleep.
+      if Task.isCancelled || isShuttingDown { throw CancellationError() }
+      return
+    }
     recordLeak(.realSleep)
     let milliseconds = (max(0, duration.nanoseconds) + 999_999) / 1_000_000
     try await clock.outcome(ofSleepUntil: clock.now.advanced(by: .milliseconds(milliseconds))).get()

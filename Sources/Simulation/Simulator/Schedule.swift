@@ -56,9 +56,19 @@ extension Simulation {
     var prefix: [Int] = []
     var expected: [Decision] = []
     var schedules = 0
+    var isParking: Bool = false
     while schedules < maxSchedules {
       let simulation = Simulation(schedule: .replay(prefix), limits: limits)
+      simulation.pollers.isParking = isParking
       let result = Result { try simulation.run(body) }
+      if simulation.pollers.isParking, !isParking {
+        // Parking changes which decisions there are, so the search starts over.
+        isParking = true
+        prefix = []
+        expected = []
+        schedules = 0
+        continue
+      }
       schedules += 1
       let decisions = simulation.decisions
       guard decisions.count >= prefix.count,

@@ -11,16 +11,16 @@ internal import Synchronization
 /// Other threads touch only `inbox` and the atomics.
 public final class Simulation: @unchecked Sendable {
   /// The source of decisions for a seeded schedule, or nil for any other schedule.
-  private var scheduleRNG: SeededGenerator?
+  var scheduleRNG: SeededGenerator?
   private var remainingPicks: ArraySlice<Int> = []
-  private let limits: SimulationLimits
+  let limits: SimulationLimits
   /// The number of jobs at which the run is abandoned, unless the clock advances first.
-  private var stepLimit: Int
+  private(set) var stepLimit: Int
   private let inbox = Mutex<[ReadyJob]>([])
   private let hasExternalJobs = Atomic(false)
   /// The number of jobs run so far. It's atomic because the watchdog reads it from another thread.
   private let stepCount = Atomic(0)
-  private var readyJobs: ContiguousArray<ReadyJob> = []
+  private(set) var readyJobs: ContiguousArray<ReadyJob> = []
   private(set) var taskExecutor: SimulatedTaskExecutor!
   private(set) var mainExecutor: SimulatedSerialExecutor!
 
@@ -28,8 +28,9 @@ public final class Simulation: @unchecked Sendable {
   package internal(set) var nanoseconds: Int64 = 0
   var isInsideJob = false
   var yieldStreak: YieldStreak = YieldStreak()
+  var pollers: Pollers = Pollers()
   /// Whether the run has ended and its leftover tasks are being canceled. Tracing is off by then.
-  private var isShuttingDown = false
+  private(set) var isShuttingDown = false
 
   /// Called between jobs: before each job runs, and before each advance of the clock.
   package var willStep: (() -> Void)?
@@ -43,7 +44,10 @@ public final class Simulation: @unchecked Sendable {
   public var rng: SeededGenerator
 
   /// The number of jobs run so far.
-  public var steps: Int { stepCount.load(ordering: .relaxed) }
+  public internal(set) var steps: Int {
+    get { stepCount.load(ordering: .relaxed) }
+    set { stepCount.store(newValue, ordering: .relaxed) }
+  }
 
   /// The scheduling decisions so far. To repeat the run, pass each `pick` to `Schedule.replay`.
   public private(set) var decisions: [Decision] = []
@@ -68,16 +72,19 @@ public final class Simulation: @unchecked Sendable {
   }
 
   /// The virtual time since the run started.
-  public var now: Duration { .nanoseconds(nanoseconds) }
+  public var now: Duration { .nanoseconds(readClock()) }
 
   /// The clock to inject into the simulated code.
   public var clock: VirtualClock { VirtualClock(self) }
 
-  public var sleepingTaskCount: Int { sleepers.count }
+  /// The number of tasks that are sleeping or polling.
+  public var sleepingTaskCount: Int { sleepers.count + pollingTaskCount }
 
   /// The earliest virtual time at which another task can run, or `now` if a task is ready.
+  ///
+  /// It assumes that the tasks that poll are idle, so call `waitForPollers()` first.
   package var nextActivityTime: Duration {
-    readyJobs.isEmpty ? .nanoseconds(sleepers.nextDue) : now
+    readyJobs.isEmpty ? .nanoseconds(min(sleepers.nextDue, pollers.nextTick)) : now
   }
 
   /// Adds an event to the trace. `lane` names the event's owner, such as "task 1" or "S2".
@@ -136,6 +143,10 @@ extension Simulation {
     let outer = Simulation.running.value
     Simulation.running.value = self
     defer { Simulation.running.value = outer }
+    if outer?.pollers.isParking == true { pollers.isParking = true }
+    if limits.sharesPollingRecord, PollingRecord.current.value?.hasParked == true {
+      pollers.isParking = true
+    }
     let box = ResultBox<Value>()
     let root = Task(executorPreference: taskExecutor) {
       do { box.result = .success(try await body(self)) } catch { box.result = .failure(error) }
@@ -160,12 +171,22 @@ extension Simulation {
 
   /// Lets the running simulation's other tasks run until none is ready, for at most 100 rounds.
   package static func settle() async {
+    guard let simulation = running.value else { return }
     for _ in 0..<100 {
-      guard let simulation = running.value, simulation.nextActivityTime <= simulation.now else {
-        return
+      guard simulation.nextActivityTime <= simulation.now else {
+        // Every loop has ended, so the yields so far aren't a sign of polling.
+        simulation.yieldStreak.end()
+        break
       }
-      await simulation.yield()
+      await simulation.requeue()
     }
+    await simulation.waitForPollers()
+  }
+
+  /// Gives the other tasks a turn. Checks call this, because `Task.yield()` can count as polling.
+  nonisolated(nonsending) package static func takeTurns() async {
+    await running.value?.requeue()
+    await running.value?.waitForPollers()
   }
 
   /// The simulation that the calling thread is running, if any.
@@ -189,26 +210,28 @@ extension Simulation {
     return isPolling ? .endlessPolling(after: steps) : .stepLimitExceeded(after: steps)
   }
 
-  /// Runs one job. If no job is ready, advances the clock to the next sleeper's deadline.
+  /// Runs one job. If no job is ready and the tasks that poll are idle, advances the clock.
   private func step() throws {
     willStep?()
     if hasExternalJobs.load(ordering: .acquiring) { drainInbox() }
     if sleepers.nextDue <= nanoseconds { wakeSleepers() }
-    if !readyJobs.isEmpty {
-      if steps >= stepLimit, !limits.trapsAtStepLimit || steps >= stepLimit + 10_000 {
-        throw stepLimitError
-      }
-      runNextJob(recordsDecision: true)
-    } else if sleepers.nextDue < .max {
-      nanoseconds = max(nanoseconds, sleepers.nextDue)
-      stepLimit = limits.stepLimit(forInstantAfter: steps)
-      wakeSleepers()
-    } else {
-      throw SimulationError.deadlock(after: now)
+    if steps >= stepLimit, !readyJobs.isEmpty || !pollers.parked.isEmpty,
+      !limits.trapsAtStepLimit || steps >= stepLimit + 10_000
+    {
+      throw stepLimitError
     }
+    if !readyJobs.isEmpty { return runNextJob(recordsDecision: true) }
+    if pollers.isParking, runPollers() { return }
+    let due: Int64 = min(sleepers.nextDue, pollers.nextTick)
+    guard due < .max else {
+      throw pollers.parked.isEmpty ? SimulationError.deadlock(after: now) : .livelock(after: now)
+    }
+    nanoseconds = max(nanoseconds, due)
+    stepLimit = limits.stepLimit(forInstantAfter: steps)
+    wakeSleepers()
   }
 
-  private func runNextJob(recordsDecision: Bool) {
+  func runNextJob(recordsDecision: Bool) {
     var pick = 0
     if readyJobs.count > 1 {
       // Clamp a recorded choice that's out of range for this run.
@@ -219,7 +242,7 @@ extension Simulation {
     }
     let next = readyJobs.remove(at: pick)
     // Only this thread writes the count, so it doesn't need an atomic increment.
-    stepCount.store(steps &+ 1, ordering: .relaxed)
+    steps &+= 1
     isInsideJob = true
     if let serial = next.serial {
       next.job.runSynchronously(
@@ -254,12 +277,16 @@ extension Simulation {
     root.cancel()
     // A loop that ignores cancellation uses the whole budget, in each of a check's many runs.
     var budget: Int = min(1_000 + steps, 100_000)
-    while budget > 0, !readyJobs.isEmpty || sleepers.count > 0 {
+    pollers.parked += pollers.abandoned
+    pollers.abandoned = []
+    while budget > 0 {
       budget -= 1
-      if readyJobs.isEmpty {
-        sleepers.popFirst()?(true)
-      } else {
+      if !readyJobs.isEmpty {
         runNextJob(recordsDecision: false)
+      } else if let wake = sleepers.popFirst() {
+        wake(true)
+      } else if !runPollers() {
+        break
       }
     }
   }

@@ -8,6 +8,16 @@ public struct SimulationLimits: Hashable, Sendable {
   /// A long run needs a high `maxSteps`, which a busy loop would take many seconds to reach.
   package var maxStepsPerInstant: Int?
 
+  /// How many jobs tasks can spend yielding at one instant before they're taken to be polling.
+  ///
+  /// They're also taken to be polling just before the run would reach its limit on steps.
+  package var maxYieldingSteps: Int = 5_000
+
+  /// Whether the run parks tasks that yield from the start, if an earlier run of its check had to.
+  ///
+  /// That saves time in a check with many runs. Leave it off if a run can be replayed by itself.
+  package var sharesPollingRecord: Bool = false
+
   /// Whether to trap instead of throwing when a run reaches `maxSteps`.
   ///
   /// The trap happens inside the runaway code, so the backtrace points to it. Enable this only in a
@@ -38,9 +48,11 @@ public struct SimulationLimits: Hashable, Sendable {
 public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible {
   /// No task is ready or sleeping, because of a deadlock or a continuation that's never resumed.
   case deadlock(after: Duration)
+  /// Like `deadlock`, except that some tasks are polling for something that can no longer happen.
+  case livelock(after: Duration)
   /// The code keeps suspending and resuming without ever finishing.
   case stepLimitExceeded(after: Int)
-  /// The code keeps yielding, which holds the clock still, without ever finishing.
+  /// The code keeps yielding without ever finishing, and does more than poll in between.
   case endlessPolling(after: Int)
   /// Replaying the same decisions led to a different run.
   case notReproducible
@@ -49,13 +61,13 @@ public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible 
   package static let stepLimitMarker: String = "it keeps suspending without ever finishing"
   /// The same for `endlessPolling`.
   package static let pollingMarker: String =
-    "it keeps yielding without ever finishing. Simulated time doesn't pass while a task yields, so "
-    + "polling can't work here. To wait for something, await it directly, or use a continuation or "
-    + "a task group"
+    "it keeps yielding without ever finishing. Simulated time can't pass if every pass of a loop "
+    + "starts more work"
 
   public var description: String {
     switch self {
     case .deadlock: "Deadlock: every task is waiting, and nothing is left to wake one."
+    case .livelock: "A task keeps polling, but nothing is left to happen that could end its loop."
     case .stepLimitExceeded(let steps):
       "The code is still running after \(steps) steps: \(Self.stepLimitMarker)."
     case .endlessPolling(let steps):
@@ -68,7 +80,7 @@ public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible 
 
 /// A way in which code escaped, or tried to escape, the simulation.
 public enum SimulationLeak: Error, Hashable, Sendable, CustomStringConvertible {
-  /// A task slept on a clock that wasn't injected. The sleep still ran in virtual time.
+  /// A task slept on a real clock, for too long to be polling. The sleep ran in virtual time.
   case realSleep
   /// A thread outside the simulation woke a task.
   case realThread

@@ -1,38 +1,69 @@
+internal import Platform
+
 /// A simulation's clock. Sleeping on it takes no real time.
 public struct VirtualClock: Clock {
   public struct Instant: InstantProtocol {
     let nanoseconds: Int64
+    /// Whether a polling task read it from the clock.
+    ///
+    /// On a real clock, time would have passed since the last pass of the loop, so such an instant
+    /// is just after a deadline at the same time. Otherwise `now > deadline` would be true late.
+    var isPolled: Bool = false
 
     public func advanced(by duration: Duration) -> Instant {
       Instant(nanoseconds: nanoseconds.saturatingAdd(duration.nanoseconds))
     }
 
     public func duration(to other: Instant) -> Duration {
-      .nanoseconds(other.nanoseconds - nanoseconds)
+      let duration: Duration = .nanoseconds(other.nanoseconds - nanoseconds)
+      return other.isPolled
+        ? duration + Duration(secondsComponent: 0, attosecondsComponent: 1) : duration
     }
 
     public static func < (left: Instant, right: Instant) -> Bool {
-      left.nanoseconds < right.nanoseconds
+      Simulation.running.value?.noteDeadline(max(left.nanoseconds, right.nanoseconds))
+      guard left.nanoseconds == right.nanoseconds else {
+        return left.nanoseconds < right.nanoseconds
+      }
+      return right.isPolled && !left.isPolled
     }
   }
 
   private let simulation: Simulation
+  /// Whether it's the clock of the code under test, as opposed to that of a check or a fixture.
+  private let isInjected: Bool
 
-  init(_ simulation: Simulation) { self.simulation = simulation }
+  init(_ simulation: Simulation, isInjected: Bool = false) {
+    self.simulation = simulation
+    self.isInjected = isInjected
+  }
 
-  public var now: Instant { Instant(nanoseconds: simulation.nanoseconds) }
+  public var now: Instant {
+    Instant(nanoseconds: simulation.readClock(), isPolled: simulation.pollers.turn != nil)
+  }
+
   public var minimumResolution: Duration { .nanoseconds(1) }
 
   public func sleep(until deadline: Instant, tolerance: Duration? = nil) async throws {
+    let duration: Duration =
+      .nanoseconds(deadline.nanoseconds) - .nanoseconds(simulation.nanoseconds)
+    let mayBePolling: Bool = isInjected && duration <= Simulation.maxPollingSleep
+    if mayBePolling, simulation.pollers.areShortSleepsYields {
+      // The task read the clock only to compute this deadline.
+      simulation.pollers.turn?.hasReadClock = false
+      return try await simulation.sleep(for: duration)
+    }
     try Task.checkCancellation()
     let sleeperID = SharedVariable<Int?>(nil)
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation {
         (continuation: UnsafeContinuation<Void, any Error>) in
         if Task.isCancelled { return continuation.resume(throwing: CancellationError()) }
-        sleeperID.value = simulation.sleepers.add(due: deadline.nanoseconds) { isCancelled in
+        let id: Int = simulation.sleepers.add(due: deadline.nanoseconds) { isCancelled in
           continuation.resume(with: isCancelled ? .failure(CancellationError()) : .success(()))
         }
+        sleeperID.value = id
+        if mayBePolling { simulation.pollers.shortSleeperIDs.append(id) }
       }
     } onCancel: {
       guard let id = sleeperID.value else { return }

@@ -40,26 +40,29 @@ import Testing
     }
   }
 
-  @Test func `yielding forever hits the step limit`() throws {
-    let simulation = Simulation(schedule: .inOrder, limits: SimulationLimits(maxSteps: 1000))
-    #expect(throws: SimulationError.endlessPolling(after: 1000)) {
-      try simulation.run { _ in while !Task.isCancelled { await Task.yield() } }
+  @Test func `polling for something that never happens is a livelock`() throws {
+    #expect(throws: SimulationError.livelock(after: .seconds(2))) {
+      try Simulation(schedule: .inOrder).run { simulation in
+        simulation.spawn { try? await simulation.clock.sleep(for: .seconds(2)) }
+        while !Task.isCancelled { await Task.yield() }
+      }
     }
   }
 
-  @Test(arguments: [true, false])
-  func `a loop is called polling only if it yields while the clock stands still`(sleeps: Bool) {
+  @Test(arguments: [Duration.zero, .seconds(1)])
+  func `a loop that does more than poll hits the step limit`(sleep: Duration) {
     let simulation = Simulation(schedule: .inOrder, limits: SimulationLimits(maxSteps: 20_000))
-    let expected: SimulationError =
-      sleeps ? .stepLimitExceeded(after: 20_000) : .endlessPolling(after: 20_000)
-    #expect(throws: expected) {
+    let error = #expect(throws: SimulationError.self) {
       try simulation.run { simulation in
         while !Task.isCancelled {
           await simulation.yield()
-          if sleeps { try await simulation.clock.sleep(for: .seconds(1)) }
+          try await simulation.clock.sleep(for: sleep)
         }
       }
     }
+    let marker: String =
+      sleep == .zero ? SimulationError.pollingMarker : SimulationError.stepLimitMarker
+    #expect(error?.description.contains(marker) == true)
   }
 
   @Test func `a monitor tells apart the jobs of simulations that have a limit`() throws {

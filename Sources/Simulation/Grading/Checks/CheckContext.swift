@@ -72,8 +72,9 @@ package struct CheckContext: Sendable {
     replay: ((UInt64) -> WorkbookCommand)? = nil,
     _ body: @escaping @Sendable (Simulation) async throws -> Void
   ) throws {
+    let limits: SimulationLimits = replay == nil ? .grading : .replayable
     for seed in 1...count {
-      let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
+      let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: limits)
       do {
         try grade(simulation, Result { try simulation.run(body) }, onDeadlock: onDeadlock)
       } catch var violation as RuleViolation {
@@ -109,6 +110,12 @@ package struct CheckContext: Sendable {
       case .violatesRuleBecause(let summary, let functions):
         (violation.summary, violation.functions) = (summary, functions)
       }
+      violation.attachTrace(of: simulation)
+      violation.recording = recording(of: simulation, violation: violation)
+      throw violation
+    } catch SimulationError.livelock(let time) {
+      // It takes too long to be sure of a livelock for a check to ignore one in each of its runs.
+      var violation = RuleViolation.livelock(in: call, violating: rule, at: time)
       violation.attachTrace(of: simulation)
       violation.recording = recording(of: simulation, violation: violation)
       throw violation

@@ -142,7 +142,14 @@ extension Check {
     }
     return Check(rule, call: call) {
       for seed in 1...count {
-        guard let violation = try history(seed).violation() else { continue }
+        let found: RuleViolation?
+        do {
+          found = try history(seed).violation()
+        } catch SimulationError.livelock(let time) {
+          throw try history(seed).violation(isNarrated: true)
+            ?? .livelock(in: call, violating: rule, at: time)
+        }
+        guard let violation = found else { continue }
         let narrated = try history(seed).violation(isNarrated: true) ?? violation
         throw ShrinkableViolation(violation: narrated) {
           // Some histories shrink further than others, so try a few that fail in the same way.
@@ -205,6 +212,10 @@ private struct HistoryRun: Sendable {
       violation = thrown
     } catch SimulationError.deadlock(let time) {
       violation = .deadlock(in: context.call, violating: context.rule, at: time)
+    } catch SimulationError.livelock(let time) {
+      violation = .livelock(in: context.call, violating: context.rule, at: time)
+      // It takes too long to be sure of a livelock to shrink the history.
+      if !isNarrated { throw SimulationError.livelock(after: time) }
     } catch let error
       where !(error is SimulationError || error is SimulationLeak || error is Advice)
     {

@@ -40,15 +40,21 @@ extension [Check] {
       _exit(0)
     }
     let lastNeeded: StepID? = compactMap(\.laterStep).max()
+    var hasPolled: Bool = false
     for check in self {
       RunLog.beginRun()
       if check.laterStep != nil, let lastNeeded { report(.needs(step: lastNeeded.description)) }
       report(.checking(check.rule, call: check.call))
-      if let line = outcome(of: check, report, page) {
+      let record = PollingRecord()
+      if let line = record.keep(during: { outcome(of: check, report, page) }) {
         report(line)
         exit(0)
       }
+      if record.hasPolled { hasPolled = true }
       for name in Situation.takeUnreached() { report(.unreached("\(check.rule.id): \(name)")) }
+    }
+    if hasPolled {
+      report(.note(Advice(note: "your code waits by polling, which keeps a core busy.")))
     }
     report(.passed(peakMemory: ProcessGuard.peakMemory))
     exit(0)
@@ -78,6 +84,8 @@ extension [Check] {
       return .failed(violation)
     } catch SimulationError.deadlock(let time) {
       return .deadlocked(.deadlock(in: check.call, violating: check.rule, at: time))
+    } catch SimulationError.livelock(let time) {
+      return .deadlocked(.livelock(in: check.call, violating: check.rule, at: time))
     } catch let error as SimulationError {
       return .deadlocked(RuleViolation(interruptedRule: check.rule, error.description))
     } catch let leak as SimulationLeak {
@@ -98,14 +106,21 @@ extension RuleViolation {
       actual: "deadlock after \(ResultFormatter.describe(time)) of virtual time")
   }
 
+  static func livelock(in call: String, violating rule: Rule, at time: Duration) -> RuleViolation {
+    rule.violation(
+      "\(call) never returned. \(SimulationError.livelock(after: time))",
+      expected: "the call returns",
+      actual: "still polling after \(ResultFormatter.describe(time)) of virtual time")
+  }
+
   fileprivate static func leak(_ leak: SimulationLeak, in check: Check) -> RuleViolation {
     let isSleep = leak == .realSleep
     let rule = isSleep ? ForbiddenAPI.timeRule : ForbiddenAPI.threadsRule
     return (StepID(prefixOf: check.rule.id).map { ForbiddenAPI.rule(rule, step: $0) } ?? rule)
       .violation(
         "\(check.call): \(leak.description)",
-        expected: isSleep ? "a sleep on the injected clock" : "all work runs in the simulator",
-        actual: isSleep ? "a sleep on the real clock" : "work on another thread")
+        expected: isSleep ? ForbiddenAPI.allowedSleep : "all work runs in the simulator",
+        actual: isSleep ? "a longer sleep on the real clock" : "work on another thread")
   }
 }
 

@@ -12,7 +12,7 @@ package enum ExceededLimit: CaseIterable, Sendable {
   case memory
   /// One run took too many of the simulator's steps.
   case simulationSteps
-  /// One run took too many steps, and spent the last of them yielding.
+  /// One run took too many steps, and spent the last of them in a loop that yields.
   case polling
 
   /// Whether it's the simulator's limit on steps, and not one on a real resource.

@@ -27,7 +27,16 @@ package enum TimeLimit {
 
 extension SimulationLimits {
   /// The limits for a grading process. Trapping is safe, because each process grades one step.
-  package static var grading: SimulationLimits { grading(maxSteps: 200_000) }
+  package static var grading: SimulationLimits {
+    var limits: SimulationLimits = .replayable
+    // Only one run of a check pays for finding out that the code polls, so it can make sure.
+    limits.maxYieldingSteps = .max
+    limits.sharesPollingRecord = true
+    return limits
+  }
+
+  /// The same limits, for a run that can also be replayed without the rest of its check.
+  package static var replayable: SimulationLimits { grading(maxSteps: 200_000) }
 
   package static func grading(maxSteps: Int) -> SimulationLimits {
     SimulationLimits(maxSteps: maxSteps, trapsAtStepLimit: true, jobTimeout: TimeLimit.call)

@@ -36,7 +36,7 @@ import Testing
     #expect(workbook.builds.count == 1)
   }
 
-  @Test func `polling is explained, and following the advice passes`() async throws {
+  @Test func `polling gets a note, and fails only if it never ends`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     let context: CommandContext = try workbook.withProducts()
@@ -57,10 +57,14 @@ import Testing
       return try await GradingPipeline(context, options: .verdictsOnly)
         .grade(tasks, step: tasks.steps[0]).stepResults.first
     }
-    let polling = try await grade(waitingWith: "while fulfilledValue == nil { await Task.yield() }")
-    #expect(polling?.status == .timeout)
-    #expect(polling?.violation?.summary.contains("time doesn't pass while a task yields") == true)
-    #expect(try await grade(waitingWith: "")?.status == .passed)
+    let polling = try await grade(
+      waitingWith: "while fulfilledValue == nil, !Task.isCancelled { await Task.yield() }")
+    #expect(polling?.status == .passed)
+    #expect(polling?.notes == ["your code waits by polling, which keeps a core busy."])
+    let endless = try await grade(waitingWith: "while fulfilledValue != 2 { await Task.yield() }")
+    #expect(endless?.status == .timeout)
+    #expect(endless?.violation?.summary.contains("A task keeps polling") == true)
+    #expect(try await grade(waitingWith: "")?.notes == [])
   }
 
   @Test func `in watch, the notice replaces the old result`() throws {
