@@ -79,7 +79,7 @@ private struct StorePair<Store: SnapshottableStateMachine> {
     if startsFull { try await fillSessionTable() }
     for var rng in history.events {
       // A large store is slow to restore, and a long job would be mistaken for an infinite loop.
-      await Task.yield()
+      await Simulation.takeTurns()
       switch rng.pick(from: events) {
       case .command where !clients.isEmpty: try sendCommand(using: &rng)
       case .retry where !sentCommands.isEmpty: try retry(rng.pick(from: sentCommands))
@@ -129,7 +129,7 @@ private struct StorePair<Store: SnapshottableStateMachine> {
         // Follow the oldest clients, which are the next to be evicted, and the newest.
         if number <= 5 || number == count { clients.append(Client(id: id)) }
       }
-      await Task.yield()
+      await Simulation.takeTurns()
       try restore()
     }
   }
@@ -141,7 +141,7 @@ private struct StorePair<Store: SnapshottableStateMachine> {
     for key in 1...count {
       try apply(KeyValue.Operation.put(key: "n\(key)", value: "1").command, .values, "a put")
     }
-    await Task.yield()
+    await Simulation.takeTurns()
     try restore()
     for key in 1...count {
       try apply(KeyValue.Operation.get(key: "n\(key)").command, .values, "`get n\(key)`")

@@ -77,6 +77,7 @@ package final class Incarnation: @unchecked Sendable {
   func end() {
     hasEnded = true
     if let folder { crashedTasks.adopt(folder) }
+    if let host { cluster.simulation.abandonPollers(on: host.anyServer) }
     host = nil
     electionTimer = nil
     heartbeatTimer = nil

@@ -140,7 +140,7 @@ extension HandlerRunner {
   {
     guard let divergence = firstDivergence(in: execution, prefixLength: count) else { return nil }
     // Tasks that earlier cases left behind shouldn't print in this run.
-    await Simulation.settle()
+    await Simulation.finishLeftoverTasks()
     let (timers, network) = (RecordedTimers(), SilentNetwork())
     var rerun = ExecutionPrefix(divergence.path.start)
     let server = makeServer(for: rerun, timers, network)
@@ -162,12 +162,12 @@ extension HandlerRunner {
     execution.narrate(call, hasLog: specification.hasLog)
     let output = await server.withIsolation { handler.invoke(call, $0) }
     // A task may start another task and wait for it.
-    for _ in 1...10 { await Task.yield() }
+    for _ in 1...10 { await Simulation.takeTurns() }
     // A task that applies committed entries may suspend after each one.
     for _ in 1...50 {
       let report = await server.report
       if report.lastApplied == report.commitIndex { break }
-      await Task.yield()
+      await Simulation.takeTurns()
     }
     var heartbeat = timers.heartbeat.takeEffect()
     // Sending heartbeats directly is equivalent to firing the heartbeat timer.

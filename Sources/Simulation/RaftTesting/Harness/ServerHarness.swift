@@ -178,6 +178,7 @@ package struct ServerHarness<State: ServerContract>: Sendable {
   /// - Parameter pollInterval: How often to check whether a handler has touched the timer.
   package func run(until time: Duration, pollInterval: Duration = .milliseconds(1)) async {
     while simulation.now < time {
+      await simulation.waitForPollers()
       switch timers.heartbeat.takeEffect() {
       case .restarted: heartbeatDue.value = simulation.now + .milliseconds(50)
       case .fired: heartbeatDue.value = simulation.now

@@ -153,7 +153,7 @@ final class ExecutionTree<Server: ServerContract>: @unchecked Sendable {
   /// The search never does that, because it runs each server's calls separately.
   func rerun(_ moves: [SearchMove], from roots: [ExecutionNode]) async {
     guard RunLog.currentRun != nil else { return }
-    await Simulation.settle()
+    await Simulation.finishLeftoverTasks()
     RunLog.beginRun()
     let timers = RecordedTimers()
     var servers = roots.map { makeServer($0.server, disk: $0.disk, timers) }
