@@ -51,6 +51,21 @@ extension TasksChecks {
     }
 
     Check(
+      "1.6.no-polling", "A task that's waiting for the value is suspended, and doesn't poll.",
+      call: "value()"
+    ) { check in
+      try runScenario(seeds: 1) { state, env in
+        _ = startWaiters(3, state: state, env: env)
+        try await env.clock.sleep(for: .seconds(1))
+        let count: Int = env.simulation.pollingTaskCount
+        _ = await state.fulfill(with: 7)
+        try check.expect(
+          count == 0, "value() waits by polling, which keeps a core busy.",
+          expected: "suspends until it's resumed", actual: "checks for the value in a loop")
+      }
+    }
+
+    Check(
       "1.6.resumes-all", "Every task that's waiting for the value resumes exactly once.",
       call: "value(), called by three tasks,"
     ) { check in

@@ -54,7 +54,7 @@ extension TasksChecks {
       let outcome = try simulation.run { _ in await env.outcome { try await call(state) } }
       let verb = outcome.error.map { "threw \($0)" } ?? "returned"
       summary = "It \(verb) after \(format(outcome.time))."
-    } catch SimulationError.deadlock {
+    } catch SimulationError.deadlock, SimulationError.livelock {
       summary = "It never returned."
     } catch {
       summary = "\(error)"

@@ -33,7 +33,7 @@ final class TasksEnvironment: Sendable {
   /// Creates a `State` that uses this environment and, by default, the simulation's clock.
   func makeState<State: TasksContract>(_: State.Type, clock: (any Clock<Duration>)? = nil) -> State
   {
-    State(clock: clock ?? simulation.clock, files: self, disk: self, threads: self)
+    State(clock: clock ?? simulation.injectedClock, files: self, disk: self, threads: self)
   }
 }
 
@@ -53,6 +53,8 @@ extension TasksEnvironment: AsyncFileSystem {
   var readsInFlight: [String] { reads.filter { $0.end == nil }.map(\.name) }
 
   func read(_ name: String) async throws -> String {
+    // No step that reads files needs to keep time.
+    simulation.treatShortSleepsAsYields()
     let index = reads.count
     log.value.append(FileRead(name: name, start: now))
     defer { log.value[index].end = now }
@@ -87,6 +89,7 @@ extension TasksEnvironment: AsyncFileSystem {
 
 extension TasksEnvironment: BlockingDisk {
   func readBlocking(_ name: String) throws -> String {
+    simulation.treatShortSleepsAsYields()
     record("disk", "reads \(name)")
     let isOnThread = block(for: durations[name] ?? .seconds(1))
     if !isOnThread { record("disk", "returns \(name)") }

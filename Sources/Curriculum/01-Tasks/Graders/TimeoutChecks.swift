@@ -281,6 +281,6 @@ extension TasksChecks {
     await env.simulation.waitUntilIdle()
     try check.expect(
       "\(event), but a task was still waiting for the timeout.",
-      equal: ComparedValue("tasks asleep:", expected: 0, actual: env.simulation.sleepingTaskCount))
+      equal: ComparedValue("tasks waiting:", expected: 0, actual: env.simulation.sleepingTaskCount))
   }
 }

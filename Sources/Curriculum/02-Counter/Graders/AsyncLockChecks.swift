@@ -15,6 +15,22 @@ extension CounterChecks {
       }
     }
 
+    Check("2.4.no-polling", "A task that's waiting for the lock is suspended, and doesn't poll.") {
+      check in
+      try check.runOnce(onDeadlock: .ignored) { simulation in
+        let monitor = LockMonitor(makeState(), simulation: simulation)
+        simulation.spawn {
+          await simulation.runScheduled(
+            (1...3).map { monitor.task($0, startingAt: $0 - 1, holdingFor: 5) })
+        }
+        try await simulation.clock.sleep(for: .seconds(3))
+        try check.expect(
+          simulation.pollingTaskCount == 0, "acquire() waits by polling, which keeps a core busy.",
+          expected: "suspends until it's resumed", actual: "checks the lock in a loop")
+        try await simulation.clock.sleep(for: .seconds(15))
+      }
+    }
+
     Check("2.4.wakes", "Releasing the lock hands it to a waiting task.") { check in
       let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
         "The lock was released, but a task waiting for it never resumed.")

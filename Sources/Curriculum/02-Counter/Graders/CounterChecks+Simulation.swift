@@ -55,13 +55,13 @@ extension CounterChecks {
     _ title: String, seed: UInt64, style: TextStyle, command: (UInt64) -> WorkbookCommand,
     _ body: @escaping @Sendable (Simulation) async -> Run, summary: (Run, TextStyle) -> [String]
   ) throws -> RunOutput {
-    let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .grading)
+    let simulation = Simulation(schedule: .seeded(seed), seed: seed, limits: .replayable)
     simulation.onPrint = { [unowned simulation] in simulation.record($0.lane, $0.markedText) }
     let conclusion: [String]
     do {
       conclusion = summary(try simulation.run(body), style)
-    } catch SimulationError.deadlock(let time) {
-      conclusion = style.wrapped("\(SimulationError.deadlock(after: time))", indent: 0)
+    } catch let error as SimulationError {
+      conclusion = style.wrapped(error.description, indent: 0)
     }
     let table = TraceTable(simulation.trace, width: style.width - 2, maxRows: .max).lines.map {
       "  " + $0
