@@ -18,6 +18,10 @@ package struct SentRPC<Message: Sendable>: Sendable {
   package var cancellationTime: Duration?
   /// When `send` threw because the request or its reply was lost.
   package internal(set) var timeoutTime: Duration?
+  /// Whether the request is a RequestVote, and a reply that grants it has arrived.
+  var isVoteGranted: Bool = false
+
+  package var isInFlight: Bool { replyTime == nil && cancellationTime == nil && timeoutTime == nil }
 }
 
 /// A network that records every RPC and replies according to a script.
@@ -63,6 +67,22 @@ package final class ScriptedPeers: Network {
       }
     }
 
+    /// Returns the reply of a peer that grants any vote or pre-vote, and accepts any entries.
+    package static func agreeing(with message: AnyMessage, after delay: Duration) -> Reply {
+      switch message.base {
+      case is RequestVote: .vote(granted: true, after: delay)
+      case is PreVote:
+        Reply(requestType: PreVote.self, after: delay) {
+          PreVote.Reply(term: $0.term, voteGranted: true)
+        }
+      case is ReadIndex:
+        Reply(requestType: ReadIndex.self, after: delay) {
+          ReadIndex.Reply(term: $0.term, index: nil)
+        }
+      default: .heartbeat(success: true, after: delay)
+      }
+    }
+
     package static func unreachable(after delay: Duration = .milliseconds(500)) -> Reply {
       Reply(requestType: RequestVote.self, after: delay) { _ in nil }
     }
@@ -78,7 +98,7 @@ package final class ScriptedPeers: Network {
 
   private let sender: ServerID
   private let simulation: Simulation
-  private let script: Script
+  private let script: SharedVariable<Script>
   /// Whether the server has a log, so that the trace should show the requests' log fields.
   let hasLog: Bool
   private let rpcLog = Mutex<[SentRPC<AnyMessage>]>([])
@@ -91,11 +111,14 @@ package final class ScriptedPeers: Network {
     self.hasLog = hasLog
     self.sender = sender
     self.simulation = simulation
-    self.script = script
+    self.script = SharedVariable(script)
   }
 
   /// The server's RPCs, in the order they were sent.
   package var sentRPCs: [SentRPC<AnyMessage>] { rpcLog.withLock { $0 } }
+
+  /// Changes how the peers reply to the requests that are sent from now on.
+  package func replaceScript(with script: @escaping Script) { self.script.value = script }
 
   package func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     guard let request = request as? any RaftRequest else { throw RPCTimeout(peer) }
@@ -106,7 +129,7 @@ package final class ScriptedPeers: Network {
     }
     simulation.record("\(sender)", "sends \(message.description(hasLog: hasLog)) to \(peer)")
     let number = recordSent(message, from: sender, to: peer)
-    let scripted = await script(message, peer)
+    let scripted = await script.value(message, peer)
     guard let reply = scripted.makeReply(message) else {
       simulation.recordEvent(.lost(number, from: sender, to: peer, .cut))
       // `send` must throw only after a timeout. Otherwise, an immediate retry would busy-loop.
@@ -121,6 +144,7 @@ package final class ScriptedPeers: Network {
     try await wait(scripted.delay, rpcIndex: index)
     rpcLog.withLock {
       $0[index].replyTime = simulation.now
+      $0[index].isVoteGranted = (reply.base as? RequestVote.Reply)?.voteGranted == true
       if (reply.base as? AppendEntries.Reply)?.success == true {
         $0[index].acknowledgedIndex = (request as? AppendEntries)?.lastIndex
       } else if reply.term == request.term {

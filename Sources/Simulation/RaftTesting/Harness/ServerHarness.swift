@@ -55,6 +55,7 @@ package struct ServerHarness<State: ServerContract>: Sendable {
   private let heartbeatDue = SharedVariable<Duration?>(nil)
   /// The entries seen so far, for `uncompacted(_:)`.
   let logFragments: SharedVariable<[Log]>
+  let leadership = SharedVariable(LeadershipRecord())
   package let server: State
   /// The server's own disk, or nil if the host persists the server's state.
   package let folder: SimulatedFolder?
@@ -123,8 +124,11 @@ package struct ServerHarness<State: ServerContract>: Sendable {
       "\(request.sender)", "sends \(message.description(hasLog: network.hasLog)) to \(id)")
     let number = network.recordSent(message, from: request.sender, to: id)
     simulation.recordEvent(Trace.Event(.delivered, id, peer: request.sender, number: number))
-    let reply = await invoke(handler: message.kind.request) {
-      $0.deliver(message)
+    let reply = await invoke(handler: message.kind.request) { server in
+      // A request that deposes the server can also advance its commitIndex.
+      let commitIndex: LogIndex = server.report.commitIndex
+      defer { noteRole(in: server.report, commitIndexAsLeader: commitIndex) }
+      return server.deliver(message)
     } describe: { event, reply in
       (event.peer, event.number) = (request.sender, number)
       event.message = reply.map { Trace.Message($0.base) }
@@ -140,7 +144,12 @@ package struct ServerHarness<State: ServerContract>: Sendable {
   ) async -> Result {
     let (before, result, after) = await server.withIsolation { server in
       CallMonitor.beginCall()
-      return (server.report, call(server), server.report)
+      let before: ServerReport = server.report
+      noteRole(in: before)
+      let result: Result = call(server)
+      let after: ServerReport = server.report
+      noteRole(in: after)
+      return (before, result, after)
     }
     var event = Trace.Event.changed(id, handler: handler, from: before, to: after)
     describe(&event, result)

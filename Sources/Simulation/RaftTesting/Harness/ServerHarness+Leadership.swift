@@ -1,0 +1,111 @@
+internal import Contracts
+internal import Grading
+package import Raft
+internal import Simulator
+
+/// The terms in which a harness has seen its server lead.
+struct LeadershipRecord: Sendable {
+  /// When the server was first seen to have stepped down, and the most that it had committed.
+  struct StepDown: Sendable {
+    let time: Duration
+    let commitIndex: LogIndex
+  }
+
+  /// When the server was first seen as the leader of each term.
+  var wins: [Term: Duration] = [:]
+  var stepDowns: [Term: StepDown] = [:]
+  /// The term that the server led when it was last seen, if any.
+  var ledTerm: Term?
+  var checkedRequestCount: Int = 0
+}
+
+extension ServerHarness {
+  /// Records the server's role, for `findRequestSentWithoutLeading(grace:)`.
+  ///
+  /// The harness does this before and after each `invoke`. Call it yourself after a win that comes
+  /// from calling the server directly, or in the middle of an `invoke` that also ends that term.
+  package func noteRole(in report: ServerReport) {
+    noteRole(in: report, commitIndexAsLeader: report.commitIndex)
+  }
+
+  func noteRole(in report: ServerReport, commitIndexAsLeader: LogIndex) {
+    let ledTerm: Term? = report.role == .leader ? report.currentTerm : nil
+    let previous: Term? = leadership.value.ledTerm
+    guard ledTerm != previous else { return }
+    if let previous {
+      leadership.value.stepDowns[previous] = LeadershipRecord.StepDown(
+        time: simulation.now, commitIndex: commitIndexAsLeader)
+    }
+    if let ledTerm { leadership.value.wins[ledTerm] = simulation.now }
+    leadership.value.ledTerm = ledTerm
+  }
+
+  /// Returns the first AppendEntries or InstallSnapshot that the server didn't build as a leader.
+  ///
+  /// Such a request has a term that the server never won, has contents from after that term, or is
+  /// sent long after the server stepped down. Each call looks only at the requests since the last
+  /// one, so make it after every event:
+  ///
+  ///     try history.expect(no: await harness.findRequestSentWithoutLeading(), .ownTerm)
+  ///
+  /// - Parameter grace: How long a request that a leader built may wait to be sent. If the server
+  ///   has a disk, allow for its slowest fsync.
+  package func findRequestSentWithoutLeading(grace: Duration = .milliseconds(10)) async -> Finding?
+  {
+    noteRole(in: await server.report)
+    let rpcs: [SentRPC<AnyMessage>] = network.sentRPCs
+    let start: Int = leadership.value.checkedRequestCount
+    leadership.value.checkedRequestCount = rpcs.count
+    for rpc in rpcs[start...] {
+      guard let (flaw, expected) = flaw(in: rpc, grace: grace) else { continue }
+      let won: [String] = leadership.value.wins.keys.sorted().map(\.description)
+      return Finding(
+        summary: "\(id) sent \(rpc.peer) \(flaw).",
+        facts: [Fact("terms won", won.isEmpty ? "none" : won.joined(separator: ", "))],
+        expected: expected, actual: rpc.message.description(hasLog: network.hasLog), time: rpc.time)
+    }
+    return nil
+  }
+
+  private func flaw(
+    in rpc: SentRPC<AnyMessage>, grace: Duration
+  ) -> (description: String, expected: String)? {
+    let term: Term = rpc.message.term
+    let lastTerm: Term
+    let commitIndex: LogIndex
+    if let request = rpc.message.base as? AppendEntries {
+      lastTerm = request.entries.last?.term ?? request.prevLogTerm
+      commitIndex = request.leaderCommit
+    } else if let request = rpc.message.base as? InstallSnapshot {
+      lastTerm = request.snapshot.lastIncludedTerm
+      commitIndex = request.snapshot.lastIncludedIndex
+    } else {
+      return nil
+    }
+    guard leadership.value.wins[term] != nil || wasElected(in: term) else {
+      return ("a leader's request for term \(term), which it never won", "no request")
+    }
+    guard let stepDown = leadership.value.stepDowns[term] else { return nil }
+    if lastTerm > term || commitIndex > stepDown.commitIndex {
+      return (
+        "a request for term \(term) that it built after it had stepped down",
+        "no request, or one with the log and commitIndex that it had as the leader"
+      )
+    }
+    // Once the server leads again, repeating an old request is no worse than a duplicated message.
+    let hasWonAgain: Bool = leadership.value.wins.contains { $0.key > term && $0.value <= rpc.time }
+    guard rpc.time > stepDown.time + grace, !hasWonAgain else { return nil }
+    let delay: String = ResultFormatter.describe(rpc.time - stepDown.time)
+    return ("a request for term \(term), \(delay) after it had stepped down", "no request")
+  }
+
+  /// Whether the scripted peers elected the server, which may have stepped down unobserved since.
+  private func wasElected(in term: Term) -> Bool {
+    let grants: [SentRPC<AnyMessage>] = network.sentRPCs.filter {
+      $0.isVoteGranted && $0.message.term == term
+    }
+    // A configuration can be smaller than the harness's cluster.
+    if State.self is any MembershipContract.Type { return !grants.isEmpty }
+    return Quorum(of: peers.count + 1).isReached(by: Set(grants.map(\.peer)).count + 1)
+  }
+}
