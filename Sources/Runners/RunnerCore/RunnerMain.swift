@@ -99,7 +99,8 @@ extension RunnerMain {
   {
     let options = request.options
     guard let step = request.step, let report = options[.report] else { fail(usage, code: 64) }
-    let reference = chapter.state(.solution) as? Any.Type
+    let reference: Any.Type? =
+      options[.withoutSolution] == nil ? chapter.state(.solution) as? Any.Type : nil
     var checks = ReferenceServer.$state.withValue(reference) {
       grader.checks(for: step, extraRuns: options.number(.runs, default: 0))
     }

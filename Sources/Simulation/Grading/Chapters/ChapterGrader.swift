@@ -8,7 +8,12 @@ package protocol ChapterGrader {
 }
 
 /// The solution's server, which a runner supplies because the graders don't link the solutions.
+///
+/// It's only for notes on cost. No verdict may depend on it.
 package enum ReferenceServer {
+  /// The `call` of a check that runs the solution. If a process ends there, it's run again without.
+  package static let call: String = "The solution (measuring costs)"
+
   /// The solution's `State` while a runner creates a step's checks, and otherwise nil.
   @TaskLocal package static var state: Any.Type?
 

@@ -1,11 +1,10 @@
 internal import Contracts
 package import Grading
-internal import Platform
 package import RaftTesting
 internal import Simulator
 
 extension ClusterGrader {
-  /// Returns a check that gives a note if the answer costs several times as much as the solution.
+  /// Returns the checks that give a note if the answer costs several times as much as the solution.
   ///
   /// - Parameters:
   ///   - chapterLoads: The loads to run. `Load.followerDown` always follows them, because it
@@ -17,20 +16,26 @@ extension ClusterGrader {
     _ chapterLoads: [Load], usesLeases: Bool = false, hints: [Resource: String] = [:],
     answer: CostSubject = CostSubject(server: Server.self),
     reference: CostSubject? = ReferenceServer.type.map { CostSubject(server: $0) }
-  ) -> Check {
+  ) -> [Check] {
     let loads: [Load] = chapterLoads + [Load.followerDown]
     let rule = Rule(
       "\(Scenario.properties.step).cost",
       "Code that does several times as much work as the solution passes with a note.",
       section: "chapter \(Scenario.chapter), The cluster")
-    return Check(rule, call: "The cluster (comparing costs)") {
-      guard let reference else { throw WorkbookError("Only a runner can compare costs.") }
+    let solutionCosts = SharedVariable<[Cost]?>(nil)
+    // The solution has a check of its own, so that its crash or hang isn't taken for the answer's.
+    let measurement = Check(rule, call: ReferenceServer.call) {
+      guard let reference else { return nil }
       // A side run has no number, so a cache hit doesn't renumber the runs of later checks.
-      let expected = try RunLog.withSideRun {
+      solutionCosts.value = try? RunLog.withSideRun {
         try GraderCache.value(named: usesLeases ? "costs-with-leases" : "costs") {
           try reference.costs(under: loads, usesLeases: usesLeases)
         }
       }
+      return nil
+    }
+    let comparison = Check(rule, call: "The cluster (comparing costs)") {
+      let expected: [Cost] = solutionCosts.value ?? []
       var actual: [Cost]
       do {
         actual = try answer.costs(under: loads, usesLeases: usesLeases)
@@ -46,6 +51,9 @@ extension ClusterGrader {
       } catch let error as SimulationError {
         throw Advice(note: "the cost comparison didn't finish with your code. \(error)")
       }
+      guard expected.count == loads.count else {
+        throw Advice(note: "costs weren't compared, because the code in Solutions didn't finish.")
+      }
       let excesses = Resource.allCases.compactMap { resource in
         resource.describeExcess(of: actual, over: expected, under: loads).map { excess in
           hints[resource].map { "\(excess) \($0)" } ?? excess
@@ -56,6 +64,7 @@ extension ClusterGrader {
         note: "on three servers, your code does much more work than the solution. "
           + excesses.prefix(3).joined(separator: " "))
     }
+    return [measurement, comparison]
   }
 }
 

@@ -1,6 +1,5 @@
 package import Contracts
 package import Grading
-internal import Platform
 internal import Raft
 internal import RaftTesting
 
@@ -50,15 +49,15 @@ extension ClusterGrader {
     }
   }
 
-  /// Returns a check that runs the learner's server under each ID, with the solution as its peers.
+  /// Returns a check that runs the learner's server under each ID, with the model as its peers.
+  ///
+  /// No verdict may depend on `Solutions`, which a learner can edit by accident.
   package static func mixedCluster(_ matrix: ScenarioMatrix) -> Check {
-    let reference = ReferenceServer.type
-    return Check(Scenario.properties.safety, call: "Your server among reference servers") {
-      guard let reference else { throw WorkbookError("Only a runner can grade a mixed cluster.") }
+    Check(Scenario.properties.safety, call: "Your server among reference servers") {
       for (scenario, servers) in matrix {
         for count in servers {
           for position in 0..<count {
-            var members = Array(repeating: reference, count: count)
+            var members: [any ServerContract.Type] = Array(repeating: ModelNode.self, count: count)
             members[position] = Server.self
             try ScenarioRun(scenario, members: members, seed: UInt64(position + 1))
               .grade(learnerID: ServerID(position + 1))
