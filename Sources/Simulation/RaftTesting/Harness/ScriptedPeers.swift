@@ -18,8 +18,8 @@ package struct SentRPC<Message: Sendable>: Sendable {
   package var cancellationTime: Duration?
   /// When `send` threw because the request or its reply was lost.
   package internal(set) var timeoutTime: Duration?
-  /// Whether the request is a RequestVote, and a reply that grants it has arrived.
-  var isVoteGranted: Bool = false
+  /// The peer's reply, which may still be on its way, or nil if it's lost.
+  var scriptedReply: AnyMessage?
 
   package var isInFlight: Bool { replyTime == nil && cancellationTime == nil && timeoutTime == nil }
 }
@@ -139,12 +139,12 @@ package final class ScriptedPeers: Network {
       simulation.record("\(peer)", "is unreachable")
       throw RPCTimeout(peer)
     }
+    rpcLog.withLock { $0[index].scriptedReply = reply }
     simulation.recordEvent(Trace.Event(.delivered, peer, peer: sender, number: number))
     let replyNumber = recordSent(reply, from: peer, to: sender, inReplyTo: number)
     try await wait(scripted.delay, rpcIndex: index)
     rpcLog.withLock {
       $0[index].replyTime = simulation.now
-      $0[index].isVoteGranted = (reply.base as? RequestVote.Reply)?.voteGranted == true
       if (reply.base as? AppendEntries.Reply)?.success == true {
         $0[index].acknowledgedIndex = (request as? AppendEntries)?.lastIndex
       } else if reply.term == request.term {

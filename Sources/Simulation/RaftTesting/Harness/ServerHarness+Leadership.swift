@@ -52,7 +52,16 @@ extension ServerHarness {
   ///   has a disk, allow for its slowest fsync.
   package func findRequestSentWithoutLeading(grace: Duration = .milliseconds(10)) async -> Finding?
   {
-    noteRole(in: await server.report)
+    findRequestSentWithoutLeading(given: await server.report, grace: grace)
+  }
+
+  /// Like `findRequestSentWithoutLeading(grace:)`, for a caller that has just read the report.
+  ///
+  /// - Parameter grace: Nil if a request may wait any time, as it does in a queue or for a retry.
+  package func findRequestSentWithoutLeading(
+    given report: ServerReport, grace: Duration? = .milliseconds(10)
+  ) -> Finding? {
+    noteRole(in: report)
     let rpcs: [SentRPC<AnyMessage>] = network.sentRPCs
     let start: Int = leadership.value.checkedRequestCount
     leadership.value.checkedRequestCount = rpcs.count
@@ -68,7 +77,7 @@ extension ServerHarness {
   }
 
   private func flaw(
-    in rpc: SentRPC<AnyMessage>, grace: Duration
+    in rpc: SentRPC<AnyMessage>, grace: Duration?
   ) -> (description: String, expected: String)? {
     let term: Term = rpc.message.term
     let lastTerm: Term
@@ -94,7 +103,7 @@ extension ServerHarness {
     }
     // Once the server leads again, repeating an old request is no worse than a duplicated message.
     let hasWonAgain: Bool = leadership.value.wins.contains { $0.key > term && $0.value <= rpc.time }
-    guard rpc.time > stepDown.time + grace, !hasWonAgain else { return nil }
+    guard let grace, rpc.time > stepDown.time + grace, !hasWonAgain else { return nil }
     let delay: String = ResultFormatter.describe(rpc.time - stepDown.time)
     return ("a request for term \(term), \(delay) after it had stepped down", "no request")
   }
@@ -102,7 +111,8 @@ extension ServerHarness {
   /// Whether the scripted peers elected the server, which may have stepped down unobserved since.
   private func wasElected(in term: Term) -> Bool {
     let grants: [SentRPC<AnyMessage>] = network.sentRPCs.filter {
-      $0.isVoteGranted && $0.message.term == term
+      $0.message.term == term && $0.replyTime != nil
+        && ($0.scriptedReply?.base as? RequestVote.Reply)?.voteGranted == true
     }
     // A configuration can be smaller than the harness's cluster.
     if State.self is any MembershipContract.Type { return !grants.isEmpty }

@@ -124,11 +124,8 @@ package struct ServerHarness<State: ServerContract>: Sendable {
       "\(request.sender)", "sends \(message.description(hasLog: network.hasLog)) to \(id)")
     let number = network.recordSent(message, from: request.sender, to: id)
     simulation.recordEvent(Trace.Event(.delivered, id, peer: request.sender, number: number))
-    let reply = await invoke(handler: message.kind.request) { server in
-      // A request that deposes the server can also advance its commitIndex.
-      let commitIndex: LogIndex = server.report.commitIndex
-      defer { noteRole(in: server.report, commitIndexAsLeader: commitIndex) }
-      return server.deliver(message)
+    let reply = await invoke(handler: message.kind.request) {
+      deliver(message, to: $0)
     } describe: { event, reply in
       (event.peer, event.number) = (request.sender, number)
       event.message = reply.map { Trace.Message($0.base) }
