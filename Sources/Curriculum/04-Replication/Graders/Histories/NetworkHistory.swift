@@ -6,7 +6,7 @@ internal import Simulator
 
 /// The last step that a history checks.
 enum NetworkStage: Comparable {
-  case replies, committing, applying, clients
+  case replies, committing, applying, clients, eagerSending
 
   var step: StepID {
     switch self {
@@ -14,6 +14,7 @@ enum NetworkStage: Comparable {
     case .committing: "4.6"
     case .applying: "4.7"
     case .clients: "4.9"
+    case .eagerSending: "4.11"
     }
   }
 }
@@ -27,6 +28,8 @@ enum NetworkHistoryKind {
   case strict
   /// Like `strict`, but clients are also canceled, or arrive at the same moment as a new term.
   case racing
+  /// Like `racing`, but S1 is also deposed while its tasks wait, and every timeout takes 500 ms.
+  case interrupted
   /// The history starts with a long outage, a long log, or many clients.
   case large
 }
@@ -36,8 +39,10 @@ enum NetworkHistoryKind {
 /// `ServerHistory` drives the handlers itself. This one runs the heartbeat timer and the `async`
 /// methods, in clusters of any size. It's confined to the simulation's thread.
 final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
-  private enum Event: CaseIterable {
+  private enum Event {
     case command, burst, stream, wait, link, takeover, race, cancel
+    /// Only `.interrupted` histories have these.
+    case interruption, idleCommands
   }
 
   /// How requests to one peer fare.
@@ -52,6 +57,10 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   /// The number of requests after which peers stop replying, so that a flood is reported with its
   /// events before it reaches the simulator's step limit. Large histories are exempt.
   static var maxRequestCount: Int { 20_000 }
+
+  private static var commonEvents: [Event] {
+    [.command, .burst, .stream, .wait, .link, .takeover, .race, .cancel]
+  }
 
   let history: RandomHistory
   let stage: NetworkStage
@@ -83,6 +92,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     var setup = history.setup
     var servers =
       kind == .large ? 3 : kind == .calm ? setup.int(in: 2...3) : setup.pick(1, 2, 3, 3, 4, 5, 5)
+    if kind == .interrupted { servers = setup.pick(2, 3, 3, 3, 4, 5) }
     if stage == .committing {
       servers = setup.pick(3, 5, 5, setup.int(in: 2...9), setup.int(in: 6...9))
     }
@@ -101,7 +111,8 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     }
     let followers = ModelFollowers(peers, saved: Dictionary(uniqueKeysWithValues: states))
     let links = SharedVariable<[ServerID: Link]>([:])
-    let (simulation, timeout) = (history.simulation, Duration.milliseconds(setup.pick(30, 30, 500)))
+    let simulation: Simulation = history.simulation
+    let timeout: Duration = .milliseconds(kind == .interrupted ? 500 : setup.pick(30, 30, 500))
     let requestCount = SharedVariable(0)
     harness = ServerHarness(simulation, servers: servers, saved: saved) { message, peer in
       requestCount.value += 1
@@ -135,12 +146,18 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
 
   func run() async throws {
     defer { consumer.task?.cancel() }
-    var events = setup.weighted(Event.allCases, by: 0, 1, 1, 3) + [.command, .wait, .takeover]
+    var events = setup.weighted(Self.commonEvents, by: 0, 1, 1, 3) + [.command, .wait, .takeover]
     if kind == .racing { events += [.race, .race, .cancel] }
+    if kind == .interrupted { events += [.interruption, .interruption, .interruption, .link] }
+    if stage == .eagerSending { events += Array(repeating: .idleCommands, count: 5) }
     if kind == .calm { events = [.command, .command, .command, .takeover] }
     if stage >= .applying, kind == .calm || kind != .large && !setup.oneIn(4) { startConsumer() }
-    for peer in harness.peers where kind != .calm && kind != .large && setup.oneIn(2) {
-      setLink(to: peer, setup.pick(.slow, .erratic, .erratic, .lossy, .down))
+    if kind == .interrupted, harness.peers.count > 1, setup.oneIn(2) {
+      setLink(to: setup.pick(from: harness.peers), .down)
+    } else if kind != .calm, kind != .large {
+      for peer in harness.peers where setup.oneIn(2) {
+        setLink(to: peer, setup.pick(.slow, .erratic, .erratic, .lossy, .down))
+      }
     }
     try await check()
     if kind == .large { try await performLargeEvent(using: &setup) }
@@ -150,13 +167,14 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
       try await check()
     }
     try await finish()
+    if kind == .interrupted { try await checkStillWorks() }
   }
 
   // MARK: - Events
 
   private func perform(_ event: Event, using rng: inout SeededGenerator) async throws {
     if !isLeader, event != .takeover, event != .link {
-      if stage == .clients, rng.oneIn(3) { return try await submit(count: 1, using: &rng) }
+      if stage >= .clients, rng.oneIn(3) { return try await submit(count: 1, using: &rng) }
       await elect()
     }
     // Clients back off while many commands are pending. Only step 4.10 lets them pile up.
@@ -174,17 +192,23 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     case .link where !harness.peers.isEmpty:
       setLink(to: rng.pick(from: harness.peers), rng.pick(from: Link.allCases + [.fast]))
     case .takeover where !harness.peers.isEmpty: try await takeOver(using: &rng)
-    case .race where kind == .racing && !harness.peers.isEmpty && !isBusy:
+    case .race where hasRaces && !harness.peers.isEmpty && !isBusy:
       try await submit(count: rng.pick(1, 2), isRacing: true, using: &rng)
     case .cancel where stage == .applying: stopConsumer()
-    case .cancel where kind == .racing && !isBusy:
+    case .cancel where hasRaces && !isBusy:
       try await submit(count: 1, using: &rng)
       cancelClient(using: &rng)
-    default:
-      let milliseconds = rng.pick(1, 5, 20, 60, 150)
-      history.record("\(milliseconds) ms pass")
-      await runTimers(for: milliseconds)
+    case .interruption where !isBusy: try await interruptReplication(using: &rng)
+    case .idleCommands where !isBusy:
+      try await checkEagerSending { try await submit(count: 1, using: &rng) }
+    case .wait where kind == .interrupted && rng.oneIn(3): await wait(milliseconds: 550)
+    default: await wait(milliseconds: rng.pick(1, 5, 20, 60, 150))
     }
+  }
+
+  func wait(milliseconds: Int) async {
+    history.record("\(milliseconds) ms pass")
+    await runTimers(for: milliseconds)
   }
 
   private func performLargeEvent(using rng: inout SeededGenerator) async throws {
@@ -213,7 +237,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   }
 
   /// Elects a peer that has every entry that's on a quorum. It then appends an entry of its own.
-  private func takeOver(using rng: inout SeededGenerator) async throws {
+  func takeOver(using rng: inout SeededGenerator) async throws {
     let candidates = harness.peers.filter { storedIndex(on: $0) >= storedIndex }
     guard let leader = candidates.randomElement(using: &rng) else { return }
     let (term, keptIndex) = (report.currentTerm.next, storedIndex(on: leader))
@@ -229,7 +253,13 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     if rng.oneIn(2) {
       let isAsked = rng.oneIn(2)
       history.record(isAsked ? "S1 receives \(vote.shortDescription)" : "60 ms pass")
-      if isAsked { await harness.deliver(vote) } else { await runTimers(for: 60) }
+      if !isAsked {
+        await runTimers(for: 60)
+      } else if kind == .interrupted {
+        await interrupt(with: [AnyMessage(vote)], using: &rng)
+      } else {
+        await harness.deliver(vote)
+      }
       await observe()
       if report.currentTerm == term { otherLeader = nil }
       try await check()
@@ -257,8 +287,12 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
         "it arrives twice, with leaderCommit \(leaderCommits[0]) and \(leaderCommits[1])")
     }
     let requests = leaderCommits.map { request(after: keptIndex, leaderCommit: $0) }
-    await harness.server.withIsolation { server in
-      for request in requests { _ = server.receive(request) }
+    if kind == .interrupted {
+      await interrupt(with: requests.map(AnyMessage.init), using: &rng)
+    } else {
+      await harness.server.withIsolation { server in
+        for request in requests { _ = server.receive(request) }
+      }
     }
     otherLeader = leader
   }
@@ -296,6 +330,8 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
 
   var isLeader: Bool { report.role == .leader }
 
+  var hasRaces: Bool { kind == .racing || kind == .interrupted }
+
   private var isCaughtUp: Bool { followers.peers(differingFrom: log).isEmpty && !isAwaitingCommit }
 
   var isAwaitingCommit: Bool {
@@ -326,7 +362,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     (harness.peers.map(index) + [log.lastIndex]).quorumValue
   }
 
-  private func runTimers(for milliseconds: Int) async {
+  func runTimers(for milliseconds: Int) async {
     await harness.run(
       for: .milliseconds(milliseconds), pollInterval: .milliseconds(kind == .large ? 10 : 5))
   }
@@ -334,6 +370,8 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   /// Lets the server's tasks finish what the event started, and then reads its state.
   func observe() async {
     await harness.wait(for: .nanoseconds(1))
+    // A reply may be due at this very instant.
+    await Simulation.settle()
     let wasLeader = isLeader
     report = await harness.server.report
     if wasLeader, !isLeader {
