@@ -13,82 +13,137 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
     case failure(Int)
   }
 
-  private let history: RandomHistory
-  /// Whether S2 starts out so far behind that it needs the snapshot.
-  private let isBehind: Bool
-  /// Whether the grader sends the requests, instead of `heartbeatIntervalElapsed`.
-  private let isControl: Bool
-  private let harness: ServerHarness<State>
-  /// The outcome for the current round.
-  private let outcome: SharedVariable<Outcome>
-  private var roundStarts: [Duration] = []
+  /// What S2 does with S1's requests.
+  private struct Peer: Sendable {
+    /// The outcome for the current round.
+    var outcome: Outcome = .failure(10)
+    /// The term of the last election that S2 started, which S1 learns only from a reply.
+    var term: Term = 0
+    /// Whether S2 rejects entries, because it's still waiting for a snapshot.
+    var needsSnapshot: Bool = false
 
-  static func check(isBehind: Bool, count: Int) -> Check {
-    .randomHistories(
-      step: "9.7", "However rounds of heartbeats overlap, each reply counts for its own request.",
-      call: Check.wholeServer, count: count, length: 10, properties: [.originalRequest]
-    ) { history in
-      do {
-        var run = Self(history, isBehind: isBehind, isControl: false)
-        try await run.performEvents()
-      } catch let violation as RuleViolation {
-        // If the same events fail without the learner's sending code, a reply handler is to blame.
-        var control = Self(history, isBehind: isBehind, isControl: true)
-        if (try? await control.performEvents()) != nil { throw violation }
+    mutating func reply(to message: AnyMessage) -> ScriptedPeers.Reply {
+      switch outcome {
+      case .failure(let delay): return .unreachable(after: .milliseconds(delay))
+      case .reply(let delay) where message.term < term:
+        return .heartbeat(success: false, term: term, after: .milliseconds(delay))
+      case .reply(let delay):
+        if message.base is InstallSnapshot { needsSnapshot = false }
+        return .heartbeat(success: !needsSnapshot, after: .milliseconds(delay))
       }
     }
   }
 
+  private let history: RandomHistory
+  /// Whether S2 starts each term so far behind that it needs the snapshot.
+  private let isBehind: Bool
+  /// Whether the grader sends the requests, instead of `heartbeatIntervalElapsed`.
+  private let isControl: Bool
+  private let harness: ServerHarness<State>
+  private let s2: SharedVariable<Peer>
+  private var roundStarts: [Duration] = []
+
+  static func check(isBehind: Bool, count: Int) -> Check {
+    .randomHistories(
+      step: "9.7",
+      "The rules so far hold however rounds overlap with each other and with new terms.",
+      call: Check.wholeServer, count: count, length: 10,
+      properties: [.originalRequest, .sendsAsLeader, .keepsWorking]
+    ) { history in
+      var run = Self(history, isBehind: isBehind, isControl: false)
+      do {
+        try await run.performEvents()
+      } catch let violation as RuleViolation where violation.rule.id == "9.7.original-request" {
+        // If the same events fail without the learner's sending code, a reply handler is to blame.
+        var control = Self(history, isBehind: isBehind, isControl: true)
+        if (try? await control.performEvents()) != nil { throw violation }
+        return
+      }
+      try await run.checkStillWorks()
+    }
+  }
+
   private init(_ history: RandomHistory, isBehind: Bool, isControl: Bool) {
-    let outcome = SharedVariable<Outcome>(.failure(10))
+    let s2 = SharedVariable(Peer())
     let folder = SimulatedFolder(simulation: history.simulation)
     folder.syncLatency = 50...100
     self.history = history
     self.isBehind = isBehind
     self.isControl = isControl
-    self.outcome = outcome
-    harness = ServerHarness(history.simulation, servers: 3, folder: folder) { _, peer in
-      switch peer == 2 ? outcome.value : .reply(2) {
-      case .reply(let delay): .heartbeat(success: true, after: .milliseconds(delay))
-      case .failure(let delay): .unreachable(after: .milliseconds(delay))
-      }
+    self.s2 = s2
+    harness = ServerHarness(history.simulation, servers: 3, folder: folder) { message, peer in
+      peer == 2 ? s2.value.reply(to: message) : .heartbeat(success: true, after: .milliseconds(2))
     }
   }
 
+  // MARK: - Events
+
   private mutating func performEvents() async throws {
     await harness.compactLog(through: 18, lastIndex: 20)
-    try await elect()
     for var rng in history.events {
-      if rng.oneIn(8) {
-        let term: Term = await harness.server.report.currentTerm.next
-        record("S1 steps down in term \(term)")
-        await harness.deliver(RequestVote(term: term, candidateID: 3))
-        try await elect()
+      if await isLeader, rng.oneIn(5) { await depose(using: &rng) }
+      if await !isLeader {
+        if !roundStarts.isEmpty { try await stayDeposed(using: &rng) }
+        try await elect(knowingOfGap: !rng.oneIn(3))
       }
-      if !rng.oneIn(4) {
+      if !s2.value.needsSnapshot, !rng.oneIn(4) {
         record("S1 takes a snapshot, and appends a command")
         await harness.takeSnapshot()
         await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
         try await harness.server.persist()
       }
+      if rng.oneIn(10) {
+        s2.value.term = await harness.server.report.currentTerm.next
+        record("S2 starts term \(s2.value.term), which S1 can learn only from a reply")
+      }
       await startRound(
         rng.pick(.reply(70), .reply(130), .reply(130), .reply(300), .failure(10), .failure(500)))
-      try await checkMatchIndex(for: 50)
+      try await check(for: 50)
     }
-    try await checkMatchIndex(for: 300)
+    try await check(for: 300)
   }
 
-  private func elect() async throws {
+  private var isLeader: Bool {
+    get async { await harness.server.report.role == .leader }
+  }
+
+  private func depose(using rng: inout SeededGenerator) async {
+    let request = RequestVote(term: await harness.server.report.currentTerm.next, candidateID: 3)
+    let interruption: Interruption = rng.pick(from: Interruption.allCases)
+    record("S1 learns of term \(request.term), \(interruption.rawValue)")
+    let startsOwnRound: Bool = isControl && interruption == .atHeartbeat
+    await harness.interrupt(with: [AnyMessage(request)], startsOwnRound ? .atWakeup : interruption)
+  }
+
+  /// Lets some of the replies and timeouts from S1's last term arrive before it leads again.
+  private func stayDeposed(using rng: inout SeededGenerator) async throws {
+    if rng.oneIn(4) {
+      record("160 ms pass, and S1 starts an election that gets no replies")
+      await harness.wait(for: .milliseconds(160))
+      await harness.invoke(handler: "becomeCandidate") { _ = $0.becomeCandidate() }
+    }
+    let milliseconds: Int = rng.pick(1, 1, 150, 550)
+    record("\(milliseconds) ms pass")
+    await harness.wait(for: .milliseconds(milliseconds))
+    try history.expect(no: await harness.findRequestSentWithoutLeading(), .sendsAsLeader)
+  }
+
+  /// - Parameter knowingOfGap: Whether S1 has finished backtracking, or needs one more rejection.
+  private func elect(knowingOfGap: Bool) async throws {
     await harness.makeLeader()
     try await harness.server.persist()
-    if isBehind { await harness.rejectEntries() }
-    let term: Term = await harness.server.report.currentTerm
-    record("S1 wins term \(term)" + (isBehind ? ", and learns that S2 needs its snapshot" : ""))
+    let report: ServerReport = await harness.server.report
+    guard isBehind else { return record("S1 wins term \(report.currentTerm)") }
+    await harness.rejectEntries(downTo: knowingOfGap ? 1 : report.log.baseIndex.next)
+    s2.value.needsSnapshot = !knowingOfGap
+    record(
+      "S1 wins term \(report.currentTerm), and \(knowingOfGap ? "learns" : "is about to learn") "
+        + "that S2 needs its snapshot")
   }
 
   private mutating func startRound(_ next: Outcome) async {
     roundStarts.append(harness.simulation.now)
-    outcome.value = next
+    s2.value.outcome = next
     let ending: String =
       switch next {
       case .reply(let delay): "S2 replies after \(delay) ms"
@@ -96,6 +151,7 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
       }
     record("round \(roundStarts.count) begins, and \(ending)")
     guard isControl else { return harness.fireHeartbeatTimer() }
+    guard await isLeader else { return }
     for peer in harness.peers {
       if let request = await harness.server.makeInstallSnapshot(for: peer) {
         send(request, to: peer)
@@ -112,10 +168,14 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
     }
   }
 
-  private func checkMatchIndex(for milliseconds: Int) async throws {
+  // MARK: - Properties
+
+  private func check(for milliseconds: Int) async throws {
     for _ in 1...milliseconds / 25 {
       await harness.wait(for: .milliseconds(25))
       let report: ServerReport = await harness.server.report
+      try history.expect(no: harness.findRequestSentWithoutLeading(given: report), .sendsAsLeader)
+      guard report.role == .leader else { continue }
       let requests: [RoundRequest] = harness.network.sentRPCs.filter { $0.peer == 2 }.map { rpc in
         RoundRequest(
           rpc.message, round: roundStarts.count { $0 <= rpc.time },
@@ -124,6 +184,40 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
       try history.expectOriginalRequests(
         requests, to: 2, matchIndex: report.matchIndex[2] ?? 0, term: report.currentTerm)
     }
+  }
+
+  /// Verifies that S1 can still send its snapshot, in this term and the next, and serve a client.
+  private func checkStillWorks() async throws {
+    record("from now on, every peer replies")
+    await harness.repairNetwork()
+    if await isLeader {
+      try await checkSendsSnapshot()
+      let term: Term = await harness.server.report.currentTerm.next
+      record("S1 steps down in term \(term)")
+      await harness.deliver(RequestVote(term: term, candidateID: 3))
+    }
+    try await elect(knowingOfGap: true)
+    try await checkSendsSnapshot()
+    record("S1 steps down, and then its election timer fires")
+    try history.expect(no: await harness.findLostAbility(), .keepsWorking)
+    try history.expect(no: await harness.findUnservedClient("put k1 last"), .keepsWorking)
+    try history.expect(no: await harness.findRequestSentWithoutLeading(), .sendsAsLeader)
+  }
+
+  /// Verifies that S1 sends S2 a snapshot, if it needs one.
+  private func checkSendsSnapshot() async throws {
+    let start: Int = harness.network.sentRPCs.count
+    for _ in 1...40 {
+      let report: ServerReport = await harness.server.report
+      let isSent: Bool = harness.network.sentRPCs[start...].contains {
+        $0.peer == 2 && $0.message.base is InstallSnapshot
+      }
+      guard !isSent, let next = report.nextIndex[2], next <= report.log.baseIndex else { return }
+      await harness.run(for: .milliseconds(50), pollInterval: .milliseconds(5))
+    }
+    try history.expect(
+      false, .keepsWorking, "S2 needs entries that S1 has compacted, but S1 sent it no snapshot.",
+      expected: "InstallSnapshot", actual: "none for 2 s")
   }
 
   private func record(_ event: String) {
