@@ -80,9 +80,9 @@ package struct GradingPipeline: Sendable {
     let runner: URL = try await builder.bareRunner(for: chapter)
     var program = ChapterProgram(executable: runner)
     if target == .learner {
-      switch try await builder.build(submission) {
+      switch try await build(submission) {
       case .success(let built): program = built
-      case .failure(let log): return .failure(try await problem(in: submission, causing: log))
+      case .failure(let problem): return .failure(problem)
       }
     }
     return .success(
@@ -91,11 +91,29 @@ package struct GradingPipeline: Sendable {
         bareRunner: runner))
   }
 
+  private func build(_ submission: Submission) async throws -> Result<
+    ChapterProgram, ChapterProblem
+  > {
+    do {
+      switch try await builder.build(submission) {
+      case .success(let program): return .success(program)
+      case .failure(let log): return .failure(try await problem(in: submission, causing: log))
+      }
+    } catch let failure as CompilerFailure {
+      // One learner's crash mustn't keep the board from grading anything else.
+      guard let problem = failure.problem else { throw failure }
+      return .failure(problem)
+    }
+  }
+
   private func problem(in submission: Submission, causing log: BuildLog) async throws
     -> ChapterProblem
   {
+    var errors: [Diagnostic] = log.errors
+    // If the compiler crashed under SwiftPM, its errors were lost.
+    if errors.isEmpty { errors = try await SubmissionCompiler(context).diagnose(submission).errors }
     let diagnoser = CompileDiagnoser(submission, verifier: RewriteVerifier(context))
-    guard let problem = try await diagnoser.problem(explaining: log.errors) else {
+    guard let problem = try await diagnoser.problem(explaining: errors) else {
       throw await log.workbookError(in: context)
     }
     return problem

@@ -20,6 +20,13 @@ package struct CompilerFailure: Error, CustomStringConvertible {
     self.lines = lines
   }
 
+  /// The problem with the chapter, or nil if the compiler fails on any code.
+  package var problem: ChapterProblem? {
+    guard kind == .gaveNoPosition else { return nil }
+    let line: String = lines.first { $0.contains("error") } ?? lines.first ?? ""
+    return .crashesCompiler(output: line.printable(maxLength: 200))
+  }
+
   package var description: String {
     let output: [String] = lines.prefix(Self.maxLines).map { "  " + $0.printable(maxLength: 300) }
     let text: [String] =

@@ -43,8 +43,37 @@ import Testing
     let context: CommandContext = try await prepare(
       workbook, swiftc: "[ $1 = -typecheck ] || { echo 'Stack dump:'; exit 1; }")
     #expect(await workbook.run("check 1.1", in: context) == 1)
-    #expect(workbook.errors.text.hasPrefix("The compiler failed without naming a line"))
+    let report: String = workbook.output.text.collapsingWhitespace
+    #expect(report.contains("The compiler failed without naming a line in Chapters/01-Tasks."))
     #expect(workbook.builds.count == 1)
+  }
+
+  @Test func `an error that the compiler loses when it crashes is still shown`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let error: String = "Chapters/01-Tasks/State.swift:3:1: error: held back"
+    let context: CommandContext = try await prepare(
+      workbook,
+      swiftc: "case \"$*\" in -typecheck*) ;; *llvm) echo '\(error)'; exit 1 ;; *) exit 1 ;; esac")
+    #expect(await workbook.run("check 1.1", in: context) == 1)
+    #expect(workbook.output.text.contains("State.swift:3"))
+    #expect(workbook.output.text.contains("held back"))
+  }
+
+  @Test func `a crash costs the board only that learner's chapter`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let crash: String = "if grep -qs crash Chapters/01-Tasks/State.swift && [ $1 != -typecheck ]"
+    let context: CommandContext = try await prepare(
+      workbook, swiftc: "\(crash); then exit 1; else real \"$@\"; fi")
+    let solution: String = try TestWorkbook.solution(of: tasks)
+    try workbook.write(solution + "// crash\n", to: ".workbook/ben/\(tasks.statePath)")
+    try workbook.write(try workbook.read(tasks.statePath), to: ".workbook/ada/\(tasks.statePath)")
+    let room: String = workbook.url.path + "/.workbook"
+    #expect(await workbook.run("board --chapters 1 \(room)/ben \(room)/ada", in: context) == 0)
+    let rows: [Substring] = workbook.output.text.split(separator: "\n")
+    #expect(rows.contains { $0.hasPrefix("ben ") && $0.contains("crashes the compiler") })
+    #expect(rows.contains { $0.hasPrefix("ada ") && $0.contains("1.1") })
   }
 
   @Test(arguments: [false, true])
