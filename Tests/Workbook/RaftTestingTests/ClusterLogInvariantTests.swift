@@ -183,6 +183,18 @@ private var unreliableOptions: ClusterOptions {
       9, VariantNode<TreatsRejectionAsSuccess>.self, containing: ", whose log ends at index ")
   }
 
+  @Test(arguments: [(2, true), (4, false)] as [(ServerID, Bool)])
+  func `a stale matchIndex counts only for a member`(_ peer: ServerID, _ isViolation: Bool) {
+    var checker = InvariantChecker(servers: 4, initialMembers: [1, 2, 3])
+    let persistent = PersistentState(currentTerm: 1, votedFor: 1)
+    let before = ServerState(ServerReport(persistent: persistent, role: .leader))
+    let after = ServerState(
+      ServerReport(persistent: persistent, role: .leader, matchIndex: [peer: 6]))
+    checker.checkStart(1, before)
+    checker.checkChange(1, from: before, to: after)
+    #expect(checker.violations.contains { $0.number == 9 } == isViolation)
+  }
+
   @Test func `detects entries that are sent or acknowledged without being persisted`() throws {
     try expectViolation(
       10, VariantNode<AcknowledgesBlindly>.self, containing: " acknowledged index ")

@@ -90,11 +90,14 @@ extension InvariantChecker {
   }
 
   /// Checks that each peer either acknowledged its `matchIndex` in this term or has that entry.
+  ///
+  /// A leader never counts a server outside its configuration, so a stale value is harmless there.
   private mutating func checkMatchIndex(_ id: ServerID, _ state: ServerState) {
     let acknowledged = withTerm(state.currentTerm) { $0.acknowledgedIndices }
     for offset in acknowledged.indices {
       let peer = ServerID(offset + 1)
-      guard peer != id, let match = state.report.matchIndex[peer], match > acknowledged[offset]
+      guard peer != id, let match = state.report.matchIndex[peer], match > acknowledged[offset],
+        logs.members(of: id).contains(peer)
       else { continue }
       let log = logs.log(of: peer)
       if match < state.log.baseIndex, match <= log.lastIndex { continue }
