@@ -27,6 +27,7 @@ extension ReadsChecks {
         }
         await harness.run(for: .milliseconds(120))
         let promptCount: Int = probes.count { $0.result == true }
+        let heartbeats: Int = harness.network.sentRPCs[earlierCount...].count { $0.peer == 2 }
         // Calls that take turns need a round each, which is slow but correct.
         for _ in probes where probes.contains(where: { $0.result == nil }) {
           await harness.run(for: .milliseconds(100))
@@ -38,7 +39,6 @@ extension ReadsChecks {
           [Fact("history", "two calls per millisecond for 100 ms; peers reply in 20 ms")],
           expected: "200 confirmed", actual: "\(confirmedCount) confirmed")
         // A server that doesn't batch is still correct, so report the step as not implemented.
-        let heartbeats: Int = harness.network.sentRPCs[earlierCount...].count { $0.peer == 2 }
         if heartbeats > 30 {
           throw IncompleteStep(
             "For 200 reads in 100 ms, S1 sent S2 \(heartbeats) heartbeats. This step allows 30.")

@@ -69,7 +69,8 @@ final class ReadCall: @unchecked Sendable {
 
   /// Whether the call may wait for earlier ones before it does anything.
   ///
-  /// A leadership check may not, since step 8.3 says when it returns.
+  /// A leadership check may wait for their rounds (see `isQueued`), but it has to note its term and
+  /// role first, since step 8.3 says when it returns false.
   var mayTakeTurns: Bool { if case .confirmLeadership = kind { false } else { hasPredecessor } }
 
   var succeeded: Bool {

@@ -7,11 +7,13 @@ internal import Tracing
 
 extension ReadHistory {
   /// Starts one of the calls that this step and stage allow, if any.
-  func startCall() async throws {
+  ///
+  /// - Parameter kind: The call to make, or nil for a random one.
+  func startCall(_ kind: ReadCall.Kind? = nil) async throws {
     if step < 3 || stage == .nonLeader && isLeader { return }
     if !stage.allowsOverlap, !calls.isEmpty { return }
     let call = ReadCall(
-      drawCall(), report: report, start: (now, round, network.sentCount, stores.count - 1))
+      kind ?? drawCall(), report: report, start: (now, round, network.sentCount, stores.count - 1))
     callCount += 1
     (call.number, call.isUnrecorded) = (callCount, isQuiet)
     call.hasPredecessor = !calls.isEmpty
@@ -98,10 +100,11 @@ extension ReadHistory {
     guard call.succeeded else { return try expectValidFailure(of: call) }
     if call.isFollowerRead, !call.indexes.isEmpty { return try expectFreshResult(of: call) }
     if call.isFollowerRead {
+      let mustRefuse: Bool = call.mayFail || call.report.leader == nil
       try expect(
-        before.role == .leader,
-        call.mayFail || call.report.leader == nil ? .followerFinishes : .freshValue, call,
-        "succeeded without a read index that S1 requested after the call.", expected: "refused")
+        before.role == .leader, mustRefuse ? .followerFinishes : .freshValue, call,
+        "succeeded without a read index that S1 requested after the call.",
+        expected: mustRefuse ? "refused" : "a new ReadIndex request first")
     } else {
       try expect(
         call.report.role == .leader || call.mayTakeTurns && before.role == .leader, .leaderOnly,

@@ -5,7 +5,7 @@ internal import RaftTesting
 internal import Simulator
 internal import Tracing
 
-private enum ReadEvent: CaseIterable {
+enum ReadEvent: CaseIterable {
   case read, write, heartbeat, replies, delay, loss, election, reelection, rivalElection
   case rivalWrite, rivalEntries, restart, timeout, partition, recovery, pause, quorumRound
 
@@ -41,8 +41,8 @@ extension ReadHistory {
     let final = rng
     for event in history.events {
       rng = event
-      if stage == .overtaking {
-        try await overtakeCall()
+      if stage == .overtaking || stage == .queueing {
+        try await stage == .overtaking ? overtakeCall() : disturbQueue()
         continue
       }
       if try await perform(rng.pick(from: events)) { try await settle() }
@@ -54,6 +54,7 @@ extension ReadHistory {
     // One more call shows what state the history has left S1 in.
     if calls.isEmpty { try await startCall() }
     try await recover()
+    if stage == .queueing { try await serveInEveryRole() }
   }
 
   /// Starts a call, and holds back its replies until something has changed and another has begun.
@@ -90,7 +91,7 @@ extension ReadHistory {
   }
 
   /// Starts an event, and returns whether S1 has yet to react to it.
-  private func perform(_ event: ReadEvent) async throws -> Bool {
+  func perform(_ event: ReadEvent) async throws -> Bool {
     switch event {
     case .read: try await startCall()
     case .write where isLeader: write()
@@ -142,7 +143,13 @@ extension ReadHistory {
     let voters = peers.filter { _ in !rng.oneIn(8) }
     advance(by: electionTimeout)
     awaitPromises(of: voters + [1])
-    let (oldLog, request) = (log, server.becomeCandidate())
+    try collectVotes(from: voters, for: server.becomeCandidate(), server)
+  }
+
+  func collectVotes(from voters: [ServerID], for request: RequestVote, _ server: isolated State)
+    throws
+  {
+    let oldLog: Log = log
     for voter in voters where server.report.role == .candidate {
       guard let reply = models[voter]?.receive(request) else { continue }
       server.receive(reply, from: voter, to: request)
@@ -290,7 +297,7 @@ extension ReadHistory {
   }
 
   /// Lets S1 react to an event. If it fires its heartbeat timer, the round usually starts at once.
-  private func settle() async throws {
+  func settle() async throws {
     try await runTasks()
     if isHeartbeatDue, !rng.oneIn(6) { try await sendRound() }
   }

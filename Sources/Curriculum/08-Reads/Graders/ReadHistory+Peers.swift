@@ -70,12 +70,15 @@ extension ReadHistory {
   }
 
   /// Makes the rival append a write, and perhaps replicate its log to the other models.
-  func writeThroughRival() {
+  ///
+  /// - Parameter replicates: Whether it does, or nil to leave that to chance.
+  func writeThroughRival(replicates: Bool? = nil) {
     guard let id = rival, var leader = models[id] else { return }
     let command = makeWrite()
     _ = leader.propose(command)
     let index = leader.log.lastIndex
-    for peer in rng.oneIn(4) ? [] : peers where peer != id && leader.report.role == .leader {
+    for peer in replicates ?? !rng.oneIn(4) ? peers : []
+    where peer != id && leader.report.role == .leader {
       let request = entries(from: leader, for: models[peer]?.log ?? Log(), maxCount: 100)
       guard let reply = models[peer]?.receive(request) else { continue }
       if reply.term == request.term { promises[peer] = now + (lease ?? .zero) }

@@ -139,7 +139,6 @@ extension ReadHistory {
 
   /// Keeps S1 just behind a busy leader, or leaves it without a leader that can serve it.
   private func recoverAsFollower() async throws {
-    var isFollowing: Bool { rival.flatMap { models[$0]?.term } == report.currentTerm }
     let isBusy = isFollowing && !rng.oneIn(3)
     let isIsolated = !isBusy && (rival != nil || rng.oneIn(2))
     record(

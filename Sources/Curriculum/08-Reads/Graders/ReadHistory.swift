@@ -65,6 +65,10 @@ final class ReadHistory<State: ReadsContract>: @unchecked Sendable {
   /// The calls that have yet to return, oldest first.
   var calls: [ReadCall] = []
   var callCount: Int = 0
+  /// How many of S1's requests have had their terms checked.
+  var checkedRequestCount: Int = 0
+  /// The election that S1 has started, but whose votes have been held back.
+  var candidacy: RequestVote?
 
   var now: Duration { history.simulation.now }
   var isLeader: Bool { report.role == .leader }

@@ -27,12 +27,14 @@ enum ReadStage: Comparable {
   case turnover
   /// A call's replies are delayed until another call has begun, often in a new term or role.
   case overtaking
+  /// Several calls are waiting, perhaps behind one another, while S1's term or role changes.
+  case queueing
   case anything
 
   /// The number of events in the longest history.
   var length: Int {
     switch self {
-    case .overtaking: 4
+    case .overtaking, .queueing: 4
     case .longTerm, .backlog, .longOutage: 6
     case .turnover: 12
     case .follower, .anything: 48
@@ -89,6 +91,7 @@ extension ReadHistory {
 
   private func inspect(_ server: isolated State) throws {
     observe(server)
+    try expectOwnTerms()
     if step >= 6, !isLeader { try expectValidFollower() }
     guard step >= 2, isLeader else { return }
     if step == 3, stage >= .overtaking { try expectOriginalRequests() }
@@ -109,6 +112,23 @@ extension ReadHistory {
       "at least \(report.commitIndex)")
     try expect(
       index <= log.lastIndex, .withinLog, "is past the end of its log", "at most \(log.lastIndex)")
+  }
+
+  /// Checks the requests that S1 has sent as a leader since the last call.
+  private func expectOwnTerms() throws {
+    defer { checkedRequestCount = network.sentCount }
+    for rpc in network.sent[checkedRequestCount...] {
+      guard rpc.request.base is AppendEntries || rpc.request.base is InstallSnapshot else {
+        continue
+      }
+      let append: AppendEntries? = rpc.request.base as? AppendEntries
+      let lastTerm: Term = append?.entries.last?.term ?? append?.prevLogTerm ?? 0
+      try history.expect(
+        termsWon.contains(rpc.request.term) && lastTerm <= rpc.request.term, .ownTerm,
+        "S1 sent \(rpc.peer) a leader's request that it didn't build as the leader of that term.",
+        [Fact("terms won", termsWon.map(\.description).shortDescription)], expected: "no request",
+        actual: rpc.request.shortDescription)
+    }
   }
 
   private func expectOriginalRequests() throws {
