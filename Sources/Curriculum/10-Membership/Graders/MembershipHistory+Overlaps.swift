@@ -101,7 +101,7 @@ extension MembershipHistory {
       first: first, second: second, firstTerm: firstTerm, secondTerm: secondTerm,
       firstConfiguration: firstConfiguration, didAskAtOnce: didAskAtOnce, asked: asked,
       result: result.value)
-    if isTimeout { try checkElection(after: overlap) } else { try await checkResult(of: overlap) }
+    if isTimeout { try checkElection(after: overlap) } else { try checkResult(of: overlap) }
   }
 
   private func makeAttempt(delays: [Int], using rng: inout SeededGenerator) -> Attempt {
@@ -143,10 +143,9 @@ extension MembershipHistory {
   }
 
   /// Checks only the second call, since an answer may abandon the first.
-  private func checkResult(of overlap: Overlap) async throws {
+  private func checkResult(of overlap: Overlap) throws {
     let wins: Bool = latest.isQuorum(overlap.second.peers(answering: .grant).union([1]))
     guard overlap.result != wins else { return }
-    if overlap.didAskAtOnce, await keepsPreVotesApart() { return }
     let problem: String =
       if overlap.asked.isEmpty {
         "sent no requests of its own"
@@ -160,22 +159,6 @@ extension MembershipHistory {
       "Call 2 of `requestPreVotes()` began while call 1 was waiting, and \(problem).",
       [facts[0]] + overlap.facts, expected: "call 2 returns \(wins)",
       actual: overlap.result.map { "call 2 returned \($0)" } ?? "still waiting")
-  }
-
-  /// Returns whether a second timeout skips its pre-vote, waits for the first or cancels it, so
-  /// that `requestPreVotes` never has two calls in flight in a real server.
-  private func keepsPreVotesApart() async -> Bool {
-    let other = ServerHarness<State>(
-      history.simulation, servers: 3, folder: SimulatedFolder(simulation: history.simulation)
-    ) { _, _ in .unreachable() }
-    other.fireElectionTimer()
-    await other.wait(for: Self.gap)
-    let sentCount: Int = other.network.sentRPCs.count
-    other.fireElectionTimer()
-    await other.wait(for: Self.gap)
-    let sent: [SentRPC<AnyMessage>] = other.network.sentRPCs
-    let didCancel: Bool = sent.prefix(sentCount).allSatisfy { $0.cancellationTime != nil }
-    return sentCount > 0 && (sent.count == sentCount || didCancel)
   }
 
   private func checkElection(after overlap: Overlap) throws {

@@ -105,6 +105,12 @@ extension MembershipHistory {
     if !isTimeout, interruption == nil, poll.ahead == nil || poll.winTime == nil {
       try checkResult(result[1], of: poll, isFirst: count == 0)
     }
+    if !isTimeout, !harness.network.sentRPCs[count...].contains(where: \.isInFlight) {
+      try history.expect(
+        result[1] != nil, .preVoteQuorum,
+        "`requestPreVotes()` didn't return, although all of its requests had ended.", facts,
+        expected: "true or false", actual: "still waiting")
+    }
     // A new configuration can decide the result, and later replies may then be ignored.
     let isDecided: Bool = latest.isQuorum([1]) || !latest.isQuorum([1] + asked)
     // A timeout may abandon a stale pre-vote, and a canceled request has no reply.

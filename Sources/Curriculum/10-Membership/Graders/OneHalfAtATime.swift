@@ -5,20 +5,20 @@ internal import RaftTesting
 internal import Simulator
 internal import Tracing
 
-/// Step 10.10: CheckQuorum, when the halves of a joint configuration take turns to reach S1.
+/// Step 10.10: CheckQuorum, when only one half of a joint configuration at a time reaches S1.
 extension MembershipChecks {
-  static var alternatingHalves: Check {
-    .randomHistories(step: "10.10", historyStatement, call: Check.wholeServer, count: 1, length: 1)
+  static var oneHalfAtATime: Check {
+    .randomHistories(step: "10.10", historyStatement, call: Check.wholeServer, count: 16, length: 1)
     {
       history in
       guard await hasJointQuorums(history.simulation) else { return }
-      let reachable = SharedVariable<ServerID>(2)
+      let reachable = SharedVariable<[ServerID]>([2])
       let folder = SimulatedFolder(simulation: history.simulation)
       let harness = ServerHarness<State>(
         history.simulation, servers: 5, folder: folder,
         initialConfiguration: [1, 2, 3]
       ) { _, peer in
-        peer == reachable.value
+        reachable.value.contains(peer)
           ? .heartbeat(success: true, after: .milliseconds(11)) : .unreachable()
       }
       await harness.runElection(voters: [2, 3])
@@ -30,9 +30,14 @@ extension MembershipChecks {
       _ = await harness.server.propose(joint.command)
       history.recordSetup(
         "configuration", "“\(joint.command)”, which S1's slow disk hasn't persisted yet")
-      for period in 1...5 where await harness.server.report.role == .leader {
-        reachable.value = period.isMultiple(of: 2) ? 4 : 2
-        history.record("only \(reachable.value) replies, and then S1's election timer fires")
+      var rng: SeededGenerator = history.setup
+      // S2 is in the old half, and S4 is in the new one.
+      let turns: [ServerID] = rng.pick([2], [4], [2, 4], [4, 2])
+      let periods: [[ServerID]] =
+        [rng.pick([2, 4], [2, 4], [])] + (0..<4).map { [turns[$0 % turns.count]] }
+      for period in periods where await harness.server.report.role == .leader {
+        reachable.value = period
+        history.record("S1 hears from \(period.listed), and then its election timer fires")
         harness.fireHeartbeatTimer()
         await harness.wait(for: .milliseconds(30))
         harness.fireElectionTimer()
@@ -47,7 +52,7 @@ extension MembershipChecks {
       await harness.wait(for: .seconds(10))
       try await history.expect(
         harness.server.report.role != .leader, .jointCheckQuorum,
-        "S1 kept leading, although it never heard from both halves between two timeouts.",
+        "S1 kept leading, although only one half replied before each of its last four timeouts.",
         expected: "S1 steps down", actual: "S1 is the leader")
     }
   }
