@@ -96,8 +96,10 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
         s2.value.term = await harness.server.report.currentTerm.next
         record("S2 starts term \(s2.value.term), which S1 can learn only from a reply")
       }
-      await startRound(
-        rng.pick(.reply(70), .reply(130), .reply(130), .reply(300), .failure(10), .failure(500)))
+      let outcome: Outcome = rng.pick(
+        .reply(70), .reply(130), .reply(130), .reply(300), .failure(10), .failure(500))
+      if rng.oneIn(2) { await waitForNextReply() }
+      await startRound(outcome)
       try await check(for: 50)
     }
     try await check(for: 300)
@@ -105,6 +107,15 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
 
   private var isLeader: Bool {
     get async { await harness.server.report.role == .leader }
+  }
+
+  /// Makes the next round race with a reply, which can change what S2 needs while the round starts.
+  private func waitForNextReply() async {
+    await harness.simulation.waitForPollers()
+    let time: Duration = harness.simulation.nextActivityTime
+    guard time < harness.simulation.now + .milliseconds(100) else { return }
+    record("the next round begins just as an earlier request ends")
+    await harness.wait(until: time)
   }
 
   private func depose(using rng: inout SeededGenerator) async {
