@@ -71,9 +71,9 @@ import Testing
     try workbook.write(try workbook.read(tasks.statePath), to: ".workbook/ada/\(tasks.statePath)")
     let room: String = workbook.url.path + "/.workbook"
     #expect(await workbook.run("board --chapters 1 \(room)/ben \(room)/ada", in: context) == 0)
-    let rows: [Substring] = workbook.output.text.split(separator: "\n")
-    #expect(rows.contains { $0.hasPrefix("ben ") && $0.contains("crashes the compiler") })
-    #expect(rows.contains { $0.hasPrefix("ada ") && $0.contains("1.1") })
+    let board: String = workbook.output.text.collapsingWhitespace
+    #expect(board.contains("ben ? ✗ The compiler failed without naming a line"), "\(board)")
+    #expect(board.contains(#/ada 0/\d+ ✗ 1\.1/#), "\(board)")
   }
 
   @Test(arguments: [false, true])
