@@ -160,7 +160,7 @@ final class TimeoutHistory<State: MembershipContract>: @unchecked Sendable {
     try expectSuccess(within: limit)
     guard case .timeout = trigger else { return }
     try history.expect(no: await harness.findUnreachedPeer(), .recovers)
-    try history.expect(no: await harness.findUnservedClient("get x"), .recovers)
+    try history.expect(no: await harness.findUnservedClient("put x 1"), .recovers)
   }
 
   var hasSucceeded: Bool {
