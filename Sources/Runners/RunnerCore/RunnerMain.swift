@@ -55,10 +55,15 @@ extension RunnerMain {
       memory: 2 << 30,
       fileSize: isReplay ? StepLauncher.replayOutputLimit : StepLauncher.outputLimit)
     do {
-      guard let output = try run(request, with: chapter.grader(request.target)) else {
+      let polling = PollingRecord()
+      let output: RunOutput? = try polling.keep {
+        try run(request, with: chapter.grader(request.target))
+      }
+      guard let output else {
         fail("Chapter \(request.chapter) doesn't support this command.", code: 69)
       }
       for line in try output.writeFiles(request.options, using: renderer) { print(line) }
+      if request.command == .simulate, polling.hasPolled { print("Note: \(PollingRecord.note)") }
       exit(0)
     } catch {
       fail("\(error)", code: 70)

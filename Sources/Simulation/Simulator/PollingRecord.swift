@@ -6,6 +6,9 @@ internal import Platform
 package final class PollingRecord {
   static let current: ThreadLocal<PollingRecord> = ThreadLocal()
 
+  /// What to tell a learner whose code has polled.
+  package static let note: String = "your code waits by polling, which keeps a core busy."
+
   /// Whether a run has had to park the tasks that yield.
   var hasParked: Bool = false
   /// Whether a run has gone on while a task was polling.

@@ -53,9 +53,7 @@ extension [Check] {
       if record.hasPolled { hasPolled = true }
       for name in Situation.takeUnreached() { report(.unreached("\(check.rule.id): \(name)")) }
     }
-    if hasPolled {
-      report(.note(Advice(note: "your code waits by polling, which keeps a core busy.")))
-    }
+    if hasPolled { report(.note(Advice(note: PollingRecord.note))) }
     report(.passed(peakMemory: ProcessGuard.peakMemory))
     exit(0)
   }

@@ -61,6 +61,8 @@ import Testing
       waitingWith: "while fulfilledValue == nil, !Task.isCancelled { await Task.yield() }")
     #expect(polling?.status == .passed)
     #expect(polling?.notes == ["your code waits by polling, which keeps a core busy."])
+    #expect(await workbook.run("simulate 1", in: context) == 0)
+    #expect(workbook.output.text.contains("Note: your code waits by polling"))
     let endless = try await grade(waitingWith: "while fulfilledValue != 2 { await Task.yield() }")
     #expect(endless?.status == .timeout)
     #expect(endless?.violation?.summary.contains("A task keeps polling") == true)
