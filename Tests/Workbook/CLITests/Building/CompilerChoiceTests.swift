@@ -72,8 +72,9 @@ import Testing
     let room: String = workbook.url.path + "/.workbook"
     #expect(await workbook.run("board --chapters 1 \(room)/ben \(room)/ada", in: context) == 0)
     let board: String = workbook.output.text.collapsingWhitespace
-    #expect(board.contains("ben ? ✗ The compiler failed without naming a line"), "\(board)")
-    #expect(board.contains(#/ada 0/\d+ ✗ 1\.1/#), "\(board)")
+    #expect(board.contains("ben build error ✗ The compiler failed without naming"), "\(board)")
+    #expect(!board.contains("It said:"), "\(board)")
+    #expect(board.contains(#/ada 0 of \d+ ✗ failed 1\.1/#), "\(board)")
   }
 
   @Test(arguments: [false, true])
