@@ -104,7 +104,7 @@ extension Bench {
     let redisName: String = "\(label), 1 Redis with appendfsync always"
     var metrics: [Metric] = redisRate.map { [Metric(redisName, .rate($0), table: table)] } ?? []
     // Each limit is 1.4 times the median of three runs, so noise passes and a doubling fails. The
-    // ratios depend on the processor, and these are for the one that Tests/Measurements.md names.
+    // ratios depend on the processor, and most limits were set on a 2 GHz Xeon.
     for (chapter, suffix, cpuLimit) in [
       (Self.replicationChapter, "", 6.0),
       (Curriculum.chapters(with: .persistence)[0], " with their own write-ahead logs", 7.3),

@@ -53,7 +53,7 @@ extension ClusterGrader {
   ///
   /// No verdict may depend on `Solutions`, which a learner can edit by accident.
   package static func mixedCluster(_ matrix: ScenarioMatrix) -> Check {
-    Check(Scenario.properties.safety, call: "Your server among reference servers") {
+    Check(Scenario.properties.safety, call: "Your server among correct servers") {
       for (scenario, servers) in matrix {
         for count in servers {
           for position in 0..<count {
