@@ -1,5 +1,6 @@
 import Contracts
 import Curriculum
+import Feedback
 import Foundation
 import Grading
 import GradingSupport
@@ -87,6 +88,36 @@ import Testing
         #expect(status?.log?.first == first?.log?.first && status?.log?.last?.command == "put x 1")
       }
     }
+  }
+
+  @Test func `the finale's summary counts each killed server once`() async throws {
+    defer { try? FileManager.default.removeItem(at: folder) }
+    let cluster = try LocalCluster(plan(3), keepingData: false)
+    try await cluster.run {
+      try await cluster.kill(1)
+      try await cluster.restart(1)
+      try await cluster.kill([1, 2])
+    }
+    #expect(
+      Finale.summary(of: cluster)
+        == "Done: 2 servers were killed and restarted, and no data was lost.")
+  }
+
+  @Test func `colored headings line up with their rows`() async throws {
+    defer { try? FileManager.default.removeItem(at: folder) }
+    let output = OutputRecorder()
+    let style = TextStyle(width: 100, usesColor: true)
+    let console = Console(style: style, output: output.add, errors: output.add)
+    try await run(1) { cluster, client in
+      put("1", forKey: "x", client)
+      let session = ClusterSession(cluster: cluster, style: style)
+      _ = try await ClusterConsole(console: console, isJSON: false, session: session)
+        .run(ClusterScript(name: "script", text: "status\nlog 1"))
+    }
+    let lines: [String] = output.text.withoutANSICodes.components(separatedBy: "\n")
+    #expect(lines.contains("  server  state          term   commit  applied     last"))
+    #expect(lines.contains { $0.hasPrefix("  S1      leader") })
+    #expect(lines.contains("  S1   index   term   command"))
   }
 
   @Test func `an acknowledged write survives the loss of the leader or of all servers`()

@@ -135,7 +135,10 @@ struct ClusterConsole: Sendable {
   }
 
   private func show(_ commandLine: String, _ lines: [String], isOK: Bool = true) {
-    guard isJSON else { return console.write(lines.map { $0.hasPrefix("  ") ? $0 : "  " + $0 }) }
+    guard isJSON else {
+      // A heading's indentation comes after its color code.
+      return console.write(lines.map { $0.withoutANSICodes.hasPrefix("  ") ? $0 : "  " + $0 })
+    }
     let result = JSON.object([
       ("command", .string(commandLine.trimmed)), ("ok", .bool(isOK)),
       ("said", .array(lines.map(JSON.string))), ("servers", .array(cluster.views.map(\.json))),

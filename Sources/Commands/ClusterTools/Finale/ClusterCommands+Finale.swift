@@ -24,8 +24,7 @@ extension ClusterCommands {
       console.writeWrapped(plan.outputNotice, indent: 0)
       return 1
     }
-    let outcome = plan.spareCount > 0 ? "replaced" : "killed and restarted"
-    let summary = "Done: \(plan.serverCount) servers were \(outcome), and no data was lost."
+    let summary: String = Finale.summary(of: cluster)
     let clusterTip = plan.clusterSuggestion(to: "run the same servers and inject your own faults")
     console.write([""] + console.style.advice(summary, commands: [clusterTip]))
     return 0

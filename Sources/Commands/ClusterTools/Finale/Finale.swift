@@ -74,6 +74,17 @@ struct Finale {
     }
   }
 
+  /// Returns the last line of a finale that has passed.
+  static func summary(of cluster: LocalCluster) -> String {
+    let outcome: String =
+      if cluster.plan.spareCount > 0 {
+        "\(cluster.plan.serverCount) servers were replaced"
+      } else {
+        "\(cluster.killedServerCount) servers were killed and restarted"
+      }
+    return "Done: \(outcome), and no data was lost."
+  }
+
   mutating func beginSection(_ title: String) {
     sectionNumber += 1
     console.write(["", console.style.bold("  \(sectionNumber). \(title)")])

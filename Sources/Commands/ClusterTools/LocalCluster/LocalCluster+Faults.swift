@@ -8,8 +8,14 @@ extension LocalCluster {
   /// Sends SIGKILL to the servers at nearly the same moment, and waits for them to exit.
   func kill(_ servers: [Int]) async throws {
     for server in servers where state(of: server) != .paused { try requireRunning(server) }
+    processes.withLock { processes in
+      for server in servers { processes[server - 1].wasKilled = true }
+    }
     await terminate(servers)
   }
+
+  /// How many different servers have been killed. Stopping the cluster doesn't count.
+  var killedServerCount: Int { processes.withLock { $0.count(where: \.wasKilled) } }
 
   private func terminate(_ servers: [Int]) async {
     let children = processes.withLock { processes in

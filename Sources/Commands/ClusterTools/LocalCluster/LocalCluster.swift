@@ -71,6 +71,8 @@ package final class LocalCluster: Sendable {
   struct ServerProcess {
     var state = ProcessState.killed
     var isRemoved = false
+    /// Whether a fault has ever killed the server, even if it has restarted since.
+    var wasKilled: Bool = false
     var child: RunningChild?
     /// The last lines of the process's output.
     var outputLines: [String] = []
