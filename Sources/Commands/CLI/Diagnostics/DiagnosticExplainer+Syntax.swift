@@ -28,8 +28,8 @@ extension DiagnosticExplainer {
     "and", "not", "mut", "lambda", "const", "elif", "def", "fun",
   ]
 
-  private var isUnexpectedToken: Bool { message.hasPrefix("expected ") }
-  private var isRunOnStatement: Bool { message.hasPrefix("consecutive statements") }
+  var isUnexpectedToken: Bool { message.hasPrefix("expected ") }
+  var isRunOnStatement: Bool { message.hasPrefix("consecutive statements") }
 
   /// The characters that a chat program or a word processor substitutes, and what was typed.
   private static let lookalikes: [String: String] = [
@@ -188,15 +188,12 @@ extension DiagnosticExplainer {
     if mentions("'continue' is only allowed") || mentions("'break' is only allowed") {
       return "A closure can't control the loop around it. Use `return` to exit the closure."
     }
-    if mentions("get-only"), assignmentTarget == "log" {
-      return "Modify the log with `append(…)` and `truncate(after: …)`."
-    }
     if mentions("function is unused") { return "Add `()` to call the function." }
     return nil
   }
 
   /// The first name in the statement that has the error.
-  private var assignmentTarget: String? {
+  var assignmentTarget: String? {
     let statement: [String] = precedingTokens.reversed().prefix { $0 != "{" && $0 != ";" }
     return (statement.reversed() + [nextToken]).first { $0 != "self" && $0 != "." }
   }
@@ -205,6 +202,7 @@ extension DiagnosticExplainer {
     switch member {
     case "get", "getOrDefault": "Look up a key with a subscript: `values[key]`."
     case "items": "Write `for (key, value) in values { … }`."
+    case "pop", "delete": "Write `removeValue(forKey: …)`."
     case "has", "containsKey", "includes": "Write `values[key] != nil`."
     case "append", "add", "put", "set", "insert", "push": "Write `values[key] = …`."
     default: Self.foreignMembers[member].map { "Write `\($0)`." }

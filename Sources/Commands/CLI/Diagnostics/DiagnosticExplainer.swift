@@ -10,7 +10,8 @@ struct DiagnosticExplainer {
   let message: String
   let notes: [Diagnostic]
   /// The other errors on the same line.
-  let otherMessages: [String]
+  private let otherErrors: [Diagnostic]
+  private let file: SourceFile
   /// The source line that has the error, and its one-based number.
   let line: String
   let lineNumber: Int
@@ -25,9 +26,18 @@ struct DiagnosticExplainer {
     guard let file = try? SourceFile(context.read(error.file)),
       file.lines.indices.contains(error.line - 1)
     else { return nil }
+    let others: [Diagnostic] = all.filter { $0 != error && $0.position == error.position }
+    self.init(error, others: others, in: file, chapter: chapter, context)
+  }
+
+  private init(
+    _ error: Diagnostic, others: [Diagnostic], in file: SourceFile, chapter: Int,
+    _ context: CommandContext
+  ) {
     message = error.message
     notes = error.notes
-    otherMessages = all.filter { $0 != error && $0.position == error.position }.map(\.message)
+    otherErrors = others
+    self.file = file
     line = file.lines[error.line - 1]
     lineNumber = error.line
     tokens = file.tokens
@@ -38,13 +48,28 @@ struct DiagnosticExplainer {
   }
 
   var explanation: String? {
-    let all: [String?] = [
-      lookalikeAdvice, keywordAdvice, bracketAdvice, syntaxAdvice, throwingAdvice, awaitAdvice,
-      isolationAdvice, optionalAdvice, ordinalAdvice, numericAdvice, conversionAdvice,
-      mutationAdvice, memberAdvice, omissionAdvice, declarationAdvice,
+    let causes: [String?] = [
+      lookalikeAdvice, logAdvice, keywordAdvice, bracketAdvice, syntaxAdvice, patternAdvice,
+      collectionSyntaxAdvice,
     ]
-    return all.compactMap(\.self).first
+    if let cause = causes.compactMap(\.self).first { return cause }
+    // Misusing the log causes type errors nearby, and their advice would lead to another misuse.
+    guard !lineMisusesLog else { return nil }
+    let others: [String?] = [
+      builtInAdvice, throwingAdvice, awaitAdvice, isolationAdvice, optionalAdvice, ordinalAdvice,
+      numericAdvice, conversionAdvice, mutationAdvice, memberAdvice, omissionAdvice,
+      declarationAdvice,
+    ]
+    return others.compactMap(\.self).first
   }
+
+  private var lineMisusesLog: Bool {
+    otherErrors.contains { error in
+      Self(error, others: [], in: file, chapter: chapter, context).logMisuse != nil
+    }
+  }
+
+  var otherMessages: [String] { otherErrors.map(\.message) }
 
   func mentions(_ parts: String...) -> Bool { parts.allSatisfy(message.contains) }
 
@@ -64,7 +89,12 @@ struct DiagnosticExplainer {
   }
 
   /// The token at or after the error's position.
-  var nextToken: String { tokens.indices.contains(index) ? tokens[index].text : "" }
+  var nextToken: String { text(at: index) }
+
+  /// Returns a token's text, or an empty string if there's no such token.
+  func text(at position: Int) -> String {
+    tokens.indices.contains(position) ? tokens[position].text : ""
+  }
 
   /// Returns whether the enclosing function declares `name` with `keyword` before the error.
   func isDeclared(_ name: String, with keyword: String) -> Bool {

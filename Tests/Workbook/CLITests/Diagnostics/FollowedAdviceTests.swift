@@ -16,12 +16,14 @@ import Testing
     let body: String
     /// What's in the slot at first.
     let wrong: String
-    /// What's there afterward, with `ADVICE` for the last piece of code that the advice quotes.
+    /// What's there afterward, with `ADVICE` for a piece of code that the advice quotes.
     var right: String = "ADVICE"
     /// What a learner would write for the "…" in that code.
     var ellipsis: String = ""
+    /// How the piece of code starts. Of those that match, the last one is used.
+    var quotation: String = ""
 
-    var testDescription: String { step }
+    var testDescription: String { "\(step): \(wrong)" }
   }
 
   private static let mistakes: [Mistake] = [
@@ -54,7 +56,7 @@ import Testing
       right: "var index = commitIndex\nADVICE index < log.lastIndex {\nindex += 1"),
   ]
 
-  @Test(arguments: mistakes)
+  @Test(arguments: mistakes + logMistakes + pythonMistakes)
   func `code that follows the advice passes its step`(_ mistake: Mistake) async throws {
     let workbook: TestWorkbook = try TestWorkbook()
     defer { workbook.remove() }
@@ -74,8 +76,9 @@ import Testing
       compilerErrors: BuildLog(lines: lines, root: workbook.url).errors, chapter: chapter,
       context: context
     ).errors
-    let advice: Substring = try #require(
-      errors.first?.explanation?.matches(of: /`([^`]+)`/).last?.1)
+    let explanation: String = try #require(errors.first?.explanation)
+    let quotations: [Substring] = explanation.matches(of: /`([^`]+)`/).map(\.1)
+    let advice: Substring = try #require(quotations.last { $0.hasPrefix(mistake.quotation) })
     let followed: String = String(advice.replacing("…", with: mistake.ellipsis))
     let code: Submission = try write(mistake.right.replacing("ADVICE", with: followed))
     #expect(
