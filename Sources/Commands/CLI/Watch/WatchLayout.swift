@@ -2,7 +2,7 @@ internal import Feedback
 internal import Grading
 internal import Platform
 
-/// Fits a hint, a result and a footer into the terminal's window, and says what's left out.
+/// Fits a hint, a result and a footer into the terminal's window, and says if any is cut.
 ///
 /// If there's no room for both the hint and the result's essentials, the newer one gets it: a press
 /// of h shortens the result, and a save makes the hint scroll.
