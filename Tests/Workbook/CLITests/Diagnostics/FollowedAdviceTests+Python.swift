@@ -63,21 +63,15 @@ extension FollowedAdviceTests {
     deletion(test: "SLOT", wrong: "key in values"),
     deletion(removal: "SLOT", wrong: "del values[key]"),
     deletion(removal: "SLOT", wrong: "values.pop(key)"),
-    Mistake(
-      step: "4.3", function: "didBecomeLeader",
-      body: """
-        matchIndex = SLOT
-        for peer in peers { nextIndex[peer] = log.lastIndex + 1; matchIndex[peer] = 0 }
-        """, wrong: "{}"),
-    Mistake(
-      step: "4.3", function: "didBecomeLeader",
-      body: """
-        typealias Key = ServerID
-        typealias Value = LogIndex
-        SLOT
-        for peer in peers { next[peer] = log.lastIndex + 1; matchIndex[peer] = 0 }
-        nextIndex = next
-        """, wrong: "var next = {}"),
+    leaderSetup("matchIndex = SLOT", wrong: "{}"),
+    leaderSetup(
+      "typealias Key = ServerID\ntypealias Value = LogIndex\nSLOT\nmatchIndex = next",
+      wrong: "var next = {}"),
+    leaderSetup("matchIndex = SLOT", wrong: "dict()"),
+    leaderSetup(
+      "let key = peers.first ?? id, value: LogIndex = 0\nmatchIndex = SLOT", wrong: "{key: value}"),
+    leaderSetup("votes = SLOT", wrong: "set()"),
+    leaderSetup("votes = SLOT", wrong: "{}"),
     peerLoop(wrong: "0..<len(peers)", right: "0..<ADVICE"),
     peerLoop(wrong: "range(count)", right: "ADVICE"),
   ]
@@ -106,6 +100,15 @@ extension FollowedAdviceTests {
         advanceCommitIndex()
         return .accepted(index: log.lastIndex, term: currentTerm)
         """, wrong: wrong, quotation: quotation)
+  }
+
+  private static func leaderSetup(_ statements: String, wrong: String) -> Mistake {
+    Mistake(
+      step: "4.3", function: "didBecomeLeader",
+      body: """
+        \(statements)
+        for peer in peers { nextIndex[peer] = log.lastIndex + 1; matchIndex[peer] = 0 }
+        """, wrong: wrong)
   }
 
   private static func peerLoop(wrong: String, right: String) -> Mistake {
