@@ -12,6 +12,8 @@ struct ChapterDiff {
       case same, differs, unimplemented
       /// The code isn't the solution's, but a missing or extra brace hides where a function ends.
       case unknown
+      /// The step only tests the other steps' functions, as a cluster step does.
+      case noCode
     }
 
     let step: Step
@@ -23,14 +25,17 @@ struct ChapterDiff {
   let steps: [StepDiff]
   /// The differences outside the steps' function bodies.
   let elsewhere: LineDiff
-  private let hasUnbalancedBraces: Bool
+  let hasUnbalancedBraces: Bool
   let inherited: [CarriedFile]
-  /// The files that the learner added, named by their paths within the chapter's folder.
-  let added: [(name: String, source: SourceFile)]
+  /// The files that the learner added, named by their paths within the chapter's folder. The body
+  /// of a function that's compared under its step is left out.
+  let added: [(name: String, lines: [String])]
   /// The names of the inherited files that the solution supplies.
   var notSent: [String] = []
   /// The learner's own functions that the selected step's functions use.
   var helpers: [(title: String, lines: [String])] = []
+  /// The results of the last time that exactly this code was graded, if they were saved.
+  var grade: [StepResult] = []
 
   init(
     chapter: Chapter, learner: String, solution: ReferenceSolution, inherited: [CarriedFile] = [],
@@ -38,7 +43,6 @@ struct ChapterDiff {
   ) {
     self.chapter = chapter
     self.inherited = inherited
-    self.added = added
     let learnerSource = SourceFile(learner)
     var files = Dictionary(added + [(chapter.statePath, learnerSource)]) { first, _ in first }
     // A design of the learner's own can have a step's functions in an inherited file.
@@ -58,6 +62,7 @@ struct ChapterDiff {
     }
     steps = chapter.steps.map { step in
       let regions = solution.regions.filter { $0.steps.contains(step.number) }
+      guard !regions.isEmpty else { return StepDiff(step: step, state: .noCode, functions: []) }
       guard regions.allSatisfy(canLocate) else {
         if regions.allSatisfy({ region in
           files.values.contains { region.isCopied(in: $0, asOf: step.number) }
@@ -89,112 +94,45 @@ struct ChapterDiff {
         step: step, state: different.isEmpty ? .same : isStarted ? .differs : .unimplemented,
         functions: different)
     }
-    let placeholders = solution.regions.flatMap { region in
-      solution.implementations(of: region, in: [chapter.statePath: learnerSource])
-        .compactMap { _, declaration -> (function: SourceFile.Function, lines: [String])? in
-          guard let function = declaration.function else { return nil }
-          let indent: String = learnerSource.indentation(of: declaration) + "  "
-          return (function, [indent + Self.placeholder(region)])
-        }
+    self.added = added.map { name, source in
+      (name, unbalanced.isEmpty ? Self.outline(of: name, among: files, solution) : source.lines)
     }
-    let learnerOutline = SourceFile(learnerSource.replacingBodies(placeholders))
     let solutionOutline = solution.replacingBodies { [$0.indent + Self.placeholder($0)] }
     elsewhere = LineDiff(
-      ignoringCommentsFrom: learnerOutline.lines, to: solutionOutline.components(separatedBy: "\n"))
+      ignoringCommentsFrom: Self.outline(of: chapter.statePath, among: files, solution),
+      to: solutionOutline.components(separatedBy: "\n"))
+  }
+
+  /// Returns a file's lines, with a placeholder for each body that's compared under its step.
+  private static func outline(
+    of path: String, among files: [String: SourceFile], _ solution: ReferenceSolution
+  ) -> [String] {
+    guard let file = files[path] else { return [] }
+    var bodies: [(function: SourceFile.Function, lines: [String])] = []
+    for region in solution.regions {
+      let matches: [(path: String, declaration: Declaration)] =
+        solution.implementations(of: region, in: files)
+      // With a changed signature, `FunctionDiff` goes by the name.
+      if matches.isEmpty, path.hasSuffix("/State.swift"), let function = file.find(region.function),
+        solution.source.line(of: function.signature) == nil,
+        !bodies.contains(where: { $0.function.line == function.line })
+      {
+        bodies.append((function, [region.indent + placeholder(region)]))
+      }
+      // Only the first file's version is compared, so a second one has to stay visible.
+      guard matches.first?.path == path else { continue }
+      for match in matches where match.path == path {
+        guard let function = match.declaration.function else { continue }
+        let indent: String = file.indentation(of: match.declaration) + "  "
+        bodies.append((function, [indent + placeholder(region)]))
+      }
+    }
+    return SourceFile(file.replacingBodies(bodies)).lines
   }
 
   /// Returns the line that replaces a step's body when the rest of the file is compared.
   private static func placeholder(_ region: ReferenceSolution.Region) -> String {
     "<\(region.heading)>"
-  }
-
-  func lines(for selectedStep: Step?, style: TextStyle) -> [String] {
-    var lines: [String] = []
-    let shown = steps.filter { selectedStep == nil || $0.step == selectedStep }
-    if shown.contains(where: { $0.state == .differs }) || (selectedStep == nil && hasOtherEdits) {
-      let (minus, plus) = (style.failure("-"), style.success("+"))
-      let legend = "\(minus) \(style.path(chapter.statePath))   \(plus) \(chapter.solutionPath)"
-      lines += style.wrapped(legend, indent: 0) + [""]
-    }
-    lines += shown.flatMap { self.lines(for: $0, isSingleStep: selectedStep != nil, style: style) }
-    guard selectedStep == nil else { return lines }
-    lines += inherited.flatMap { self.lines(for: $0, style: style) }
-    for (name, source) in added {
-      lines += style.wrapped("\(name.escapingControlCharacters): added", indent: 0).map(style.bold)
-      lines += Self.render(LineDiff(from: source.lines, to: []), style: style)
-    }
-    if hasUnbalancedBraces { return lines + ["Elsewhere: \(Self.unknownDescription)"] }
-    if elsewhere.isEmpty { return lines + ["Elsewhere: same"] }
-    return lines + [style.bold("Elsewhere: differs")] + Self.render(elsewhere, style: style)
-  }
-
-  private static let unknownDescription: String = "can't be compared until the braces match"
-
-  private var hasOtherEdits: Bool {
-    !elsewhere.isEmpty || !added.isEmpty
-      || inherited.contains { !$0.edits.isEmpty || !$0.outdated.isEmpty }
-  }
-
-  private func lines(for file: CarriedFile, style: TextStyle) -> [String] {
-    guard !notSent.contains(file.name) else { return ["\(file.name): not sent"] }
-    let edits = file.edits
-    var labels: [String] = []
-    if !file.carriedSteps.isEmpty {
-      labels.append("carried \(file.carriedSteps.map(\.description).joined(separator: ", "))")
-    }
-    if !file.outdated.isEmpty { labels.append("out of date") }
-    if !edits.isEmpty {
-      labels.append(file.diverged.isEmpty ? "edited here" : "out of date, or edited")
-    }
-    let heading = style.wrapped(
-      "\(file.name): \(labels.isEmpty ? "same" : labels.joined(separator: "; "))", indent: 0)
-    let changes = (file.outdated.map(\.diff) + [edits]).flatMap { Self.render($0, style: style) }
-    return changes.isEmpty ? heading : heading.map(style.bold) + changes
-  }
-
-  private func lines(for diff: StepDiff, isSingleStep: Bool, style: TextStyle) -> [String] {
-    let heading = diff.step.heading
-    switch diff.state {
-    case .same: return ["\(heading): same"]
-    case .unimplemented where !isSingleStep: return ["\(heading): not implemented yet"]
-    case .unknown where !isSingleStep: return ["\(heading): \(Self.unknownDescription)"]
-    case .unknown:
-      return [style.bold("\(heading): \(Self.unknownDescription)")]
-        + diff.functions.flatMap { function in
-          style.wrapped("\(function.name), in the solution", indent: 2)
-            + Self.render(function.diff, context: 100, style: style)
-        } + [""]
-    case .unimplemented, .differs:
-      var state: String = diff.state == .differs ? "differs" : "not implemented yet"
-      if diff.state == .differs, diff.functions.contains(where: { $0.state == .callsTodo }) {
-        state += ", and still has a `todo`"
-      }
-      return [style.bold("\(heading): \(state)")]
-        + diff.functions.flatMap { function -> [String] in
-          let note =
-            function.isMissing ? " (missing from your file)" : ""
-          return style.wrapped(function.name + note, indent: 2)
-            + Self.render(function.diff, context: 100, style: style)
-        }
-        + helpers.flatMap { title, lines in
-          style.wrapped(title.escapingControlCharacters, indent: 2)
-            + Self.render(LineDiff(from: lines, to: []), style: style)
-        } + [""]
-    }
-  }
-
-  private static func render(_ diff: LineDiff, context: Int = 2, style: TextStyle) -> [String] {
-    let lines = diff.reindented.lines(context: context)
-    let margin =
-      lines.filter { !$0.text.isEmpty && $0.text != "…" }
-      .map { $0.text.prefix { $0 == " " }.count }.min() ?? 0
-    return lines.flatMap { sign, text -> [String] in
-      let code = text == "…" ? text : String(text.dropFirst(margin))
-      let inert = code.split(separator: "\t", omittingEmptySubsequences: false)
-        .map { String($0).escapingControlCharacters }.joined(separator: "\t")
-      let wrapped = style.hardWrapped("\(sign) \(inert)", indent: 4)
-      return wrapped.map { sign == "-" ? style.failure($0) : sign == "+" ? style.success($0) : $0 }
-    }
   }
 
   struct Report: Encodable {
@@ -224,7 +162,7 @@ struct ChapterDiff {
     return Report(
       chapter: chapter.number,
       steps: steps.filter { selectedStep == nil || $0.step == selectedStep }
-        .map { .init(step: $0.step.number, differs: $0.state != .same) },
+        .map { .init(step: $0.step.number, differs: $0.state != .same && $0.state != .noCode) },
       elsewhere: !hasUnbalancedBraces && !elsewhere.isEmpty,
       unbalanced: hasUnbalancedBraces ? true : nil, edited: edited.isEmpty ? nil : edited,
       added: added.isEmpty ? nil : added.map(\.name), outdated: outdated.isEmpty ? nil : outdated,

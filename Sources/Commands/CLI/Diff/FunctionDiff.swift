@@ -5,6 +5,8 @@ internal import SwiftSource
 /// A comparison of one of the learner's functions with the solution as of one step.
 struct FunctionDiff {
   let name: String
+  /// Identifies the function, even among its overloads.
+  let key: String
   let diff: LineDiff
   let isMissing: Bool
   /// Whether the function belongs to an earlier step.
@@ -17,6 +19,7 @@ struct FunctionDiff {
     in file: SourceFile
   ) {
     name = region.function
+    key = region.declaration.key
     isRevisited = region.step != step
     // With a changed signature, only the name is left to go by.
     let found = function.map(file.body) ?? file.body(of: name)

@@ -28,7 +28,8 @@ extension Subcommand {
       "The learners' folders are never changed. Their code is graded by this workbook's graders, "
         + "not by the graders in their own copies.",
       "The live view shows chapters 1 to \(Chapter.defaultNumber) by default, and works best in a "
-        + "large font. To see the details of a failure, use `check --of <folder>`.",
+        + "large font. A step that isn't finished is drawn as ○, or as – if it's optional. To see "
+        + "the details of a failure, use `check --of <folder>`.",
     ],
     maxPositionals: .max
   ) { arguments, context in

@@ -193,6 +193,9 @@ final class Workshop: Sendable {
       try await GradingPipeline(copy, options: options).gradeAll(chapters) { chapter in
         snapshots[chapter.number].flatMap { knownResult(for: $0, in: folder) }
       } _: { chapter, result in
+        if presentation == .projector, let code = snapshots[chapter.number]?.submission {
+          saveForDiff(result, of: code, context: copy)
+        }
         let entry = GradedChapter(snapshot: snapshots[chapter.number], result: result)
         graded.withLock { graded in
           // A learner who has sent a second answer keeps their last marks.
@@ -202,6 +205,13 @@ final class Workshop: Sendable {
         onUpdate()
       }
     }
+  }
+
+  /// The pipeline saves only a grade whose failures it has explained, which is the better one.
+  private func saveForDiff(_ result: ChapterResult, of code: Submission, context: CommandContext) {
+    guard case .graded(let results) = result, LastGrade.results(of: code, in: context).isEmpty
+    else { return }
+    LastGrade(results, of: code).save(for: code.chapter, context: context)
   }
 
   /// Updates one step's result while the rest of its chapter is still being graded.

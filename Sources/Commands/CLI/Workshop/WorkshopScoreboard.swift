@@ -205,7 +205,8 @@ struct WorkshopScoreboard {
 
   /// Returns the legend and as many notices as fit in some rows, and counts the other notices.
   private func footer(notices: [String], rows: Int?) -> [String] {
-    let legend: String = "✓ passed  ✗ failed  ○ not implemented  ? build error"
+    // The legend has to fit in as few columns as the rows do.
+    let legend: String = "✓ passed  ✗ failed  ○ to do  – optional  ? error"
     var layouts: [[String]] = []
     for shown in (0...notices.count).reversed() {
       var lines: [String] = notices.prefix(shown).flatMap { notice in
@@ -229,18 +230,18 @@ struct WorkshopScoreboard {
     let result = learner.results.first { $0.chapter == chapter }?.result
     return chapter.steps.map { step in
       switch result {
-      case nil, .problem(.ambiguous): mark(nil)
-      case .problem(.notSent): mark(.todo)
+      case nil, .problem(.ambiguous): mark(nil, of: step)
+      case .problem(.notSent): mark(.todo, of: step)
       case .problem: "?"
-      case .graded(let stepResults): mark(stepResults.first { $0.step == step }?.status)
+      case .graded(let stepResults): mark(stepResults.first { $0.step == step }?.status, of: step)
       }
     }.joined()
   }
 
-  private func mark(_ status: StepResult.Status?) -> String {
+  private func mark(_ status: StepResult.Status?, of step: Step) -> String {
     switch status {
     case .passed: style.success("✓")
-    case .todo: style.dim("○")
+    case .todo: style.dim(step.isOptional ? "–" : "○")
     case .failed, .crashed, .timeout: style.failure("✗")
     case nil: style.dim("·")
     }

@@ -5,7 +5,8 @@ internal import Platform
 
 /// Where a chapter stood when it was last graded as a whole. It's never used as a verdict.
 ///
-/// Without it, each hint would wait for the whole chapter to be graded again.
+/// Without it, each hint would wait for the whole chapter to be graded again, and `diff` couldn't
+/// mark the steps that fail.
 package struct LastGrade: Codable {
   private struct Entry: Codable {
     let status: StepResult.Status
@@ -24,13 +25,25 @@ package struct LastGrade: Codable {
     }
   }
 
-  /// Returns the saved grade, or nil if it's missing or was for other code.
+  /// Returns the grade of the learner's own chapter, or nil if it's missing or was for other code.
   init?(of code: Submission, context: CommandContext) {
-    guard let data = try? Data(contentsOf: context.url(Self.path(for: code.chapter))),
-      let saved = try? JSONDecoder().decode(Self.self, from: data),
-      saved.digest == Self.digest(of: code)
+    self.init(at: context.url(Self.path(for: code.chapter)), digest: Self.digest(of: code))
+  }
+
+  private init?(at file: URL, digest: String) {
+    guard let data = try? Data(contentsOf: file),
+      let saved = try? JSONDecoder().decode(Self.self, from: data), saved.digest == digest
     else { return nil }
     self = saved
+  }
+
+  /// Returns the saved results for exactly this code, whoever it came from, or none.
+  package static func results(of code: Submission, in context: CommandContext) -> [StepResult] {
+    let digest: String = digest(of: code)
+    let grade: LastGrade? =
+      LastGrade(of: code, context: context)
+      ?? LastGrade(at: context.url(path(forSentCode: digest)), digest: digest)
+    return grade?.results(of: code.chapter) ?? []
   }
 
   /// Returns results that lead to the same next step as the original ones, but explain nothing.
@@ -41,8 +54,15 @@ package struct LastGrade: Codable {
   }
 
   package func save(for chapter: Chapter, context: CommandContext) {
-    guard context.learnerWork == nil, let data = try? JSONEncoder().encode(self) else { return }
-    try? context.write(String(decoding: data, as: UTF8.self), to: Self.path(for: chapter))
+    guard let data = try? JSONEncoder().encode(self) else { return }
+    let isOwn: Bool = context.learnerWork == nil
+    let path: String = isOwn ? Self.path(for: chapter) : Self.path(forSentCode: digest)
+    try? context.write(String(decoding: data, as: UTF8.self), to: path)
+  }
+
+  /// The board grades a temporary copy of sent work, so only its contents can identify it.
+  private static func path(forSentCode digest: String) -> String {
+    ".build/grades/sent/\(digest).json"
   }
 
   private static func path(for chapter: Chapter) -> String {

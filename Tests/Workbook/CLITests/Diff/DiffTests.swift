@@ -45,7 +45,7 @@ import Testing
       #expect(await workbook.run("diff \(chapter.number)") == 0)
     }
     let lines = Curriculum.chapters.flatMap { chapter in
-      chapter.steps.map { "\($0.heading): same" }
+      chapter.steps.map { "\($0.heading): \($0.functions.isEmpty ? "no code of its own" : "same")" }
         + chapter.inheritedFiles.map { "\($0.name): same" }
         + [
           "Elsewhere: same", "",
@@ -64,6 +64,76 @@ import Testing
       #expect(workbook.output.text.contains("\(step.heading): not implemented yet\n"))
     }
     #expect(workbook.output.text.contains("\nElsewhere: same\n"))
+    #expect(workbook.output.text.contains("\nDifferent doesn't mean wrong."))
+  }
+
+  @Test func `a cluster step leads to the chapter's code`() async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    #expect(await workbook.run("diff 3.8") == 0)
+    #expect(
+      workbook.output.text == """
+        3.8 The cluster: no code of its own
+
+        This step tests the code of the other steps.
+          swift run workbook diff 3   compare the whole chapter
+        Different doesn't mean wrong. To find out whether your code is correct:
+          swift run workbook check 3.8   grade it
+
+        """)
+  }
+
+  @Test(arguments: Curriculum.chapters.map(\.number))
+  func `each function is shown once, however far the learner is`(_ number: Int) throws {
+    let chapter: Chapter = try #require(Curriculum.chapter(number))
+    let solution: ReferenceSolution = try TestWorkbook.reference(for: chapter)
+    for step in chapter.steps {
+      var edits: [String] = []
+      let text: String = solution.replacingBodies { region in
+        let isWritten: Bool = StepID(region.step).map { $0 <= step.id } == true
+        guard isWritten else { return region.skeleton }
+        edits.append("mine(\(edits.count))")
+        return edits.suffix(1) + region.lines(asOf: step.number)
+      }
+      let lines: [String] = ChapterDiff(chapter: chapter, learner: text, solution: solution)
+        .lines(for: nil, style: .plain)
+      for edit in edits {
+        #expect(lines.count { $0.hasSuffix(edit) } == 1, "\(edit) as of \(step.number)")
+      }
+    }
+  }
+
+  @Test func `a shared function shows what a later step forgot to add`() throws {
+    let chapter: Chapter = Curriculum.chapters[3]
+    let solution: ReferenceSolution = try TestWorkbook.reference(for: chapter)
+    let text: String = solution.replacingBodies { region in
+      guard region.function.hasPrefix("propose") else { return region.lines(asOf: "4.6") }
+      return ["    mine()"] + region.lines(asOf: "4.2")
+    }
+    let lines: [String] = ChapterDiff(chapter: chapter, learner: text, solution: solution)
+      .lines(for: nil, style: .plain)
+    for line in [
+      "  propose(_:), shared with 4.6", "    - mine()", "    + advanceCommitIndex()",
+      "  See step 4.2 for propose(_:).",
+    ] {
+      #expect(lines.count { $0 == line } == 1, "\(line)")
+    }
+  }
+
+  @Test func `a function is shown once if it has moved, or has another signature`() throws {
+    let solution: ReferenceSolution = try TestWorkbook.reference(for: tasks)
+    let text: String = try editedSolution([
+      ("func readSequentially(_ names", "func readSequentially(all names"),
+      ("contents.append(try await files.read(name))", "first()"), ("func speedup(", "func old("),
+    ])
+    let region = try #require(solution.regions.first { $0.function.hasPrefix("speedup") })
+    let signature: String = solution.lines[region.body.lowerBound - 1]
+    let moved = SourceFile("extension State {\n\(signature)\n    second()\n  }\n}\n")
+    let lines: [String] = ChapterDiff(
+      chapter: tasks, learner: text, solution: solution, added: [("Mine.swift", moved)]
+    ).lines(for: nil, style: .plain)
+    for call in ["first()", "second()"] { #expect(lines.count { $0.hasSuffix(call) } == 1) }
+    #expect(lines.contains { $0.contains("readSequentially(all names") })
   }
 
   @Test func `a changed line is shown in its step`() async throws {

@@ -139,9 +139,23 @@ import Testing
     #expect(
       board.projectorView(of: chapters) == [
         "     Tasks      Counter  Elections",
-        "ada  ✓✓✓✓✓✓✓✗✗○ ???????? ········ ",
+        "ada  ✓✓✓✓✓✓✓✗✗– ???????? ········ ",
         "ben  ·········· ········ ········ ",
-        "✓ passed  ✗ failed  ○ not implemented  ? build error",
+        "✓ passed  ✗ failed  ○ to do  – optional  ? error",
+      ])
+  }
+
+  @Test func `a skipped optional step doesn't look like an unwritten required one`() {
+    let tasks: Chapter = Curriculum.chapters[0]
+    let learners: [LearnerProgress] = [
+      LearnerProgress(name: "ada", results: [(tasks, stepResults(tasks, "✓✓✓✓✓✓○○✓○"))]),
+      LearnerProgress(name: "ben", results: [(tasks, stepResults(tasks, "✓✓✓✓✓✓✓✗○○"))]),
+      LearnerProgress(name: "cem", results: [(tasks, .problem(.notSent(message: "")))]),
+    ]
+    let board = WorkshopScoreboard(learners: learners, style: .plain)
+    #expect(
+      board.projectorView(of: [tasks])[1...3] == [
+        "ada  ✓✓✓✓✓✓––✓–", "ben  ✓✓✓✓✓✓✓✗○–", "cem  ○○○○○○––○–",
       ])
   }
 
