@@ -3,14 +3,24 @@ internal import Platform
 
 /// The workbook's own code, which an editor's Rename Symbol or Replace All can change by accident.
 ///
-/// Git knows the originals. A copy of the workbook without Git keeps them in an archive, where an
-/// editor can't reach them.
+/// Git knows what was committed. A copy of the workbook without Git keeps an archive, where an
+/// editor can't reach it. That has the files as they were first built, perhaps already edited.
 package struct OwnFiles: Sendable {
   package struct Changes: Sendable {
     /// The files that have been edited or deleted.
     package let paths: [String]
-    /// The command that restores the paths that follow it, when it's run in the workbook's folder.
+    /// Whether they were compared with the archive, and not with Git's last commit.
+    package let isSinceArchive: Bool
+    /// The command that backs them up and undoes the changes, when run in the workbook's folder.
     package let command: String
+
+    /// Says what the command keeps, and what it can't promise.
+    package var note: String {
+      let backup: String = "The command first copies what it replaces to \(OwnFiles.backups)."
+      guard isSinceArchive else { return backup }
+      return backup + " Without Git, the workbook can't tell whether its archive has earlier "
+        + "edits. A new download has the originals."
+    }
   }
 
   /// Nothing that a learner writes belongs in these.
@@ -19,6 +29,7 @@ package struct OwnFiles: Sendable {
     "Tests/Workbook",
   ]
   private static let archive: String = ".build/originals-\(WorkbookVersion.current).tar"
+  private static let backups: String = ".workbook/backups"
   private static let maxListedPaths: Int = 50
 
   private let root: URL
@@ -41,7 +52,7 @@ package struct OwnFiles: Sendable {
       at: root.appending(path: partial), to: root.appending(path: Self.archive))
   }
 
-  /// Returns the changes in some folders or files, or nil if the originals aren't known.
+  /// Returns the changes in some folders or files, or nil if there's nothing to compare with.
   package func changes(in locations: [String]) async -> Changes? {
     hasGit ? await changesInGit(in: locations) : await changesSinceArchive(in: locations)
   }
@@ -55,18 +66,14 @@ package struct OwnFiles: Sendable {
     if changes.paths.count > listed.count {
       listed.append("and \(changes.paths.count - listed.count) more")
     }
-    var targets: [String] = changes.paths
-    if targets.count > 1 {
-      targets = Self.locations.filter { location in targets.contains { $0.hasPrefix(location) } }
-    }
+    let baseline: String =
+      changes.isSinceArchive ? "the archive from its first build" : "the last commit"
     let lines: [String] =
-      ["These files belong to the workbook, and they've been changed:"]
+      ["These files belong to the workbook, and they differ from \(baseline):"]
       + listed.map { "  \($0)" } + [
-        "An editor's Rename Symbol or Replace All can do that. To restore them, run this in "
-          + "\(root.path). It discards all of your changes to these files, so first copy any that "
-          + "you want to keep, such as an answer or a test. It doesn't touch Chapters or "
-          + "Tests/Experiments.",
-        "  \(changes.command) \(targets.map(\.shellQuoted).joined(separator: " "))",
+        "An editor's Rename Symbol or Replace All can do that. To undo the changes, run this in "
+          + "\(root.path). It doesn't touch Chapters or Tests/Experiments. \(changes.note)",
+        "  \(changes.command)",
         "If you renamed something, change it back in Chapters too.",
         "Still failing? \(PackageBuilder.advice)",
       ]
@@ -82,7 +89,8 @@ package struct OwnFiles: Sendable {
     guard let lines = await run("git", options + locations) else { return nil }
     // Git's warnings are mixed in with its output.
     let paths: [String] = lines.filter { locations.contains(where: $0.hasPrefix) }
-    return Changes(paths: paths, command: "git checkout HEAD --")
+    let command: String = undoing(paths, in: locations, with: "git checkout HEAD --")
+    return Changes(paths: paths, isSinceArchive: false, command: command)
   }
 
   private func changesSinceArchive(in locations: [String]) async -> Changes? {
@@ -99,8 +107,22 @@ package struct OwnFiles: Sendable {
         if contents != (try? Data(contentsOf: root.appending(path: path))) { paths.append(path) }
       }
       // With -m, the files get a new modification time, so the compiler notices them.
-      return Changes(paths: paths, command: "tar -xmf \(Self.archive)")
+      let command: String = undoing(paths, in: locations, with: "tar -xmf \(Self.archive)")
+      return Changes(paths: paths, isSinceArchive: true, command: command)
     }
+  }
+
+  /// Returns a command that backs up some files, and then passes them to `restore`.
+  private func undoing(_ paths: [String], in locations: [String], with restore: String) -> String {
+    var targets: [String] = paths
+    if paths.count > 1 {
+      targets = locations.filter { location in paths.contains { $0.hasPrefix(location) } }
+    }
+    let restoring: String = ([restore] + targets.map(\.shellQuoted)).joined(separator: " ")
+    let present: [String] = targets.filter(exists)
+    guard !present.isEmpty else { return restoring }
+    let copying: String = BackupCommand.copying(present, below: Self.backups)
+    return "mkdir -p \(Self.backups) && \(copying) && \(restoring)"
   }
 
   private func exists(_ path: String) -> Bool {

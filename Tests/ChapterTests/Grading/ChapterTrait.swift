@@ -11,7 +11,6 @@ struct ChapterTrait: SuiteTrait, TestScoping {
     try await body()
     guard ChildRun.current == nil else { return }
     try await Gradebook.shared.finish(chapter: number)
-    await Gradebook.shared.warnAboutSolutions()
   }
 
   /// Sets up a report that stands until a step is graded. This runs even if no test is selected.

@@ -25,14 +25,8 @@ struct StepReport {
   var position: LearnerPosition?
   /// The errors that kept steps from getting any verdict.
   var errors: [String] = []
-  var solutionWarning: [String] = []
-
-  var unfinishedChapters: [Chapter] {
-    scoreboards.sorted { $0.key < $1.key }.map(\.value).filter { !$0.isDone }.map(\.chapter)
-  }
 
   private var style: TextStyle { Self.style }
-  private var height: Int { Self.height - solutionWarning.count }
 
   /// Makes this the report that the run ends with.
   func publish(for selected: SelectedSteps) {
@@ -44,7 +38,7 @@ struct StepReport {
       Gradebook.target == .solution
       ? solutionLines(of: all) : learnerLines(of: all, selected: selected)
     let ending: [String] = notes.flatMap { [""] + style.wrapped($0, indent: 0) }
-    ClosingReport.setStepReport([""] + lines + ending + solutionWarning, showsBug: showsBug)
+    ClosingReport.setStepReport([""] + lines + ending, showsBug: showsBug)
   }
 
   private func solutionLines(of all: [ChapterScoreboard]) -> [String] {
@@ -58,12 +52,12 @@ struct StepReport {
     guard let position, var first = all.first else { return [] }
     guard all.count > 1 else {
       first.following = position.following
-      return first.report(height: height)
+      return first.report(height: Self.height)
     }
     if position.active == nil, !selected.includesWholeWorkbook || !errors.isEmpty {
       return all.flatMap(\.overview) + ["", "Every step that was graded is done."]
     }
-    return all.lines(at: position, style: style, height: height)
+    return all.lines(at: position, style: style, height: Self.height)
   }
 
   /// Returns the report of a run whose filters select no step, with the command that was meant.

@@ -66,19 +66,7 @@ package struct CommandDispatcher {
       context.runCommand = { [commands] words, context in
         await CommandDispatcher(commands: commands, console: context.console).run(words) { context }
       }
-      do {
-        return try await command.run(arguments, context.selectingCode(for: arguments))
-      } catch let required as ExecutableRequired {
-        let executable: URL = try await ProgramBuilder(context).executable(required)
-        try CurrentProcess.exec(executable, arguments.words)
-      } catch let error as WorkbookError {
-        // An edit that leaves a solution's steps unreadable stops a command before its report.
-        let unreadable: [Chapter] = context.chapters.filter {
-          (try? context.solution(of: $0)) == nil
-        }
-        await context.warnAboutSolutions(of: unreadable)
-        throw error
-      }
+      return try await run(command, with: arguments, in: context)
     } catch let error as UsageError {
       let help: String = console.style.line("help \(topic)")
       console.writeError("\(error.message)\n  See '\(help)' for more information.")
@@ -90,6 +78,29 @@ package struct CommandDispatcher {
       console.writeError("\(error)")
       return 1
     }
+  }
+
+  /// Runs a subcommand, and ends its output with a warning if it has used an edited solution.
+  private func run(_ command: Subcommand, with arguments: Arguments, in context: CommandContext)
+    async throws -> Int32
+  {
+    var chapters: [Chapter] = arguments.chaptersOfUsedSolutions(in: context)
+    let code: Int32
+    do {
+      code = try await command.run(arguments, context.selectingCode(for: arguments))
+    } catch let required as ExecutableRequired {
+      let executable: URL = try await ProgramBuilder(context).executable(required)
+      try CurrentProcess.exec(executable, arguments.words)
+    } catch let error as WorkbookError {
+      console.writeError("\(error)")
+      code = 1
+      // An edit that leaves a solution's steps unreadable can stop any command.
+      chapters += Curriculum.chapters.filter { (try? context.solution(of: $0)) == nil }
+    }
+    if let edits = await EditedSolutions(of: chapters.unique, context: context) {
+      console.writeWarning("\(edits.problem) \(edits.remedy)")
+    }
+    return code
   }
 
   /// Handles `help`, `--help`, and `-h`, and returns whether it showed any help.

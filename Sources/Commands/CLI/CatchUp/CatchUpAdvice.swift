@@ -37,6 +37,11 @@ struct CatchUpAdvice {
       cause = "With the solution's functions, chapter \(chapter.number) \(problem.phrase)."
       detour = try await undoingCarry()
       if detour == nil { detour = try await resettingOtherSteps() }
+      if detour == nil, try await !catchUp.isPossible(from: starterCode()) {
+        return WorkbookError(
+          "Nothing was changed. \(cause.escapingControlCharacters) Starting over wouldn't help, because the code in "
+            + "Solutions/\(chapter.folder) doesn't pass by itself.")
+      }
       if detour == nil { cause += changedDeclarationsNote }
     }
     var lines: [String] = ["Nothing was changed. \(cause)"]
@@ -136,6 +141,11 @@ struct CatchUpAdvice {
         "mkdir -p \(folder)", "mv \(added.map(quoted).joined(separator: " ")) \(folder)",
       ],
       commands: [reset])
+  }
+
+  private func starterCode() throws -> Submission {
+    let files: [(path: String, text: String)] = try context.starterFiles(of: chapter)
+    return Submission(Dictionary(uniqueKeysWithValues: files), chapter: chapter)
   }
 
   private func canStartOver(keeping addedPaths: [String]) async throws -> Bool {

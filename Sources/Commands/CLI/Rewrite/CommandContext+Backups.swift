@@ -1,15 +1,25 @@
+internal import BuildAdvice
 internal import Feedback
 internal import Foundation
 internal import Grading
 internal import Platform
 
 extension CommandContext {
+  /// Returns how to restore a backup, without losing what's been written since it was made.
   func restoreInstructions(for file: String, from backup: String) -> [String] {
-    let paths = [backup, file].map { displayPath(of: url($0)).shellQuoted }
+    let current: String = displayPath(of: url(file))
+    let paths: String = "\(displayPath(of: url(backup)).shellQuoted) \(current.shellQuoted)"
+    var sentence: String = "To restore it:"
+    var command: String = "cp -n \(paths)"
+    if fileExists(file) {
+      let folder: String = displayPath(of: url(backup).deletingLastPathComponent())
+      sentence = "To restore it, and keep a copy of the file that it replaces:"
+      command = "\(BackupCommand.copying([current], below: folder)) && cp \(paths)"
+    }
     // Don't wrap the command, so that it can be copied and pasted.
     return console.style.wrapped(
-      "Your file is backed up in \(backup). To restore it:".escapingControlCharacters, indent: 0)
-      + ["  cp \(paths[0]) \(paths[1])".escapingControlCharacters]
+      "Your file is backed up in \(backup). \(sentence)".escapingControlCharacters, indent: 0)
+      + ["  \(command)".escapingControlCharacters]
   }
 
   /// Backs up a file and returns the path of the copy, or nil if the file is missing or empty.

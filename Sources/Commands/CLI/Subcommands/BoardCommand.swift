@@ -84,7 +84,6 @@ extension Subcommand {
     } else {
       console.write(workshop.scoreboard.table)
     }
-    await context.warnAboutSolutions(of: workshop.unfinishedChapters)
     return hasErrors ? 1 : 0
   }
 

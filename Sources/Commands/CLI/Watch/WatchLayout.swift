@@ -52,15 +52,14 @@ struct WatchLayout {
   /// The screen while there's no result yet.
   var linesWithoutResult: [String] { top.lines + scrollNotice(below: top.lines) }
 
-  /// - Parameter warning: Lines that are never cut.
-  func lines(of scoreboard: ChapterScoreboard, warning: [String]) -> [String] {
+  func lines(of scoreboard: ChapterScoreboard) -> [String] {
     let body: Body =
       switch scoreboard.next {
       case .fix(let failure): body(of: failure, in: scoreboard)
       case .repair: problemBody(of: scoreboard)
       case .write, nil: progressBody(of: scoreboard)
       }
-    return arranged(body, above: warning + footer(for: scoreboard.chapter))
+    return arranged(body, above: footer(for: scoreboard.chapter))
   }
 
   func lines(ofPartial result: StepResult?, hangNotice: String?) -> [String] {

@@ -51,8 +51,6 @@ final class Workshop: Sendable {
   private let runs = Mutex<[String: Run]>([:])
   /// The error that ended a folder's latest run, which the live view shows as a notice.
   private let runErrors: Mutex<[String: String]> = Mutex([:])
-  /// What the live view found when it last began to grade someone.
-  private let editedSolutions: Mutex<EditedSolutions?> = Mutex(nil)
   private let queue = GradingQueue()
   private let presentation: Presentation
 
@@ -85,11 +83,6 @@ final class Workshop: Sendable {
     }
   }
 
-  /// The chapters that someone hasn't passed.
-  var unfinishedChapters: [Chapter] {
-    learners.flatMap(\.results).filter { NextStep(in: $0.result) != nil }.map(\.chapter).unique
-  }
-
   var scoreboard: WorkshopScoreboard {
     var scoreboard = WorkshopScoreboard(learners: learners, style: context.console.style)
     var works: [LearnerWork] = []
@@ -106,7 +99,6 @@ final class Workshop: Sendable {
       }
       scoreboard.errors += errors.map { "\(name): \($0)" }
     }
-    if let edits = editedSolutions.withLock({ $0 }) { scoreboard.errors.append(edits.text) }
     scoreboard.suppliedFiles = LearnerWork.suppliedFilesNotice(for: works, chapters: chapters)
     return scoreboard
   }
@@ -255,11 +247,7 @@ final class Workshop: Sendable {
       show()
       let changed: [(folder: String, snapshots: [Int: Snapshot])] = changedWork()
       do {
-        if !changed.isEmpty {
-          try await restarter.restartIfSourcesChanged()
-          let edits: EditedSolutions? = await EditedSolutions(of: chapters, context: context)
-          editedSolutions.withLock { $0 = edits }
-        }
+        if !changed.isEmpty { try await restarter.restartIfSourcesChanged() }
         for (folder, snapshots) in changed {
           retryOnError(start(snapshots, folder: folder, onUpdate: show), folder: folder)
         }

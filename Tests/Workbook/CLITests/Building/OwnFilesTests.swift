@@ -12,31 +12,26 @@ import Testing
   {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    func run(_ command: String) async throws {
-      let shell = ChildProcess(
-        executable: URL(filePath: "/bin/sh"), arguments: ["-ec", command], directory: workbook.url)
-      try #require(await shell.output().status == .exited(0))
-    }
     let own: [String] = ["Solutions/01-Tasks/State.swift", "Sources/Raft/Log.swift"]
     let learners: [String] = ["Chapters/01-Tasks/State.swift", "Tests/Experiments/Mine.swift"]
     for path in own + learners + [".build/product"] { try workbook.write("old", to: path) }
-    if hasGit {
-      try await run("git init; git add .; git -c user.name=a -c user.email=a@localhost commit -m a")
-    }
+    if hasGit { try await workbook.commitEverything() }
     let files = OwnFiles(root: workbook.url, environment: ProcessInfo.processInfo.environment)
     await files.keepOriginals()
     for path in learners { try workbook.write("new", to: path) }
     #expect(await files.restoringAdvice() == nil)
 
-    for path in own { try workbook.write("new", to: path) }
+    for path in own { try workbook.write("edited", to: path) }
     // One product can still build although another doesn't.
     await files.keepOriginals()
     let advice: String = try #require(await files.restoringAdvice())
     let quoted: [String] = advice.components(separatedBy: "\n").filter { $0.hasPrefix("  ") }
     #expect(quoted.dropLast().map(\.trimmed) == own)
-    #expect(advice.contains("It discards all of your changes to these files"))
-    #expect(try own.map(workbook.read) == ["new", "new"])
-    try await run(try #require(quoted.last))
+    #expect(advice.contains("can't tell whether its archive has earlier edits") == !hasGit)
+    for path in own { try workbook.write("my work in \(path)", to: path) }
+    // The second run mustn't overwrite the first one's copies.
+    for _ in 1...2 { try await workbook.shell(try #require(quoted.last)) }
     #expect(try (own + learners).map(workbook.read) == ["old", "old", "new", "new"])
+    #expect(own.allSatisfy { workbook.backedUpTexts.contains("my work in \($0)") })
   }
 }

@@ -165,8 +165,8 @@ import Testing
         Chapters/04-Replication/State.swift already matches the skeleton.
         Reset \(path) to the solution.
         Your file is backed up in \(second). To
-        restore it:
-          cp \(second) \(path)
+        restore it, and keep a copy of the file that it replaces:
+          cp -R \(path) "$(mktemp -d .workbook/backups/04-Replication/replaced.XXXXXX)" && cp \(second) \(path)
         Otherwise, continue with:
           swift run workbook check 4   check your work
 

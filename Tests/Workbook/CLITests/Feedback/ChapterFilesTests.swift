@@ -148,8 +148,11 @@ import Testing
     context.currentDirectory = context.root.appendingPathComponent(path)
     #expect(await workbook.run("reset 1", in: context) == 0)
     let command = try #require(workbook.output.text.firstMatch(of: /\n  (cp .*)/)).1
+    try context.write("my later work", to: tasks.statePath)
     let shell = context.program("sh", ["-c", String(command)], in: context.currentDirectory)
     #expect(try await shell.output().status == .exited(0))
     #expect(try context.read(tasks.statePath) == "my work")
+    let copies: [String] = workbook.list(name).filter { $0.contains(/replaced\..*\/State/) }
+    #expect(try copies.map(context.read) == ["my later work"])
   }
 }

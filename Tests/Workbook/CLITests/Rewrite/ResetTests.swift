@@ -23,8 +23,9 @@ import Testing
     #expect(
       workbook.output.text == """
         Reset Chapters/01-Tasks/State.swift to the skeleton.
-        Your file is backed up in \(backup). To restore it:
-          cp \(backup) Chapters/01-Tasks/State.swift
+        Your file is backed up in \(backup). To restore it,
+        and keep a copy of the file that it replaces:
+          cp -R Chapters/01-Tasks/State.swift "$(mktemp -d \(backups)/replaced.XXXXXX)" && cp \(backup) Chapters/01-Tasks/State.swift
         Otherwise, continue with:
           swift run workbook check 1   check your work
 
