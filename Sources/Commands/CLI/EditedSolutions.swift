@@ -7,7 +7,7 @@ internal import Platform
 
 /// The reference solutions' files that have changed, perhaps by accident.
 ///
-/// The graders' verdicts don't depend on them, so only the commands that show, copy or run a solution warn.
+/// The graders don't depend on them, so only the commands that show, copy or run a solution warn.
 struct EditedSolutions {
   private static let maxNamedFiles: Int = 10
 

@@ -39,8 +39,8 @@ struct CatchUpAdvice {
       if detour == nil { detour = try await resettingOtherSteps() }
       if detour == nil, try await !catchUp.isPossible(from: starterCode()) {
         return WorkbookError(
-          "Nothing was changed. \(cause.escapingControlCharacters) Starting over wouldn't help, because the code in "
-            + "Solutions/\(chapter.folder) doesn't pass by itself.")
+          "Nothing was changed. \(cause.escapingControlCharacters) Starting over wouldn't help, "
+            + "because the code in Solutions/\(chapter.folder) doesn't pass by itself.")
       }
       if detour == nil { cause += changedDeclarationsNote }
     }

@@ -38,8 +38,9 @@ extension ChapterDiff {
     var commands: [Suggestion] = []
     if case .fix(let failure) = NextStep(in: .graded(shown)) {
       commands.append(Suggestion("check \(failure.step.number)", "see why it fails"))
-      if selection.step != nil, failure.nextStepID != failure.step.id {
-        commands.append(Suggestion("diff \(failure.nextStepID)", "compare the likely cause"))
+      let cause: StepID = cause(of: failure)
+      if selection.step != nil, cause != failure.step.id {
+        commands.append(Suggestion("diff \(cause)", "compare the likely cause"))
       }
     }
     return style.advice(

@@ -73,7 +73,7 @@ extension ChapterDiff {
   /// Returns a step's saved verdict, or nil if there's none or it would add nothing to the heading.
   private func mark(for diff: StepDiff, style: TextStyle) -> String? {
     guard let result = result(of: diff.step) else { return nil }
-    let next: StepID = result.nextStepID
+    let next: StepID = cause(of: result)
     switch result.status {
     case .passed:
       return style.success(result.unfinishedStep == nil ? "(✓ passes)" : "(✓ passes so far)")
@@ -84,8 +84,6 @@ extension ChapterDiff {
       return style.dim(next == diff.step.id ? "(○ unfinished)" : "(○ blocked by step \(next))")
     }
   }
-
-  private func result(of step: Step) -> StepResult? { grade.first { $0.step.id == step.id } }
 
   /// Returns the code that goes below a step's heading.
   private func details(of diff: StepDiff, isSingleStep: Bool, style: TextStyle) -> [String] {
@@ -130,7 +128,7 @@ extension ChapterDiff {
   }
 
   private func isBlamed(_ step: Step) -> Bool {
-    grade.contains { $0.isFailure && $0.nextStepID == step.id }
+    grade.contains { $0.isFailure && cause(of: $0) == step.id }
   }
 
   private static func lines(for function: FunctionDiff, note: String, style: TextStyle) -> [String]

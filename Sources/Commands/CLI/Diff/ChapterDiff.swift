@@ -135,6 +135,14 @@ struct ChapterDiff {
     "<\(region.heading)>"
   }
 
+  func result(of step: Step) -> StepResult? { grade.first { $0.step.id == step.id } }
+
+  /// Returns the step whose code, or lack of it, is behind one of the results in `grade`.
+  func cause(of result: StepResult) -> StepID {
+    guard case .sameCause(let earlier) = result.diagnosis else { return result.nextStepID }
+    return self.result(of: earlier)?.nextStepID ?? earlier.id
+  }
+
   struct Report: Encodable {
     struct StepSummary: Encodable {
       let step: String

@@ -19,6 +19,9 @@ package struct LastGrade: Codable {
   package init(_ results: [StepResult], of code: Submission) {
     digest = Self.digest(of: code)
     entries = results.map { result in
+      if case .sameCause = result.diagnosis {
+        return Entry(status: result.status, diagnosis: result.diagnosis)
+      }
       guard result.isFailure, let culprit = Curriculum.step(result.nextStepID.description)?.step
       else { return Entry(status: result.status, diagnosis: result.diagnosis) }
       return Entry(status: result.status, diagnosis: .bugInStep(culprit))

@@ -82,16 +82,22 @@ import Testing
       (region.function.hasPrefix("propose") ? ["    mine()"] : []) + region.lines(asOf: "4.9")
     }
     var diff = ChapterDiff(chapter: chapter, learner: text, solution: solution)
-    diff.grade = chapter.requiredSteps.map { step in
-      guard ["4.6", "4.10"].contains(step.number) else {
-        return StepResult(step: step, status: .passed)
-      }
-      return StepResult(step: step, status: .failed, diagnosis: .bugInStep(chapter.steps[5]))
+    let commitRule: Step = chapter.steps[5]
+    let diagnoses: [String: StepResult.Diagnosis] = [
+      "4.6": .bugInStep(commitRule), "4.9": .sameCause(as: commitRule),
+      "4.10": .bugInStep(commitRule),
+    ]
+    let results: [StepResult] = chapter.requiredSteps.map { step in
+      let diagnosis: StepResult.Diagnosis? = diagnoses[step.number]
+      return StepResult(
+        step: step, status: diagnosis == nil ? .passed : .failed, diagnosis: diagnosis)
     }
+    diff.grade = LastGrade(results, of: Submission([:], chapter: chapter)).results(of: chapter)
     let screen: String = diff.lines(for: nil, style: .plain).joined(separator: "\n")
     for part in [
       "4.2 Accepting commands: differs (✓ passes)\n  See step 4.6 for propose(_:).\n",
       "4.6 The commit rule: differs (✗ fails)\n  propose(_:), shared with 4.2\n    - mine()\n",
+      "4.9 Responding to clients: same (✗ fails, see step 4.6)\n",
       "4.10 The cluster: no code of its own (✗ fails, see step 4.6)\n",
     ] {
       #expect(screen.contains(part), "\(screen)")
