@@ -15,6 +15,20 @@ extension CounterChecks {
       }
     }
 
+    Check("2.4.wakes", "Releasing the lock hands it to a waiting task.") { check in
+      let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
+        "The lock was released, but a task waiting for it never resumed.")
+      try check.runOnce(onDeadlock: policy) {
+        try expectNoErrors(check, await contend($0, tasks: 3, holdingFor: 1))
+      }
+      try check.runEverySchedule(onDeadlock: policy) {
+        try expectNoErrors(check, await contend($0, tasks: 2))
+      }
+      try check.runSeeds(50, onDeadlock: policy) {
+        try expectNoErrors(check, await contend($0, tasks: 10))
+      }
+    }
+
     Check("2.4.no-polling", "A task that's waiting for the lock is suspended, and doesn't poll.") {
       check in
       try check.runOnce(onDeadlock: .ignored) { simulation in
@@ -28,20 +42,6 @@ extension CounterChecks {
           simulation.pollingTaskCount == 0, "acquire() waits by polling, which keeps a core busy.",
           expected: "suspends until it's resumed", actual: "checks the lock in a loop")
         try await simulation.clock.sleep(for: .seconds(15))
-      }
-    }
-
-    Check("2.4.wakes", "Releasing the lock hands it to a waiting task.") { check in
-      let policy = CheckContext.DeadlockPolicy.violatesRuleBecause(
-        "The lock was released, but a task waiting for it never resumed.")
-      try check.runOnce(onDeadlock: policy) {
-        try expectNoErrors(check, await contend($0, tasks: 3, holdingFor: 1))
-      }
-      try check.runEverySchedule(onDeadlock: policy) {
-        try expectNoErrors(check, await contend($0, tasks: 2))
-      }
-      try check.runSeeds(50, onDeadlock: policy) {
-        try expectNoErrors(check, await contend($0, tasks: 10))
       }
     }
 
