@@ -74,6 +74,17 @@ import Testing
     #expect(line == "4.6 The commit rule: hint 1 of 3, where to look")
   }
 
+  @Test(arguments: [("4.7", "4.7"), ("4.8", "4.9")] as [(StepID, StepID)])
+  func `a step that begins in an earlier step's function gets it`(latest: StepID, expected: StepID)
+    throws
+  {
+    let line: String = try firstLine(watching: nil) { screen in
+      screen.show(typo(in: ["4.7", "4.9"], started: ["4.6", "4.7", latest]))
+      screen.showNextHint()
+    }
+    #expect(line.hasPrefix("\(expected) ") && line.contains("hint 1 of 3"), "\(line)")
+  }
+
   @Test func `a hint stays through a typo, unless that's in another step`() throws {
     let cases: [([StepID], Bool)] = [
       (sharing, true), ([], true), (["4.8"], false), (["4.7", "4.9"], false),
