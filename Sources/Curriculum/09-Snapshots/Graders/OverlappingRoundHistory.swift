@@ -37,8 +37,6 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
   private let history: RandomHistory
   /// Whether S2 starts each term so far behind that it needs the snapshot.
   private let isBehind: Bool
-  /// Whether the grader sends the requests, instead of `heartbeatIntervalElapsed`.
-  private let isControl: Bool
   private let harness: ServerHarness<State>
   private let s2: SharedVariable<Peer>
   private var roundStarts: [Duration] = []
@@ -50,26 +48,18 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
       call: Check.wholeServer, count: count, length: 10,
       properties: [.originalRequest, .sendsAsLeader, .keepsWorking]
     ) { history in
-      var run = Self(history, isBehind: isBehind, isControl: false)
-      do {
-        try await run.performEvents()
-      } catch let violation as RuleViolation where violation.rule.id == "9.7.original-request" {
-        // If the same events fail without the learner's sending code, a reply handler is to blame.
-        var control = Self(history, isBehind: isBehind, isControl: true)
-        if (try? await control.performEvents()) != nil { throw violation }
-        return
-      }
+      var run = Self(history, isBehind: isBehind)
+      try await run.performEvents()
       try await run.checkStillWorks()
     }
   }
 
-  private init(_ history: RandomHistory, isBehind: Bool, isControl: Bool) {
+  private init(_ history: RandomHistory, isBehind: Bool) {
     let s2 = SharedVariable(Peer())
     let folder = SimulatedFolder(simulation: history.simulation)
     folder.syncLatency = 50...100
     self.history = history
     self.isBehind = isBehind
-    self.isControl = isControl
     self.s2 = s2
     harness = ServerHarness(history.simulation, servers: 3, folder: folder) { message, peer in
       peer == 2 ? s2.value.reply(to: message) : .heartbeat(success: true, after: .milliseconds(2))
@@ -87,19 +77,19 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
         try await elect(knowingOfGap: !rng.oneIn(3))
       }
       if !s2.value.needsSnapshot, !rng.oneIn(4) {
-        record("S1 takes a snapshot, and appends a command")
+        history.record("S1 takes a snapshot, and appends a command")
         await harness.takeSnapshot()
         await harness.invoke(handler: "propose") { _ = $0.propose("put k1 new") }
         try await harness.server.persist()
       }
       if rng.oneIn(10) {
         s2.value.term = await harness.server.report.currentTerm.next
-        record("S2 starts term \(s2.value.term), which S1 can learn only from a reply")
+        history.record("S2 starts term \(s2.value.term), which S1 can learn only from a reply")
       }
       let outcome: Outcome = rng.pick(
         .reply(70), .reply(130), .reply(130), .reply(300), .failure(10), .failure(500))
       if rng.oneIn(2) { await waitForNextReply() }
-      await startRound(outcome)
+      startRound(outcome)
       try await check(for: 50)
     }
     try await check(for: 300)
@@ -114,27 +104,26 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
     await harness.simulation.waitForPollers()
     let time: Duration = harness.simulation.nextActivityTime
     guard time < harness.simulation.now + .milliseconds(100) else { return }
-    record("the next round begins just as an earlier request ends")
+    history.record("the next round begins just as an earlier request ends")
     await harness.wait(until: time)
   }
 
   private func depose(using rng: inout SeededGenerator) async {
     let request = RequestVote(term: await harness.server.report.currentTerm.next, candidateID: 3)
     let interruption: Interruption = rng.pick(from: Interruption.allCases)
-    record("S1 learns of term \(request.term), \(interruption.rawValue)")
-    let startsOwnRound: Bool = isControl && interruption == .atHeartbeat
-    await harness.interrupt(with: [AnyMessage(request)], startsOwnRound ? .atWakeup : interruption)
+    history.record("S1 learns of term \(request.term), \(interruption.rawValue)")
+    await harness.interrupt(with: [AnyMessage(request)], interruption)
   }
 
   /// Lets some of the replies and timeouts from S1's last term arrive before it leads again.
   private func stayDeposed(using rng: inout SeededGenerator) async throws {
     if rng.oneIn(4) {
-      record("160 ms pass, and S1 starts an election that gets no replies")
+      history.record("160 ms pass, and S1 starts an election that gets no replies")
       await harness.wait(for: .milliseconds(160))
       await harness.invoke(handler: "becomeCandidate") { _ = $0.becomeCandidate() }
     }
     let milliseconds: Int = rng.pick(1, 1, 150, 550)
-    record("\(milliseconds) ms pass")
+    history.record("\(milliseconds) ms pass")
     await harness.wait(for: .milliseconds(milliseconds))
     try history.expect(no: await harness.findRequestSentWithoutLeading(), .sendsAsLeader)
   }
@@ -144,15 +133,15 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
     await harness.makeLeader()
     try await harness.server.persist()
     let report: ServerReport = await harness.server.report
-    guard isBehind else { return record("S1 wins term \(report.currentTerm)") }
+    guard isBehind else { return history.record("S1 wins term \(report.currentTerm)") }
     await harness.rejectEntries(downTo: knowingOfGap ? 1 : report.log.baseIndex.next)
     s2.value.needsSnapshot = !knowingOfGap
-    record(
+    history.record(
       "S1 wins term \(report.currentTerm), and \(knowingOfGap ? "learns" : "is about to learn") "
         + "that S2 needs its snapshot")
   }
 
-  private mutating func startRound(_ next: Outcome) async {
+  private mutating func startRound(_ next: Outcome) {
     roundStarts.append(harness.simulation.now)
     s2.value.outcome = next
     let ending: String =
@@ -160,23 +149,8 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
       case .reply(let delay): "S2 replies after \(delay) ms"
       case .failure(let delay): "the request to S2 fails after \(delay) ms"
       }
-    record("round \(roundStarts.count) begins, and \(ending)")
-    guard isControl else { return harness.fireHeartbeatTimer() }
-    guard await isLeader else { return }
-    for peer in harness.peers {
-      if let request = await harness.server.makeInstallSnapshot(for: peer) {
-        send(request, to: peer)
-      } else {
-        send(await harness.server.makeAppendEntries(for: peer), to: peer)
-      }
-    }
-  }
-
-  private func send<R: RaftRequest>(_ request: R, to peer: ServerID) {
-    harness.simulation.spawn { [harness] in
-      guard let reply = try? await harness.network.send(request, to: peer) else { return }
-      await harness.server.deliver(AnyMessage(reply), from: peer, to: AnyMessage(request))
-    }
+    history.record("round \(roundStarts.count) begins, and \(ending)")
+    harness.fireHeartbeatTimer()
   }
 
   // MARK: - Properties
@@ -199,17 +173,17 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
 
   /// Verifies that S1 can still send its snapshot, in this term and the next, and serve a client.
   private func checkStillWorks() async throws {
-    record("from now on, every peer replies")
+    history.record("from now on, every peer replies")
     await harness.repairNetwork()
     if await isLeader {
       try await checkSendsSnapshot()
       let term: Term = await harness.server.report.currentTerm.next
-      record("S1 steps down in term \(term)")
+      history.record("S1 steps down in term \(term)")
       await harness.deliver(RequestVote(term: term, candidateID: 3))
     }
     try await elect(knowingOfGap: true)
     try await checkSendsSnapshot()
-    record("S1 steps down, and then its election timer fires")
+    history.record("S1 steps down, and then its election timer fires")
     try history.expect(no: await harness.findLostAbility(), .keepsWorking)
     try history.expect(no: await harness.findUnservedClient("put k1 last"), .keepsWorking)
     try history.expect(no: await harness.findRequestSentWithoutLeading(), .sendsAsLeader)
@@ -229,9 +203,5 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
     try history.expect(
       false, .keepsWorking, "S2 needs entries that S1 has compacted, but S1 sent it no snapshot.",
       expected: "InstallSnapshot", actual: "none for 2 s")
-  }
-
-  private func record(_ event: String) {
-    if !isControl { history.record(event) }
   }
 }
