@@ -18,6 +18,8 @@ struct GradingJob: Sendable {
   var runsEnginesOnly: Bool = false
   /// The keys of the declarations that a mutant changes, unless it's a change to the solution.
   var patchedKeys: [String]?
+  /// The step of the variant that a mutant changes, if it changes one.
+  var variantStep: Step?
   /// Whether the code is from a differently built answer, in which a bug doesn't stand out as the
   /// only difference from the solution.
   var isDifferentAnswer: Bool = false

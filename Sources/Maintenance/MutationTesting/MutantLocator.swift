@@ -53,9 +53,16 @@ struct MutantLocator: Sendable {
     let owners: [StepOwnership] = comparison.ownership(ofKeys: changes)
     if owners.contains(where: { !$0.writers.isEmpty }) {
       let next: String = location?.owner?.number ?? failure.step.number
-      accuracy.namesOwner = owners.contains { $0.includes(next) }
+      // A variant's helper is written in the variant's step, even if another step's code calls it.
+      let isVariantHelper: Bool = job.variantStep?.number == next && areHelpers(changes)
+      accuracy.namesOwner = isVariantHelper || owners.contains { $0.includes(next) }
     }
     try cache.store(accuracy, for: cacheKey)
     return accuracy
+  }
+
+  /// Returns whether the solution has none of these functions and properties.
+  private func areHelpers(_ keys: [String]) -> Bool {
+    !solved.values.flatMap(\.declarations).contains { !$0.isType && keys.contains($0.key) }
   }
 }

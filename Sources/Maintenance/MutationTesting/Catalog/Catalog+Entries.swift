@@ -95,7 +95,8 @@ extension Catalog {
           var job = GradingJob(
             name: mutant.name, files: files, chapter: chapter, steps: steps,
             extraRuns: mutant.extraRuns, expectedRule: mutant.brokenRule,
-            patchedKeys: base.map(patched.changedKeys), isDifferentAnswer: isDifferent)
+            patchedKeys: base.map(patched.changedKeys), variantStep: catalog.base(of: mutant)?.step,
+            isDifferentAnswer: isDifferent)
           job.otherAnswers = try otherAnswers(for: mutant, chapter, in: context).filter {
             $0.files != files
           }
