@@ -55,6 +55,33 @@ extension FollowedAdviceTests {
         let copy: Log = SLOT
         return (request.lastLogTerm, request.lastLogIndex) >= (copy.lastTerm, copy.lastIndex)
         """, wrong: "entries"),
+    Mistake(
+      step: "5.3", function: "changes",
+      body: """
+        var changes: [WALChange] = []
+        if earlier.currentTerm != later.currentTerm || earlier.votedFor != later.votedFor {
+          changes.append(.promise(term: later.currentTerm, votedFor: later.votedFor))
+        }
+        let index = later.log.lastCommonIndex(with: earlier.log) + 1
+        let entries: [LogEntry] = SLOT
+        if index <= earlier.log.lastIndex || !entries.isEmpty {
+          changes.append(.entries(entries, after: index - 1))
+        }
+        return changes
+        """, wrong: "later.log[index...]", right: "later.ADVICE"),
+    Mistake(
+      step: "9.2", function: "takeSnapshot",
+      body: """
+        let index = lastApplied
+        guard index > log.baseIndex, let term = log.term(at: index) else { return }
+        snapshot = Snapshot(
+          lastIncludedIndex: index, lastIncludedTerm: term, configuration: ([id] + peers).sorted(),
+          data: store.serialize())
+        log = SLOT
+        """, wrong: "log[(index + 1)...]"),
+    Mistake(
+      step: "9.3", function: "isSnapshotDue", body: "return SLOT > store.size + 100",
+      wrong: "log.count", right: "lastApplied - ADVICE"),
   ]
 
   static let pythonMistakes: [Mistake] = [
