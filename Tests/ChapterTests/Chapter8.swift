@@ -115,15 +115,15 @@ import Testing
     try await leader.runHeartbeatRound()
     let firesBefore = host.heartbeatTimer.fireCount
 
-    let reads = (1...100).map { _ in Task { await leader.read("x") } }
+    let calls = (1...100).map { _ in Task { await leader.confirmLeadership() } }
     try await advanceTime(by: .milliseconds(1))
     let extraRounds = host.heartbeatTimer.fireCount - firesBefore
-    #expect((1...2).contains(extraRounds), "The reads start a round right away, and share it.")
+    #expect((1...2).contains(extraRounds), "The calls start a round right away, and share it.")
 
     for _ in 1...2 { try await leader.runHeartbeatRound() }
-    for read in reads {
-      let outcome = await read.value
-      try #require(outcome == .applied(.value(nil)))
+    for call in calls {
+      let isConfirmed = await call.value
+      try #require(isConfirmed)
     }
   }
 
