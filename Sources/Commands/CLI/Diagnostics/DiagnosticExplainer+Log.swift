@@ -3,7 +3,7 @@ internal import SwiftSource
 
 /// Explanations for treating the log as an array.
 ///
-/// Each rule needs the message to name `Log`, or the error to point at a use of `log`. Many lines
+/// Each rule needs the message to name `Log`, or the error to point at a use of a log. Many lines
 /// mention the log, so that alone means nothing.
 extension DiagnosticExplainer {
   var logAdvice: String? {
@@ -16,10 +16,7 @@ extension DiagnosticExplainer {
   var logMisuse: LogMisuse? {
     if let missingLogMember { return LogMisuse(member: missingLogMember) }
     if let misuse = misuseOfLogType { return misuse }
-    // The other rules go by the name, which may be that of a learner's own array.
-    guard chapter >= 4, !isDeclared("log", with: "let"), !isDeclared("log", with: "var") else {
-      return nil
-    }
+    guard chapter >= 4 else { return nil }
     return pythonMisuse ?? subscriptMisuse ?? memberMisuse
   }
 
@@ -37,6 +34,7 @@ extension DiagnosticExplainer {
     guard names.contains("Log") else { return nil }
     if mentions("operator"), ["+", "+="].contains(names.first) { return .appending }
     if mentions("conform to 'Sequence'") || mentions("Collection'") { return .iteration }
+    if mentions("global function", "conform to 'Comparable'") { return .iteration }
     guard mentions("cannot convert") || mentions("cannot assign value"), let from = names.first,
       let to = names.last
     else { return nil }
@@ -48,15 +46,18 @@ extension DiagnosticExplainer {
 
   /// A misuse such as `len(log)`, `del log[index]` or `entry in log`.
   private var pythonMisuse: LogMisuse? {
-    if isDelStatement, isLog(startingAt: index) { return .editing }
+    if isDelStatement, isLog(endingAt: endOfMembers(from: index)) { return .editing }
     if isMembershipTest, isWholeLog(startingAt: index + 1) { return .iteration }
+    if nextToken == "for", text(at: index + 2) == "in", isWholeLog(startingAt: index + 3) {
+      return .iteration
+    }
     guard mentions("cannot find", "in scope"), text(at: index + 1) == "(",
       isWholeLog(startingAt: index + 2)
     else { return nil }
     return switch nextToken {
     case "len": .count
     case "list": .slice
-    case "enumerate", "reversed", "sorted": .iteration
+    case "all", "any", "enumerate", "iter", "reversed", "sorted", "sum": .iteration
     default: nil
     }
   }
@@ -77,12 +78,14 @@ extension DiagnosticExplainer {
       return isRange ? .slice : .integerIndex
     }
     if contents == ["-", "1"], mentions("'LogEntry?'") { return .lastEntry }
+    // The usual advice, `log[index]?.term`, would compile and then fail at index 0.
+    if mentions("'LogEntry?' must be unwrapped") { return .missingEntry }
     let hasLabel: Bool =
       contents.starts(with: ["at", ":"]) || contents.starts(with: ["index", ":"])
     let isPythonSlice: Bool =
       contents.contains(":") && !contents.contains("?") && (!hasLabel || contents.count == 2)
     if isPythonSlice || mentions("Range", "to expected argument type 'LogIndex'") {
-      return assignmentTarget == "log" || assignmentTarget == "del" ? .editing : .slice
+      return assignsToLog || assignmentTarget == "del" ? .editing : .slice
     }
     // In `log[log.count - 1]`, converting the number wouldn't help.
     guard mentions("type 'Int' to expected argument type 'LogIndex'"),
@@ -96,7 +99,7 @@ extension DiagnosticExplainer {
   /// A misuse of a member that `Log` does have.
   private var memberMisuse: LogMisuse? {
     let isReadOnly: Bool = mentions("get-only") || mentions("cannot assign to property", "'let'")
-    if isReadOnly, assignmentTarget == "log" { return .editing }
+    if isReadOnly, assignsToLog { return .editing }
     // Unlike an array's `suffix`, the log's takes an index, so adding the label would be a bug.
     if mentions("missing argument label 'from:'"), text(at: index - 2) == "suffix",
       isLog(endingAt: index - 4)
@@ -111,15 +114,9 @@ extension DiagnosticExplainer {
     return text(at: index + 2) == ")" ? .count : .iteration
   }
 
-  private func isLog(endingAt end: Int) -> Bool { text(at: end) == "log" }
-
-  private func isLog(startingAt start: Int) -> Bool {
-    text(at: start) == "log" || text(at: start) == "self" && text(at: start + 2) == "log"
-  }
-
-  /// Returns whether the expression is the log itself, and not one of its members or entries.
-  private func isWholeLog(startingAt start: Int) -> Bool {
-    let end: Int = text(at: start) == "self" ? start + 2 : start
-    return isLog(startingAt: start) && ![".", "["].contains(text(at: end + 1))
+  private var assignsToLog: Bool {
+    let statement: Int = precedingTokens.reversed().prefix { $0 != "{" && $0 != ";" }.count
+    let start: Int = index - statement
+    return (start...endOfMembers(from: start)).contains(where: isLog(endingAt:))
   }
 }

@@ -4,6 +4,7 @@ enum LogMisuse {
   case emptinessTest
   case firstEntry
   case lastEntry
+  case missingEntry
   case integerIndex
   case slice
   case iteration
@@ -52,6 +53,9 @@ enum LogMisuse {
     case .emptinessTest: "To test whether it has no entries, write `log.isEmpty`."
     case .firstEntry: "Its indexes start at 1, so the first entry is `log[1]`."
     case .lastEntry: "Its last entry is `log[log.lastIndex]`, whose term is `log.lastTerm`."
+    case .missingEntry:
+      "`log[index]` is nil if there's no such entry, so unwrap it with `if let` or `guard let`. "
+        + "For a term, write `log.term(at: index)`, which also works at index 0."
     case .integerIndex:
       "Its indexes start at 1, and `log[index]` takes a `LogIndex`. Count from one that you have, "
         + "such as `log.lastIndex`, or convert a number with `LogIndex(…)`."
@@ -73,6 +77,7 @@ enum LogMisuse {
     case (.slice, 5...): "For all of them from there on, write `log.suffix(from: index)`."
     case (.count, 9...), (.firstEntry, 9...), (.iteration, 9...):
       "After a snapshot, it has only the entries that follow `log.baseIndex`."
+    case (.missingEntry, 9...): "After a snapshot, it works at `log.baseIndex` instead."
     case (.editing, 9...), (.conversionFromArray, 9...):
       "The log that follows a snapshot is `log.compacted(through: index, term: term)`."
     default: nil

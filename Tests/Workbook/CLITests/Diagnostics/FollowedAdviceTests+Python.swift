@@ -29,25 +29,8 @@ extension FollowedAdviceTests {
           term: currentTerm, leaderID: id, prevLogIndex: index - 1,
           prevLogTerm: log.term(at: index - 1) ?? 0, entries: SLOT, leaderCommit: commitIndex)
         """, wrong: "log[index...]"),
-    Mistake(
-      step: "4.4", function: "appendEntries",
-      body: """
-        leader = request.leaderID
-        var index = request.prevLogIndex
-        guard log.term(at: index) == request.prevLogTerm else {
-          return AppendEntries.Reply(term: currentTerm, success: false)
-        }
-        for entry in request.entries {
-          if log.term(at: index + 1) != entry.term {
-            SLOT
-            log.append(entry)
-          }
-          index += 1
-        }
-        commitIndex = max(commitIndex, min(request.leaderCommit, index))
-        applyCommitted()
-        return AppendEntries.Reply(term: currentTerm, success: true)
-        """, wrong: "del log[index:]", quotation: "log.truncate"),
+    merging(truncation: "SLOT", wrong: "del log[index:]", quotation: "log.truncate"),
+    merging(term: "SLOT", wrong: "log[index].term"),
     Mistake(
       step: "4.1", function: "isUpToDate",
       body: """
@@ -114,6 +97,31 @@ extension FollowedAdviceTests {
         let index: LogIndex = \(index)
         return (request.lastLogTerm, request.lastLogIndex) >= (term, index)
         """, wrong: wrong, right: right, ellipsis: ellipsis)
+  }
+
+  private static func merging(
+    term: String = "log.term(at: index)", truncation: String = "log.truncate(after: index)",
+    wrong: String, quotation: String = ""
+  ) -> Mistake {
+    Mistake(
+      step: "4.4", function: "appendEntries",
+      body: """
+        leader = request.leaderID
+        var index = request.prevLogIndex
+        guard \(term) == request.prevLogTerm else {
+          return AppendEntries.Reply(term: currentTerm, success: false)
+        }
+        for entry in request.entries {
+          if log.term(at: index + 1) != entry.term {
+            \(truncation)
+            log.append(entry)
+          }
+          index += 1
+        }
+        commitIndex = max(commitIndex, min(request.leaderCommit, index))
+        applyCommitted()
+        return AppendEntries.Reply(term: currentTerm, success: true)
+        """, wrong: wrong, quotation: quotation)
   }
 
   private static func proposal(wrong: String, quotation: String = "") -> Mistake {

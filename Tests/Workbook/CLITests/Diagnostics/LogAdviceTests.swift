@@ -19,6 +19,10 @@ import Testing
     .emptinessTest: ["if log { return }", "if !log { return }", "_ = log.isEmpty()"],
     .firstEntry: ["_ = log.first"],
     .lastEntry: ["currentTerm = log.last?.term ?? 0", "_ = log[-1].term"],
+    .missingEntry: [
+      "_ = log[next].term", "if log[next - 1].term != currentTerm { return }",
+      "_ = store.apply(log[next].command)", "let _: LogEntry = log[next]",
+    ],
     .integerIndex: [
       "_ = log[offset]", "_ = log[offset - 1]?.term", "_ = self.log[next.number]",
       "_ = log.entries[next]", "_ = log.entries[next - 1].term",
@@ -33,7 +37,8 @@ import Testing
       "for entry in log { print(entry) }", "for (i, entry) in log.enumerated() { print(i) }",
       "for (i, entry) in enumerate(log) { print(i) }", "_ = log.map(\\.term)",
       "_ = log.filter { $0.term == 1 }.count", "_ = log.lastIndex { $0.term == 1 }",
-      "_ = zip(log, entries)", "if entry in log { return }",
+      "_ = zip(log, entries)", "if entry in log { return }", "_ = max(log)", "_ = sum(log)",
+      "_ = [entry.term for entry in log]",
     ],
     .appending: [
       "log += [entry]", "log += entries", "self.log += entry", "log = log + entries",
@@ -51,7 +56,8 @@ import Testing
 
   private static let otherMistakes: [String] = [
     "_ = log.lastTrem", "_ = lg.count", "_ = log.lastIndex + curentTerm", "_ = log[nxt]",
-    "_ = log[next].term", "_ = log[next]?.trem", "_ = log[currentTerm]", "_ = log[nextIndex[id]]",
+    "_ = entries.last.term", "_ = log[next]?.trem", "_ = log[currentTerm]",
+    "_ = log[nextIndex[id]]",
     "_ = log[at: next]", "_ = log[next]?.command.count", "_ = log[next]!.term == next",
     "_ = log.term(next)", "_ = log.term(at: offset)", "_ = log.lastIndex > peers.count",
     "_ = log.entries[0].trem", "_ = peers[next...].count + log.entries.count",
@@ -60,6 +66,8 @@ import Testing
     "log.append(LogEntry(term: next, command: \"\"))",
     "log.truncate(after: next); commitIndex = offset", "let log = [1]; let _: String = log.count",
     "let log = [1]; _ = len(log)", "if log.isEmpty and peers.isEmpty { return }",
+    "let copy = log.entries; _ = len(copy)", "let log = entries; _ = log[next...]",
+    "let copy = log[next]; _ = len(copy)", "_ = [peer for peer in peers]",
   ]
 
   /// Compiles each statement in a function of its own, and returns the advice that it gets.
@@ -67,7 +75,8 @@ import Testing
     let chapter: Chapter = Curriculum.chapters[3]
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    let parameters: String = "next: LogIndex, offset: Int, entry: LogEntry, entries: [LogEntry]"
+    let parameters: String =
+      "next: LogIndex, offset: Int, entry: LogEntry, entries: [LogEntry], other: inout Log"
     let functions: [String] = statements.enumerated().map { number, statement in
       "extension State { func mistake\(number)(\(parameters)) {\n\(statement)\n} }\n"
     }
@@ -87,9 +96,21 @@ import Testing
     }
   }
 
-  @Test func `each misuse gets the members that do the job`() async throws {
+  /// The ways to refer to a log: a declaration, if one is needed, and the name.
+  private static let names: [(declaration: String, name: String)] = [
+    ("", "log"), ("", "other"), ("var copy = log; ", "copy"), ("var log = log; ", "log"),
+    ("var log = Log(); ", "log"), ("var copy: Log = []; ", "copy"),
+    ("var state = report.persistent; ", "state.log"),
+  ]
+
+  @Test(arguments: names)
+  func `each misuse gets the members that do the job`(declaration: String, name: String)
+    async throws
+  {
+    // A `log` that follows a dot is a member, and keeps its name.
+    let bareLog: Regex<(Substring, Substring)> = /(^|[ (!])log\b/.wordBoundaryKind(.simple)
     let cases: [(statement: String, misuse: LogMisuse)] = Self.misuses.flatMap { misuse, all in
-      all.map { ($0, misuse) }
+      all.map { (declaration + $0.replacing(bareLog) { match in match.1 + name }, misuse) }
     }
     for (advice, expected) in zip(try await advice(for: cases.map(\.statement)), cases) {
       #expect(advice == expected.misuse.advice(inChapter: 4), "\(expected.statement)")
