@@ -17,6 +17,7 @@ extension DiagnosticExplainer {
     if let missingLogMember { return LogMisuse(member: missingLogMember) }
     if let misuse = misuseOfLogType { return misuse }
     guard chapter >= 4 else { return nil }
+    if appendsSomethingElse { return .appendingAnotherType }
     return pythonMisuse ?? subscriptMisuse ?? memberMisuse
   }
 
@@ -112,6 +113,15 @@ extension DiagnosticExplainer {
     if nextToken == "isEmpty" { return .emptinessTest }
     guard nextToken == "lastIndex" else { return nil }
     return text(at: index + 2) == ")" ? .count : .iteration
+  }
+
+  /// Whether the error is at a command, a tuple or a dictionary that's passed to `log.append`.
+  private var appendsSomethingElse: Bool {
+    let isDictionary: Bool = isRunOnStatement && nextToken == ":" && text(at: index - 2) == "{"
+    guard isDictionary || mentions("to expected argument type 'LogEntry'") else { return false }
+    let call: Int? = tokens[..<index].lastIndex { $0.line == lineNumber && $0.text == "append" }
+    guard let call else { return false }
+    return isLog(endingAt: call - 2)
   }
 
   private var assignsToLog: Bool {

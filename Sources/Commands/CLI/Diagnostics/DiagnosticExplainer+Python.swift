@@ -44,6 +44,25 @@ extension DiagnosticExplainer {
     return code.wholeMatch(of: /[\w.]+/) == nil ? nil : code + "."
   }
 
+  var comprehensionAdvice: String? {
+    guard isUnexpectedToken || isRunOnStatement, line.contains(/[^\s{};]\s+for \w+ in\b/)
+    else { return nil }
+    return line.contains(/\{\s*\w+\s*:/)
+      ? "Swift has no dictionary comprehensions. Write `values[key] = …` in a loop."
+      : "Swift has no list comprehensions. Start with an empty array and append to it in a loop."
+  }
+
+  /// Advice for Python's `//`, which hides the rest of its line, so the error may be on the next.
+  var floorDivisionAdvice: String? {
+    guard isUnexpectedToken else { return nil }
+    let previousLine: Int = index > 0 ? tokens[index - 1].line : lineNumber
+    let division: Int? = [lineNumber, previousLine].first {
+      file.lines[$0 - 1].contains(/[\w)\]]\s*\/\/\s*\d+\s*([)\]{+]|else)/)
+    }
+    guard let division else { return nil }
+    return "On line \(division), `//` starts a comment. Divide integers with `/`."
+  }
+
   /// Whether the error is just after the `del` in `del values[key]`.
   var isDelStatement: Bool {
     isRunOnStatement && text(at: index - 1) == "del" && line.contains("[")

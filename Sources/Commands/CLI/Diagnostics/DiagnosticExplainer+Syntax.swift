@@ -119,11 +119,7 @@ extension DiagnosticExplainer {
       return "Write `for name in names { … }`. If you need the index, write `for (index, name) in "
         + "names.enumerated() { … }`."
     }
-    let isComprehension = line.firstMatch(of: /[^\s{};]\s+for \w+ in\b/) != nil
-    if isComprehension, isUnexpectedToken || isRunOnStatement {
-      return
-        "Swift has no list comprehensions. Start with an empty array and append to it in a loop."
-    }
+    if let comprehensionAdvice { return comprehensionAdvice }
     if message.hasPrefix("expected '{'"), line.hasSuffix(":") {
       return "Swift requires `{ … }` around the body, even if it's a single line."
     }
@@ -223,7 +219,9 @@ extension DiagnosticExplainer {
   /// Advice for a missing type, value, `return`, or `case`.
   var omissionAdvice: String? {
     if mentions("empty collection literal requires an explicit type") {
-      return "An empty array needs a type annotation: `var texts: [String] = []`."
+      return text(at: index + 1) == ":"
+        ? "An empty dictionary needs a type annotation: `var values: [Key: Value] = [:]`."
+        : "An empty array needs a type annotation: `var texts: [String] = []`."
     }
     if mentions("used before being initialized") {
       return "Give the variable an initial value where you declare it, such as `= []` or `= 0`."

@@ -11,7 +11,7 @@ struct DiagnosticExplainer {
   let notes: [Diagnostic]
   /// The other errors on the same line.
   private let otherErrors: [Diagnostic]
-  private let file: SourceFile
+  let file: SourceFile
   /// The source line that has the error, and its one-based number.
   let line: String
   let lineNumber: Int
@@ -49,7 +49,8 @@ struct DiagnosticExplainer {
 
   var explanation: String? {
     let causes: [String?] = [
-      lookalikeAdvice, logAdvice, keywordAdvice, bracketAdvice, syntaxAdvice, patternAdvice,
+      lookalikeAdvice, floorDivisionAdvice, logAdvice, keywordAdvice, bracketAdvice, syntaxAdvice,
+      patternAdvice,
       collectionSyntaxAdvice,
     ]
     if let cause = causes.compactMap(\.self).first { return cause }

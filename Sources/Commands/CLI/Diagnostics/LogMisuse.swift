@@ -9,6 +9,7 @@ enum LogMisuse {
   case slice
   case iteration
   case appending
+  case appendingAnotherType
   case editing
   case conversionFromArray
 
@@ -65,6 +66,8 @@ enum LogMisuse {
         + "`log.term(at: index)`."
     case .appending:
       "Add an entry with `log.append(entry)`, or several with `log.append(contentsOf: entries)`."
+    case .appendingAnotherType:
+      "It holds only entries, so write `log.append(LogEntry(term: currentTerm, command: command))`."
     case .editing:
       "Remove entries with `log.truncate(after: index)`, and add one with `log.append(entry)`."
     case .conversionFromArray: "Create one from an array with `Log(entries)`."

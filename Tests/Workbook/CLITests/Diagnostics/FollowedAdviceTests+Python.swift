@@ -21,6 +21,7 @@ extension FollowedAdviceTests {
         """),
     proposal(wrong: "log += [entry]", quotation: "log.append(entry"),
     proposal(wrong: "log += entries"),
+    proposal(wrong: "log.append(command)"),
     Mistake(
       step: "4.3", function: "makeAppendEntries",
       body: """
@@ -77,7 +78,21 @@ extension FollowedAdviceTests {
     leaderSetup(
       "typealias Key = ServerID\ntypealias Value = LogIndex\nSLOT\nmatchIndex = next",
       wrong: "var next = {}"),
+    leaderSetup(
+      "typealias Key = ServerID\ntypealias Value = LogIndex\nSLOT\nmatchIndex = values",
+      wrong: "var values = [:]"),
     leaderSetup("matchIndex = SLOT", wrong: "dict()"),
+    Mistake(
+      step: "4.3", function: "didBecomeLeader",
+      body: """
+        var values: [ServerID: LogIndex] = [:]
+        SLOT
+        matchIndex = values
+        for peer in peers { nextIndex[peer] = log.lastIndex + 1 }
+        """, wrong: "values = {key: 0 for key in peers}", right: "for key in peers { ADVICE }",
+      ellipsis: "0"),
+    commitRule(index: "indexes[indexes.count SLOT 2]"),
+    commitRule(condition: "copies > indexes.count SLOT 2"),
     leaderSetup(
       "let key = peers.first ?? id, value: LogIndex = 0\nmatchIndex = SLOT", wrong: "{key: value}"),
     leaderSetup("votes = SLOT", wrong: "set()"),
@@ -122,6 +137,22 @@ extension FollowedAdviceTests {
         applyCommitted()
         return AppendEntries.Reply(term: currentTerm, success: true)
         """, wrong: wrong, quotation: quotation)
+  }
+
+  private static func commitRule(
+    index: String = "indexes[indexes.count / 2]", condition: String = "copies > 0"
+  ) -> Mistake {
+    Mistake(
+      step: "4.6", function: "advanceCommitIndex",
+      body: """
+        guard role == .leader else { return }
+        let indexes = (peers.map { matchIndex[$0] ?? 0 } + [log.lastIndex]).sorted(by: >)
+        let index = \(index)
+        let copies = indexes.count { $0 >= index }
+        guard \(condition) else { return }
+        if index > commitIndex, log.term(at: index) == currentTerm { commitIndex = index }
+        applyCommitted()
+        """, wrong: "//")
   }
 
   private static func proposal(wrong: String, quotation: String = "") -> Mistake {

@@ -44,6 +44,10 @@ import Testing
       "log += [entry]", "log += entries", "self.log += entry", "log = log + entries",
       "log.push(entry)", "log.extend(entries)",
     ],
+    .appendingAnotherType: [
+      "log.append(entry.command)", "log.append((currentTerm, entry.command))",
+      "log.append({\"term\": currentTerm, \"command\": entry.command})",
+    ],
     .editing: [
       "log[next] = entry", "log[offset] = entry", "log[next]?.term = 1", "log = log[..<next]",
       "log = Array(log[0..<offset])", "log = log[:next]", "log = entries", "log.removeLast()",
@@ -68,6 +72,7 @@ import Testing
     "let log = [1]; _ = len(log)", "if log.isEmpty and peers.isEmpty { return }",
     "let copy = log.entries; _ = len(copy)", "let log = entries; _ = log[next...]",
     "let copy = log[next]; _ = len(copy)", "_ = [peer for peer in peers]",
+    "var copy = entries; copy.append(entry.command)",
   ]
 
   /// Compiles each statement in a function of its own, and returns the advice that it gets.
