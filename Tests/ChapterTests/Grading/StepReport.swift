@@ -45,7 +45,9 @@ struct StepReport {
     let lines: [String] = all.flatMap { all.count > 1 && $0.isDone ? [$0.summary] : $0.lines }
     let command = Suggestion(
       "check \(all.first?.chapter.number ?? 1)", "test your own code", running: .own)
-    return lines + [""] + style.advice("That was the solution.", commands: [command])
+    let doctor = Suggestion("doctor", "see whether the solution has been edited", running: .own)
+    let commands: [Suggestion] = all.allSatisfy(\.isDone) ? [command] : [doctor, command]
+    return lines + [""] + style.advice("That was the solution.", commands: commands)
   }
 
   private func learnerLines(of all: [ChapterScoreboard], selected: SelectedSteps) -> [String] {
