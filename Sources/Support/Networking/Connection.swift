@@ -139,12 +139,13 @@ public final class Connection: Pollable, @unchecked Sendable {
 }
 
 extension Connection {
-  func handleReadiness(readable: Bool, writable: Bool) {
+  func handleReadiness(readable: Bool, writable: Bool, hasFailed: Bool) {
     if phase == .connecting { return finishConnecting() }
     if writable { write() }
     guard readable, phase != .closed else { return }
-    // `poll` reports errors and hangups as readable even if this connection isn't reading.
-    if wantsToRead { read() } else { fail(with: SystemError("reading", code: ECONNRESET)) }
+    if wantsToRead { return read() }
+    // Input alone is no error: a callback may have turned reading off since `poll` returned.
+    if hasFailed { fail(with: SystemError("reading", code: ECONNRESET)) }
   }
 
   private func finishConnecting() {

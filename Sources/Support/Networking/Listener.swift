@@ -40,7 +40,7 @@ public final class Listener: Pollable, @unchecked Sendable {
   }
 
   /// Accepts a batch of pending connections. The loop calls this method again if any remain.
-  func handleReadiness(readable: Bool, writable: Bool) {
+  func handleReadiness(readable: Bool, writable: Bool, hasFailed: Bool) {
     do {
       for _ in 0..<128 where !isClosed {
         let accepted = try Socket.performIO("accepting") { Int(accept(descriptor, nil, nil)) }

@@ -8,8 +8,10 @@ protocol Pollable: AnyObject {
   var pollIndex: Int? { get set }
   var wantsToRead: Bool { get }
   var wantsToWrite: Bool { get }
-  /// Called when the descriptor is ready. End of file and errors count as readable.
-  func handleReadiness(readable: Bool, writable: Bool)
+  /// Called when the descriptor is ready. End of file and failures count as readable.
+  ///
+  /// - Parameter hasFailed: Whether there was an error or a hangup.
+  func handleReadiness(readable: Bool, writable: Bool, hasFailed: Bool)
 }
 
 /// The set of descriptors that a loop waits on. It uses `poll`, which works on every platform.
@@ -74,7 +76,8 @@ struct Poller {
     guard pollable.pollIndex != nil else { return }
     let hasFailed = events & Int16(POLLERR | POLLHUP | POLLNVAL) != 0
     pollable.handleReadiness(
-      readable: hasFailed || events & Int16(POLLIN) != 0, writable: events & Int16(POLLOUT) != 0)
+      readable: hasFailed || events & Int16(POLLIN) != 0, writable: events & Int16(POLLOUT) != 0,
+      hasFailed: hasFailed)
   }
 }
 
@@ -104,7 +107,7 @@ final class WakePipe: Pollable {
     _ = Foundation.write(writeDescriptor, &byte, 1)
   }
 
-  func handleReadiness(readable: Bool, writable: Bool) {
+  func handleReadiness(readable: Bool, writable: Bool, hasFailed: Bool) {
     var bytes: [UInt8] = Array(repeating: 0, count: 64)
     while read(descriptor, &bytes, bytes.count) == bytes.count {}
   }
