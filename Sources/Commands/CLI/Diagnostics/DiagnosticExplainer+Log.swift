@@ -86,7 +86,7 @@ extension DiagnosticExplainer {
     let isPythonSlice: Bool =
       contents.contains(":") && !contents.contains("?") && (!hasLabel || contents.count == 2)
     if isPythonSlice || mentions("Range", "to expected argument type 'LogIndex'") {
-      return assignsToLog || assignmentTarget == "del" ? .editing : .slice
+      return assignsToLog || text(at: statementStart) == "del" ? .editing : .slice
     }
     // In `log[log.count - 1]`, converting the number wouldn't help.
     guard mentions("type 'Int' to expected argument type 'LogIndex'"),
@@ -117,16 +117,15 @@ extension DiagnosticExplainer {
 
   /// Whether the error is at a command, a tuple or a dictionary that's passed to `log.append`.
   private var appendsSomethingElse: Bool {
-    let isDictionary: Bool = isRunOnStatement && nextToken == ":" && text(at: index - 2) == "{"
-    guard isDictionary || mentions("to expected argument type 'LogEntry'") else { return false }
+    guard isDictionaryInBraces || mentions("to expected argument type 'LogEntry'") else {
+      return false
+    }
     let call: Int? = tokens[..<index].lastIndex { $0.line == lineNumber && $0.text == "append" }
     guard let call else { return false }
     return isLog(endingAt: call - 2)
   }
 
   private var assignsToLog: Bool {
-    let statement: Int = precedingTokens.reversed().prefix { $0 != "{" && $0 != ";" }.count
-    let start: Int = index - statement
-    return (start...endOfMembers(from: start)).contains(where: isLog(endingAt:))
+    (statementStart...endOfMembers(from: statementStart)).contains(where: isLog(endingAt:))
   }
 }

@@ -27,9 +27,9 @@ extension DiagnosticExplainer {
 
   /// Returns where the enclosing function last declared a name before this use of it.
   private func localDeclaration(ofNameAt use: Int) -> Int? {
-    guard tokens.indices.contains(use),
-      let function = tokens[..<use].lastIndex(where: { ["func", "init"].contains($0.text) })
-    else { return nil }
+    guard tokens.indices.contains(use), let function = functionStart(before: use) else {
+      return nil
+    }
     let body: Int = tokens[function..<use].firstIndex { $0.text == "{" } ?? use
     // In `let log = log`, the name on the right isn't the new variable.
     let end: Int = text(at: use - 1) == "=" ? max(function, use - 2) : use

@@ -71,9 +71,14 @@ extension DiagnosticExplainer {
   /// Whether the error is at the `in` of a condition or a result, such as `key in values`.
   var isMembershipTest: Bool {
     guard nextToken == "in", isUnexpectedToken || isRunOnStatement else { return false }
-    let statement: [String] = precedingTokens.reversed().prefix { $0 != "{" && $0 != ";" }
+    let statement: [String] = tokens[statementStart..<index].map(\.text)
     return !statement.contains("for")
       && ["if", "guard", "while", "return", "="].contains(where: statement.contains)
+  }
+
+  /// Whether the error is at the colon of `{key: value}`.
+  var isDictionaryInBraces: Bool {
+    isRunOnStatement && nextToken == ":" && text(at: index - 2) == "{"
   }
 
   var collectionSyntaxAdvice: String? {
@@ -85,7 +90,7 @@ extension DiagnosticExplainer {
       return "Swift has no `in` operator. For an array or a set, use `contains(…)`. For a "
         + "dictionary, write `values[key] != nil`."
     }
-    if isRunOnStatement, nextToken == ":", text(at: index - 2) == "{", text(at: index - 3) == "=" {
+    if isDictionaryInBraces, text(at: index - 3) == "=" {
       return "Braces make a closure. A dictionary literal has square brackets: `[key: value]`."
     }
     return emptyBracesAdvice

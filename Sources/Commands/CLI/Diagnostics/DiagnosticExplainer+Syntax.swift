@@ -188,12 +188,6 @@ extension DiagnosticExplainer {
     return nil
   }
 
-  /// The first name in the statement that has the error.
-  var assignmentTarget: String? {
-    let statement: [String] = precedingTokens.reversed().prefix { $0 != "{" && $0 != ";" }
-    return (statement.reversed() + [nextToken]).first { $0 != "self" && $0 != "." }
-  }
-
   private func dictionaryAdvice(_ member: String) -> String? {
     switch member {
     case "get", "getOrDefault": "Look up a key with a subscript: `values[key]`."

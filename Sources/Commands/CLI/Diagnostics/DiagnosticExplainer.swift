@@ -50,8 +50,7 @@ struct DiagnosticExplainer {
   var explanation: String? {
     let causes: [String?] = [
       lookalikeAdvice, floorDivisionAdvice, logAdvice, keywordAdvice, bracketAdvice, syntaxAdvice,
-      patternAdvice,
-      collectionSyntaxAdvice,
+      patternAdvice, collectionSyntaxAdvice,
     ]
     if let cause = causes.compactMap(\.self).first { return cause }
     // Misusing the log causes type errors nearby, and their advice would lead to another misuse.
@@ -99,9 +98,19 @@ struct DiagnosticExplainer {
 
   /// Returns whether the enclosing function declares `name` with `keyword` before the error.
   func isDeclared(_ name: String, with keyword: String) -> Bool {
-    let start = tokens[..<index].lastIndex { ["func", "init"].contains($0.text) } ?? 0
+    let start: Int = functionStart(before: index) ?? 0
     return zip(tokens[start..<index], tokens[start..<index].dropFirst())
       .contains { $0.text == keyword && $1.text == name }
+  }
+
+  /// Returns the position of the last `func` or `init` before a token.
+  func functionStart(before position: Int) -> Int? {
+    tokens[..<position].lastIndex { ["func", "init"].contains($0.text) }
+  }
+
+  /// Where the statement with the error starts, looking no further back than the error's line.
+  var statementStart: Int {
+    index - precedingTokens.reversed().prefix { $0 != "{" && $0 != ";" }.count
   }
 
   var precedingTokens: [String] { tokens(before: index, onLine: lineNumber) }
