@@ -37,7 +37,9 @@ final class OutgoingLink: @unchecked Sendable {
   private var unreachableSince: Int64? = MonotonicClock.nanoseconds
   /// Whether the peer is down rather than partitioned: it has hung up or refused a connection, and
   /// hasn't accepted one since. A stopped container does only the former, and then it's silent.
-  private(set) var isDown = false
+  var isDown: Bool { hasHungUp || hasRefused }
+  private var hasHungUp: Bool = false
+  private var hasRefused: Bool = false
   private var isStopped = false
 
   var isPartitioned = false {
@@ -174,14 +176,14 @@ extension OutgoingLink {
     reader = FrameReader(limit: PeerMessage.maxHelloSize)
     connection.onOpen = { [weak self] in
       guard let self else { return }
-      isDown = false
+      (hasHungUp, hasRefused) = (false, false)
       limitSilence()
       sendHello()
     }
     connection.onBytes = { [weak self] in self?.read($0) }
     connection.onEnd = { [weak self] error in
       guard let self else { return }
-      if isEstablished, error?.isConnectionReset ?? true { isDown = true }
+      if isEstablished, error?.isConnectionReset ?? true { hasHungUp = true }
       handleDisconnect(error)
     }
   }
@@ -208,12 +210,13 @@ extension OutgoingLink {
     requests.disconnect()
     isEstablished = false
     if unreachableSince == nil { unreachableSince = MonotonicClock.nanoseconds }
-    if isPartitioned { isDown = false }
+    // A live peer also hangs up when an injected partition reaches it first, but it never refuses.
+    if isPartitioned { hasHungUp = false }
   }
 
   /// Drops the connection and retries with exponential backoff and jitter.
   private func handleDisconnect(_ error: SystemError? = nil) {
-    if error?.isConnectionRefused == true { isDown = true }
+    if error?.isConnectionRefused == true { hasRefused = true }
     disconnect()
     guard !isStopped, !isPartitioned else { return }
     let delay = environment.randomDelay(in: backoff / 2...backoff)

@@ -84,15 +84,28 @@ import Testing
     }
   }
 
-  @Test func `clients aren't redirected to servers that are down`() async throws {
+  @Test(arguments: [false, true])
+  func `clients aren't redirected to servers that are down`(isPartitioned: Bool) async throws {
     let cluster = try await TestCluster.withStableLeader(3, Self.fastDetectionLimits)
     for id in cluster.ids.dropFirst() { cluster.stop(id) }
     try await eventually("the server to notice that it has no quorum") {
       try await clusterState(cluster, reportedBy: 1) == "cluster_state:fail" ? true : nil
     }
+    if isPartitioned { try await cluster.partition(1, from: [2, 3]) }
     #expect(
       try await cluster.execute(1, "SET", "x", "lost")
         == .error("CLUSTERDOWN There is no known leader. Try again soon."))
+  }
+
+  @Test func `peers that hang up because of a partition don't count as down`() async throws {
+    // Reconnecting would show that the peers are up.
+    var limits: NodeLimits = Self.fastDetectionLimits
+    limits.backoff = 600_000_000_000...600_000_000_000
+    let cluster: TestCluster = try await TestCluster.withStableLeader(3, limits)
+    for id in cluster.ids.dropFirst() { try await cluster.partition(id, from: [1]) }
+    try await waitUntil { try await clusterState(cluster, reportedBy: 1) == "cluster_state:fail" }
+    try await cluster.partition(1, from: [2, 3])
+    #expect(try await cluster.execute(1, "SET", "x", "lost").errorCode == "MOVED")
   }
 
   @Test func `after losing its quorum, a leader reports a write as unknown and redirects a read`()
