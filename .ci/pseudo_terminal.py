@@ -11,6 +11,7 @@ import os
 import pty
 import re
 import select
+import signal
 import struct
 import termios
 import time
@@ -74,6 +75,8 @@ class Terminal:
     def __init__(self, width: int = 80, height: int = 24) -> None:
         pid, self.descriptor = pty.fork()
         if pid == 0:
+            # Closing the terminal must end the shell and its command, even under `nohup`.
+            signal.signal(signal.SIGHUP, signal.SIG_DFL)
             path = f"{Path.cwd()}/.build/bin:{os.environ['PATH']}"
             os.execvpe("dash", ["dash", "-i"], {**os.environ, "PATH": path, "PS1": PROMPT, "TERM": "xterm"})
         fcntl.ioctl(self.descriptor, termios.TIOCSWINSZ, struct.pack("4H", height, width, 0, 0))
