@@ -7,7 +7,8 @@ public protocol Network: Sendable {
   /// Send only to peers. The grader fails a server that sends to itself or to an unknown server.
   ///
   /// - Throws: `CancellationError` if the calling task is canceled, or `RPCTimeout` if no reply
-  ///   arrives before the host's timeout. The peer might still have received the request.
+  ///   arrives before the host's timeout. The peer might still have received the request, but a task
+  ///   that's already canceled sends nothing.
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply
 }
 
@@ -29,6 +30,8 @@ public struct RPCTimeout: Error, Hashable, Sendable, CustomStringConvertible {
 /// handlers can call them.
 public protocol RestartableTimer: Sendable {
   /// Starts a full timeout from now, replacing any countdown in progress.
+  ///
+  /// A real host fires the heartbeat timer early after a peer fails the consistency check.
   func restart()
 
   /// Stops the timer. If it has just fired, the host discards the pending callback.

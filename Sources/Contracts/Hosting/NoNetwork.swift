@@ -5,6 +5,7 @@ package struct NoNetwork: Network {
   package init() {}
 
   package func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
+    try Task.checkCancellation()
     throw RPCTimeout(peer)
   }
 }

@@ -105,7 +105,8 @@ final class ServerHistory<State: ReplicationContract>: @unchecked Sendable {
   )
     -> State
   {
-    State(
+    simulation.countAppliedEntriesAsProgress()
+    return State(
       ServerSetup(
         id: 1, peers: [2, 3, 4, 5],
         network: ScriptedPeers(sender: 1, simulation) { _, _ in .unreachable() },

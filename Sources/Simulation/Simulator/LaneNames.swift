@@ -8,8 +8,8 @@ struct LaneNames {
   @TaskLocal static var inherited: String?
 
   private var actors: [LabeledActor] = []
-  /// The keys are only compared. Holding them keeps a later task from reusing an address.
-  private var tasks: [UnsafeCurrentTask: String] = [:]
+  /// The lanes by task ID.
+  private var tasks: [UInt64: String] = [:]
   private var unnamedTaskCount: Int = 0
 
   mutating func add(_ actor: any Actor, lane: String) {
@@ -18,10 +18,8 @@ struct LaneNames {
 
   /// Names the current task after the first lane such as "task 2" in which it records an event.
   mutating func noteEvent(in lane: String) {
-    guard lane.hasPrefix("task ") else { return }
-    withUnsafeCurrentTask { task in
-      if let task, tasks[task] == nil { tasks[task] = lane }
-    }
+    guard lane.hasPrefix("task "), let task = RuntimeHooks.currentTaskID else { return }
+    if tasks[task] == nil { tasks[task] = lane }
   }
 
   /// Returns the running server or task. Tasks without a name get letters, starting with "task A".
@@ -31,15 +29,13 @@ struct LaneNames {
     }
     if let lane = Self.inherited { return lane }
     if let only = actors.first?.lane, actors.allSatisfy({ $0.lane == only }) { return only }
-    return withUnsafeCurrentTask { task in
-      guard let task else { return "" }
-      if let lane = tasks[task] { return lane }
-      let (round, index) = unnamedTaskCount.quotientAndRemainder(dividingBy: 26)
-      let letter = Character(Unicode.Scalar(UInt8(ascii: "A") + UInt8(index)))
-      let lane = "task \(letter)" + (round == 0 ? "" : "\(round + 1)")
-      unnamedTaskCount += 1
-      tasks[task] = lane
-      return lane
-    }
+    guard let task = RuntimeHooks.currentTaskID else { return "" }
+    if let lane = tasks[task] { return lane }
+    let (round, index) = unnamedTaskCount.quotientAndRemainder(dividingBy: 26)
+    let letter = Character(Unicode.Scalar(UInt8(ascii: "A") + UInt8(index)))
+    let lane = "task \(letter)" + (round == 0 ? "" : "\(round + 1)")
+    unnamedTaskCount += 1
+    tasks[task] = lane
+    return lane
   }
 }

@@ -9,8 +9,6 @@ package final class PollingRecord {
   /// What to tell a learner whose code has polled.
   package static let note: String = "your code waits by polling, which keeps a core busy."
 
-  /// Whether a run has had to park the tasks that yield.
-  var hasParked: Bool = false
   /// Whether a run has gone on while a task was polling.
   package internal(set) var hasPolled: Bool = false
 

@@ -12,6 +12,7 @@ enum RuntimeHooks {
   private typealias EnqueueHook = @convention(thin) (UnownedJob, Enqueue) -> Void
   private typealias GetMain = @convention(thin) () -> UnownedSerialExecutor
   private typealias GetMainHook = @convention(thin) (GetMain) -> UnownedSerialExecutor
+  private typealias GetTaskID = @convention(c) (UnsafeRawPointer) -> UInt64
 
   /// Installs the hooks, once per process.
   static func install() { _ = installed }
@@ -47,6 +48,21 @@ enum RuntimeHooks {
     unsafeBitCast(setter, to: Setter.self)(hook)
   }
 
+  /// Identifies the calling task, or returns nil outside of any.
+  ///
+  /// Don't store the task itself: that of an `async let` is freed along with its parent's frame.
+  static var currentTaskID: UInt64? {
+    withUnsafeCurrentTask { task in
+      guard let task else { return nil }
+      // Unlike an ID, an address can be reused by a later task.
+      guard let getTaskID else { return UInt64(truncatingIfNeeded: task.hashValue) }
+      return getTaskID(unsafeBitCast(task, to: UnsafeRawPointer.self))
+    }
+  }
+
+  private static let getTaskID: GetTaskID? = RuntimeSymbol.address(of: "swift_task_getJobTaskId")
+    .map { unsafeBitCast($0, to: GetTaskID.self) }
+
   private static func hook<Hook>(_ name: String, _: Hook.Type) -> UnsafeMutablePointer<Hook?>? {
     RuntimeSymbol.address(of: name)?.assumingMemoryBound(to: Hook?.self)
   }
@@ -55,12 +71,8 @@ enum RuntimeHooks {
 /// `Task.yield` and `Task.sleep` have no hooks, so `Contracts` forwards them to these methods.
 extension Simulation: TaskHost {
   nonisolated(nonsending) public func yield() async {
-    yieldStreak.recordYield(atStep: steps, time: nanoseconds)
-    if !pollers.isParking, !isShuttingDown { detectPolling(on: #isolation) }
-    if pollers.isParking { return await park() }
-    yieldStreak.suspendedCount += 1
+    if let task = RuntimeHooks.currentTaskID, pollers.shouldPark(task) { return await park(task) }
     await requeue()
-    yieldStreak.suspendedCount -= 1
   }
 
   /// Moves the calling task to the back of the ready queue.
@@ -71,21 +83,8 @@ extension Simulation: TaskHost {
   }
 
   /// Turns a sleep on a real clock into a virtual sleep, and records the leak.
-  ///
-  /// A short sleep only paces a loop that polls, so it counts as a yield instead. A longer one is
-  /// rounded up to whole milliseconds, because the real clock may have advanced since its deadline
-  /// was computed.
   nonisolated(nonsending) public func sleep(for duration: Duration) async throws {
-    if duration <= Self.maxPollingSleep {
-      startParking()
-      // Even a canceled sleep lets other tasks run, since a loop may ignore its error.
-      await yield()
-      // The end of a run cancels every sleep.
-      if Task.isCancelled || isShuttingDown { throw CancellationError() }
-      return
-    }
     recordLeak(.realSleep)
-    let milliseconds = (max(0, duration.nanoseconds) + 999_999) / 1_000_000
-    try await clock.outcome(ofSleepUntil: clock.now.advanced(by: .milliseconds(milliseconds))).get()
+    try await clock.outcome(ofSleepUntil: clock.now.advanced(by: duration)).get()
   }
 }

@@ -9,6 +9,8 @@ public enum Schedule: Hashable, Sendable {
 }
 
 /// A choice among `count` ready jobs, sorted oldest first. `pick` is the index of the job that ran.
+///
+/// If tasks poll, some choices are about which of them goes next, and when.
 public struct Decision: Hashable, Sendable {
   public let pick: Int
   public let count: Int
@@ -41,6 +43,9 @@ public struct Coverage: Hashable, Codable, Sendable, CustomStringConvertible {
 extension Simulation {
   /// Runs `body` under one schedule after another, in a depth-first search of all decisions.
   ///
+  /// A loop that polls can make any number of passes, so a search that meets one is never complete.
+  /// From then on, `maxDelays` defaults to 2.
+  ///
   /// - Parameters:
   ///   - maxSchedules: The maximum number of schedules to try.
   ///   - maxDelays: The total number of ready jobs that one run can skip over, or nil for no limit.
@@ -56,14 +61,16 @@ extension Simulation {
     var prefix: [Int] = []
     var expected: [Decision] = []
     var schedules = 0
-    var isParking: Bool = false
+    var maxDelays: Int? = maxDelays
+    var hasPolled: Bool = false
     while schedules < maxSchedules {
       let simulation = Simulation(schedule: .replay(prefix), limits: limits)
-      simulation.pollers.isParking = isParking
+      simulation.pollers.hasPolled = hasPolled
       let result = Result { try simulation.run(body) }
-      if simulation.pollers.isParking, !isParking {
-        // Parking changes which decisions there are, so the search starts over.
-        isParking = true
+      if simulation.pollers.hasParked, maxDelays == nil { maxDelays = 2 }
+      if simulation.pollers.hasPolled, !hasPolled {
+        // Knowing that changes how long a loop runs before time passes, so the search starts over.
+        hasPolled = true
         prefix = []
         expected = []
         schedules = 0

@@ -11,7 +11,7 @@ internal import Synchronization
 /// Other threads touch only `inbox` and the atomics.
 public final class Simulation: @unchecked Sendable {
   /// The source of decisions for a seeded schedule, or nil for any other schedule.
-  var scheduleRNG: SeededGenerator?
+  private var scheduleRNG: SeededGenerator?
   private var remainingPicks: ArraySlice<Int> = []
   let limits: SimulationLimits
   /// The number of jobs at which the run is abandoned, unless the clock advances first.
@@ -25,15 +25,21 @@ public final class Simulation: @unchecked Sendable {
   private(set) var mainExecutor: SimulatedSerialExecutor!
 
   var sleepers = SleepQueue()
-  package internal(set) var nanoseconds: Int64 = 0
+  package internal(set) var nanoseconds: Int64 = 0 {
+    didSet { if nanoseconds != oldValue { pollers.beginInstant() } }
+  }
   var isInsideJob = false
-  var yieldStreak: YieldStreak = YieldStreak()
   var pollers: Pollers = Pollers()
   /// Whether the run has ended and its leftover tasks are being canceled. Tracing is off by then.
   private(set) var isShuttingDown = false
 
   /// Called between jobs: before each job runs, and before each advance of the clock.
   package var willStep: (() -> Void)?
+
+  /// Returns whether an actor has done any work since the last call, even if that woke no task.
+  ///
+  /// It's called on the actor, to tell a loop that works between its yields from one that waits.
+  package var hasProgressed: ((any Actor) -> Bool)?
 
   /// Called with each line that the code prints, if the `RunLog` is in its `simulating` mode.
   package var onPrint: ((TranscriptLine) -> Void)?
@@ -80,11 +86,10 @@ public final class Simulation: @unchecked Sendable {
   /// The number of tasks that are sleeping or polling.
   public var sleepingTaskCount: Int { sleepers.count + pollingTaskCount }
 
-  /// The earliest virtual time at which another task can run, or `now` if a task is ready.
-  ///
-  /// It assumes that the tasks that poll are idle, so call `waitForPollers()` first.
-  package var nextActivityTime: Duration {
-    readyJobs.isEmpty ? .nanoseconds(min(sleepers.nextDue, pollers.nextTick)) : now
+  /// Returns the earliest virtual time at which another task can run, or `now` if a task is ready.
+  nonisolated(nonsending) package func nextActivityTime() async -> Duration {
+    await waitForPollers()
+    return readyJobs.isEmpty ? .nanoseconds(min(sleepers.nextDue, pollers.nextTick)) : now
   }
 
   /// Adds an event to the trace. `lane` names the event's owner, such as "task 1" or "S2".
@@ -143,9 +148,9 @@ extension Simulation {
     let outer = Simulation.running.value
     Simulation.running.value = self
     defer { Simulation.running.value = outer }
-    if outer?.pollers.isParking == true { pollers.isParking = true }
-    if limits.sharesPollingRecord, PollingRecord.current.value?.hasParked == true {
-      pollers.isParking = true
+    if outer?.pollers.hasPolled == true { pollers.hasPolled = true }
+    if limits.sharesPollingRecord, PollingRecord.current.value?.hasPolled == true {
+      pollers.hasPolled = true
     }
     let box = ResultBox<Value>()
     let root = Task(executorPreference: taskExecutor) {
@@ -173,9 +178,7 @@ extension Simulation {
   package static func settle() async {
     guard let simulation = running.value else { return }
     for _ in 0..<100 {
-      guard simulation.nextActivityTime <= simulation.now else {
-        // Every loop has ended, so the yields so far aren't a sign of polling.
-        simulation.yieldStreak.end()
+      if simulation.readyJobs.isEmpty, simulation.sleepers.nextDue > simulation.nanoseconds {
         break
       }
       await simulation.requeue()
@@ -206,8 +209,7 @@ extension Simulation {
   }
 
   private var stepLimitError: SimulationError {
-    let isPolling: Bool = yieldStreak.isPolling(atStep: steps, time: nanoseconds)
-    return isPolling ? .endlessPolling(after: steps) : .stepLimitExceeded(after: steps)
+    pollers.busyPasses >= 1_000 ? .endlessPolling(after: steps) : .stepLimitExceeded(after: steps)
   }
 
   /// Runs one job. If no job is ready and the tasks that poll are idle, advances the clock.
@@ -220,8 +222,9 @@ extension Simulation {
     {
       throw stepLimitError
     }
-    if !readyJobs.isEmpty { return runNextJob(recordsDecision: true) }
-    if pollers.isParking, runPollers() { return }
+    if wakePollerEarly() { return }
+    if !readyJobs.isEmpty { return runNextJob() }
+    if runPollers() { return }
     let due: Int64 = min(sleepers.nextDue, pollers.nextTick)
     guard due < .max else {
       throw pollers.parked.isEmpty ? SimulationError.deadlock(after: now) : .livelock(after: now)
@@ -231,16 +234,18 @@ extension Simulation {
     wakeSleepers()
   }
 
-  func runNextJob(recordsDecision: Bool) {
-    var pick = 0
-    if readyJobs.count > 1 {
-      // Clamp a recorded choice that's out of range for this run.
-      pick =
-        scheduleRNG?.nextIndex(below: readyJobs.count)
-        ?? min(max(remainingPicks.popFirst() ?? 0, 0), readyJobs.count - 1)
-      if recordsDecision { decisions.append(Decision(pick: pick, count: readyJobs.count)) }
-    }
-    let next = readyJobs.remove(at: pick)
+  /// Returns the schedule's choice in `0..<count`. Every choice is made here, so it can be replayed.
+  func decide(among count: Int) -> Int {
+    guard count > 1 else { return 0 }
+    // Clamp a recorded choice that's out of range for this run.
+    let pick: Int =
+      scheduleRNG?.nextIndex(below: count) ?? min(max(remainingPicks.popFirst() ?? 0, 0), count - 1)
+    if !isShuttingDown { decisions.append(Decision(pick: pick, count: count)) }
+    return pick
+  }
+
+  func runNextJob() {
+    let next = readyJobs.remove(at: decide(among: readyJobs.count))
     // Only this thread writes the count, so it doesn't need an atomic increment.
     steps &+= 1
     isInsideJob = true
@@ -282,7 +287,7 @@ extension Simulation {
     while budget > 0 {
       budget -= 1
       if !readyJobs.isEmpty {
-        runNextJob(recordsDecision: false)
+        runNextJob()
       } else if let wake = sleepers.popFirst() {
         wake(true)
       } else if !runPollers() {

@@ -8,12 +8,7 @@ public struct SimulationLimits: Hashable, Sendable {
   /// A long run needs a high `maxSteps`, which a busy loop would take many seconds to reach.
   package var maxStepsPerInstant: Int?
 
-  /// How many jobs tasks can spend yielding at one instant before they're taken to be polling.
-  ///
-  /// They're also taken to be polling just before the run would reach its limit on steps.
-  package var maxYieldingSteps: Int = 5_000
-
-  /// Whether the run parks tasks that yield from the start, if an earlier run of its check had to.
+  /// Whether the run assumes that the code polls, if an earlier run of its check has found that out.
   ///
   /// That saves time in a check with many runs. Leave it off if a run can be replayed by itself.
   package var sharesPollingRecord: Bool = false
@@ -80,7 +75,7 @@ public enum SimulationError: Error, Hashable, Sendable, CustomStringConvertible 
 
 /// A way in which code escaped, or tried to escape, the simulation.
 public enum SimulationLeak: Error, Hashable, Sendable, CustomStringConvertible {
-  /// A task slept on a real clock, for too long to be polling. The sleep ran in virtual time.
+  /// A task slept on a real clock. The sleep ran in virtual time.
   case realSleep
   /// A thread outside the simulation woke a task.
   case realThread

@@ -30,13 +30,8 @@ public struct VirtualClock: Clock {
   }
 
   private let simulation: Simulation
-  /// Whether it's the clock of the code under test, as opposed to that of a check or a fixture.
-  private let isInjected: Bool
 
-  init(_ simulation: Simulation, isInjected: Bool = false) {
-    self.simulation = simulation
-    self.isInjected = isInjected
-  }
+  init(_ simulation: Simulation) { self.simulation = simulation }
 
   public var now: Instant {
     Instant(nanoseconds: simulation.readClock(), isPolled: simulation.pollers.turn != nil)
@@ -45,25 +40,15 @@ public struct VirtualClock: Clock {
   public var minimumResolution: Duration { .nanoseconds(1) }
 
   public func sleep(until deadline: Instant, tolerance: Duration? = nil) async throws {
-    let duration: Duration =
-      .nanoseconds(deadline.nanoseconds) - .nanoseconds(simulation.nanoseconds)
-    let mayBePolling: Bool = isInjected && duration <= Simulation.maxPollingSleep
-    if mayBePolling, simulation.pollers.areShortSleepsYields {
-      // The task read the clock only to compute this deadline.
-      simulation.pollers.turn?.hasReadClock = false
-      return try await simulation.sleep(for: duration)
-    }
     try Task.checkCancellation()
     let sleeperID = SharedVariable<Int?>(nil)
     try await withTaskCancellationHandler {
       try await withUnsafeThrowingContinuation {
         (continuation: UnsafeContinuation<Void, any Error>) in
         if Task.isCancelled { return continuation.resume(throwing: CancellationError()) }
-        let id: Int = simulation.sleepers.add(due: deadline.nanoseconds) { isCancelled in
+        sleeperID.value = simulation.sleepers.add(due: deadline.nanoseconds) { isCancelled in
           continuation.resume(with: isCancelled ? .failure(CancellationError()) : .success(()))
         }
-        sleeperID.value = id
-        if mayBePolling { simulation.pollers.shortSleeperIDs.append(id) }
       }
     } onCancel: {
       guard let id = sleeperID.value else { return }

@@ -36,6 +36,7 @@ public struct TestHost: Sendable {
   private init(peers: [ServerID], state: PersistentState, disk: DiskContents, lease: Lease?) throws
   {
     let run = try SimulatedRun.require()
+    run.simulation.countAppliedEntriesAsProgress()
     folder = SimulatedFolder(disk, simulation: run.simulation, seed: run.seed)
     setup = ServerSetup(
       id: 1, peers: peers, network: network, electionTimer: electionTimer,
@@ -89,6 +90,7 @@ public struct TestNetwork: Network {
   }
 
   public func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
+    try Task.checkCancellation()
     sent.withLock { $0.append((peer, request)) }
     guard !disconnected.value.contains(peer), let reply = Self.reply(to: request) as? R.Reply else {
       try await advanceTime(by: .milliseconds(500))

@@ -12,6 +12,7 @@ private final class DirectNetwork<Server: ServerContract>: Network {
   func add(_ id: ServerID, _ server: Server) { servers.withLock { $0[id] = server } }
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
+    try Task.checkCancellation()
     guard let server = servers.withLock({ $0[peer] }) else { throw RPCTimeout(peer) }
     guard let request = request as? any RaftRequest,
       let reply = await server.deliver(AnyMessage(request))?.base as? R.Reply

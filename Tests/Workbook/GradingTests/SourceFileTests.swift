@@ -92,7 +92,7 @@ extension SourceFile {
 
   @Test(arguments: [
     ("try await Task.sleep(for: .seconds(1))", "injected.clock"),
-    ("try await Task<Never, Never>.sleep(nanoseconds: 10_000_001)", "injected.clock"),
+    ("try await Task<Never, Never>.sleep(nanoseconds: 1)", "injected.clock"),
     ("try await Task.sleep(for: clock.minimumResolution)", "injected.clock"),
     ("try await Task.sleep(for: .seconds(1), clock: .continuous)", "injected.clock"),
     ("usleep(10)", "injected.clock"), ("sleep(1)", "injected.clock"),
@@ -122,8 +122,6 @@ extension SourceFile {
     "let random = 4", "// Task.sleep", "/* /* exit(0) */ usleep(1) */",
     "_ = \"\"\"\n exit(0)\n \"\"\"",
     "_ = #\"\\(exit(0))\"#", "await Task.yield()", "async let one = read()",
-    "try await Task.sleep(for: .milliseconds(10))", "try await Task.sleep(nanoseconds: 1_000_000)",
-    "try await Task.sleep(for: Duration.seconds(0.005), tolerance: nil)",
   ])
   func `code that only resembles a forbidden call is allowed`(_ line: String) {
     let file = SourceFile("actor State {\n func first() {\n \(line)\n }\n}")

@@ -25,7 +25,7 @@ import Testing
   }
 
   @Test func `a sleep in nanoseconds is reported too`() throws {
-    #expect(try leaks { _ in try await Task.sleep(nanoseconds: 50_000_000) } == [.realSleep])
+    #expect(try leaks { _ in try await Task.sleep(nanoseconds: 5_000_000) } == [.realSleep])
   }
 
   @Test func `an unstructured task stays in the simulation when it yields inside an actor`() throws

@@ -7,7 +7,7 @@ func makeServer<Server: ServerContract>(_: Server.Type, _ folder: (any DataDirec
 {
   Server(
     ServerSetup(
-      id: 1, peers: [2, 3], network: StubNetwork(), electionTimer: StubTimer(),
+      id: 1, peers: [2, 3], network: NoNetwork(), electionTimer: StubTimer(),
       heartbeatTimer: StubTimer(), directory: folder))
 }
 
@@ -15,10 +15,4 @@ private struct StubTimer: RestartableTimer {
   func restart() {}
   func stop() {}
   func fire() {}
-}
-
-private struct StubNetwork: Network {
-  func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    throw CancellationError()
-  }
 }

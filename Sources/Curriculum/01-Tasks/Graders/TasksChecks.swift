@@ -13,6 +13,10 @@ enum TasksChecks<State: TasksContract>: SimulationProvider {
   /// Only the first failure is shown, so a check that pinpoints a bug must come before the checks
   /// that would only see its symptoms.
   static func checks(for step: StepID, extraRuns: Int = 0) -> [Check] {
+    stepChecks(for: step).map { $0.explainingClockPolling(in: step) }
+  }
+
+  private static func stepChecks(for step: StepID) -> [Check] {
     switch step {
     case "1.1": sequentialReadChecks
     case "1.2": concurrentReadChecks

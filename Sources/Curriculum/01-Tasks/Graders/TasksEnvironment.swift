@@ -6,6 +6,8 @@ internal import Simulator
 /// The simulated files, disk, and threads that are injected into chapter 1's `State`.
 final class TasksEnvironment: Sendable {
   let simulation: Simulation
+  /// The clock that the learner's code gets.
+  let recordingClock: RecordingClock
   private let durations: [String: Duration]
   private let missingFiles: SharedVariable<Set<String>>
   private let cleanupTime: Duration
@@ -24,16 +26,16 @@ final class TasksEnvironment: Sendable {
     cleanupTime: Duration = .zero, throwsCustomError: Bool = false
   ) {
     self.simulation = simulation
+    recordingClock = RecordingClock(simulation)
     self.durations = durations
     self.missingFiles = SharedVariable(missing)
     self.cleanupTime = cleanupTime
     self.throwsCustomError = throwsCustomError
   }
 
-  /// Creates a `State` that uses this environment and, by default, the simulation's clock.
-  func makeState<State: TasksContract>(_: State.Type, clock: (any Clock<Duration>)? = nil) -> State
-  {
-    State(clock: clock ?? simulation.injectedClock, files: self, disk: self, threads: self)
+  /// Creates a `State` that uses this environment.
+  func makeState<State: TasksContract>(_: State.Type) -> State {
+    State(clock: recordingClock, files: self, disk: self, threads: self)
   }
 }
 
@@ -53,8 +55,6 @@ extension TasksEnvironment: AsyncFileSystem {
   var readsInFlight: [String] { reads.filter { $0.end == nil }.map(\.name) }
 
   func read(_ name: String) async throws -> String {
-    // No step that reads files needs to keep time.
-    simulation.treatShortSleepsAsYields()
     let index = reads.count
     log.value.append(FileRead(name: name, start: now))
     defer { log.value[index].end = now }
@@ -89,7 +89,6 @@ extension TasksEnvironment: AsyncFileSystem {
 
 extension TasksEnvironment: BlockingDisk {
   func readBlocking(_ name: String) throws -> String {
-    simulation.treatShortSleepsAsYields()
     record("disk", "reads \(name)")
     let isOnThread = block(for: durations[name] ?? .seconds(1))
     if !isOnThread { record("disk", "returns \(name)") }

@@ -84,11 +84,12 @@ final class CounterCluster<State: CounterContract>: Sendable {
 }
 
 extension CounterCluster {
-  private struct Endpoint: Network {
+  struct Endpoint: Network {
     let from: ServerID
     let cluster: CounterCluster
 
     func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
+      try Task.checkCancellation()
       guard let count = request as? Count,
         let reply = try await cluster.send(count, from: from, to: peer) as? R.Reply
       else { throw RPCTimeout(peer) }
@@ -117,6 +118,8 @@ extension CounterCluster {
       record(sender, "no reply from \(peer)")
       throw RPCTimeout(peer)
     }
+    // Waiting for a task's value can't be canceled, but a sleep can.
+    try await simulation.clock.sleep(for: requestDelay)
     let reply = await delivery.value
     try await simulation.clock.sleep(for: replyDelay)
     record(sender, "\(peer) replies \(reply.value)")

@@ -30,8 +30,10 @@ final class ManualNetwork: Network {
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
     guard let count = request as? Count else { throw RPCTimeout(peer) }
     let send = Send(request: count, peer: peer)
-    newSends.value.append(send)
-    if repliesImmediately.value { send.gate.open(with: .reply(0)) }
+    if !Task.isCancelled {
+      newSends.value.append(send)
+      if repliesImmediately.value { send.gate.open(with: .reply(0)) }
+    }
     guard let outcome = await send.gate.wait() else {
       if firstCanceled.value == nil { firstCanceled.value = send }
       throw CancellationError()

@@ -101,8 +101,7 @@ struct OverlappingRoundHistory<State: SnapshotsContract> {
 
   /// Makes the next round race with a reply, which can change what S2 needs while the round starts.
   private func waitForNextReply() async {
-    await harness.simulation.waitForPollers()
-    let time: Duration = harness.simulation.nextActivityTime
+    let time: Duration = await harness.simulation.nextActivityTime()
     guard time < harness.simulation.now + .milliseconds(100) else { return }
     history.record("the next round begins just as an earlier request ends")
     await harness.wait(until: time)

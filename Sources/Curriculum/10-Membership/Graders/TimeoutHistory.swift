@@ -101,8 +101,7 @@ final class TimeoutHistory<State: MembershipContract>: @unchecked Sendable {
       try await advance(by: duration)
     case .nextReply:
       // The next event then races with whatever the reply or the failure wakes.
-      await harness.simulation.waitForPollers()
-      let time: Duration = min(harness.simulation.nextActivityTime, timerDue)
+      let time: Duration = min(await harness.simulation.nextActivityTime(), timerDue)
       await harness.wait(until: time)
       if time < timerDue { try await perform(rng.pick(.heartbeat, .voteRequest)) }
     case .outage: try await isolate(timeoutCount: rng.pick(3, 3, 8))

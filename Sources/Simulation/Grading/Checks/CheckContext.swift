@@ -41,10 +41,11 @@ package struct CheckContext: Sendable {
   /// Throws a violation if any expected and actual values differ, and lists the differences.
   package func expect(
     _ summary: @autoclosure () -> String, _ facts: @autoclosure () -> [Fact] = [],
-    equal values: ComparedValue...
+    at time: Duration? = nil, equal values: ComparedValue...
   ) throws {
     guard let mismatch = values.mismatch else { return }
-    throw violation(summary(), facts(), expected: mismatch.expected, actual: mismatch.actual)
+    throw violation(
+      summary(), facts(), expected: mismatch.expected, actual: mismatch.actual, at: time)
   }
 
   /// Runs `body` under every schedule, or under a random sample if there are too many.

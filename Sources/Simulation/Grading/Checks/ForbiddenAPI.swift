@@ -1,5 +1,4 @@
 internal import Platform
-internal import Simulator
 package import SwiftSource
 
 /// A call that's banned in chapter code because it breaks deterministic replay or actor isolation.
@@ -11,10 +10,6 @@ package struct ForbiddenAPI: Sendable {
     let rule: Rule
     let spelling: String
     let line: Int
-    /// Whether it's a sleep whose length only a run can show. It's allowed if it's short.
-    var isSleepOfUnknownLength: Bool = false
-
-    var isTaskSleep: Bool { spelling.hasPrefix("Task") }
   }
 
   /// Returns the forbidden calls in `tokens`.
@@ -28,35 +23,11 @@ package struct ForbiddenAPI: Sendable {
     while index < tokens.count {
       if let candidates = byFirstToken[tokens[index].text] {
         calls += candidates.filter { $0.matches(tokens, at: index, declared: declared) }
-          .compactMap { $0.call(in: tokens, at: index) }
+          .map { Call(rule: $0.rule, spelling: $0.spelling, line: tokens[index].line) }
       }
       index += 1
     }
     return calls
-  }
-
-  /// Returns the call that matches at `start`, or nil if it's a sleep that's short enough to poll.
-  private func call(in tokens: [Token], at start: Int) -> Call? {
-    var call = Call(rule: rule, spelling: spelling, line: tokens[start].line)
-    guard call.isTaskSleep else { return call }
-    let rest: String = tokens[(start + pattern.count)...].prefix(16).map(\.text).joined()
-    guard let length = Self.literalDuration(inArguments: rest) else {
-      call.isSleepOfUnknownLength = true
-      return call
-    }
-    return length <= Simulation.maxPollingSleep ? nil : call
-  }
-
-  /// Reads the duration from text that starts like `(for:.seconds(1))` or `(nanoseconds:500)`.
-  private static func literalDuration(inArguments text: String) -> Duration? {
-    let nanoseconds: [Substring: Double] = ["": 1e9, "milli": 1e6, "micro": 1e3, "nano": 1]
-    let match =
-      text.prefixMatch(of: /\(for:(?:Duration)?\.([a-z]*)seconds\(([\d_.]+)\)[,)]/)
-      ?? text.prefixMatch(of: /\((nano)seconds:([\d_]+)\)/)
-    guard let match, let unit = nanoseconds[match.1],
-      let count = Double(match.2.filter { $0 != "_" })
-    else { return nil }
-    return .nanoseconds(Int64(min(count * unit, 1e18)))
   }
 
   /// The call as it appears in source, such as "Task.sleep", ".random", or "exit".
@@ -83,9 +54,6 @@ package struct ForbiddenAPI: Sendable {
     else { return false }
     return (open..<close).contains { tokens[$0].text == label && tokens[$0 + 1].text == ":" }
   }
-
-  static let allowedSleep: String =
-    "a sleep of at most \(ResultFormatter.describe(Simulation.maxPollingSleep)), to poll"
 
   static let timeRule = Rule(
     "injected.clock", "Sleep and measure time only with the injected clock.",
@@ -132,6 +100,17 @@ package struct ForbiddenAPI: Sendable {
     return statement.map { Rule(rule.id, $0, section: "chapter \(step.chapter)") } ?? rule
   }
 
+  /// Returns what the step's code should write instead of sleeping on the system clock.
+  static func replacementForSleep(in step: StepID) -> String {
+    switch step {
+    case "1.5": "await Task.yield()"
+    case "1.6", "2.4": "a continuation"
+    case "7.4", "7.5", "7.6": "try await network.backOff()"
+    case _ where step.chapter == 1: "try await clock.sleep(for:)"
+    default: "a continuation, or await Task.yield()"
+    }
+  }
+
   static let isolationRule = Rule(
     "isolation.unchecked",
     "Don't bypass the compiler's concurrency checks. They protect your code from data races.",
@@ -171,15 +150,11 @@ package struct ForbiddenAPI: Sendable {
 
 extension ForbiddenAPI.Call {
   func violation(in step: StepID) -> RuleViolation {
-    let rule: Rule = ForbiddenAPI.rule(rule, step: step)
-    guard isTaskSleep else {
-      return rule.violation(
-        "Line \(line) uses \(spelling), which isn't allowed in this workbook.",
-        expected: "no use of \(spelling)", actual: "\(spelling) on line \(line)")
-    }
-    return rule.violation(
-      "Line \(line) uses \(spelling) to wait on the system clock.",
-      expected: ForbiddenAPI.allowedSleep, actual: "a longer sleep on line \(line)")
+    let isSleep: Bool = rule == ForbiddenAPI.timeRule && spelling.hasSuffix("sleep")
+    return ForbiddenAPI.rule(rule, step: step).violation(
+      "Line \(line) uses \(spelling), which isn't allowed in this workbook.",
+      expected: isSleep ? ForbiddenAPI.replacementForSleep(in: step) : "no use of \(spelling)",
+      actual: "\(spelling) on line \(line)")
   }
 }
 

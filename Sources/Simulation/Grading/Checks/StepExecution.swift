@@ -112,13 +112,16 @@ extension RuleViolation {
   }
 
   fileprivate static func leak(_ leak: SimulationLeak, in check: Check) -> RuleViolation {
-    let isSleep = leak == .realSleep
-    let rule = isSleep ? ForbiddenAPI.timeRule : ForbiddenAPI.threadsRule
-    return (StepID(prefixOf: check.rule.id).map { ForbiddenAPI.rule(rule, step: $0) } ?? rule)
-      .violation(
-        "\(check.call): \(leak.description)",
-        expected: isSleep ? ForbiddenAPI.allowedSleep : "all work runs in the simulator",
-        actual: isSleep ? "a longer sleep on the real clock" : "work on another thread")
+    let isSleep: Bool = leak == .realSleep
+    var rule: Rule = isSleep ? ForbiddenAPI.timeRule : ForbiddenAPI.threadsRule
+    var expected: String = "all work runs in the simulator"
+    if let step = check.rule.step {
+      rule = ForbiddenAPI.rule(rule, step: step)
+      if isSleep { expected = ForbiddenAPI.replacementForSleep(in: step) }
+    }
+    return rule.violation(
+      "\(check.call): \(leak.description)", expected: expected,
+      actual: isSleep ? "a sleep on the real clock" : "work on another thread")
   }
 }
 

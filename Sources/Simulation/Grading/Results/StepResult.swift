@@ -49,6 +49,8 @@ public struct StepResult: Hashable, Sendable {
   package var unreachedSituations: [String] = []
   /// The number of additional clusters that the learner asked for.
   package var extraRuns: Int = 0
+  /// The required steps that are left to write, if a learner's step has passed by itself.
+  package var stepsToWrite: [Step]?
 
   package init(
     step: Step, status: Status, violation: RuleViolation? = nil, position: SourcePosition? = nil,

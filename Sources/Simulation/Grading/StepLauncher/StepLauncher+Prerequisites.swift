@@ -19,6 +19,20 @@ extension StepLauncher {
     return nil
   }
 
+  /// Returns the required steps that a learner has yet to write, given that one has just passed.
+  ///
+  /// Only a step that seems to have been skipped is run to make sure, since that takes time.
+  package func stepsToWrite(of chapter: Chapter, afterPassing passed: Step) async throws -> [Step] {
+    let locator: StepLocator = locator(for: chapter, target: .learner)
+    var steps: [Step] = []
+    for step in chapter.requiredSteps where step != passed && locator.state(of: step) != .written {
+      let isSkipped: Bool = step.id < passed.id && steps.isEmpty
+      if isSkipped, try await isFinished(step, of: chapter, target: .learner) { continue }
+      steps.append(step)
+    }
+    return steps
+  }
+
   /// Returns a step's result, which is `todo` if the state of another step explains its failure.
   func result(
     of process: FinishedProcess, for step: Step, of chapter: Chapter, target: GradingTarget

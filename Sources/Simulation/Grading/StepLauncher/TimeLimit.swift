@@ -29,8 +29,6 @@ extension SimulationLimits {
   /// The limits for a grading process. Trapping is safe, because each process grades one step.
   package static var grading: SimulationLimits {
     var limits: SimulationLimits = .replayable
-    // Only one run of a check pays for finding out that the code polls, so it can make sure.
-    limits.maxYieldingSteps = .max
     limits.sharesPollingRecord = true
     return limits
   }

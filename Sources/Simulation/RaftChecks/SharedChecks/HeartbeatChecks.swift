@@ -99,7 +99,7 @@ package struct HeartbeatChecks<State: ServerContract> {
           for sent in harness.sentAppendEntries {
             try check.expect(
               "\(id) is the leader in term 4, but sent \(sent.peer) an incorrect heartbeat.",
-              [Fact("sent", describe(sent.message))],
+              [Fact("sent", describe(sent.message))], at: sent.time,
               equal: ComparedValue("term", expected: 4, actual: sent.message.term),
               ComparedValue("leaderID", expected: id, actual: sent.message.leaderID))
           }

@@ -72,9 +72,10 @@ extension SimulatedHost {
 
   func submit(_ command: Command, requestID: Int) -> Bool {
     guard let commands else { return false }
-    incarnation.spawn { [self] in
+    let task: Task<Void, Never> = incarnation.spawn { [self] in
       await server.submit(command, requestID: requestID, host: self, commands)
     }
+    incarnation.clients[requestID]?.task = task
     return true
   }
 
@@ -124,6 +125,11 @@ extension Incarnation {
       return machine.deferUntilResumed { [self] in respond(result, requestID: number) }
     }
     clients[number] = nil
+    // A cancellation handler runs the server's code, which a paused server can't do.
+    if result == .timedOut, cluster.options.cancelsAbandonedSubmissions, !machine.isPaused {
+      client.task?.cancel()
+      observeSoon()
+    }
     respond(result, to: client, requestID: number)
   }
 

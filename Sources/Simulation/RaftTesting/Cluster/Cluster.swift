@@ -60,6 +60,7 @@ public final class Cluster: @unchecked Sendable {
     invariants = InvariantChecker(servers: members.count, initialMembers: initialMembers)
     recorder = options.isTraced ? ClusterRecorder() : nil
     simulation.onPrint = recorder?.addOutput
+    simulation.countAppliedEntriesAsProgress()
     let disks = options.disks.prefix(members.count)
     let empty = Array(repeating: PersistentState(), count: members.count - disks.count)
     machines = zip(zip(servers, members), disks + empty).map {

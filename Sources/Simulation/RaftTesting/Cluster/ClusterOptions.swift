@@ -35,6 +35,8 @@ public struct ClusterOptions: Hashable, Sendable {
   public var consumerDelay = Duration.zero
   /// The maximum number of messages and timeouts per server in one virtual second.
   public var floodLimit = 2_000
+  /// Whether a client that times out cancels the task that's running the server's `submit`.
+  package var cancelsAbandonedSubmissions: Bool = false
 
   public init() {}
 

@@ -32,6 +32,8 @@ package final class Incarnation: @unchecked Sendable {
   struct WaitingClient {
     let command: Command
     let continuation: UnsafeContinuation<SubmitResult, Never>
+    /// The task that's running the server's `submit`.
+    var task: Task<Void, Never>?
   }
 
   private struct PendingReply {

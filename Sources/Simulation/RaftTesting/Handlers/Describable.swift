@@ -146,6 +146,14 @@ extension [LogEntry] {
   /// The terms and commands, as in `[1:a 2:b]`.
   package var fullDescription: String { describe(maxCount: 6, \.termAndCommand) }
 
+  /// Like `fullDescription`, but shows a key-value operation as a call, and not as it's encoded.
+  package var operationsDescription: String {
+    describe(maxCount: 6) { entry in
+      KeyValue.Operation(entry.command).map { "\(entry.term):\($0.shortDescription)" }
+        ?? entry.termAndCommand
+    }
+  }
+
   private func describe(maxCount: Int, _ entry: (LogEntry) -> String) -> String {
     let isShort = count <= maxCount
     let parts = isShort ? map(entry) : prefix(3).map(entry) + ["…"] + suffix(1).map(entry)

@@ -157,6 +157,7 @@ func runInOrder<Value: Sendable>(_ body: @escaping @Sendable () async throws -> 
 {
   let simulation = Simulation(
     schedule: .inOrder, limits: .grading(maxSteps: .max))
+  simulation.countAppliedEntriesAsProgress()
   let value = try simulation.run { _ in try await body() }
   if let leak = simulation.leaks.first { throw leak }
   return value

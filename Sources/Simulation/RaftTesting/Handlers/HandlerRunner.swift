@@ -195,7 +195,7 @@ extension ExecutionPrefix {
 }
 
 /// A network that never replies. It records the recipients of AppendEntries requests.
-private final class SilentNetwork: Network {
+final class SilentNetwork: Network {
   private let recipients = Mutex<Set<ServerID>>([])
 
   func takeRecipients() -> Set<ServerID> {
@@ -206,7 +206,10 @@ private final class SilentNetwork: Network {
   }
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
+    try Task.checkCancellation()
     if request is AppendEntries { recipients.withLock { _ = $0.insert(peer) } }
-    return await withUnsafeContinuation { (_: UnsafeContinuation<R.Reply, Never>) in }
+    // Only cancellation ends this stream.
+    for await _ in AsyncStream<Void>.makeStream().stream {}
+    throw CancellationError()
   }
 }

@@ -80,4 +80,9 @@ extension Command {
     let size = text.utf8.count
     return size > 40 ? "a command of \(size) bytes" : String(reflecting: text)
   }
+
+  /// The key-value operation that the command encodes, or `quoted` if it isn't one.
+  package var operationDescription: String {
+    KeyValue.Operation(self)?.shortDescription ?? quoted
+  }
 }

@@ -121,6 +121,7 @@ package final class ScriptedPeers: Network {
   package func replaceScript(with script: @escaping Script) { self.script.value = script }
 
   package func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
+    try Task.checkCancellation()
     guard let request = request as? any RaftRequest else { throw RPCTimeout(peer) }
     let message = AnyMessage(request)
     let index = rpcLog.withLock {

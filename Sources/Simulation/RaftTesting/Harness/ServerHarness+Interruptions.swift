@@ -18,7 +18,7 @@ extension ServerHarness {
     switch interruption {
     case .atWakeup:
       await simulation.waitUntilIdle()
-      await wait(until: min(simulation.nextActivityTime, simulation.now + .milliseconds(20)))
+      await wait(until: min(simulation.nextActivityTime(), simulation.now + .milliseconds(20)))
     case .atHeartbeat: fireHeartbeatTimer()
     case .behindReplies:
       return await deliver(requests) { deliverPendingReplies(to: $0) }

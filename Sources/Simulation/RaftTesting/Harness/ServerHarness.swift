@@ -72,6 +72,7 @@ package struct ServerHarness<State: ServerContract>: Sendable {
     logFragments = SharedVariable([saved.log])
     peers = RaftTesting.peers(of: id, clusterSize: servers)
     simulation.clearAttachments()
+    simulation.countAppliedEntriesAsProgress()
     network = ScriptedPeers(
       sender: id, simulation, hasLog: State.self is any ReplicationContract.Type, script)
     RunLog.narrate("\(id)", "starts")
@@ -184,16 +185,19 @@ package struct ServerHarness<State: ServerContract>: Sendable {
   /// - Parameter pollInterval: How often to check whether a handler has touched the timer.
   package func run(until time: Duration, pollInterval: Duration = .milliseconds(1)) async {
     while simulation.now < time {
-      await simulation.waitForPollers()
+      var nextActivity: Duration = await simulation.nextActivityTime()
       switch timers.heartbeat.takeEffect() {
       case .restarted: heartbeatDue.value = simulation.now + .milliseconds(50)
       case .fired: heartbeatDue.value = simulation.now
       case .stopped: heartbeatDue.value = nil
       case nil: break
       }
-      if let due = heartbeatDue.value, due <= simulation.now { fireHeartbeatTimer() }
+      if let due = heartbeatDue.value, due <= simulation.now {
+        fireHeartbeatTimer()
+        nextActivity = simulation.now
+      }
       // Only a running task can touch the timer, so don't poll again until a task runs.
-      let idle = min(simulation.nextActivityTime, heartbeatDue.value ?? time, time) - simulation.now
+      let idle = min(nextActivity, heartbeatDue.value ?? time, time) - simulation.now
       let polls = max(
         1, (idle.nanoseconds + pollInterval.nanoseconds - 1) / pollInterval.nanoseconds)
       await wait(until: min(time, simulation.now + pollInterval * polls))

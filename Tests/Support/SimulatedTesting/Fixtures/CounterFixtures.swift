@@ -13,7 +13,7 @@ extension CounterContract {
   }
 }
 
-private struct CountNetwork: Network {
+struct CountNetwork: Network {
   let counts: [ServerID: Int]
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {

@@ -9,7 +9,7 @@ extension TasksContract {
   public static func make(readSeconds: [String: Int] = [:]) throws -> Self {
     let simulation = try SimulatedRun.require().simulation
     let files = TestFiles(readSeconds: readSeconds, simulation: simulation)
-    return Self(clock: simulation.injectedClock, files: files, disk: files, threads: files)
+    return Self(clock: simulation.clock, files: files, disk: files, threads: files)
   }
 }
 
@@ -49,8 +49,6 @@ private struct TestFiles: AsyncFileSystem, BlockingDisk, BlockingExecutor {
   }
 
   private func readTime(of name: String) throws -> Duration {
-    // No step that reads files needs to keep time.
-    simulation.treatShortSleepsAsYields()
     guard let seconds = readSeconds[name] else { throw NoSuchFile(name: name) }
     return .seconds(seconds)
   }
