@@ -60,7 +60,7 @@ extension ElectionsChecks {
             throw check.violation(
               "\(id) started an election in term 4, but sent \(wrongRPC.peer) the wrong request.",
               expected: expected.description(hasLog: false),
-              actual: wrongRPC.message.description(hasLog: false))
+              actual: wrongRPC.message.description(hasLog: false), at: wrongRPC.time)
           }
         }
       }

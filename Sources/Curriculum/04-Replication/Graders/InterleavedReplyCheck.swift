@@ -44,7 +44,7 @@ extension ReplicationChecks {
       throw check.violation(
         "S1 sent \(sent.peer) a request that doesn't match its log as the leader of term 1.",
         [Fact("S1's log", log.fullDescription)], expected: "term 1 and a slice of S1's log",
-        actual: sent.message.fullDescription)
+        actual: sent.message.fullDescription, at: sent.time)
     }
     if isDeposed {
       return try check.expect(

@@ -37,8 +37,8 @@ final class HeldNetwork: Network, @unchecked Sendable {
   init(_ simulation: Simulation) { self.simulation = simulation }
 
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply {
-    guard let request = request as? any RaftRequest else { throw RPCTimeout(peer) }
     try Task.checkCancellation()
+    guard let request = request as? any RaftRequest else { throw RPCTimeout(peer) }
     let rpc = RPC(AnyMessage(request), to: peer, number: sentCount, time: simulation.now)
     sent.append(rpc)
     inFlight.append(rpc)

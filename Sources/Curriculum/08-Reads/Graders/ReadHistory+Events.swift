@@ -41,14 +41,16 @@ extension ReadHistory {
     let final = rng
     for event in history.events {
       rng = event
-      if stage == .overtaking || stage == .queueing {
-        try await stage == .overtaking ? overtakeCall() : disturbQueue()
-        continue
+      switch stage {
+      case .sharing: try await commitBetweenCalls()
+      case .overtaking: try await overtakeCall()
+      case .queueing: try await disturbQueue()
+      default:
+        if try await perform(rng.pick(from: events)) { try await settle() }
+        guard rng.oneIn(callOdds) else { continue }
+        try await startCall()
+        try await settle()
       }
-      if try await perform(rng.pick(from: events)) { try await settle() }
-      guard rng.oneIn(callOdds) else { continue }
-      try await startCall()
-      try await settle()
     }
     rng = final
     // One more call shows what state the history has left S1 in.

@@ -31,6 +31,36 @@ extension ReadHistory {
     for _ in 1...2 where try await perform(.quorumRound) { try await settle() }
   }
 
+  /// Starts calls with a commit before each but the first, and only then lets S1 confirm them.
+  ///
+  /// They can share a round, but each needs an index of its own.
+  func commitBetweenCalls() async throws {
+    // Each write gets its own round, which begins too early to confirm any of the calls.
+    var rounds: [Int] = []
+    for _ in 1...rng.pick(1, 1, 2) {
+      if isLeader {
+        write()
+        try await runTasks()
+        try await sendRound()
+      }
+      rounds.append(round)
+    }
+    try await startCall()
+    for number in rounds {
+      if isLeader {
+        deliver(network.inFlight.filter { $0.round == number })
+        record("Every peer replies to round \(number).")
+      } else {
+        writeThroughRival()
+      }
+      try await runTasks()
+      try await startCall(rng.oneIn(2) ? calls.last?.kind : nil)
+    }
+    for _ in 1...2 where try await perform(isLeader ? .quorumRound : .replies) {
+      try await settle()
+    }
+  }
+
   /// Returns a call that S1 can serve in its current role, or one that it could as the leader.
   private func drawQueuedCall() -> ReadCall.Kind? {
     guard step >= 6, !isLeader else { return nil }

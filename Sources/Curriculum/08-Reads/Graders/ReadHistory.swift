@@ -109,6 +109,7 @@ final class ReadHistory<State: ReadsContract>: @unchecked Sendable {
   /// Starts S1, abandoning any earlier instance along with its calls and RPCs.
   func start(from saved: PersistentState) {
     let simulation = history.simulation
+    simulation.countAppliedEntriesAsProgress()
     timers = (RecordedTimer(), RecordedTimer())
     (calls, network.inFlight, isHeartbeatDue) = ([], [], false)
     report = ServerReport(persistent: saved)

@@ -25,6 +25,8 @@ enum ReadStage: Comparable {
   case longOutage
   /// Leaders change before they can get much done.
   case turnover
+  /// Calls wait for the same round or reply, and writes commit between them.
+  case sharing
   /// A call's replies are delayed until another call has begun, often in a new term or role.
   case overtaking
   /// Several calls are waiting, perhaps behind one another, while S1's term or role changes.
@@ -34,7 +36,7 @@ enum ReadStage: Comparable {
   /// The number of events in the longest history.
   var length: Int {
     switch self {
-    case .overtaking, .queueing: 4
+    case .sharing, .overtaking, .queueing: 4
     case .longTerm, .backlog, .longOutage: 6
     case .turnover: 12
     case .follower, .anything: 48
@@ -71,6 +73,13 @@ extension ReadHistory {
     let before = report
     try await history.simulation.clock.sleep(for: .nanoseconds(1))
     try await inspect(server)
+    // The model copies S1's entries, so nothing else would notice this.
+    try history.expect(
+      before.role != .leader || report.currentTerm > before.currentTerm
+        || report.log.lastIndex >= before.log.lastIndex, .appendOnly,
+      "S1 removed entries from its own log while it was the leader.",
+      expected: "last index at least \(before.log.lastIndex)",
+      actual: "last index \(report.log.lastIndex)")
     heartbeatEffect = timers.heartbeat.takeEffect()
     if let heartbeatEffect { isHeartbeatDue = heartbeatEffect == .fired }
     let timerEffect = timers.election.takeEffect()
@@ -233,4 +242,10 @@ extension ReadHistory {
       "S1 didn't step down, although it couldn't reach a quorum.", expected: "follower",
       actual: "leader")
   }
+}
+
+extension RandomHistory.Property {
+  fileprivate static let appendOnly: Self = Self(
+    "A leader never removes or changes entries in its own log. It only appends.",
+    section: "§5.3, Leader Append-Only")
 }

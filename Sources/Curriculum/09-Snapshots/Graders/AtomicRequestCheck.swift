@@ -31,7 +31,7 @@ extension SnapshotsChecks {
             "S1 chose to send S2 entries, but compacted them before it built the request.",
             [Fact("history", "S2 needs entry \(needed), and S1 compacts it as a round starts")],
             expected: "entries from S1's log, or InstallSnapshot",
-            actual: sent.message.fullDescription)
+            actual: sent.message.fullDescription, at: sent.time)
         }
       }
     }

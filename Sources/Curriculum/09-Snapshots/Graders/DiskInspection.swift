@@ -11,32 +11,51 @@ extension SnapshotsContract {
   /// Solutions choose their own file names, so this tries every file that decodes as a log, both on
   /// its own and with every file that decodes as a snapshot.
   func recoverableStates(from contents: DiskContents) -> [PersistentState] {
-    recoveries(from: contents).compactMap { try? $0.get() }
+    let (snapshots, logs) = decodeFiles(of: contents)
+    return ([nil] + snapshots).flatMap { snapshot in
+      logs.compactMap { try? replay($0, on: snapshot).get() }
+    }
   }
 
   /// Describes what a server would recover instead of `expected`, or the error that it would get.
   func describeRecovery(from contents: DiskContents, comparedWith expected: PersistentState)
     -> String
   {
-    let attempts: [Result<PersistentState, any Error>] = recoveries(from: contents)
-    // The last attempts use the snapshot, as a server would.
-    switch attempts.last {
-    case .success(let state): return state.summary(comparedWith: expected)
-    case .failure(let error): return "the files can't be replayed: \(error)"
-    case nil: return "no file that decodes as a log"
+    switch likeliestRecovery(from: contents) {
+    case .success(let state): state.summary(comparedWith: expected)
+    case .failure(let error): "the files can't be replayed: \(error)"
+    case nil: "no file that decodes as a log"
     }
   }
 
-  private func recoveries(from contents: DiskContents) -> [Result<PersistentState, any Error>] {
+  /// Replays the most recent log on the most recent snapshot, or returns nil if there's no log.
+  ///
+  /// A temporary file may decode too, but it's usually empty or incomplete.
+  func likeliestRecovery(from contents: DiskContents) -> Result<PersistentState, any Error>? {
+    func recency(of changes: [WALChange]) -> (term: Term, count: Int) {
+      var latest: Term = 0
+      for case .promise(let term, _) in changes { latest = term }
+      return (latest, changes.count)
+    }
+    let (snapshots, logs) = decodeFiles(of: contents)
+    guard let log = logs.max(by: { recency(of: $0) < recency(of: $1) }) else { return nil }
+    return replay(log, on: snapshots.max { $0.lastIncludedIndex < $1.lastIncludedIndex })
+  }
+
+  private func decodeFiles(of contents: DiskContents) -> (
+    snapshots: [Snapshot], logs: [[WALChange]]
+  ) {
     let files = contents.files.map(\.bytes)
     let snapshots = RunLog.withSideRun { files.compactMap { try? decodeSnapshot($0) } }
     let logs = RunLog.withSideRun { files.compactMap { try? decodeRecords($0).changes } }
-    return ([nil] + snapshots).flatMap { snapshot in
-      logs.map { changes in
-        Result {
-          try changes.reduce(into: RecoveredState(snapshot: snapshot)) { try $0.apply($1) }.state
-        }
-      }
+    return (snapshots, logs)
+  }
+
+  private func replay(_ changes: [WALChange], on snapshot: Snapshot?)
+    -> Result<PersistentState, any Error>
+  {
+    Result {
+      try changes.reduce(into: RecoveredState(snapshot: snapshot)) { try $0.apply($1) }.state
     }
   }
 

@@ -90,6 +90,7 @@ extension MembershipHistory {
     }
     await harness.wait(for: .milliseconds(2))
     if !isTimeout { try checkRequests(after: count) }
+    if isTimeout { try await history.expectSameVote(in: harness.server.report, as: before) }
     let asked: [ServerID] = peers
     var (expected, interruption) = (before, nil as RandomHistory.Property?)
     if poll.winTime != 0, await server.report.currentTerm == before.currentTerm {

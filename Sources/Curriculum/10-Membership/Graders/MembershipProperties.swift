@@ -202,6 +202,12 @@ extension RandomHistory.Property {
   static let keepsVote: Self = Self(
     "A leader keeps its term and vote when its election timer fires, even if it steps down.",
     section: "dissertation, §6.2", ids: ["10.8.steps-down"], in: "electionTimeoutElapsed")
+  static let timeoutKeepsVote: Self = Self(
+    "A server keeps its vote until its term changes, even if its election times out.",
+    section: "§5.2", ids: ["10.8.keeps-vote"], in: "electionTimeoutElapsed")
+  static let healthyChange: Self = Self(
+    "A change on a healthy network doesn't cost the leader its term.", section: "§6",
+    ids: ["10.10.keeps-leading"], in: "electionTimeoutElapsed", "append")
   static let timerRuns: Self = Self(
     "Whatever a server decides at an election timeout, its timer must fire again.",
     section: "dissertation, §6.2 and §9.6", ids: ["10.8.timer-running"],
@@ -222,6 +228,7 @@ extension RandomHistory.Property {
     "A follower stores and commits what its leader sends.", section: "§5.3", in: "appendEntries")
 
   static let withRuleIDs: [Self] = [
+    .timeoutKeepsVote,
     .initialConfiguration, .latest, .ownIndex, .overwritten, .compacted, .installed, .majority,
     .strangers,
     .votes, .commits, .removedLeader, .ownDisk, .ownTerm, .single, .tooMany, .emptyChange,

@@ -17,6 +17,7 @@ extension TimeoutHistory {
     for call in calls where call.result == true { try checkSuccess(of: call, sent: sent) }
     calls.removeAll { $0.result != nil }
     guard case .timeout = trigger else { return }
+    try history.expectSameVote(in: report, as: before)
     for index in checkedRequestCount..<sent.count {
       let rpc: SentRPC<AnyMessage> = sent[index]
       if rpc.message.base is PreVote { try checkTiming(of: rpc, earlier: sent[..<index]) }
@@ -135,6 +136,19 @@ extension TimeoutHistory {
         expected: "leader", actual: report.role.rawValue)
     }
     if report.role == .leader, before.role != .leader || !isSameTerm { leadershipStart = now }
+  }
+}
+
+extension RandomHistory {
+  /// Checks that a server that wasn't the leader still has any vote that it cast in this term.
+  func expectSameVote(in report: ServerReport, as before: ServerReport) throws {
+    guard before.role != .leader, before.votedFor != nil, report.currentTerm == before.currentTerm
+    else { return }
+    try expect(
+      .timeoutKeepsVote,
+      "S1 was a \(before.role.rawValue) in term \(before.currentTerm), and changed its vote without "
+        + "leaving that term.",
+      equal: ComparedValue("votedFor", expected: before.votedFor, server: report.votedFor))
   }
 }
 

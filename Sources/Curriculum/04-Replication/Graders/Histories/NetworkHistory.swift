@@ -83,6 +83,8 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
   var otherLeader: ServerID?
   /// The highest index that another leader has committed.
   var otherCommitIndex: LogIndex = 0
+  /// S1's log before and after it first removed or changed an entry as the leader.
+  private(set) var changedLog: (before: Log, after: Log)?
   var checkedCommitIndex: LogIndex = 0
   var checkedRequestCount: Int = 0
   var consumer: CommitConsumerModel = CommitConsumerModel()
@@ -196,7 +198,12 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
       try await submit(count: rng.pick(1, 2), isRacing: true, using: &rng)
     case .cancel where stage == .applying: stopConsumer()
     case .cancel where hasRaces && !isBusy:
-      try await submit(count: 1, using: &rng)
+      try await submit(count: rng.pick(1, 1, 2), using: &rng)
+      // By then, the peers may have stored the entry.
+      if rng.oneIn(2) {
+        await wait(milliseconds: rng.pick(1, 5, 20, 60))
+        try await check()
+      }
       cancelClient(using: &rng)
     case .interruption where !isBusy: try await interruptReplication(using: &rng)
     case .idleCommands where !isBusy:
@@ -246,7 +253,7 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     let vote = RequestVote(
       term: term, candidateID: leader, lastLogIndex: keptIndex, lastLogTerm: leaderLog.lastTerm)
     leaderLog.append(
-      LogEntry(term: term, command: KeyValue.Operation.put(key: "a", value: "term \(term)").command)
+      LogEntry(term: term, command: KeyValue.Operation.put(key: "a", value: "t\(term)").command)
     )
     history.record("\(leader) wins term \(term), and appends an entry at index \(keptIndex.next)")
     for peer in harness.peers { _ = followers.reply(AnyMessage(vote), peer) }
@@ -372,11 +379,24 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     await harness.wait(for: .nanoseconds(1))
     // A reply may be due at this very instant.
     await Simulation.settle()
-    let wasLeader = isLeader
+    let (wasLeader, oldTerm, oldLog) = (isLeader, report.currentTerm, log)
     report = await harness.server.report
     if wasLeader, !isLeader {
       history.record("S1 has stepped down, and is in term \(report.currentTerm)")
     }
     log = harness.uncompacted(report.log)
+    // The model copies S1's log, so nothing else would notice this.
+    if wasLeader, report.currentTerm == oldTerm, changedLog == nil, !log.extends(oldLog) {
+      changedLog = (oldLog, log)
+    }
+  }
+}
+
+extension Log {
+  /// Returns whether this log has all of an earlier one's entries, apart from any that it compacted.
+  fileprivate func extends(_ earlier: Log) -> Bool {
+    let first: LogIndex = max(baseIndex, earlier.baseIndex).next
+    return lastIndex >= earlier.lastIndex
+      && suffix(from: first).starts(with: earlier.suffix(from: first))
   }
 }
