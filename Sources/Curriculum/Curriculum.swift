@@ -8,6 +8,9 @@ package enum Curriculum {
     .snapshots, .membership,
   ]
 
+  /// The chapters whose graders have a model checker, for `search`.
+  package static let searchableChapters: [Chapter] = [.elections, .replication]
+
   package static func chapter(_ number: Int) -> Chapter? { chapters.first { $0.number == number } }
 
   package static func step(_ number: String) -> (chapter: Chapter, step: Step)? {

@@ -1,3 +1,4 @@
+internal import Curriculum
 package import Foundation
 package import Grading
 
@@ -103,6 +104,26 @@ package struct GradingSession: Sendable {
   /// Grades one step, or only the checks of one of its rules, and explains a failure.
   package func grade(_ step: Step, rule: String? = nil) async throws -> StepResult {
     try await gradeAndExplain(step, rule: rule).explained
+  }
+
+  /// Grades one step. If it passes, also grades the earlier steps that were waiting for its code.
+  ///
+  /// - Returns: The step's result, after that of the first such step that now fails, if any.
+  package func gradeWithWaitingSteps(_ step: Step) async throws -> [StepResult] {
+    var result: StepResult = try await grade(step)
+    guard target == .learner, result.status == .passed else { return [result] }
+    let verdicts: [StepResult] = try await showingProgress(after: [result]) { progress in
+      try await launcher.grade(chapter, steps: chapter.steps(waitingFor: step), target: target) {
+        progress.add($0)
+      }
+    }
+    guard let failure = verdicts.first(where: \.isFailure) else {
+      result.stepsToWrite = try await launcher.stepsToWrite(of: chapter, afterPassing: step)
+      return [result]
+    }
+    guard explains else { return [failure, result] }
+    await investigation.otherSteps.add(verdicts + [result])
+    return try await lookingForBug { [await explainer.explain(failure), result] }
   }
 
   private func gradeAndExplain(_ step: Step, rule: String?) async throws

@@ -17,6 +17,7 @@ actor ChapterGrading {
   /// The batch in which each step was queued.
   private var batches: [Step: Task<Tasks, Never>] = [:]
   private var explained: Tasks = [:]
+  private var gradedAlone: [Step: Task<[StepResult], any Error>] = [:]
 
   init(_ chapter: Chapter, target: GradingTarget, context: CommandContext) throws {
     // `swift test` has just linked the latest code into the runner.
@@ -63,10 +64,10 @@ actor ChapterGrading {
     return results
   }
 
-  /// Returns a step's result, as `check` would report it for that step alone.
-  func result(ofOnly step: Step) async throws -> StepResult {
-    let task = explained[step] ?? Task { try await session.grade(step) }
-    explained[step] = task
+  /// Returns what `check` would report for a step alone, which may include an earlier one's failure.
+  func results(ofOnly step: Step) async throws -> [StepResult] {
+    let task = gradedAlone[step] ?? Task { try await session.gradeWithWaitingSteps(step) }
+    gradedAlone[step] = task
     return try await task.value
   }
 }

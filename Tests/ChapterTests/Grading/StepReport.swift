@@ -80,7 +80,9 @@ struct StepReport {
     {
       return Suggestion("check \(step.number)", "grade step \(step.number)")
     }
-    let number: Int? = word.firstMatch(of: /\d+/).flatMap { Int($0.output) }
+    // Any other number may be part of a test's name, such as `Figure8`.
+    let numbering: Regex<(Substring, Substring)> = /(?i)(?:^|ch|chapter|experiments?)\W*(\d+)/
+    let number: Int? = word.firstMatch(of: numbering).flatMap { Int($0.1) }
     let chapter: Chapter? =
       Curriculum.chapters.first { word.lowercased().contains($0.title.lowercased()) }
       ?? number.flatMap(Curriculum.chapter)

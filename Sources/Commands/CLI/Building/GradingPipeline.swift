@@ -27,7 +27,7 @@ package struct GradingPipeline: Sendable {
     switch try await session(for: chapter, target: target) {
     case .failure(let problem): return .problem(problem)
     case .success(let session):
-      if let step { return .graded([try await session.grade(step)]) }
+      if let step { return .graded(try await session.gradeWithWaitingSteps(step)) }
       let results: [StepResult] = try await session.gradeChapter()
       // Without the explanations, a hint could be for the wrong step.
       if target == .learner, options.explainsFailures {

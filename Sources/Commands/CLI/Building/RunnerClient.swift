@@ -89,14 +89,15 @@ package struct RunnerClient: Sendable {
 
   /// Returns the runner's output, with an explanation if it didn't finish.
   ///
-  /// The runner prints its own explanation for exit codes 1 (a failure) and 74 (a write error).
+  /// The runner prints its own explanation for exit codes 1 (a failure), 69 (an unsupported
+  /// command) and 74 (a write error).
   private func format(
     _ output: ChildProcess.Output, of request: RunnerRequest, target: GradingTarget,
     style: TextStyle
   ) -> [String] {
     let (lines, status) = output
     switch status {
-    case .exited(0), .exited(1), .exited(74): return lines
+    case .exited(0), .exited(1), .exited(69), .exited(74): return lines
     case .exited(3):
       // `todo` prints its source position on the last line before it exits.
       let position = (lines.last ?? "").shorteningPaths(relativeTo: context.root, style: style)

@@ -25,9 +25,8 @@ extension Subcommand {
     ]
   ) { arguments, context in
     let chapter = try arguments.chapter()
-    guard chapter.features.contains(.learnerImplementsServer) else {
-      let choices = Curriculum.chapters(with: .learnerImplementsServer).listDescription
-      throw UsageError("Only \(choices) have clusters to search.")
+    guard Curriculum.searchableChapters.contains(where: { $0.number == chapter.number }) else {
+      throw UsageError("Only \(Curriculum.searchableChapters.listDescription) can be searched.")
     }
     let seconds = try arguments.integer("--seconds", in: 1...50) ?? 20
     let depth = try arguments.integer("--depth", in: 1...50)

@@ -69,7 +69,17 @@ extension ChapterScoreboard {
   var stepDoneAdvice: [String] {
     let wholeChapter = Suggestion(grade("\(chapter.number)"), "check the whole chapter")
     let laterSteps = chapter.steps.drop { $0 != stepResults.last?.step }.dropFirst()
-    guard let next = laterSteps.first(where: { !$0.isOptional }) else {
+    var upcoming: Step? = laterSteps.first { !$0.isOptional }
+    if let unwritten = stepResults.last?.stepsToWrite {
+      if let first = unwritten.first {
+        upcoming = first
+      } else if upcoming?.functions.isEmpty == false {
+        return style.advice(
+          "Passed. The later steps are written too, but this run didn't grade them.",
+          commands: [wholeChapter])
+      }
+    }
+    guard let next = upcoming else {
       let rest = laterSteps.first.map {
         " The rest of the chapter is optional, starting with \($0.heading)."
       }

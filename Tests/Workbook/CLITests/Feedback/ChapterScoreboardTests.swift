@@ -156,6 +156,44 @@ import Testing
       ])
   }
 
+  @Test func `after one step passes, the advice names the first that's left to write`() {
+    func advice(leaving numbers: [Int]) -> String? {
+      var result = StepResult(step: tasks.steps[2], status: .passed)
+      result.stepsToWrite = numbers.map { tasks.steps[$0 - 1] }
+      return ChapterScoreboard(
+        chapter: tasks, result: .graded([result]), style: .plain, isSingleStep: true
+      ).nextSteps.first
+    }
+    #expect(advice(leaving: [2, 4]) == "Passed. The next step is \(tasks.steps[1].heading).")
+    #expect(advice(leaving: [7]) == "Passed. The next step is \(tasks.steps[6].heading).")
+    #expect(
+      advice(leaving: [])
+        == "Passed. The later steps are written too, but this run didn't grade them.")
+  }
+
+  @Test func `a chapter isn't called done if an optional step finds a bug in a required one`()
+    throws
+  {
+    let chapter: Chapter = try #require(Curriculum.chapter(8))
+    func report(blaming diagnosis: StepResult.Diagnosis?) -> String {
+      let violation = RuleViolation(
+        Rule("8.9.rule", "The rule.", section: "§1"), "It happened.", expected: "a", actual: "b")
+      let results: [StepResult] = chapter.steps.map { step in
+        step.id == "8.9"
+          ? StepResult(step: step, status: .failed, violation: violation, diagnosis: diagnosis)
+          : StepResult(step: step, status: .passed)
+      }
+      return ChapterScoreboard(chapter: chapter, result: .graded(results), style: .plain)
+        .report(height: nil).joined(separator: " ").collapsingWhitespace
+    }
+    let blamed: String = report(blaming: .bugInStep(chapter.steps[5]))
+    #expect(blamed.contains("Next: fix 8.6"))
+    for words in ["is done", "reset 8.9"] {
+      #expect(!blamed.contains(words))
+      #expect(report(blaming: nil).contains(words))
+    }
+  }
+
   @Test(arguments: [(3, "carry 4"), (4, "finale"), (4, "carry 5")])
   func `a finished chapter suggests what comes next`(number: Int, command: String) throws {
     let chapter = try #require(Curriculum.chapter(number))

@@ -1,0 +1,47 @@
+import Curriculum
+import Foundation
+import TestSupport
+import Testing
+
+@testable import CLI
+@testable import CommandSupport
+@testable import Feedback
+@testable import Grading
+
+/// Tests checking one step whose code the checks of earlier steps were waiting for.
+@Suite(.concurrent) struct WaitingStepTests {
+  private func check(_ number: String, deleting lines: String? = nil) async throws
+    -> (exitCode: Int32, screen: String)
+  {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let context: CommandContext = try workbook.withProducts()
+    let chapter: Chapter = try #require(Curriculum.chapter(3))
+    var code: String = try TestWorkbook.solution(of: chapter)
+    if let lines {
+      try #require(code.contains(lines))
+      code = code.replacing(lines, with: String(lines.drop { $0 != "\n" }.dropFirst()))
+    }
+    try workbook.write(code, to: chapter.statePath)
+    let exitCode: Int32 = await workbook.run("check \(number)", in: context)
+    return (exitCode, workbook.output.text.collapsingWhitespace)
+  }
+
+  @Test func `an earlier step that now fails is shown, and fails the command`() async throws {
+    // Without this, a candidate doesn't step down when it hears from the winner.
+    let (exitCode, screen) = try await check(
+      "3.5", deleting: "    role = .follower\n    electionTimer.restart()\n")
+    #expect(exitCode == 1)
+    #expect(screen.contains("✗ 3.3") && screen.contains("✓ 3.5"))
+    #expect(screen.contains("Next: fix 3.3") && !screen.contains("Passed."))
+  }
+
+  @Test func `earlier steps that still pass aren't listed, and no written step is next`()
+    async throws
+  {
+    let (exitCode, screen) = try await check("3.4")
+    #expect(exitCode == 0)
+    #expect(!screen.contains("3.3") && !screen.contains("3.5"))
+    #expect(screen.contains("Passed. The later steps are written too"))
+  }
+}
