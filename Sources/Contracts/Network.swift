@@ -7,8 +7,8 @@ public protocol Network: Sendable {
   /// Send only to peers. The grader fails a server that sends to itself or to an unknown server.
   ///
   /// - Throws: `CancellationError` if the calling task is canceled, or `RPCTimeout` if no reply
-  ///   arrives before the host's timeout. The peer might still have received the request, but a task
-  ///   that's already canceled sends nothing.
+  ///   arrives before the host's timeout. The peer might still have received the request, but a
+  ///   task that's already canceled sends nothing.
   func send<R: Request>(_ request: R, to peer: ServerID) async throws -> R.Reply
 }
 

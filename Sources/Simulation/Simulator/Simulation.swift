@@ -234,7 +234,7 @@ extension Simulation {
     wakeSleepers()
   }
 
-  /// Returns the schedule's choice in `0..<count`. Every choice is made here, so it can be replayed.
+  /// Returns the schedule's choice in `0..<count`. All are made here, so they can be replayed.
   func decide(among count: Int) -> Int {
     guard count > 1 else { return 0 }
     // Clamp a recorded choice that's out of range for this run.

@@ -8,7 +8,7 @@ public struct SimulationLimits: Hashable, Sendable {
   /// A long run needs a high `maxSteps`, which a busy loop would take many seconds to reach.
   package var maxStepsPerInstant: Int?
 
-  /// Whether the run assumes that the code polls, if an earlier run of its check has found that out.
+  /// Whether the run assumes that the code polls, if an earlier run of its check found that out.
   ///
   /// That saves time in a check with many runs. Leave it off if a run can be replayed by itself.
   package var sharesPollingRecord: Bool = false

@@ -146,8 +146,8 @@ extension RandomHistory {
     else { return }
     try expect(
       .timeoutKeepsVote,
-      "S1 was a \(before.role.rawValue) in term \(before.currentTerm), and changed its vote without "
-        + "leaving that term.",
+      "S1 was a \(before.role.rawValue) in term \(before.currentTerm), and changed its vote "
+        + "without leaving that term.",
       equal: ComparedValue("votedFor", expected: before.votedFor, server: report.votedFor))
   }
 }

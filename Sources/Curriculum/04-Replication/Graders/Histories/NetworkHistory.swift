@@ -391,12 +391,3 @@ final class NetworkHistory<State: ReplicationContract>: @unchecked Sendable {
     }
   }
 }
-
-extension Log {
-  /// Returns whether this log has all of an earlier one's entries, apart from any that it compacted.
-  fileprivate func extends(_ earlier: Log) -> Bool {
-    let first: LogIndex = max(baseIndex, earlier.baseIndex).next
-    return lastIndex >= earlier.lastIndex
-      && suffix(from: first).starts(with: earlier.suffix(from: first))
-  }
-}
