@@ -56,11 +56,12 @@ import Testing
     #expect(try await run("get color", keepingData: true) == ["green"])
   }
 
-  @Test(arguments: [4, 10])
-  func `a folder of the last release opens whole, and gets an identity`(_ chapter: Int) async throws
+  @Test(arguments: [("1.2.1", 4), ("1.2.1", 10), ("2.0", 4), ("2.0", 5), ("2.0", 10)])
+  func `a released folder opens whole, and has an identity`(_ release: String, _ chapter: Int)
+    async throws
   {
     defer { try? manager.removeItem(at: helper.folder) }
-    let path: String = "Tests/Workbook/Stored/release-1.2.1/chapter-\(chapter)"
+    let path: String = "Tests/Workbook/Stored/release-\(release)/chapter-\(chapter)"
     try manager.copyItem(at: URL.repositoryRoot.appending(path: path), to: helper.folder)
     let plan: LocalCluster.Plan = try helper.plan(3, chapter: chapter)
     for _ in 1...2 {
