@@ -54,27 +54,31 @@ extension RaftNode {
   private func resolveHeldCommands(of client: RedisClient, leader: ServerID?) -> Bool {
     guard let held = client.settleHeldCommands() else { return false }
     let isOverdue: Bool = MonotonicClock.nanoseconds - held.since >= limits.leaderWaitTimeout
+    let refusal: Refusal
     switch leader {
     case nil:
       guard peers.hasLostQuorum || isOverdue else { return false }
-      client.refuseHeldCommands { _ in .noLeader }
+      refusal = peers.hasLostQuorum ? .noQuorum : .noLeader
     case let leader? where leader != settings.id:
-      client.refuseHeldCommands { redirect(slot: $0, to: leader) }
+      refusal = redirect(to: leader)
     case _ where held.hasTimedOut:
-      client.refuseHeldCommands { _ in .timedOut }
-    case _ where client.wasRefused:
-      // These would overtake a refused command. Answer once the pipeline has ended, so that the
-      // client's next attempt can run. If it never pauses, it has to use a new connection.
-      guard client.isQuiet || isOverdue else { return false }
-      if !client.isQuiet { client.closeWhenDrained() }
-      client.refuseHeldCommands { redirect(slot: $0, to: settings.id) }
-    case _ where isOverdue:
-      // This server claims to be the leader, but keeps refusing the commands.
-      client.refuseHeldCommands { _ in .noLeader }
+      refusal = .timedOut
     default:
-      client.retryHeldCommands()
-      return false
+      // The commands could run here now, but they would overtake a refused one.
+      if let first = client.firstRefusal {
+        return client.refuseRestOfPipeline(like: first, isOverdue: isOverdue)
+      }
+      guard isOverdue else {
+        client.retryHeldCommands()
+        return false
+      }
+      // This server claims to be the leader, but keeps refusing the commands.
+      refusal = .noLeader
     }
+    if let first = client.firstRefusal, !refusal.isSameKind(as: first) {
+      return client.refuseRestOfPipeline(like: first, isOverdue: isOverdue)
+    }
+    client.refuseHeldCommands(with: refusal)
     return true
   }
 
@@ -99,14 +103,10 @@ extension RaftNode {
     return candidates.isEmpty ? nil : candidates[second % candidates.count]
   }
 
-  private func redirect(slot: Int, to leader: ServerID) -> RedisValue {
+  private func redirect(to leader: ServerID) -> Refusal {
     guard let address = settings.clientAddress(of: leader) else {
-      return .error("CLUSTERDOWN \(leader) is the leader, but its client address is unknown.")
+      return .clusterDown(reason: "\(leader) is the leader, but its client address is unknown.")
     }
-    return .error("MOVED \(slot) \(address)")
+    return .moved(to: address)
   }
-}
-
-extension RedisValue {
-  fileprivate static let noLeader = error("CLUSTERDOWN There is no known leader. Try again soon.")
 }

@@ -7,6 +7,9 @@ internal import Platform
 /// Instead, the first command that can't run raises the connection's barrier, and it's **held**
 /// along with all those after it. They're then either retried in order, or refused. After a
 /// refusal, the barrier stays up until the client has been silent for `NodeLimits.pipelineGap`.
+///
+/// Clients also sort the refused commands: they resend the redirected ones first, and may send to
+/// several servers at once. So all of a pipeline's refusals are of the same kind as its first.
 extension RedisClient {
   /// What the server needs to know in order to decide about a client's held commands.
   struct HeldCommands {
@@ -26,7 +29,7 @@ extension RedisClient {
     entry.state = .held(Pipeline.Hold(slot: HashSlot.slot(forKey: key), retry: retry))
     entry.startTime = now
     // The rest of a refused pipeline has been waiting since it arrived.
-    entry.holdTime = entry.holdTime ?? (wasRefused ? lastActivity : now)
+    entry.holdTime = entry.holdTime ?? (firstRefusal == nil ? now : lastActivity)
     entry.mayWrite = false
     pipeline[sequence] = entry
     holdLaterCommands()
@@ -56,19 +59,37 @@ extension RedisClient {
     withoutStartingCommands { for retry in retries { retry() } }
   }
 
-  /// Refuses all the held commands with the error that `makeError` returns for each one's slot.
-  func refuseHeldCommands(with makeError: (_ slot: Int) -> RedisValue) {
+  /// Refuses all the held commands.
+  func refuseHeldCommands(with refusal: Refusal) {
     for sequence in heldSequences {
       guard let hold = pipeline.hold(at: sequence) else { continue }
-      refuse(sequence, with: makeError(hold.slot))
+      refuse(sequence, with: refusal, slot: hold.slot)
     }
   }
 
-  /// Responds with an error that invites the client to resend the command.
-  func refuse(_ sequence: Int, with error: RedisValue) {
-    wasRefused = true
+  /// Repeats a refusal that's out of date, and returns false if it's too early for that.
+  ///
+  /// The held commands wait until their pipeline has ended, so that the client's next attempt gets
+  /// a current answer. A client that never pauses has to use a new connection.
+  func refuseRestOfPipeline(like first: Refusal, isOverdue: Bool) -> Bool {
+    guard isQuiet || isOverdue else { return false }
+    if !isQuiet { closeWhenDrained() }
+    refuseHeldCommands(with: first.forRestOfPipeline)
+    return true
+  }
+
+  /// Refuses a running command, and holds those after it.
+  func refuse(_ sequence: Int, with refusal: Refusal) {
+    guard pipeline.isRunning(sequence) else { return }
+    refuse(sequence, with: refusal, slot: HashSlot.slot(forKey: pipeline[sequence].key))
+  }
+
+  private func refuse(_ sequence: Int, with refusal: Refusal, slot: Int) {
+    let first: Refusal = firstRefusal ?? refusal
+    firstRefusal = first
     holdLaterCommands()
-    respond(to: sequence, with: error)
+    let given: Refusal = refusal.isSameKind(as: first) ? refusal : first.forRestOfPipeline
+    respond(to: sequence, with: given.response(slot: slot))
   }
 
   /// Times out overdue commands. A read is held first, in case there's now a leader to redirect to.
@@ -77,7 +98,7 @@ extension RedisClient {
     let overdue: [Int] = pipeline.indices.filter { pipeline[$0].startTime < time }
     if overdue.contains(where: { pipeline.hold(at: $0) != nil }) {
       failOvertakenReads()
-      refuseHeldCommands { _ in .timedOut }
+      refuseHeldCommands(with: .timedOut)
     }
     for sequence in overdue where pipeline.isRunning(sequence) {
       if pipeline[sequence].mayWrite {
@@ -107,8 +128,6 @@ extension RedisClient {
 }
 
 extension RedisValue {
-  static let timedOut: RedisValue = error("CLUSTERDOWN The request timed out. Try again.")
-
   fileprivate static let overtaken: RedisValue = error(
     "UNKNOWN The command got no result, and a later write in its pipeline may have taken effect.")
 }

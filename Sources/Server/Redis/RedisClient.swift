@@ -20,8 +20,8 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   let limits: NodeLimits
   var pipeline: Pipeline = Pipeline()
   var barrier: CommandBarrier = CommandBarrier()
-  /// Whether a command has been refused, and the client may still be sending the same pipeline.
-  var wasRefused: Bool = false
+  /// The first refusal in the pipeline that the client may still be sending.
+  var firstRefusal: Refusal?
   /// When input last arrived, or when the server last resumed reading it.
   private(set) var lastActivity = MonotonicClock.nanoseconds
   private let connection: Connection
@@ -74,8 +74,8 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   }
 
   func read(_ bytes: UnsafeRawBufferPointer) {
-    if wasRefused, isQuiet, pipeline.isEmpty, reader.isBetweenCommands {
-      wasRefused = false
+    if firstRefusal != nil, isQuiet, pipeline.isEmpty, reader.isBetweenCommands {
+      firstRefusal = nil
       barrier = CommandBarrier()
     }
     lastActivity = MonotonicClock.nanoseconds

@@ -37,36 +37,36 @@ extension RaftNode {
   }
 
   fileprivate func changeConfiguration(to servers: [ServerID], _ call: RedisCommand.Call) {
-    guard hasCapacity(for: call) else { return }
     host.fetchReport { [self] report in
       guard call.client.pipeline.isRunning(call.sequence) else { return }
       guard reachableLeader(in: report) == settings.id, !call.client.barrier.isRaised else {
         return hold(call) { [self] in changeConfiguration(to: servers, call) }
       }
+      guard hasCapacity(for: call) else { return }
       let current: [ServerID] = self.servers(in: report)
       if Set(current) == Set(servers) {
         // The client may be retrying a change whose outcome it never learned. Committing a later
         // entry proves that the change is committed, and that this server is still the leader.
         submit("no-op", changingTo: servers, call, answering: .configurationIsInEffect)
-      } else if let error = quorumError(for: current) ?? quorumError(for: servers) {
-        call.respond(error)
+      } else if let refusal = quorumRefusal(for: current) ?? quorumRefusal(for: servers) {
+        call.client.refuse(call.sequence, with: refusal)
       } else {
         submit(Command(configuration: servers), changingTo: servers, call, answering: .ok)
       }
     }
   }
 
-  /// Returns an error if too few of these servers are responding to form a quorum.
+  /// Returns a refusal if too few of these servers are responding to form a quorum.
   ///
   /// Raft allows a change to such a configuration, but the cluster would stop until one came back.
-  private func quorumError(for servers: [ServerID]) -> RedisValue? {
+  private func quorumRefusal(for servers: [ServerID]) -> Refusal? {
     let missing: [ServerID] = servers.filter { $0 != settings.id && !peers.isResponding($0) }
     guard !Quorum(of: servers.count).isReached(by: servers.count - missing.count) else {
       return nil
     }
     let names: String = missing.sorted().map(\.description).joined(separator: ", ")
-    return .error(
-      "TRYAGAIN The cluster needs a quorum before and after the change, and too few servers are "
+    return .tryAgain(
+      reason: "The cluster needs a quorum before and after the change, and too few servers are "
         + "responding. Nothing was changed. Bring back \(names) first.")
   }
 
@@ -80,7 +80,8 @@ extension RaftNode {
       pendingCommandCount -= 1
       switch outcome {
       case .applied: call.respond(answer)
-      case .refused(let leader?) where leader == settings.id: call.respond(.changeIsPremature)
+      case .refused(let leader?) where leader == settings.id:
+        call.client.refuse(call.sequence, with: .changeIsPremature)
       case .refused: hold(call) { [self] in changeConfiguration(to: servers, call) }
       case .unknown: call.respond(.steppedDown)
       }
@@ -91,8 +92,10 @@ extension RaftNode {
 extension RedisValue {
   package static let configurationIsInEffect: RedisValue =
     simpleString("OK That configuration is already in effect.")
+}
 
-  fileprivate static let changeIsPremature: RedisValue = error(
-    "TRYAGAIN The change can't start yet. Change one server at a time, and let a new server catch "
+extension Refusal {
+  fileprivate static let changeIsPremature: Refusal = .tryAgain(
+    reason: "The change can't start yet. Change one server at a time, and let a new server catch "
       + "up first.")
 }

@@ -81,11 +81,11 @@ extension RaftNode {
     _ makeResponse: @escaping @Sendable (KeyValue.Response) -> RedisValue
   ) {
     let client: RedisClient = call.client
-    guard hasCapacity(for: call) else { return }
     // Without a quorum, a new entry won't commit any time soon and might be overwritten.
     guard !client.barrier.isRaised, !peers.hasLostQuorum else {
       return hold(call) { [self] in enqueue(command, isRead: isRead, call, makeResponse) }
     }
+    guard hasCapacity(for: call) else { return }
     if !isRead { client.pipeline.markAsWrite(call.sequence) }
     pendingCommandCount += 1
     let bypassesLog = isRead && host.supportsLogFreeReads && client.beginLogFreeRead()
@@ -103,8 +103,8 @@ extension RaftNode {
   /// Returns whether another command may be pending, and refuses the call if not.
   func hasCapacity(for call: RedisCommand.Call) -> Bool {
     if pendingCommandCount < limits.maxPendingCommands { return true }
-    call.client.refuse(
-      call.sequence, with: .error("TRYAGAIN \(pendingCommandCount) commands are already pending."))
+    let reason: String = "\(pendingCommandCount) commands are already pending."
+    call.client.refuse(call.sequence, with: .tryAgain(reason: reason))
     return false
   }
 

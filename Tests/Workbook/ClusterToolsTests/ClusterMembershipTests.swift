@@ -114,6 +114,30 @@ import Testing
     }
   }
 
+  /// The first change would lose the quorum, and the second adds two servers at once.
+  @Test(arguments: ["1 4 5", "1 2 3 4 5"])
+  func `when SERVERS is refused, so is the rest of its pipeline`(_ servers: String) async throws {
+    try await run(3) { cluster in
+      let request: [UInt8] = Array("SERVERS \(servers)\r\nSET k 1\r\n".utf8)
+      let responses: [RedisValue] = try await eventually("the leader's refusal") {
+        let port: Int = cluster.clientPorts[try await helper.leader(of: cluster).server - 1]
+        var reader = RedisReader()
+        var responses: [RedisValue] = []
+        _ = try ConnectionPool().send(request, port: port, timeout: LocalClusterTests.timeout) {
+          bytes -> Bool? in
+          reader.add(bytes)
+          while let response = try reader.next() { responses.append(response) }
+          return responses.count == 2 ? true : nil
+        }
+        guard case .error(let text) = responses[0], text.hasPrefix("TRYAGAIN") else { return nil }
+        return responses
+      }
+      #expect(
+        responses[1]
+          == .error("TRYAGAIN Another command on this connection was just refused. Try again."))
+    }
+  }
+
   @Test func `an isolated server still reports a Redis master after the initial member leaves`()
     async throws
   {

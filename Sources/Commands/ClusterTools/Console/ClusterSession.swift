@@ -147,18 +147,23 @@ package struct ClusterSession: Sendable {
 
   private func leader() async throws -> ServerStatus {
     if let leader = try await cluster.waitForLeader(timeout: Self.leaderTimeout) { return leader }
-    let memberCount = cluster.members.count
-    let downCount = memberCount - cluster.runningServers.count
-    let reason =
-      if 2 * downCount >= memberCount {
-        "\(downCount) of \(memberCount) servers are down, and a leader needs votes from a "
-          + "quorum (§5.2)."
-      } else if !cluster.networkFaults.withLock({ $0.blockedPeers.isEmpty }) {
-        "The network is partitioned, and a leader must reach a quorum (§5.2). Try `heal`."
-      } else {
-        "No server won an election within 10 s. Use `status` to see each server's state."
-      }
+    let reason: String =
+      quorumProblem
+      ?? "No server won an election within 10 s. Use `status` to see each server's state."
     throw WorkbookError("There is no leader. \(reason)")
+  }
+
+  /// The fault that keeps the cluster from having a leader, if there is such a fault.
+  private var quorumProblem: String? {
+    let memberCount: Int = cluster.members.count
+    let downCount: Int = cluster.members.count { cluster.state(of: $0) != .running }
+    if 2 * downCount >= memberCount {
+      return "\(downCount) of \(memberCount) servers are down, and a leader needs votes from a "
+        + "quorum (§5.2)."
+    }
+    let isPartitioned: Bool = cluster.networkFaults.withLock { !$0.blockedPeers.isEmpty }
+    guard isPartitioned, cluster.leader == nil else { return nil }
+    return "The network is partitioned, and a leader must reach a quorum (§5.2). Try `heal`."
   }
 
   private func partition(_ groups: [ClusterCommand.Target]) async throws -> [String] {
@@ -207,7 +212,8 @@ package struct ClusterSession: Sendable {
     case .answered(.notUnderstood): return "Committed, but the state machine didn't understand it."
     case .answered(let answer): return "\(answer)"
     case .retryable(let reason):
-      throw WorkbookError("No server accepted the command, so it had no effect. \(reason)")
+      throw WorkbookError(
+        "No server accepted the command, so it had no effect. \(quorumProblem ?? reason)")
     case .rejected(let reason), .mismatched(let reason): throw WorkbookError(reason)
     case .unknown(let reason) where isRead:
       throw WorkbookError("The read got no answer. \(reason) Use `status` to see the servers.")

@@ -127,16 +127,16 @@ extension LocalCluster {
   ///
   /// - Parameter transform: Maps the current configuration to the desired configuration.
   private func changeConfiguration(_ transform: ([Int]) throws -> [Int]) async throws {
-    let client = StoreClient(ports: clientPorts)
     let deadline = ContinuousClock.now + changeTimeout
     var reason = "There is no leader."
     while ContinuousClock.now < deadline {
       if !plan.survivesExits { try checkForUnexpectedExit() }
-      if let currentServers = leader?.servers {
+      if let leader, let currentServers = leader.servers {
+        // On the same connection, a quick retry would count as the rest of a refused pipeline.
+        let client = StoreClient(ports: clientPorts, firstServerIndex: leader.server - 1)
         let request = ConfigurationRequest(try transform(currentServers))
         guard let failure = client.attempt(request, timeout: .seconds(2)).reason else { return }
         reason = failure
-        client.moveToNextServer()
       }
       try await Task.sleep(for: .milliseconds(20))
     }

@@ -94,7 +94,9 @@ import Testing
     if isPartitioned { try await cluster.partition(1, from: [2, 3]) }
     #expect(
       try await cluster.execute(1, "SET", "x", "lost")
-        == .error("CLUSTERDOWN There is no known leader. Try again soon."))
+        == .error(
+          "CLUSTERDOWN This server can't reach a quorum. Too many servers are down, or the network "
+            + "is partitioned."))
   }
 
   @Test func `peers that hang up because of a partition don't count as down`() async throws {

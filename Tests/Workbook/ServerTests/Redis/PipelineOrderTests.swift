@@ -27,20 +27,71 @@ import Testing
     #expect(try await client.nextValue() == .text("1000"))
   }
 
-  @Test func `after a redirect, the rest of the pipeline is refused even by a new leader`()
+  /// Limits under which a pipeline never ends, and a held command is soon refused.
+  private static let endlessPipeline: NodeLimits = {
+    var limits: NodeLimits = .relaxed
+    limits.pipelineGap = forever
+    limits.leaderWaitTimeout = 50_000_000
+    return limits
+  }()
+
+  @Test(arguments: [2, 3, nil] as [ServerID?])
+  func `after a redirect, the rest of the pipeline gets the same one`(_ nextLeader: ServerID?)
     async throws
   {
-    var limits: NodeLimits = .relaxed
-    limits.pipelineGap = Self.forever
-    let cluster = try await TestCluster.withStableLeader(3, limits)
+    let cluster = try await TestCluster.withStableLeader(3, Self.endlessPipeline)
+    try await waitUntil { try await cluster.linkState(from: 2, to: 1) == "connected" }
     let client = try await RawClient(cluster.address(2))
-    #expect(try await client.execute("SET", "k", "1").errorCode == "MOVED")
-    try await cluster.makeLeader(2)
-    client.send(Self.writes(2...2))
-    #expect(try await client.nextValue() == .error("MOVED 7629 \(cluster.address(2))"))
+    let redirect: RedisValue = .error("MOVED 7629 \(cluster.address(1))")
+    #expect(try await client.execute("SET", "k", "1") == redirect)
+    cluster.stop(1)
+    try await waitUntil { try await cluster.linkState(from: 2, to: 1) != "connected" }
+    if let nextLeader { try await cluster.makeLeader(nextLeader, among: [2, 3]) }
+    #expect(try await client.execute("SET", "k", "2") == redirect)
     // The client never seems to pause, so only a new connection can start afresh.
     #expect(await client.readToEnd().isEmpty)
-    #expect(try await cluster.get("k") == nil)
+    try await cluster.makeLeader(nextLeader ?? 2, among: [2, 3])
+    #expect(try await cluster.get("k", among: [2, 3]) == nil)
+  }
+
+  @Test(arguments: [2, 3] as [ServerID])
+  func `a pipeline that found no leader isn't redirected to the next one`(_ nextLeader: ServerID)
+    async throws
+  {
+    let cluster = try await TestCluster.withStableLeader(3, Self.endlessPipeline)
+    cluster.stop(1)
+    try await waitUntil { try await cluster.linkState(from: 2, to: 1) != "connected" }
+    let client = try await RawClient(cluster.address(2))
+    #expect(try await client.execute("SET", "k", "1").errorCode == "CLUSTERDOWN")
+    try await cluster.makeLeader(nextLeader, among: [2, 3])
+    #expect(try await client.execute("SET", "k", "2").errorCode == "CLUSTERDOWN")
+    #expect(try await cluster.get("k", among: [2, 3]) == nil)
+  }
+
+  @Test func `after a read times out, the rest of the pipeline isn't redirected`() async throws {
+    var limits: NodeLimits = Self.endlessPipeline
+    limits.responseTimeout = 1_000_000_000
+    let cluster = try await TestCluster.withStableLeader(3, limits)
+    try await cluster.partition(1, from: [2, 3])
+    let client = try await RawClient(cluster.address(1))
+    #expect(try await client.execute("GET", "k").errorCode == "CLUSTERDOWN")
+    try await cluster.partition(1, from: [])
+    #expect(try await client.execute("SET", "k", "1").errorCode == "CLUSTERDOWN")
+  }
+
+  @Test func `the limit on blind redirects doesn't split a pipeline`() async throws {
+    var limits: NodeLimits = .relaxed
+    limits.unreachableTimeout = 500_000_000
+    limits.maxBlindRedirectsPerSecond = 1
+    let cluster = try await TestCluster.withStableLeader(3, limits)
+    try await cluster.partition(1, from: [2, 3])
+    try await waitUntil {
+      try await cluster.execute(1, "CLUSTER", "INFO").text?.contains("cluster_state:fail") == true
+    }
+    let client = try await RawClient(cluster.address(1))
+    client.send(Self.writes(1...600))
+    let responses: Set<RedisValue> = Set(try await client.nextValues(600))
+    #expect(responses.map(\.errorCode) == ["MOVED"])
   }
 
   @Test func `a client that retries on the same connection gets through`() async throws {
@@ -59,10 +110,7 @@ import Testing
   func `whenever elections interrupt a pipeline, nothing runs after a refusal`(_ server: Int)
     async throws
   {
-    var limits: NodeLimits = .relaxed
-    limits.pipelineGap = Self.forever
-    limits.leaderWaitTimeout = 50_000_000
-    let cluster = try await TestCluster.withStableLeader(3, limits)
+    let cluster = try await TestCluster.withStableLeader(3, Self.endlessPipeline)
     let client = try await RawClient(cluster.address(ServerID(server)))
     for (round, candidate) in [2, 3, 1, 3, 2, 1].enumerated() {
       client.send(Self.writes(round * 300 + 1...round * 300 + 300))
@@ -74,7 +122,7 @@ import Testing
       codes.append(value.errorCode)
     }
     let refused = codes.drop { $0 == nil || $0 == "UNKNOWN" }
-    #expect(refused.allSatisfy { $0 == "MOVED" || $0 == "CLUSTERDOWN" })
+    #expect([[], ["MOVED"], ["CLUSTERDOWN"]].contains(Set(refused)))
     try await cluster.makeLeader(1)
     let value: Int = try await cluster.get("k").flatMap { Int($0) } ?? 0
     #expect(value <= refused.startIndex)
@@ -99,17 +147,14 @@ import Testing
   @Test func `once the server has too many commands, the rest of a pipeline is refused`()
     async throws
   {
-    var limits: NodeLimits = .relaxed
+    var limits: NodeLimits = Self.endlessPipeline
     limits.maxPendingCommands = 10
-    limits.pipelineGap = Self.forever
-    limits.leaderWaitTimeout = 50_000_000
     let cluster = try await TestCluster.withStableLeader(3, limits)
     let client = try await RawClient(cluster.address(1))
     client.send(Self.writes(1...300))
     let codes: [String?] = try await client.nextValues(256).map(\.errorCode)
     #expect(codes.prefix(10).allSatisfy { $0 == nil })
-    #expect(codes[10] == "TRYAGAIN")
-    #expect(!codes.dropFirst(10).contains(nil))
+    #expect(Set(codes.dropFirst(10)) == ["TRYAGAIN"])
     #expect(try await cluster.get("k") == "10")
   }
 }
