@@ -36,6 +36,8 @@ extension ClusterRunner {
       let server = serverType(for: chapter.state(target))
       let format = try settings.writtenBy.map(FolderFormat.init(release:))
       if let server = server as? any DisksContract.Type {
+        // A migration writes to the folder, and creates it if it's missing.
+        try settings.checkFolder()
         migrate(
           FolderMigration(settings: settings, chapter: number, declaredFormat: format), server)
       }

@@ -113,6 +113,7 @@ final class ServerHost<Server: ServerContract>: AnyServerHost, @unchecked Sendab
           if folder.forcesRewrite || state.isWorthRewriting(fileSize: folder.lastReadSize) {
             try await persistence.compactWAL(server)
           }
+          try await folder.finishRecovery()
         } catch {
           return folder.fail(error, isRecovering: true)
         }

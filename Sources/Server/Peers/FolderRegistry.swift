@@ -7,10 +7,15 @@ internal import Raft
 final class FolderRegistry: @unchecked Sendable {
   /// Called when this server has learned of another folder, which its peers should learn of too.
   var onChange: (() -> Void)?
+  /// Called when a peer that this server has never met knows it by another folder.
+  var onDisputeByStranger: (() -> Void)?
   /// The servers that count toward a quorum, as far as this server knows.
   var members: [ServerID]
   private var identity: FolderIdentity
-  private var conflictingPeers: Set<ServerID> = []
+  /// The peers that know this server by another folder.
+  private var disputingPeers: Set<ServerID> = []
+  /// The servers that have accepted this folder since this process started, including this one.
+  private var acceptingServers: Set<ServerID>
   private let folder: URL
   private let onFailure: @Sendable (any Error) -> Void
 
@@ -28,6 +33,7 @@ final class FolderRegistry: @unchecked Sendable {
   {
     identity = try FolderIdentity.load(for: settings, newID: newID)
     members = settings.initialConfiguration
+    acceptingServers = [settings.id]
     folder = settings.folder
     self.onFailure = onFailure
     var neighbors: [FolderIdentity] = []
@@ -39,11 +45,10 @@ final class FolderRegistry: @unchecked Sendable {
       else { continue }
       neighbors.append(other)
     }
-    let conflicts: [ServerID] = neighbors.filter { folderIDs.conflict(with: $0.folderIDs) != nil }
-      .map(\.server)
+    let disputes: [ServerID] = neighbors.filter { isDisputed(by: $0.folderIDs) }.map(\.server)
     let known: Set<ServerID> = Set(members + neighbors.map(\.server) + [settings.id])
     if let error = identity.error(
-      conflictingPeers: Set(conflicts), members: Array(known), folder: folder)
+      disputingPeers: Set(disputes), members: Array(known), folder: folder)
     {
       throw error
     }
@@ -52,7 +57,6 @@ final class FolderRegistry: @unchecked Sendable {
   /// Records the identity in the folder, which must be open and locked.
   func claimFolder() throws {
     if !FolderIdentity.isRecorded(in: folder) { try identity.write(to: folder) }
-    try FolderIdentity.updateDataMarker(in: folder)
   }
 
   /// Compares a peer's table with this server's, and makes anything new in it durable.
@@ -60,14 +64,12 @@ final class FolderRegistry: @unchecked Sendable {
   /// - Returns: Why the two servers can't work together, or nil if they can.
   func admit(_ peer: ServerID, knowing theirs: FolderIDs) -> String? {
     if let server = folderIDs.conflict(with: theirs) {
-      conflictingPeers.insert(peer)
-      let error: StorageError? = identity.error(
-        conflictingPeers: conflictingPeers, members: members, folder: folder)
-      if let error { onFailure(error) }
+      if isDisputed(by: theirs) { handleDispute(by: peer) }
       return "\(identity.server) and \(peer) know \(server) by different data folders, so a folder "
         + "has been lost, or comes from another cluster. Give each server its own folder back."
     }
-    conflictingPeers.remove(peer)
+    disputingPeers.remove(peer)
+    acceptingServers.insert(peer)
     var updated: FolderIdentity = identity
     updated.folderIDs = folderIDs.merging(theirs)
     guard updated != identity else { return nil }
@@ -78,5 +80,37 @@ final class FolderRegistry: @unchecked Sendable {
     identity = updated
     onChange?()
     return nil
+  }
+
+  /// Stops the server, because its folder has taken the place of the one that had its data.
+  func reportLostFolder() {
+    onFailure(StorageError.lostFolder(path: folder.path, server: "\(identity.server)"))
+  }
+
+  /// Returns whether a peer knows this server by another folder. A conflict about any other server,
+  /// such as a peer that has come back empty, says nothing against this one.
+  private func isDisputed(by theirs: FolderIDs) -> Bool {
+    folderIDs.conflicts(with: theirs, about: identity.server)
+  }
+
+  private func handleDispute(by peer: ServerID) {
+    disputingPeers.insert(peer)
+    let hasJoined: Bool = Quorum(of: members.count).isReached(
+      by: members.count(where: acceptingServers.contains))
+    if !hasJoined,
+      let error = identity.error(disputingPeers: disputingPeers, members: members, folder: folder)
+    {
+      onFailure(error)
+    } else if folderIDs.ids[peer] == nil {
+      onDisputeByStranger?()
+    }
+  }
+}
+
+extension NodeSettings {
+  /// Checks that the server may start with its folder, without changing anything.
+  package func checkFolder() throws(StorageError) {
+    // This ID is never recorded, so it only has to differ from the random one that peers know.
+    do { _ = try FolderRegistry(self, newID: 0) { _ in } } catch { throw StorageError(error) }
   }
 }

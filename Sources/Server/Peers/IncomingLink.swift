@@ -40,6 +40,10 @@ final class IncomingLink: @unchecked Sendable {
   func accept(_ peer: ServerID) {
     self.peer = peer
     reader.limit = PeerMessage.maxSize
+    sendFolderIDs()
+  }
+
+  func sendFolderIDs() {
     connection.send(PeerMessage.welcome(environment.registry.folderIDs).frame ?? [])
   }
 

@@ -36,6 +36,9 @@ final class PeerConnections: @unchecked Sendable {
     listener.onConnection = { [weak self] in self?.accept($0, host: host) }
     listener.start()
     environment.registry.onChange = { [weak self] in self?.announceFolders() }
+    environment.registry.onDisputeByStranger = { [weak self, weak host] in
+      if let host { self?.stopIfEmpty(host) }
+    }
     for link in outgoingLinks.values { link.connect() }
   }
 
@@ -106,6 +109,16 @@ final class PeerConnections: @unchecked Sendable {
     for link in outgoingLinks.values { link.sendHello() }
   }
 
+  /// Gives way to a peer that remembers this server's earlier folder, unless entries are at stake.
+  ///
+  /// Empty servers accept each other, so only such a peer can show that they aren't a new cluster.
+  /// But once they have entries, it might just as well be a stray from an old one.
+  private func stopIfEmpty(_ host: any AnyServerHost) {
+    host.fetchReport { [environment] report in
+      if report.persistent.log.lastIndex == 0 { environment.registry.reportLostFolder() }
+    }
+  }
+
   private func accept(_ connection: Connection, host: any AnyServerHost) {
     let pendingCount = incomingLinks.values.count { $0.peer == nil }
     guard pendingCount < environment.limits.maxPendingHandshakes else { return connection.close() }
@@ -127,6 +140,8 @@ final class PeerConnections: @unchecked Sendable {
     // During a partition, act as if the network lost the hello.
     guard outgoingLinks[hello.from]?.isPartitioned != true else { return link.close() }
     if let reason = environment.registry.admit(hello.from, knowing: hello.folderIDs) {
+      // The peer has to see the conflict for itself, since it may be the one that must stop.
+      link.sendFolderIDs()
       return link.reject(reason)
     }
     // A peer that reconnects has lost its old connection, even if this side hasn't noticed yet.

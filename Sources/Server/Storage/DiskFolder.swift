@@ -52,6 +52,8 @@ final class DiskFolder: DataDirectory, @unchecked Sendable {
     try Self.claim(folder, for: owner)
     journal = try onDataLoss.map { try UnsyncedWriteJournal(folder, onDataLoss: $0) }
     forcesRewrite = journal?.forcesRewrite ?? false
+    // A simulated power failure may have discarded the only file.
+    try FolderIdentity.unmarkIfEmpty(folder)
   }
 
   /// Checks the folder's `.owner` file, or creates it if the folder is empty.
@@ -106,6 +108,14 @@ final class DiskFolder: DataDirectory, @unchecked Sendable {
   ///
   /// This exposes a server that sends messages before its state is durable.
   func blockSyncs() { state.withLock { $0.areSyncsBlocked = true } }
+
+  /// Records whether the server has any data, now that it has discarded what was torn.
+  nonisolated(nonsending) func finishRecovery() async throws {
+    try await run { [self] in
+      try FolderIdentity.updateDataMarker(in: folder)
+      hasSyncedData = false
+    }
+  }
 
   // MARK: - DataDirectory
 

@@ -13,6 +13,12 @@ struct FolderIDs: Hashable, Sendable {
     ids.filter { other.ids[$0.key, default: $0.value] != $0.value }.keys.min()
   }
 
+  /// Returns whether the two tables have different IDs for this server.
+  func conflicts(with other: FolderIDs, about server: ServerID) -> Bool {
+    guard let id = ids[server], let otherID = other.ids[server] else { return false }
+    return id != otherID
+  }
+
   func merging(_ other: FolderIDs) -> FolderIDs {
     FolderIDs(ids: ids.merging(other.ids) { own, _ in own })
   }

@@ -31,7 +31,7 @@ package struct FolderIdentity: Equatable, Sendable {
   /// - Throws: `StorageError` if the folder has lost its data, or belongs to another server.
   static func load(for settings: NodeSettings, newID: UInt64) throws -> FolderIdentity {
     let folder: URL = settings.folder
-    if exists(dataMarkerName, in: folder), !hasData(folder) {
+    if hasLostData(folder) {
       throw StorageError.lostFolder(path: folder.path, server: "\(settings.id)")
     }
     guard let identity = try read(from: folder) else {
@@ -80,49 +80,84 @@ package struct FolderIdentity: Equatable, Sendable {
     try DurableFile.replace(Self.fileName, in: folder) { try $0.append(bytes) }
   }
 
-  /// Returns why this server must stop, given the peers whose tables conflict with its own.
+  /// Returns why this server can't join its peers, given those that know it by another folder.
   ///
-  /// A conflict doesn't show which side is wrong, and one stray server mustn't stop a healthy
-  /// cluster. So a server gives up only if no peer has ever accepted its folder, or if the peers
-  /// that reject it leave it without a quorum.
-  func error(conflictingPeers: Set<ServerID>, members: [ServerID], folder: URL) -> StorageError? {
-    guard !conflictingPeers.isEmpty else { return nil }
+  /// That doesn't show which side is wrong, and one stray server mustn't stop a healthy cluster.
+  /// So a server gives up only if no peer has ever accepted its folder, or if the peers that
+  /// dispute it leave it without a quorum.
+  func error(disputingPeers: Set<ServerID>, members: [ServerID], folder: URL) -> StorageError? {
+    guard !disputingPeers.isEmpty else { return nil }
     if folderIDs.ids.count == 1 { return .lostFolder(path: folder.path, server: "\(server)") }
-    let remainingCount: Int = members.count { !conflictingPeers.contains($0) }
+    let remainingCount: Int = members.count { !disputingPeers.contains($0) }
     guard !Quorum(of: members.count).isReached(by: remainingCount) else { return nil }
-    return .otherCluster(path: folder.path, peers: conflictingPeers.map(\.number).sorted())
+    return .otherCluster(path: folder.path, peers: disputingPeers.map(\.number).sorted())
   }
 }
 
 // MARK: - Noticing an emptied folder
 
 extension FolderIdentity {
-  /// Returns whether a folder has a file that isn't empty. Hidden files belong to the host.
-  package static func hasData(_ folder: URL) -> Bool {
+  /// Returns the files that a server has written. Hidden files belong to the host.
+  private static func dataFiles(in folder: URL) -> [URL] {
     let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []
-    return names.contains { name in
-      let values = try? folder.appending(path: name).resourceValues(forKeys: [.fileSizeKey])
-      return !name.hasPrefix(".") && name != "lost+found" && values?.fileSize ?? 0 > 0
+    return names.filter { !$0.hasPrefix(".") && $0 != "lost+found" }
+      .map { folder.appending(path: $0) }
+  }
+
+  private static func size(of file: URL) -> Int {
+    (try? file.resourceValues(forKeys: [.fileSizeKey]).fileSize) ?? 0
+  }
+
+  /// Returns whether a folder has a file that isn't empty.
+  private static func hasData(_ folder: URL) -> Bool {
+    dataFiles(in: folder).contains { size(of: $0) > 0 }
+  }
+
+  /// Returns whether a folder has more than the log header that a server writes as it first starts.
+  package static func hasSavedState(_ folder: URL) -> Bool {
+    dataFiles(in: folder).contains { file in
+      guard size(of: file) == ParsedLog.headerSize else { return size(of: file) > 0 }
+      return (try? Data(contentsOf: file))?.starts(with: ParsedLog.magic) != true
     }
+  }
+
+  private static func hasLostData(_ folder: URL) -> Bool {
+    if exists(dataMarkerName, in: folder) { return !hasData(folder) }
+    return exists(runMarkerName(of: folder), in: folder.deletingLastPathComponent())
+      && dataFiles(in: folder).isEmpty
   }
 
   package static func isRecorded(in folder: URL) -> Bool { exists(fileName, in: folder) }
 
+  /// The name of an empty file beside a folder, which shows that its server has run before.
+  private static func runMarkerName(of folder: URL) -> String {
+    "\(folder.lastPathComponent).has-run"
+  }
+
+  /// Keeps a server down if its folder has no files. One that had nothing to save has an empty log.
+  ///
+  /// The record goes beside the folder, so that nothing is in the way of putting it back.
+  package static func markAsLostIfEmpty(_ folder: URL) throws {
+    guard dataFiles(in: folder).isEmpty else { return }
+    let parent: URL = folder.deletingLastPathComponent()
+    try DurableFile.replace(runMarkerName(of: folder), in: parent) { _ in }
+  }
+
   /// Records that the server must never start without data.
-  package static func markAsHavingData(_ folder: URL) throws {
+  static func markAsHavingData(_ folder: URL) throws {
     guard !exists(dataMarkerName, in: folder) else { return }
-    try DurableFile.createDirectory(folder)
     try DurableFile.replace(dataMarkerName, in: folder) { _ in }
   }
 
-  /// Brings the marker up to date once the folder is open. A simulated power failure may have
-  /// discarded the only file.
+  /// Removes the marker if the folder's only data was a write that never became durable.
+  static func unmarkIfEmpty(_ folder: URL) throws {
+    guard exists(dataMarkerName, in: folder), !hasData(folder) else { return }
+    try FileManager.default.removeItem(at: folder.appending(path: dataMarkerName))
+  }
+
+  /// Brings the marker up to date. Call this only after recovery, which discards a torn write.
   static func updateDataMarker(in folder: URL) throws {
-    if hasData(folder) {
-      try markAsHavingData(folder)
-    } else if exists(dataMarkerName, in: folder) {
-      try FileManager.default.removeItem(at: folder.appending(path: dataMarkerName))
-    }
+    if hasData(folder) { try markAsHavingData(folder) } else { try unmarkIfEmpty(folder) }
   }
 
   private static func exists(_ name: String, in folder: URL) -> Bool {

@@ -21,6 +21,7 @@ enum NodeStorage: Sendable {
         let file = try WriteAheadLog(
           settings.folder, server: settings.id, version: FormatVersion(chapter: chapter))
         if let notice = file.repairNotice { onRepair(notice) }
+        try FolderIdentity.markAsHavingData(settings.folder)
         let recoveredState = file.state
         return .log(GroupCommitter(file), recoveredState)
       }

@@ -55,7 +55,7 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
 
   private static let freshStartAdvice: String =
     "To start over with no data, run `cluster` without --keep, or delete every container's volume "
-    + "with Compose's `down --volumes`."
+    + "with Compose's `--profile spare down --volumes`."
 
   private static func names(_ servers: [Int]) -> String {
     servers.map { "S\($0)" }.joined(separator: ", ")
@@ -81,9 +81,9 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
       "\(path) belongs to \(owner), but this server is \(opener). \(Self.folderAdvice)"
     case .lostFolder(let path, let server):
       "\(server) has run before, but \(path) doesn't hold its data. It won't start, because it has "
-        + "forgotten its votes and entries, and could lose an acknowledged write. Put its folder "
-        + "back, with the hidden files, or leave it down. \(Self.replacementAdvice) "
-        + Self.freshStartAdvice
+        + "forgotten its votes and entries, and could lose an acknowledged write. Put its own "
+        + "folder, with the hidden files, in place of anything that's there now, or leave it down. "
+        + "\(Self.replacementAdvice) \(Self.freshStartAdvice)"
     case .otherConfiguration(let path, let recorded, let given):
       "\(path) belongs to a cluster that began with \(Self.names(recorded)), but this one begins "
         + "with \(Self.names(given)). Its quorums would differ, so it could lose an acknowledged "
@@ -91,7 +91,8 @@ package enum StorageError: Error, Hashable, Sendable, CustomStringConvertible {
         + "\(recorded.count)`. \(Self.freshStartAdvice)"
     case .otherCluster(let path, let peers):
       "\(path) doesn't belong to the same cluster as \(Self.names(peers)), so the server won't "
-        + "start. Give each server the folder that it used before. \(Self.freshStartAdvice)"
+        + "start. Give each server the folder that it used before. Keep this one, because it may "
+        + "hold the only copy of its cluster's data."
     case .corrupt(let file, let offset, let reason):
       "\(file) is corrupt at byte \(offset): \(reason). A torn write can't explain this. "
         + Self.dataLossAdvice

@@ -8,7 +8,7 @@ enum PeerMessage: Hashable {
   /// The first message on a connection, which names the sender and the intended receiver. It's sent
   /// again, without a reply, whenever the sender learns of another folder.
   case hello(Hello)
-  /// Accepts a hello. Requests may follow.
+  /// Answers a hello. Requests may follow, unless the two servers' folder IDs conflict.
   case welcome(FolderIDs)
   /// Explains why the connection is about to be closed.
   case rejection(String)

@@ -18,7 +18,7 @@ struct ParsedLog {
     return fields + checksum(fields).bytes
   }
 
-  private static let magic = Array("raft log".utf8)
+  static let magic = Array("raft log".utf8)
   static let headerSize = 20
 
   /// - Throws: `StorageError` if the log is corrupt or belongs to another server.

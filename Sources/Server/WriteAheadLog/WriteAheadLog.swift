@@ -33,7 +33,7 @@ final class WriteAheadLog {
     self.header = header
     let snapshot = try Snapshot.load(from: folder)
     let url = folder.appendingPathComponent("log")
-    var bytes: [UInt8] = try DurableFile(url).contents()
+    var bytes: [UInt8] = try DurableFile(existing: url)?.contents() ?? []
     let parsed = try ParsedLog(
       bytes, server: id, version: version, path: url.path, snapshot: snapshot)
     state = parsed.state

@@ -1,9 +1,11 @@
 import Foundation
 import Grading
 import Platform
+import Raft
 import Testing
 
 @testable import ClusterTools
+@testable import Server
 
 /// Damages a cluster, and then does what its messages say.
 @Suite(.concurrent) struct RecoveryAdviceTests {
@@ -32,6 +34,7 @@ import Testing
   private func fill(_ cluster: LocalCluster) async throws {
     let client = StoreClient(ports: cluster.clientPorts)
     helper.put("green", forKey: "color", client)
+    try await waitUntil { cluster.status(of: 2)?.lastApplied ?? 0 > 0 }
     guard cluster.plan.spareCount > 0 else { return }
     try await waitUntil {
       for _ in 1...20 { helper.put("1", forKey: "filler", client) }
@@ -40,6 +43,14 @@ import Testing
   }
 
   private func file(_ name: String) -> URL { helper.folder.appending(path: "S2/\(name)") }
+
+  /// Each file in S2's folder, or nil if there's no such folder.
+  private var folderContents: [String: Data]? {
+    let names: [String]? = try? FileManager.default.contentsOfDirectory(atPath: file("").path)
+    return names?.reduce(into: [:]) { contents, name in
+      contents[name] = try? Data(contentsOf: file(name))
+    }
+  }
 
   private func apply(_ damage: Damage) throws {
     guard damage != .missingLog else { return try FileManager.default.removeItem(at: file("log")) }
@@ -68,7 +79,9 @@ import Testing
     defer { try? FileManager.default.removeItem(at: helper.folder) }
     try await run { try await fill($0.cluster) }
     try apply(damage)
+    let before: [String: Data]? = folderContents
     try await run { session in
+      #expect(folderContents == before)
       let message = try await eventually("the error") { notices.value.first }
       #expect(!message.contains(damage == .corruptSnapshot ? "S2/log" : "S2/snapshot"))
       try await follow(message, in: session)
@@ -88,11 +101,14 @@ import Testing
     }
   }
 
-  @Test func `a chapter 4 cluster carries on without a server whose header is bad`() async throws {
+  @Test(arguments: [4, 5])
+  func `a cluster carries on without a server whose log is corrupt`(_ chapter: Int) async throws {
     defer { try? FileManager.default.removeItem(at: helper.folder) }
-    try await run(chapter: 4) { try await fill($0.cluster) }
+    try await run(chapter: chapter) { try await fill($0.cluster) }
     try apply(.corruptLog)
-    try await run(chapter: 4) { session in
+    let before: [String: Data]? = folderContents
+    try await run(chapter: chapter) { session in
+      #expect(folderContents == before)
       let message = try await eventually("the error") { notices.value.first }
       #expect(message.contains("S2/log") && message.contains("Leave it down"))
       try await expectHealthy(session)
@@ -117,34 +133,102 @@ import Testing
     }
   }
 
-  @Test(arguments: [4, 10], Loss.allCases)
-  func `a server that comes back empty stays down`(_ chapter: Int, _ loss: Loss) async throws {
-    defer { try? FileManager.default.removeItem(at: helper.folder) }
+  @Test(arguments: [4, 5, 10], Loss.allCases)
+  func `a server that comes back empty stays down until it has its folder`(
+    _ chapter: Int, _ loss: Loss
+  ) async throws {
+    let manager: FileManager = .default
+    defer { try? manager.removeItem(at: helper.folder) }
     try await run(chapter: chapter) { try await fill($0.cluster) }
+    let aside: URL = helper.folder.appending(path: "aside")
+    try manager.copyItem(at: file(""), to: aside)
+    if loss == .beforeIdentities { try manager.removeItem(at: aside.appending(path: ".identity")) }
     try apply(loss)
+    let before: [String: Data]? = folderContents
     try await run(chapter: chapter) { session in
       let message: String = try await eventually("the error") { notices.value.first }
       #expect(message.hasPrefix("S2 exited: S2 has run before"))
       await #expect(throws: WorkbookError(message)) { try await session.enter("restart 2") }
-      if chapter == 10 { try await follow(message, in: session) }
-      try await expectHealthy(session, servers: chapter == 10 ? [1, 3, 4] : nil)
+      #expect(folderContents == before)
+      try await expectHealthy(session)
+      if loss == .visibleFiles { try manager.removeItem(at: file("")) }
+      try manager.moveItem(at: aside, to: file(""))
+      try await session.enter("restart 2")
+      try await session.enter("kill 1")
+      try await expectHealthy(session)
     }
   }
 
-  @Test func `a server with another cluster's folder doesn't start`() async throws {
-    let aside: URL = helper.folder.appendingPathExtension("aside")
-    defer { for url in [helper.folder, aside] { try? FileManager.default.removeItem(at: url) } }
-    try await run(chapter: 4) { try await fill($0.cluster) }
-    try FileManager.default.moveItem(at: helper.folder, to: aside)
-    try await run(chapter: 4) { session in
+  @Test(arguments: Loss.allCases)
+  func `a server that comes back empty can be replaced`(_ loss: Loss) async throws {
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    try await run { try await fill($0.cluster) }
+    try apply(loss)
+    try await run { session in
+      let message: String = try await eventually("the error") { notices.value.first }
+      try await follow(message, in: session)
+      try await expectHealthy(session, servers: [1, 3, 4])
+    }
+  }
+
+  @Test(arguments: [4, 5, 10])
+  func `a server with another cluster's folder doesn't start`(_ chapter: Int) async throws {
+    let manager: FileManager = .default
+    let other: URL = helper.folder.appendingPathExtension("other")
+    defer { for url in [helper.folder, other] { try? manager.removeItem(at: url) } }
+    try await run(chapter: chapter) { try await fill($0.cluster) }
+    try manager.moveItem(at: helper.folder, to: other)
+    try await run(chapter: chapter) { session in
       try await fill(session.cluster)
       try await session.enter("kill 1,2,3")
-      try FileManager.default.removeItem(at: file(""))
-      try FileManager.default.moveItem(at: aside.appending(path: "S2"), to: file(""))
+      try manager.moveItem(at: file(""), to: other.appending(path: "own"))
+      try manager.moveItem(at: other.appending(path: "S2"), to: file(""))
+      let before: [String: Data]? = folderContents
       let error = await #expect(throws: WorkbookError.self) { try await session.enter("restart 2") }
       #expect(error?.description.contains("doesn't belong to the same cluster as S1, S3") == true)
+      #expect(folderContents == before)
       try await session.enter("restart 1,3")
       try await expectHealthy(session)
+      try manager.moveItem(at: file(""), to: other.appending(path: "S2"))
+      try manager.moveItem(at: other.appending(path: "own"), to: file(""))
+      try await session.enter("restart 2")
+      try await session.enter("kill 1")
+      try await expectHealthy(session)
+    }
+  }
+
+  @Test func `servers that all crashed during their first start aren't taken for lost ones`()
+    async throws
+  {
+    let manager: FileManager = .default
+    defer { try? manager.removeItem(at: helper.folder) }
+    // S1 has got as far as its log's header, S2 has only made its folder, and S3 has nothing.
+    for name in ["S1", "S2", "output"] {
+      try manager.createDirectory(
+        at: helper.folder.appending(path: name), withIntermediateDirectories: true)
+    }
+    for name in ["S1/.exact-keys", "output/S1.txt", "output/S2.txt", "output/S3.txt"] {
+      try Data().write(to: helper.folder.appending(path: name))
+    }
+    try Data(ParsedLog.header(server: 1)).write(to: helper.folder.appending(path: "S1/log"))
+    try await run(chapter: 4) { session in
+      #expect(session.cluster.runningServers == [1, 2, 3])
+    }
+  }
+
+  @Test func `without a quorum, a write says how many servers are down`() async throws {
+    defer { try? FileManager.default.removeItem(at: helper.folder) }
+    try await run(chapter: 4) { session in
+      try await session.enter("kill 1,2,3")
+      try await session.enter("restart 1")
+      // The last attempt gets little time, so on a busy machine, its outcome can be unknown.
+      let message: String = try await eventually("a refusal") {
+        let error = await #expect(throws: WorkbookError.self) { try await session.enter("put a b") }
+        return error?.description.hasPrefix("No server") == true ? error?.description : nil
+      }
+      #expect(
+        message == "No server accepted the command, so it had no effect. 2 of 3 servers are down, "
+          + "and a leader needs votes from a quorum (§5.2).")
     }
   }
 

@@ -62,17 +62,13 @@ final class ClusterFolder: Sendable {
   /// can tell it from a new one.
   private func markLostFolders() throws {
     let folders: [URL] = plan.knownServers.filter(plan.hasRun).map(plan.folder(of:))
-    guard folders.contains(where: FolderIdentity.hasData),
+    guard folders.contains(where: FolderIdentity.hasSavedState),
       !folders.contains(where: FolderIdentity.isRecorded)
     else { return }
-    for folder in folders {
-      // A server that ran, but had nothing to save, still has an empty log.
-      let names: [String] = (try? contents(of: folder)) ?? []
-      if names.allSatisfy({ $0.hasPrefix(".") }) { try FolderIdentity.markAsHavingData(folder) }
-    }
+    for folder in folders { try FolderIdentity.markAsLostIfEmpty(folder) }
   }
 
-  /// Records that the servers have started, and deletes the runs that are no longer kept.
+  /// Records that the servers are about to run, and deletes the runs that are no longer kept.
   ///
   /// - Returns: A sentence that says where the last run is, if it was set aside.
   func commit() -> String? {

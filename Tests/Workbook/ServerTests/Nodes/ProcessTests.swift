@@ -146,6 +146,21 @@ import Testing
     #expect(corruptNode.output.first?.contains("is corrupt at byte") == true)
   }
 
+  @Test func `a server whose first write was torn can keep restarting`() async throws {
+    let cluster = try TestCluster.replication(3)
+    // Without an election, the server has nothing to save.
+    let arguments: [String] =
+      cluster.arguments(for: 1, chapter: 5) + ["--election-timeout", "50000-60000"]
+    let log: URL = try #require(cluster.settings[1]).folder.appending(path: "log")
+    for start in 1...3 {
+      let node = NodeProcess(arguments)
+      try await node.waitUntilReady()
+      try await node.kill()
+      #expect(try Data(contentsOf: log).isEmpty)
+      if start == 1 { try Data([9, 0, 0]).write(to: log) }
+    }
+  }
+
   @Test
   func `corruption found by the learner's code is reported with the path, offset, and reason`()
     async throws

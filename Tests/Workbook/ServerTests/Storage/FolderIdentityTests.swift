@@ -48,6 +48,81 @@ import Testing
     #expect(try await cluster.get("color", among: [2, 3]) == "red")
   }
 
+  /// The messages of the servers that have had to stop.
+  private func failures(in cluster: TestCluster) -> [String] {
+    cluster.logMessages.value.filter { $0.contains("won't start") }
+  }
+
+  @Test(arguments: [false, true])
+  func `empty servers that have accepted each other give way to the one with the data`(
+    haveRestarted: Bool
+  ) async throws {
+    let cluster: TestCluster = try await makeCluster()
+    let emptied: [ServerID] = [2, 3]
+    try await waitUntil { try await cluster.status(1)["lastIndex"] as? Int ?? 0 > 0 }
+    for id in emptied { cluster.stop(id) }
+    try await cluster.partition(1, from: emptied)
+    for id in emptied {
+      let folder: URL = try folder(id, in: cluster)
+      try manager.moveItem(at: folder, to: folder.appendingPathExtension("aside"))
+      try await cluster.restart(id)
+    }
+    try await waitUntil { try await cluster.linkState(from: 2, to: 3) == "connected" }
+    if haveRestarted { for id in emptied { try await cluster.restart(id) } }
+    try await cluster.partition(1, from: [])
+    for id in emptied { try await waitForMessage("\(id) has run before", in: cluster) }
+
+    for id in emptied { cluster.stop(id) }
+    for id in emptied {
+      let folder: URL = try folder(id, in: cluster)
+      try manager.removeItem(at: folder)
+      try manager.moveItem(at: folder.appendingPathExtension("aside"), to: folder)
+      try await cluster.restart(id)
+    }
+    #expect(try await cluster.get("color") == "green")
+    let survivor: String = try folder(1, in: cluster).path
+    #expect(failures(in: cluster).filter { $0.contains(survivor) } == [])
+  }
+
+  @Test func `a new cluster with data and a server from the old one both keep running`()
+    async throws
+  {
+    let cluster: TestCluster = try await makeCluster()
+    let first: URL = try folder(1, in: cluster)
+    try await waitUntil { try FolderIdentity.read(from: first)?.folderIDs.ids.count == 3 }
+    for id in cluster.ids { cluster.stop(id) }
+    for id in [2, 3] as [ServerID] {
+      try manager.removeItem(at: folder(id, in: cluster))
+    }
+    for id in [2, 3] as [ServerID] { try await cluster.restart(id) }
+    try await cluster.put("color", "red", among: [2, 3])
+    try await cluster.restart(1)
+    for id in [2, 3] { try await waitForMessage("S1 and S\(id) know S2 by different", in: cluster) }
+    #expect(try await cluster.get("color", among: [2, 3]) == "red")
+    #expect(try await cluster.linkState(from: 1, to: 2) == "connecting")
+    #expect(failures(in: cluster) == [])
+  }
+
+  @Test func `a server that has joined its cluster isn't stopped by another one`() async throws {
+    let cluster: TestCluster = try await makeCluster()
+    let other: TestCluster = try await makeCluster()
+    for id in [2, 3] as [ServerID] {
+      let foreign: URL = try folder(id, in: other)
+      try await waitUntil { try FolderIdentity.read(from: foreign)?.folderIDs.ids.count == 3 }
+    }
+    for id in [2, 3] as [ServerID] {
+      other.stop(id)
+      cluster.stop(id)
+      try manager.removeItem(at: folder(id, in: cluster))
+      try manager.copyItem(at: folder(id, in: other), to: folder(id, in: cluster))
+      try await cluster.restart(id)
+      try await waitForMessage("S1 and \(id) know S1 by different", in: cluster)
+    }
+    #expect(try await cluster.linkState(from: 1, to: 3) == "connecting")
+    let survivor: String = try folder(1, in: cluster).path
+    #expect(failures(in: cluster).filter { $0.contains(survivor) } == [])
+  }
+
   @Test func `a server hears of a folder from its peers, even if it never meets its server`()
     async throws
   {
@@ -72,9 +147,8 @@ import Testing
     try await cluster.restart(2)
     try await waitForMessage("doesn't belong to the same cluster as S1, S3", in: cluster)
     #expect(try await cluster.get("color", among: [1, 3]) == "green")
-    let failures: [String] = cluster.logMessages.value.filter { $0.contains("won't start") }
     let path: String = try folder(2, in: cluster).path
-    #expect(failures.allSatisfy { $0.hasPrefix(path) })
+    #expect(failures(in: cluster).allSatisfy { $0.hasPrefix(path) && !$0.contains("delete") })
   }
 
   @Test func `a server that starts late joins, with only one of the others`() async throws {
