@@ -21,6 +21,7 @@ import Testing
       root: base.root)
     plan.timeoutScale = base.timeoutScale
     plan.keepsEarlierRuns = true
+    plan.survivesExits = true
     return plan
   }
 
@@ -90,16 +91,46 @@ import Testing
     #expect(Set(names) == Set(["cluster"] + (7...11).map { "cluster-run-\($0)" }))
   }
 
-  @Test func `a run whose servers don't start changes nothing`() async throws {
+  @Test func `a run that launches no server changes nothing`() async throws {
     defer { try? manager.removeItem(at: helper.folder) }
     try await run("put color green")
     try manager.copyItem(at: url("cluster"), to: url("before"))
+    try ClusterFolder(plan(), keepingData: false).release()
+    #expect(manager.contentsEqual(atPath: url("before").path, andPath: url("cluster").path))
+    #expect(try manager.contentsOfDirectory(atPath: helper.folder.path).count == 2)
+  }
+
+  @Test func `servers that fail to start leave their output, and the last run is kept`()
+    async throws
+  {
+    defer { try? manager.removeItem(at: helper.folder) }
+    try await run("put color green")
+    try manager.copyItem(at: url("cluster/S1"), to: url("before"))
     var plan: LocalCluster.Plan = try plan()
     // The servers reject this value.
     plan.writtenBy = "never"
     let cluster = try LocalCluster(plan, answers: [.solution(of: plan.chapter)])
-    await #expect(throws: WorkbookError.self) { try await cluster.run {} }
-    #expect(manager.contentsEqual(atPath: url("before").path, andPath: url("cluster").path))
-    #expect(try manager.contentsOfDirectory(atPath: helper.folder.path).count == 2)
+    let error = await #expect(throws: WorkbookError.self) { try await cluster.run {} }
+    #expect(error?.description.contains(" is in .workbook/cluster/output, ") == true)
+    let output: String = try String(contentsOf: url("cluster/output/S1.txt"), encoding: .utf8)
+    #expect(output.contains("--written-by must be"))
+    #expect(
+      manager.contentsEqual(atPath: url("before").path, andPath: url("cluster-run-1/S1").path))
+  }
+
+  @Test(arguments: [false, true])
+  func `a test run is set aside unless it has passed`(hasPassed: Bool) throws {
+    defer { try? manager.removeItem(at: helper.folder) }
+    var plan: LocalCluster.Plan = try plan()
+    plan.survivesExits = false
+    let first = try ClusterFolder(plan, keepingData: false)
+    try Data().write(to: url("cluster/clue"))
+    if hasPassed { first.markAsPassed() }
+    first.release()
+    let second = try ClusterFolder(plan, keepingData: false)
+    let notice: String = "The last run's data and output are in .workbook/cluster-run-1."
+    #expect(second.commit() == (hasPassed ? nil : notice))
+    #expect(manager.fileExists(atPath: url("cluster-run-1/clue").path) == !hasPassed)
+    #expect(try manager.contentsOfDirectory(atPath: url("cluster").path).count == 2)
   }
 }

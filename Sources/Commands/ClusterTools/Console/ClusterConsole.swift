@@ -168,7 +168,6 @@ extension ClusterCommands {
     var plan = try LocalCluster.Plan(
       command: "cluster", arguments, chapters: chapters, context: context)
     plan.survivesExits = true
-    plan.keepsEarlierRuns = true
     let console = context.console
     let script = try arguments.values["--script"].map { try ClusterScript(file: $0) }
     try script?.validate(servers: 1...plan.serverCount + plan.spareCount)

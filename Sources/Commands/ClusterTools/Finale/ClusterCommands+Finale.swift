@@ -9,6 +9,7 @@ extension ClusterCommands {
     let console = context.console
     let recorder = try LocalClusterRecorder(arguments, context: context)
     let cluster = try await LocalCluster(plan, context: context)
+    if let notice = cluster.folder.commit() { console.writeWrapped(notice, indent: 0) }
     if let roster = cluster.roster { console.writeWrapped(roster, indent: 0) }
     do {
       try await recorder.run(cluster) {
@@ -24,6 +25,7 @@ extension ClusterCommands {
       console.writeWrapped(plan.outputNotice, indent: 0)
       return 1
     }
+    cluster.folder.markAsPassed()
     let summary: String = Finale.summary(of: cluster)
     let clusterTip = plan.clusterSuggestion(to: "run the same servers and inject your own faults")
     console.write([""] + console.style.advice(summary, commands: [clusterTip]))

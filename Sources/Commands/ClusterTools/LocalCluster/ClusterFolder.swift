@@ -12,11 +12,13 @@ final class ClusterFolder: Sendable {
   private struct State {
     /// Nil once the folder has been released.
     var lock: FileLock?
-    /// Where the last run has been moved to, until this one has started.
+    /// Where the last run has been moved to, until this one launches its servers.
     var earlierRun: URL?
   }
 
   private static let lockName: String = "lock"
+  /// An empty file which shows that a test run has passed, so that its data is of no use later.
+  private static let passMarkerName: String = "passed"
   private let plan: LocalCluster.Plan
   private let state: Mutex<State> = Mutex(State())
 
@@ -50,7 +52,7 @@ final class ClusterFolder: Sendable {
     }
     if keepingData {
       try markLostFolders()
-    } else if plan.keepsEarlierRuns {
+    } else if plan.keepsEarlierRuns, !plan.exists(Self.passMarkerName) {
       try setLastRunAside()
     } else {
       try removeContents()
@@ -80,12 +82,20 @@ final class ClusterFolder: Sendable {
     for number in earlierRunNumbers.dropLast(Self.maxEarlierRuns) {
       try? FileManager.default.removeItem(at: earlierRunFolder(number))
     }
-    let name: String = plan.folder.lastPathComponent
-    return "The last run's data and output are in .workbook/\(earlierRun.lastPathComponent). To go "
-      + "back, quit, swap that folder with .workbook/\(name), and pass --keep."
+    let notice: String =
+      "The last run's data and output are in .workbook/\(earlierRun.lastPathComponent)."
+    // Only an interactive cluster can continue from stored data.
+    guard plan.survivesExits else { return notice }
+    return "\(notice) To go back, quit, swap that folder with "
+      + ".workbook/\(plan.folder.lastPathComponent), and pass --keep."
   }
 
-  /// Unlocks the folder. If the servers never started, this first puts the last run back.
+  /// Lets the next run delete this one. If that can't be recorded, it's set aside instead.
+  func markAsPassed() {
+    try? Data().write(to: plan.folder.appending(path: Self.passMarkerName))
+  }
+
+  /// Unlocks the folder. If no server was launched, this first puts the last run back.
   func release() {
     let (lock, earlierRun): (FileLock?, URL?) = state.withLock {
       ($0.lock.take(), $0.earlierRun.take())
@@ -166,7 +176,7 @@ extension LocalCluster.Plan {
     exists("S\(server)") || exists("output/S\(server).txt")
   }
 
-  private func exists(_ name: String) -> Bool {
+  fileprivate func exists(_ name: String) -> Bool {
     FileManager.default.fileExists(atPath: folder.appendingPathComponent(name).path)
   }
 }

@@ -20,6 +20,7 @@ extension LocalCluster.Plan {
       folder: context.url(".workbook/\(command)"), root: context.root,
       isTraced: arguments.values["--trace"] != nil || arguments.values["--html"] != nil)
     code = arguments.code
+    keepsEarlierRuns = true
     let count: Int = code.folders.count
     guard count <= serverCount else {
       let advice: String =

@@ -33,7 +33,7 @@ package final class LocalCluster: Sendable {
     var code: CodeSelection
     /// Whether to carry on when a server exits, which ends a test run but not an interactive one.
     var survivesExits: Bool = false
-    /// Whether to set the last run aside. A test run's data is of no use later, so it's deleted.
+    /// Whether to set the last run aside instead of deleting it, unless it was a test that passed.
     var keepsEarlierRuns: Bool = false
 
     package init(
@@ -142,6 +142,8 @@ package final class LocalCluster: Sendable {
   /// - Throws: `WorkbookError` with the server's own message if a server fails to start, unless
   ///   the plan survives exits and a quorum has started.
   func start() async throws {
+    // From here on, this run may have output that explains a failure.
+    if let notice = folder.commit() { onNotice(notice) }
     let initialServers = members.dropLast(plan.startsLastServerLate ? 1 : 0)
     for server in initialServers { launch(server) }
     var failures: [WorkbookError] = []
@@ -150,10 +152,10 @@ package final class LocalCluster: Sendable {
         failures.append(failure)
         let hasQuorum: Bool = Quorum(of: members.count).isReached(
           by: members.count - failures.count)
-        guard plan.survivesExits, hasQuorum else { throw failures[0] }
+        guard plan.survivesExits else { throw failure }
+        guard hasQuorum else { throw WorkbookError("\(failures[0]) \(plan.outputNotice)") }
       }
     }
-    if let notice = folder.commit() { onNotice(notice) }
     for failure in failures { onNotice(failure.description) }
   }
 

@@ -180,6 +180,7 @@ extension ClusterCommands {
     let console = context.console
     let recorder = try LocalClusterRecorder(arguments, context: context)
     let cluster = try await LocalCluster(plan, context: context)
+    if let notice = cluster.folder.commit() { console.writeWrapped(notice, indent: 0) }
     let rounds = SoakRound.generate(seed: seed, servers: plan.serverCount, duration: duration)
     let clients = SoakClients(ports: cluster.allClientPorts, seed: seed)
     let soak = Soak(cluster: cluster, rounds: rounds, clients: clients, console: console)
@@ -196,6 +197,7 @@ extension ClusterCommands {
         try result.get()
         try soak.checkHistory()
       }
+      cluster.folder.markAsPassed()
       let (ok, failed, unknown) = clients.history.counts
       console.writeWrapped(
         "\(ok) operations succeeded, \(failed) were rejected, and \(unknown) have an unknown "
@@ -205,6 +207,7 @@ extension ClusterCommands {
     } catch  where !(error is CancellationError) {
       if !soak.timeline.lines.isEmpty { console.write(["What happened:"] + soak.timeline.lines) }
       await cluster.reportFailure(error, on: console)
+      console.writeWrapped(plan.outputNotice, indent: 0)
       return 1
     }
   }
