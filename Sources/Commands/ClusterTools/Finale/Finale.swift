@@ -54,6 +54,10 @@ struct Finale {
     try write(20)
     try verifyWrites()
 
+    beginSection("A server that's behind asks for votes first")
+    try await runOutdatedCandidate()
+    try verifyWrites()
+
     beginSection("The leader is isolated, receives a write, and is killed")
     try await killIsolatedLeader()
     try verifyWrites()
@@ -173,8 +177,9 @@ struct Finale {
 
   /// Gives the running servers time to receive the entries that the leader has now.
   ///
-  /// Without step 4.11, a new leader needs a heartbeat for each entry that a follower lacks. If a
-  /// server stays behind, that isn't a violation yet: whatever depends on it has its own deadline.
+  /// Without step 4.11, a new leader needs a round trip for each entry that a follower lacks, and
+  /// the deadline allows a heartbeat interval for each. If a server stays behind, that isn't a
+  /// violation yet: whatever depends on it has its own deadline.
   func waitForFollowers() async throws {
     let target: Int = try await leader().lastIndex ?? 0
     var lag: Int { target - (cluster.statuses.compactMap(\.lastIndex).min() ?? target) }
