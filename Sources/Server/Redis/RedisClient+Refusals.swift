@@ -111,6 +111,7 @@ extension RedisClient {
 
   /// Raises a new barrier, since the current one also guards earlier commands that have yet to run.
   private func holdLaterCommands() {
+    watchForSilence()
     guard !barrier.isRaised else { return }
     barrier = CommandBarrier()
     barrier.raise()

@@ -24,6 +24,10 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
   var firstRefusal: Refusal?
   /// When input last arrived, or when the server last resumed reading it.
   private(set) var lastActivity = MonotonicClock.nanoseconds
+  /// Whether the client has been silent for so long that it must have sent its whole pipeline. This
+  /// is tracked only while the barrier is raised.
+  private(set) var isQuiet: Bool = false
+  private var isWatchingForSilence: Bool = false
   private let connection: Connection
   private let limiter: AdmissionLimiter
   private let handler: Handler
@@ -78,14 +82,33 @@ package final class RedisClient: AcceptedClient, @unchecked Sendable {
       firstRefusal = nil
       barrier = CommandBarrier()
     }
-    lastActivity = MonotonicClock.nanoseconds
+    recordActivity()
     reader.add(bytes)
     processCommands()
   }
 
-  /// Whether the client has been silent for so long that it must have sent its whole pipeline.
-  var isQuiet: Bool {
-    connection.isReading && MonotonicClock.nanoseconds - lastActivity >= limits.pipelineGap
+  private func recordActivity() {
+    lastActivity = MonotonicClock.nanoseconds
+    isQuiet = false
+    if barrier.isRaised { watchForSilence() }
+  }
+
+  /// Sets `isQuiet` once no input has arrived for `NodeLimits.pipelineGap`.
+  func watchForSilence() {
+    guard !isWatchingForSilence, !isQuiet else { return }
+    isWatchingForSilence = true
+    let start: Int64 = lastActivity
+    let loop: EventLoop = connection.loop
+    loop.after(start + limits.pipelineGap - MonotonicClock.nanoseconds) { [weak self] in
+      // If it's this process that was paused, input may be waiting. The next turn reads it first.
+      loop.after(0) { self?.checkForSilence(since: start) }
+    }
+  }
+
+  private func checkForSilence(since start: Int64) {
+    isWatchingForSilence = false
+    guard lastActivity == start else { return watchForSilence() }
+    isQuiet = connection.isReading
   }
 
   /// Handles the end of input. A client that has only half-closed may still await responses.
@@ -161,7 +184,7 @@ extension RedisClient {
     }
     let wasReading: Bool = connection.isReading
     connection.isReading = shouldRead
-    if connection.isReading, !wasReading { lastActivity = MonotonicClock.nanoseconds }
+    if connection.isReading, !wasReading { recordActivity() }
     if isClosing, pipeline.isEmpty {
       connection.closeAfterSending()
       notifyClosed()

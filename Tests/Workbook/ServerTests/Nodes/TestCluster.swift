@@ -146,6 +146,17 @@ final class TestCluster {
     loop.stop()
   }
 
+  /// Blocks a server's event loop, as if its process were paused. Returns once that has begun.
+  func stall(_ id: ServerID, seconds: Double) async throws {
+    let loop: EventLoop = try #require(runningNodes[id]).loop
+    await withCheckedContinuation { continuation in
+      loop.execute {
+        continuation.resume()
+        Thread.sleep(forTimeInterval: seconds)
+      }
+    }
+  }
+
   /// Restarts a server from its saved state, retrying until its ports and folder are released.
   func restart(_ id: ServerID) async throws {
     stop(id)

@@ -94,6 +94,18 @@ import Testing
     #expect(responses.map(\.errorCode) == ["MOVED"])
   }
 
+  @Test func `a server's own pause doesn't end a pipeline`() async throws {
+    var limits: NodeLimits = .relaxed
+    limits.maxPendingCommands = 1
+    limits.pipelineGap = 3_000_000_000
+    let cluster = try await TestCluster.withStableLeader(3, limits)
+    let client = try await RawClient(cluster.address(1))
+    client.send(Self.writes(1...2))
+    #expect(try await client.nextValues(2).map(\.errorCode) == [nil, "TRYAGAIN"])
+    try await cluster.stall(1, seconds: 3.1)
+    #expect(try await client.execute("SET", "k", "3").errorCode == "TRYAGAIN")
+  }
+
   @Test func `a client that retries on the same connection gets through`() async throws {
     var limits: NodeLimits = .relaxed
     limits.leaderWaitTimeout = Self.forever
