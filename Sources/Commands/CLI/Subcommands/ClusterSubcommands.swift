@@ -70,7 +70,7 @@ extension Subcommand {
       "The code that ran in the simulator runs here unchanged, with real sockets, a real clock, "
         + "and a real disk. No two runs are alike, so this is a demonstration: `check` decides "
         + "whether a chapter is done. The servers' data remains in .workbook/finale, and what they "
-        + "print is in its output folder.",
+        + "print is in its output folder. The last five runs that didn't pass are kept beside it.",
       "From chapter 5 on, servers persist their own state. Because `kill -9` alone doesn't lose "
         + "any writes, the finale also discards whatever a killed server hadn't fsynced.",
     ],
@@ -102,6 +102,8 @@ extension Subcommand {
         + "violation may not happen again, so it's shown in full. For reproducible runs, use "
         + "`simulate`.",
       "From chapter 5 on, a server that's killed loses whatever it hadn't fsynced.",
+      "The servers' data remains in .workbook/soak, and what they print is in its output folder. "
+        + "The last five runs that didn't pass are kept beside it.",
       "In chapters 7, 9, and 10, three clients also increment a counter, whose final value must be "
         + "exact. In chapter 10, servers join and leave during the faults.",
       "Times in the history are nanoseconds on a monotonic clock. An operation whose outcome is "
