@@ -89,7 +89,9 @@ extension ChapterDiff {
   private func details(of diff: StepDiff, isSingleStep: Bool, style: TextStyle) -> [String] {
     guard isSingleStep else {
       guard diff.state == .differs else { return [] }
-      return diff.functions.flatMap { linesInChapter(for: $0, under: diff.step, style: style) }
+      return blamedFirst(diff.functions).flatMap {
+        linesInChapter(for: $0, under: diff.step, style: style)
+      }
     }
     switch diff.state {
     case .same, .noCode:
@@ -97,7 +99,9 @@ extension ChapterDiff {
     case .unknown:
       return diff.functions.flatMap { Self.lines(for: $0, note: ", in the solution", style: style) }
     case .unimplemented, .differs:
-      return diff.functions.flatMap { Self.lines(for: $0, note: $0.missingNote, style: style) }
+      return blamedFirst(diff.functions).flatMap {
+        Self.lines(for: $0, note: $0.missingNote, style: style)
+      }
         + helpers.flatMap { title, lines in
           style.wrapped(title.escapingControlCharacters, indent: 2)
             + Self.render(LineDiff(from: lines, to: []), style: style)
@@ -127,6 +131,11 @@ extension ChapterDiff {
     return Self.lines(for: latest, note: note, style: style)
   }
 
+  private func blamedFirst(_ functions: [FunctionDiff]) -> [FunctionDiff] {
+    functions.filter { blamedKeys.contains($0.key) }
+      + functions.filter { !blamedKeys.contains($0.key) }
+  }
+
   private func isBlamed(_ step: Step) -> Bool {
     grade.contains { $0.isFailure && cause(of: $0) == step.id }
   }
@@ -146,9 +155,27 @@ extension ChapterDiff {
       let code = text == "…" ? text : String(text.dropFirst(margin))
       let inert = code.split(separator: "\t", omittingEmptySubsequences: false)
         .map { String($0).escapingControlCharacters }.joined(separator: "\t")
-      let wrapped = style.hardWrapped("\(sign) \(inert)", indent: 4)
+      let wrapped = wrap(inert, sign: "\(sign)", style: style)
       return wrapped.map { sign == "-" ? style.failure($0) : sign == "+" ? style.success($0) : $0 }
     }
+  }
+
+  /// Breaks a long line at spaces. Each further row repeats the sign, and starts with "↳".
+  private static func wrap(_ code: String, sign: String, style: TextStyle) -> [String] {
+    var rows: [String] = []
+    var prefix: String = "    \(sign) "
+    var rest: Substring = code[...]
+    while rest.count > style.width - prefix.count {
+      let row: Substring = rest.prefix(max(1, style.width - prefix.count) + 1)
+      // Only a word that's too long for a row of its own is split.
+      let space: String.Index? = row.drop { $0 == " " }.lastIndex(of: " ")
+      let end: String.Index = space ?? row.index(before: row.endIndex)
+      rows.append(prefix + rest[..<end])
+      rest = rest[end...].drop { $0 == " " }
+      prefix = "    \(sign)   ↳ "
+      if rest.isEmpty { return rows }
+    }
+    return rows + [prefix + rest]
   }
 }
 

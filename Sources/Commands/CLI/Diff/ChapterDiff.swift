@@ -36,6 +36,8 @@ struct ChapterDiff {
   var helpers: [(title: String, lines: [String])] = []
   /// The results of the last time that exactly this code was graded, if they were saved.
   var grade: [StepResult] = []
+  /// The keys of the functions that its failures blamed.
+  var blamedKeys: Set<String> = []
 
   init(
     chapter: Chapter, learner: String, solution: ReferenceSolution, inherited: [CarriedFile] = [],

@@ -56,7 +56,7 @@ extension TextStyle {
   }
 
   /// Indents a line of code and breaks it at the console's width, ignoring word boundaries.
-  func hardWrapped(_ line: String, indent: Int) -> [String] {
+  private func hardWrapped(_ line: String, indent: Int) -> [String] {
     let margin = String(repeating: " ", count: indent)
     var rest = line[...]
     var lines: [String] = []

@@ -201,7 +201,7 @@ final class Workshop: Sendable {
 
   /// The pipeline saves only a grade whose failures it has explained, which is the better one.
   private func saveForDiff(_ result: ChapterResult, of code: Submission, context: CommandContext) {
-    guard case .graded(let results) = result, LastGrade.results(of: code, in: context).isEmpty
+    guard case .graded(let results) = result, LastGrade.find(for: code, in: context) == nil
     else { return }
     LastGrade(results, of: code).save(for: code.chapter, context: context)
   }

@@ -15,9 +15,12 @@ package struct LastGrade: Codable {
 
   private let digest: String
   private let entries: [Entry]
+  /// The key of the function that each failure blamed first.
+  package let blamedKeys: Set<String>
 
   package init(_ results: [StepResult], of code: Submission) {
     digest = Self.digest(of: code)
+    blamedKeys = Set(results.filter(\.isFailure).compactMap { $0.location?.suspects.first?.key })
     entries = results.map { result in
       if case .sameCause = result.diagnosis {
         return Entry(status: result.status, diagnosis: result.diagnosis)
@@ -40,17 +43,15 @@ package struct LastGrade: Codable {
     self = saved
   }
 
-  /// Returns the saved results for exactly this code, whoever it came from, or none.
-  package static func results(of code: Submission, in context: CommandContext) -> [StepResult] {
+  /// Returns the saved grade of exactly this code, whoever it came from.
+  package static func find(for code: Submission, in context: CommandContext) -> LastGrade? {
     let digest: String = digest(of: code)
-    let grade: LastGrade? =
-      LastGrade(of: code, context: context)
+    return LastGrade(of: code, context: context)
       ?? LastGrade(at: context.url(path(forSentCode: digest)), digest: digest)
-    return grade?.results(of: code.chapter) ?? []
   }
 
   /// Returns results that lead to the same next step as the original ones, but explain nothing.
-  func results(of chapter: Chapter) -> [StepResult] {
+  package func results(of chapter: Chapter) -> [StepResult] {
     zip(chapter.steps, entries).map { step, entry in
       StepResult(step: step, status: entry.status, diagnosis: entry.diagnosis)
     }
