@@ -13,6 +13,6 @@ internal import MutationTesting
   /// All commands, including those that `workbook` implements.
   static let commands = ClusterCommands.all.implementing([
     "bench": BenchCommand.run, "book": BookCommand.run, "certify": CertifyCommand.run,
-    "carry": CatalogRepair.carry,
+    "skeletons": CatalogRepair.skeletons,
   ])
 }

@@ -7,7 +7,7 @@ import Testing
 @testable import CommandSupport
 @testable import MutationTesting
 
-/// `carry --solution` after an edit to chapter 2's solution, which no other chapter inherits.
+/// `skeletons` after an edit to chapter 2's solution, which no other chapter inherits.
 @Suite(.concurrent) struct CatalogRepairTests {
   private func catalog(spelling line: String) -> String {
     """
@@ -42,11 +42,11 @@ import Testing
       try #require(try await GitRepository(context: context).git(arguments) != nil)
     }
     try workbook.write(workbook.read(path).replacing(old, with: new), to: path)
-    #expect(await workbook.run("carry --solution", in: context) == 0)
+    #expect(await workbook.run("skeletons", in: context) == 0)
   }
 
   private func makeWorkbook() throws -> TestWorkbook {
-    try TestWorkbook(commands: Subcommand.all.implementing(["carry": CatalogRepair.carry]))
+    try TestWorkbook(commands: Subcommand.all.implementing(["skeletons": CatalogRepair.skeletons]))
   }
 
   @Test func `a line that's replaced one for one is replaced in the catalog`() async throws {

@@ -5,7 +5,7 @@ import Platform
 import SwiftSource
 import Testing
 
-/// Raises an alarm when a solution changes, for the copies that `carry --solution` can't
+/// Raises an alarm when a solution changes, for the copies that `skeletons` can't
 /// regenerate.
 @Suite(.concurrent) struct HandKeptCopyTests {
   /// The file with each declaration's digest from the last time that its copies were reviewed.

@@ -141,7 +141,7 @@ import Testing
     ]
     for command in Subcommand.all where !["hint", "rules"].contains(command.name) {
       for (code, option) in choices {
-        // `carry --solution` is for maintainers, and means something else.
+        // `carry --solution` only points to `--undo`.
         let hasOption: Bool =
           command.name != "carry" && command.options.contains { $0.term.hasPrefix(option) }
         let line: String? = WorkbookCommand(command.name).line(running: code)

@@ -49,7 +49,7 @@ extension Subcommand {
     ("LEARNER", [status, check, watch, hint, rules, diff, reset, carry, update, book, doctor]),
     ("SIMULATION AND CLUSTER", [explore, simulate, search, cluster, finale, soak, records]),
     ("MENTOR", [board, compose]),
-    ("MAINTAINER", [certify, bench]),
+    ("MAINTAINER", [skeletons, certify, bench]),
   ]
 
   package static let all = groups.flatMap(\.commands)

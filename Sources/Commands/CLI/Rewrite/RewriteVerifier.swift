@@ -16,6 +16,14 @@ enum Regression: Hashable, Sendable {
     }
   }
 
+  /// Returns whether this is the same problem as another, even if an error has moved.
+  func matches(_ other: Regression) -> Bool {
+    guard case .compileError(let error) = self, case .compileError(let otherError) = other else {
+      return self == other
+    }
+    return error.message == otherError.message && error.declarationKey == otherError.declarationKey
+  }
+
   /// The steps that must be graded to see this regression again.
   var steps: [Step] { if case .failingStep(let step) = self { [step] } else { [] } }
 }

@@ -1,22 +1,19 @@
 internal import Curriculum
-package import Feedback
+internal import Feedback
 internal import Grading
 internal import Platform
 
 extension Subcommand {
   static let carry = Subcommand(
     name: "carry", summary: "Copy your code from earlier chapters into a later chapter.",
-    usage: ["<chapter> [--undo]", "10 --adapt <step>", "[<chapter>] --solution"],
+    usage: ["<chapter> [--undo]", "10 --adapt <step>"],
     arguments: [
       .init("<chapter>", "The chapter that should use your code instead of the solution's.")
     ],
     options: [
       .init("--undo", "Go back to the solution's functions, keeping your work in the chapter."),
       .init("--adapt <step>", "Copy a function that chapter 10 changes, so you can adapt it."),
-      .init(
-        "--solution",
-        "For maintainers: regenerate a chapter's inherited files in Solutions. Without a chapter, "
-          + "regenerate them all, and reset every chapter to match. Also repair the bug catalogs."),
+      .init("--solution", "Changes nothing. To use the solution's functions, pass --undo."),
     ],
     examples: [
       .init("carry 4", "Use your own election code in chapter 4."),
@@ -33,21 +30,14 @@ extension Subcommand {
         + "Changed.swift.",
       "Backups go to .workbook/backups.",
     ]
-  ) { arguments, context in try await carry(arguments, context, repairingCatalogs: nil) }
-
-  /// Runs `carry` and returns its exit code.
-  ///
-  /// - Parameter repair: Updates the catalogs after a change to the solutions. Only `tools` can.
-  package static func carry(
-    _ arguments: Arguments, _ context: CommandContext,
-    repairingCatalogs repair: ((CommandContext) async throws -> Void)?
-  ) async throws -> Int32 {
-    try arguments.reject("--undo", with: "--adapt", "--solution")
-    try arguments.reject("--adapt", with: "--solution")
-    if arguments.gradingTarget == .solution, arguments.positionals.isEmpty {
-      try await SolutionCopies(context: context).regenerate(nil, then: repair)
-      return 0
+  ) { arguments, context in
+    if arguments.has("--solution") {
+      let number: String = (try? arguments.chapter()).map { "\($0.number)" } ?? "<chapter>"
+      throw UsageError(
+        "'carry' copies only your own code, so nothing was changed. To go back to the solution's "
+          + "functions, run `\(context.console.style.line("carry \(number) --undo"))`.")
     }
+    try arguments.reject("--undo", with: "--adapt")
     let chapter = try arguments.chapter()
     guard !chapter.inheritedFiles.isEmpty else {
       let supportedChapters = Curriculum.chapters.filter { $0.predecessor != nil }
@@ -64,14 +54,10 @@ extension Subcommand {
         "Chapter \(chapter.number) doesn't change any function from step \(requested)."
           + (adaptable.isEmpty ? "" : " You can adapt \(adaptable.joined(conjunction: "and"))."))
     }
-    if arguments.gradingTarget == .solution {
-      try await SolutionCopies(context: context).regenerate(chapter, then: repair)
-    } else {
-      let verifier = RewriteVerifier(context)
-      if !arguments.has("--undo") { try await reportCompileErrors(affecting: chapter, verifier) }
-      let carry = try ChapterCarry(into: chapter, adapting: step, verifier: verifier)
-      context.console.write(try await arguments.has("--undo") ? carry.undo() : carry.run())
-    }
+    let verifier = RewriteVerifier(context)
+    if !arguments.has("--undo") { try await reportCompileErrors(affecting: chapter, verifier) }
+    let carry = try ChapterCarry(into: chapter, adapting: step, verifier: verifier)
+    context.console.write(try await arguments.has("--undo") ? carry.undo() : carry.run())
     return 0
   }
 

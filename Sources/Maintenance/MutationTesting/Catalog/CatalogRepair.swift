@@ -15,10 +15,11 @@ package struct CatalogRepair {
   /// Each new line, by the line that it replaces, without indentation.
   private let replacements: [String: String]
 
-  /// Runs `carry`. With `--solution`, the catalogs follow the changes since the last commit.
-  package static func carry(_ arguments: Arguments, _ context: CommandContext) async throws -> Int32
+  /// Runs `skeletons`, and makes the catalogs follow the changes since the last commit.
+  package static func skeletons(_ arguments: Arguments, _ context: CommandContext) async throws
+    -> Int32
   {
-    try await Subcommand.carry(arguments, context, repairingCatalogs: repairAll)
+    try await Subcommand.skeletons(arguments, context, repairingCatalogs: repairAll)
   }
 
   private static func repairAll(in context: CommandContext) async throws {

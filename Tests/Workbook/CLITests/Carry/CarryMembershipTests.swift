@@ -53,13 +53,27 @@ import Testing
     #expect(text.contains("\nBackups: .workbook/backups/10-Membership\n"))
   }
 
+  @Test(arguments: ["carry --solution", "carry 4 --solution"])
+  func `carry with the solution changes nothing, and points to undo`(line: String) async throws {
+    let workbook = try TestWorkbook()
+    defer { workbook.remove() }
+    let chapter: Chapter = Curriculum.chapters[3]
+    let answer: String = try TestWorkbook.solution(of: chapter)
+    try workbook.write(answer, to: chapter.statePath)
+    #expect(await workbook.run(line) != 0)
+    #expect(workbook.errors.text.contains(/carry (4|<chapter>) --undo/))
+    #expect(try workbook.read(chapter.statePath) == answer)
+    #expect(await workbook.run("carry 4 --undo", with: FakeEvaluator()) == 0)
+    #expect(try workbook.read(chapter.statePath) == answer)
+  }
+
   @Test func `one command copies a change into every solution and chapter`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
     let original = "Solutions/03-Elections/State.swift"
     let (old, new) = ("guard term > currentTerm", "guard currentTerm < term")
     try workbook.write(try workbook.read(original).replacing(old, with: new), to: original)
-    #expect(await workbook.run("carry --solution") == 0)
+    #expect(await workbook.run("skeletons") == 0)
     for folder in ["04-Replication", "05-Disks", "08-Reads", "09-Snapshots", "10-Membership"] {
       for root in ["Solutions", "Chapters"] {
         #expect(try workbook.read("\(root)/\(folder)/Elections.swift").contains(new))
@@ -70,7 +84,7 @@ import Testing
   @Test func `a change to a solution is copied into the later solutions`() async throws {
     let workbook = try TestWorkbook()
     defer { workbook.remove() }
-    #expect(await workbook.run("carry 10 --solution") == 0)
+    #expect(await workbook.run("skeletons 10") == 0)
     #expect(workbook.output.text.contains("The inherited files are up to date."))
     let (original, copy) = (
       "Solutions/07-Clients/State.swift", "Solutions/10-Membership/Sessions.swift"
@@ -78,7 +92,7 @@ import Testing
     let before = try workbook.read(copy)
     let (old, new) = ("    lastClientID += 1\n", "    lastClientID = lastClientID + 1\n")
     try workbook.write(try workbook.read(original).replacing(old, with: new), to: original)
-    #expect(await workbook.run("carry 10 --solution") == 0)
+    #expect(await workbook.run("skeletons 10") == 0)
     #expect(workbook.output.text.contains("Updated \(copy)."))
     #expect(try workbook.read(copy) == before.replacing(old, with: new))
   }

@@ -33,6 +33,19 @@ import Testing
     #expect(workbook.output.text.contains("3.4: with your version, chapter 4 wouldn't \(cause)."))
   }
 
+  @Test func `a step that only moves another step's error is carried`() async throws {
+    let workbook = try CarryFixture.makeWorkbook([
+      ("votes = [id]", "votes = [missing]"),
+      ("votes.insert(peer)", "let voter = peer\n    votes.insert(voter)"),
+      ("votedFor = nil\n", "let nobody: ServerID? = nil\n    votedFor = nobody\n"),
+    ])
+    defer { workbook.remove() }
+    #expect(await workbook.run("carry 4", with: MovingErrorEvaluator()) == 0)
+    let carried: String = try workbook.read(path)
+    #expect(
+      ["= nobody", "[missing]", "(voter)"].map { carried.contains($0) } == [true, false, true])
+  }
+
   @Test func `a failing step is reported, and its copy is out of date once it's fixed`()
     async throws
   {
@@ -128,5 +141,22 @@ import Testing
       workbook.read(changed).replacing("role ==", with: "self.role =="), to: changed)
     #expect(await workbook.run("carry 10") == 0)
     #expect(workbook.output.text.contains("existing code for 3.5"))
+  }
+}
+
+/// Reports an error in chapter 4's `[missing]`, on a line that depends on every carried step.
+private struct MovingErrorEvaluator: SubmissionEvaluator {
+  func compileErrors(in submission: Submission, context: CommandContext) -> [SubmissionError] {
+    let text: String = submission.sources.values.joined()
+    guard submission.chapter.number == 4, text.contains("[missing]") else { return [] }
+    let line: Int = text.count { $0 == "\n" }
+    let log = BuildLog(
+      lines: ["Chapters/Moved.swift:\(line):1: error: no name"], root: context.root)
+    return log.errors.map { SubmissionError($0, in: [:]) }
+  }
+
+  func results(of steps: [Step], in submission: Submission, context: CommandContext) -> [StepResult]
+  {
+    steps.map { StepResult(step: $0, status: .passed) }
   }
 }
