@@ -15,6 +15,16 @@ public protocol Ordinal {
 extension Term: Ordinal {}
 extension LogIndex: Ordinal {}
 
+/// Lets a `for` loop iterate over a range of indexes.
+extension LogIndex: Strideable {
+  public func advanced(by count: Int) -> LogIndex { LogIndex(number + count) }
+
+  public func distance(to other: LogIndex) -> Int { other.number - number }
+
+  // The default from `Strideable` subtracts, which could overflow on a number from the network.
+  public static func == (left: LogIndex, right: LogIndex) -> Bool { left.number == right.number }
+}
+
 // These are disfavored so that they never conflict with operators that a learner has defined.
 extension Ordinal {
   /// Returns the term or index that's `count` after `value`.

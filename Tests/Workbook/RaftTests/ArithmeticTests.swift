@@ -55,6 +55,16 @@ import Testing
     #expect(nextIndex == [1: 4, 3: 4, 4: 1])
   }
 
+  @Test func `a loop can iterate over indexes in either direction`() {
+    #expect(Array(index...index + 2) == [5, 6, 7])
+    #expect(Array(index..<index).isEmpty)
+    #expect(Array(stride(from: index, to: 2, by: -1)) == [5, 4, 3])
+  }
+
+  @Test func `comparing extreme indexes doesn't overflow`() {
+    #expect(LogIndex(.min) != LogIndex(.max) && LogIndex(.min) < LogIndex(.max))
+  }
+
   @Test func `arithmetic on plain integers still gives an integer`() {
     let (sum, difference) = (count + 1, 1 - count)
     #expect(type(of: sum) == Int.self && type(of: difference) == Int.self)

@@ -52,10 +52,6 @@ extension DiagnosticExplainer {
         + "place of the other."
     }
     guard let type = ordinals.first(where: isUsedAsInteger) else { return nil }
-    if type == "LogIndex", mentions("'Strideable'") {
-      return "You can't iterate over a range of log indexes. Use a `while` loop, which also works "
-        + "when the range would be empty."
-    }
     return "`\(type)` is its own type. You can add or subtract an `Int`, which gives another "
       + "`\(type)`. For anything else, convert with `.number` and `\(type)(…)`."
   }

@@ -43,17 +43,6 @@ import Testing
         countsSLOT += 1
         return counts[id, default: 0]
         """, wrong: "[id]", ellipsis: "id"),
-    Mistake(
-      step: "4.6", function: "advanceCommitIndex",
-      body: """
-        guard role == .leader else { return }
-        SLOT
-          let copies = 1 + peers.count { matchIndex[$0, default: 0] >= index }
-          if copies > (peers.count + 1) / 2, log.term(at: index) == currentTerm { commitIndex = index }
-        }
-        applyCommitted()
-        """, wrong: "for index in commitIndex...log.lastIndex {",
-      right: "var index = commitIndex\nADVICE index < log.lastIndex {\nindex += 1"),
   ]
 
   @Test(arguments: mistakes + logMistakes + pythonMistakes)
